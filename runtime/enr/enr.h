@@ -38,7 +38,9 @@ bool enr_load_rule(const char *path, gateway_Rule *rule);
 
 /* ---- faults on the command line: kill nexus@30, pause n07@60+10, part 50%@30+270 ---- */
 
-typedef enum enr_FaultKind { ENR_KILL, ENR_PAUSE, ENR_PART } enr_FaultKind;
+typedef enum enr_FaultKind {
+    ENR_KILL, ENR_DAMAGE, ENR_PAUSE, ENR_PART, ENR_DEAF, ENR_MUTE
+} enr_FaultKind;
 
 typedef struct enr_Fault {
     enr_FaultKind kind;

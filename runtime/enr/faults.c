@@ -27,12 +27,11 @@ static bool read_seconds(const char **text, sim_Time *time)
 
 bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, const char **help)
 {
-    static const char *const helps[] = {"WHO@SECOND, such as nexus@30",
-                                        "WHO@SECOND+SECONDS, such as n07@60+10",
-                                        "WHO@SECOND+SECONDS, such as 50%@30+270"};
     size_t len = strcspn(text, "@");
     const char *at = text + len;
-    *help = helps[kind];
+    *help = kind == ENR_KILL   ? "WHO@SECOND or WHO@SECOND+SECONDS, such as nexus@30"
+            : kind == ENR_PART ? "WHO@SECOND+SECONDS, such as 50%@30+270"
+                               : "WHO@SECOND+SECONDS, such as n07@60+10";
     *fault = (enr_Fault){.kind = kind, .until = SIM_NEVER};
     if (!len || len >= sizeof fault->who || *at++ != '@' || !read_seconds(&at, &fault->at))
         return false;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
@@ -105,7 +106,7 @@ static int number_of(const Real *real, const real_Effect *effect)
     return (int)(effect - real->effects);
 }
 
-/* Lets a machine speak only to those that are cut off with it. */
+/* Lets a machine speak only to those that are cut off with it, or hear only those, or both. */
 static bool cut(Real *real, const real_Effect *effect, uint32_t node)
 {
     char addresses[UP_NODES * 13] = "";
@@ -115,11 +116,14 @@ static bool cut(Real *real, const real_Effect *effect, uint32_t node)
                                 i ? ", " : "", effect->nodes[i] + 1);
     atomic_store(&real->machines[node].side, 1);
     int i = number_of(real, effect);
-    real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
-             "priority 0; }; add rule inet chaos in%d iifname eth0 ip saddr != { %s } counter "
-             "drop; add chain inet chaos out%d { type filter hook output priority 0; }; add rule "
-             "inet chaos out%d oifname eth0 ip daddr != { %s } counter drop'",
-             getpid(), node + 1, i, i, addresses, i, i, addresses);
+    if (effect->strength != SIM_OUTGOING)
+        real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
+                 "priority 0; }; add rule inet chaos in%d iifname eth0 ip saddr != { %s } counter "
+                 "drop'", getpid(), node + 1, i, i, addresses);
+    if (effect->strength != SIM_INCOMING)
+        real_run("ip netns exec enr%d-%u nft 'add chain inet chaos out%d { type filter hook output "
+                 "priority 0; }; add rule inet chaos out%d oifname eth0 ip daddr != { %s } counter "
+                 "drop'", getpid(), node + 1, i, i, addresses);
     return false;
 }
 
@@ -196,12 +200,46 @@ static void send_signal(Real *real, const real_Machine *machine, int number)
     uv_mutex_unlock(&real->signals);
 }
 
+/* Flips a random bit in the log of a node. Returns false if it has no log. */
+static bool flip_bit(const up_Process *node)
+{
+    char path[300];
+    uint8_t byte = 0;
+    snprintf(path, sizeof path, "%s/books.log", node->folder);
+    int file = open(path, O_RDWR | O_CLOEXEC);
+    if (file < 0)
+        return false;
+    off_t at = randombytes_uniform((uint32_t)lseek(file, 0, SEEK_END));
+    bool good = pread(file, &byte, 1, at) == 1;
+    byte ^= (uint8_t)(1u << randombytes_uniform(8));
+    good = good && pwrite(file, &byte, 1, at) == 1;
+    close(file);
+    return good;
+}
+
 static bool kill_node(Real *real, const real_Effect *effect, uint32_t node)
 {
     real_Machine *machine = &real->machines[node];
+    pid_t pid = machine->node->pid;
+    uv_mutex_lock(&real->signals);
+    bool done = atomic_exchange(&machine->alive, false) && kill(pid, SIGKILL) == 0;
+    uv_mutex_unlock(&real->signals);
+    if (done && waitpid(pid, NULL, 0) == pid)
+        machine->node->pid = 0;
+    for (uint64_t i = 0; i < effect->strength && done; i++)
+        done = flip_bit(machine->node);
+    return done;
+}
+
+static uint64_t restart(Real *real, const real_Effect *effect, uint32_t node)
+{
+    real_Machine *machine = &real->machines[node];
     (void)effect;
-    machine->alive = false;
-    return kill(machine->node->pid, SIGKILL) == 0;
+    machine->paused = false;
+    if (!machine->alive && real_enter(real, machine))
+        machine->alive = up_start(machine->node);
+    real_enter(real, NULL);
+    return 0;
 }
 
 static bool pause_node(Real *real, const real_Effect *effect, uint32_t node)
@@ -210,7 +248,7 @@ static bool pause_node(Real *real, const real_Effect *effect, uint32_t node)
     (void)effect;
     uv_mutex_lock(&real->signals);
     machine->paused = true;
-    bool good = kill(machine->node->pid, SIGSTOP) == 0;
+    bool good = machine->alive && kill(machine->node->pid, SIGSTOP) == 0;
     uv_mutex_unlock(&real->signals);
     return good;
 }
@@ -274,8 +312,9 @@ static bool starve(Real *real, const real_Effect *effect, uint32_t node)
 static uint64_t feed(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    prlimit(real->machines[node].node->pid, RLIMIT_AS,
-            &(struct rlimit){RLIM_INFINITY, RLIM_INFINITY}, NULL);
+    if (real->machines[node].alive)
+        prlimit(real->machines[node].node->pid, RLIMIT_AS,
+                &(struct rlimit){RLIM_INFINITY, RLIM_INFINITY}, NULL);
     return 0;
 }
 
@@ -356,7 +395,7 @@ static const Harm harms[] = {
     [KIND(AddLatency)] = {"far from the others", delay, repair, false},
     [KIND(DropPackets)] = {"losing packets", drop, mend, true},
     [KIND(CorruptMessages)] = {"on a line that damages packets", corrupt, repair, true},
-    [KIND(KillNode)] = {"killed", kill_node, NULL, false},
+    [KIND(KillNode)] = {"killed", kill_node, restart, false},
     [KIND(PauseNode)] = {"stopped", pause_node, go_on, false},
     [KIND(SlowNode)] = {"on a slow machine", slow, speed_up, true},
     [KIND(ExhaustMemory)] = {"without more memory", starve, feed, true},

@@ -19,7 +19,7 @@ enr_LDADD = libsim.la
 # The compiled scenarios of a user call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
 if CONSENSUS
-libsim_la_SOURCES += runtime/sim/group.c
+libsim_la_SOURCES += runtime/mesh/voter.c runtime/mesh/voter.h runtime/sim/group.c
 libsim_la_CPPFLAGS += -DSIM_CONSENSUS
 enr_LDADD += $(CONSENSUS_LIBS)
 endif

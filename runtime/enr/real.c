@@ -355,8 +355,9 @@ static void watch(Real *real, uint64_t seconds)
     for (uint32_t i = 0; i < real->up.count; i++)
         uv_thread_join(&real->machines[i].customer);
     uv_thread_join(&slowing);
-    for (uint32_t i = 0; i < real->action_count; i++)
-        real_heal(real, &real->effects[i]); /* those without an end */
+    for (uint32_t i = 0; i < real->action_count; i++) /* counts the effects of endless faults */
+        if (real->effects[i].kind != enr_chaos_ChaosAction_action_type_KillNode)
+            real_heal(real, &real->effects[i]);
 }
 
 /* Makes one node wait for low prices, if the scenario raises them. */

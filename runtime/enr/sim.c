@@ -21,9 +21,12 @@ static const char usage[] =
     "  -s, --seed N            chooses among runs (1)\n"
     "      --loss PERCENT      frames that the network loses (1)\n"
     "      --trade N           each node gives an order to its market every N seconds (never)\n"
-    "      --kill WHO@T        kill a node at second T\n"
+    "      --kill WHO@T[+D]    kill a node at second T, and start it D seconds later\n"
+    "      --damage WHO@T+D    the same, and a bit flips in the log on its disk\n"
     "      --pause WHO@T+D     stop a node at second T for D seconds\n"
     "      --part WHO@T+D      cut nodes off from the others\n"
+    "      --deaf WHO@T+D      the same, but the others still hear them\n"
+    "      --mute WHO@T+D      the same, but they still hear the others\n"
     "      --one-writer        one writer for each region in place of a consensus group\n"
     "      --cost              tell on standard error what the run has cost\n"
     "  -q, --quiet             only the end\n"
@@ -35,6 +38,21 @@ static const char usage[] =
     "command line.\n";
 
 enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS };
+
+#define KIND(name) enr_chaos_ChaosAction_action_type_##name
+
+static const struct {
+    const char *option;
+    sim_FaultKind kind;
+    uint64_t strength;
+    const char *state; /* of the nodes that a partition affects */
+} kinds[] = {
+    [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
+    [ENR_DAMAGE] = {"damage", KIND(KillNode), 1, NULL},
+    [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
+    [ENR_PART] = {"part", KIND(PartitionNetwork), SIM_BOTH_WAYS, "cut off from the others"},
+    [ENR_DEAF] = {"deaf", KIND(PartitionNetwork), SIM_INCOMING, "unable to hear the others"},
+    [ENR_MUTE] = {"mute", KIND(PartitionNetwork), SIM_OUTGOING, "not heard by the others"}};
 
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade;
@@ -48,7 +66,7 @@ typedef struct Death {
     uint32_t node, region;
     sim_Time at;
     bool led;
-    bool noticed, replaced, followed;
+    bool noticed, followed;
 } Death;
 
 typedef struct Show {
@@ -61,24 +79,25 @@ typedef struct Show {
 
 /* ---- the command line ---- */
 
-static int add_fault(Options *o, enr_FaultKind kind, const char *name, const char *text)
+static int add_fault(Options *o, enr_FaultKind kind, const char *text)
 {
     const char *help;
     if (o->fault_count == MOST_FAULTS)
         return enr_error("at most %d faults can be given", MOST_FAULTS);
     if (!enr_read_fault(kind, text, &o->faults[o->fault_count++], &help))
-        return enr_error("'--%s %s' is no fault; it is written %s", name, text, help);
+        return enr_error("'--%s %s' is no fault; it is written %s", kinds[kind].option, text, help);
     return ENR_FINE;
 }
 
 static int read_options(int argc, char **argv, Options *o)
 {
-    enum { LOSS = 256, KILL, PAUSE, PART, ONE_WRITER, COST, TRADE };
+    enum { LOSS = 256, KILL, DAMAGE, PAUSE, PART, DEAF, MUTE, ONE_WRITER, COST, TRADE };
     static const struct option names[] = {
         {"nodes", required_argument, NULL, 'n'}, {"regions", required_argument, NULL, 'r'},
         {"seconds", required_argument, NULL, 't'}, {"seed", required_argument, NULL, 's'},
         {"loss", required_argument, NULL, LOSS}, {"trade", required_argument, NULL, TRADE},
-        {"kill", required_argument, NULL, KILL},
+        {"kill", required_argument, NULL, KILL}, {"damage", required_argument, NULL, DAMAGE},
+        {"deaf", required_argument, NULL, DEAF}, {"mute", required_argument, NULL, MUTE},
         {"pause", required_argument, NULL, PAUSE}, {"part", required_argument, NULL, PART},
         {"one-writer", no_argument, NULL, ONE_WRITER}, {"cost", no_argument, NULL, COST},
         {"quiet", no_argument, NULL, 'q'}, {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
@@ -93,9 +112,12 @@ static int read_options(int argc, char **argv, Options *o)
         case 's': number.to = &o->seed; number.most = UINT64_MAX; number.what = "seed"; break;
         case LOSS: number.to = &o->loss; number.most = 100; number.what = "loss"; break;
         case TRADE: number.to = &o->trade; number.most = 1000000; number.what = "trade"; break;
-        case KILL: code = add_fault(o, ENR_KILL, "kill", optarg); break;
-        case PAUSE: code = add_fault(o, ENR_PAUSE, "pause", optarg); break;
-        case PART: code = add_fault(o, ENR_PART, "part", optarg); break;
+        case KILL: code = add_fault(o, ENR_KILL, optarg); break;
+        case DAMAGE: code = add_fault(o, ENR_DAMAGE, optarg); break;
+        case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
+        case PART: code = add_fault(o, ENR_PART, optarg); break;
+        case DEAF: code = add_fault(o, ENR_DEAF, optarg); break;
+        case MUTE: code = add_fault(o, ENR_MUTE, optarg); break;
         case ONE_WRITER: o->one_writer = true; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
@@ -152,14 +174,12 @@ static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why
 
 static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *nodes)
 {
-    static const sim_FaultKind kinds[] = {enr_chaos_ChaosAction_action_type_KillNode,
-                                          enr_chaos_ChaosAction_action_type_PauseNode,
-                                          enr_chaos_ChaosAction_action_type_PartitionNetwork};
+    const char *state = kinds[fault->kind].state;
     sim_World *world = show->world;
     uint32_t count = enr_hit(world, fault, random, nodes);
     if (!count)
         tell(show, "nobody is '%s' now: the fault hits nothing", fault->who);
-    for (uint32_t i = 0; i < count && fault->kind != ENR_PART; i++) {
+    for (uint32_t i = 0; i < count && !state; i++) {
         const sim_Node *node = sim_node(world, nodes[i]);
         bool leads = sim_leader(world, node->region) == node;
         if (fault->kind == ENR_PAUSE) {
@@ -171,15 +191,24 @@ static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *n
         show->deaths[show->death_count++] = (Death){
             .node = nodes[i], .region = node->region, .at = sim_now(world), .led = leads};
     }
-    if (fault->kind == ENR_PART && count)
-        tell(show, "%u nodes are cut off from the others", count);
-    fault->number = sim_strike(world, kinds[fault->kind], nodes, count, 0, 0, fault->until);
+    if (state && count == 1)
+        tell(show, "%s is %s", sim_node(world, *nodes)->name, state);
+    else if (state && count)
+        tell(show, "%u nodes are %s", count, state);
+    fault->number = sim_strike(world, kinds[fault->kind].kind, nodes, count,
+                               kinds[fault->kind].strength, 0, fault->until);
+    if (fault->kind == ENR_DAMAGE && count)
+        tell(show, "logs that are damaged: %" PRIu64 " (only voters have one)",
+             sim_effects(world, fault->number));
 }
 
 static void heal(Show *show, const enr_Fault *fault)
 {
+    for (uint32_t i = 0; i < sim_count(show->world); i++)
+        if (sim_node(show->world, i)->faults[KIND(KillNode)] == fault->number)
+            tell(show, "%s starts again", sim_node(show->world, i)->name);
     sim_heal(show->world, fault->number);
-    if (fault->kind == ENR_PART)
+    if (kinds[fault->kind].state)
         tell(show, "all nodes reach each other again");
 }
 
@@ -191,6 +220,10 @@ static void look_at(Show *show, Death *death)
     const sim_Node *dead = sim_node(world, death->node);
     const sim_Node *leader = sim_leader(world, death->region);
     uint32_t noticed = 0, living = 0, members = 0, followers = 0;
+    if (sim_lives(dead)) {
+        death->noticed = death->followed = true;
+        return;
+    }
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
         mesh_wire_Standing standing = mesh_wire_Standing_Alive;
@@ -266,7 +299,7 @@ static void live(Show *show, uint32_t *nodes)
         sim_run(show->world, now < end ? now : end);
         for (uint32_t i = 0; i < o->fault_count; i++) {
             enr_Fault *fault = &o->faults[i];
-            if (fault->at > now - LOOK && fault->at <= now)
+            if (!fault->number && fault->at <= now)
                 strike(show, fault, &random, nodes);
             if (fault->until > now - LOOK && fault->until <= now)
                 heal(show, fault);
@@ -314,7 +347,7 @@ int enr_sim(int argc, char **argv)
     (void)getrusage(RUSAGE_SELF, &before);
     sim_World *world = sim_new(&plan, &listener, &why);
     uint32_t *nodes = calloc(o->nodes, sizeof *nodes);
-    show.deaths = calloc(o->nodes, sizeof *show.deaths);
+    show.deaths = calloc(o->nodes * o->fault_count + 1, sizeof *show.deaths);
     if (world && nodes && show.deaths) {
         show.world = world;
         if (!o->quiet)

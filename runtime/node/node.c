@@ -455,8 +455,8 @@ void node_settle(node_Node *node)
         return;
     node->settling = true;
     for (bool more = true; more;) {
-        more = take_echoes(node);
-        more |= node_seat_work(node);
+        more = node_seat_work(node);
+        more |= take_echoes(node);
     }
     node->settling = false;
     if (node->leaving)
@@ -548,7 +548,6 @@ static void on_second(uv_timer_t *timer)
     node_check_clock(node);
     watch_peers(node);
     measure(node);
-    node_seat_second(node);
     node_api_second(node);
     node_services_second(node);
     node_settle(node);

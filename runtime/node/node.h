@@ -210,8 +210,7 @@ uint32_t node_seat_life(const node_Node *node);
 uint64_t node_seat_time(const node_Node *node); /* when the latest record was stored */
 void node_seat_wish(node_Node *node, const mesh_wire_Wish *wish, dol_String entry);
 void node_seat_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
-bool node_seat_work(node_Node *node); /* returns whether there was anything to do */
-void node_seat_second(node_Node *node);
+bool node_seat_work(node_Node *node); /* returns whether it must be called again */
 /* Begins to hand leadership over to another voter that is running. Returns false if this node does
    not lead, or if there is no such voter. */
 bool node_seat_hand_over(node_Node *node);

@@ -4,7 +4,7 @@
    everything exchanged so far. So nobody can read the messages, not even later with a stolen key,
    or pretend to be another node.
 
-       caller → "ENR" 1, new key (32)                other → new key (32)
+       caller → "ENR" MESH_FORMAT, new key (32)      other → new key (32)
        then in both directions: header of crypto_secretstream (24), and pieces: size (4), ciphertext
        first message: key (32), signature (64); the following ones are whatever the nodes say */
 #ifndef NODE_STREAM_H

@@ -44,15 +44,22 @@ static void measure(sim_World *world, sim_Node *node)
     sim_after(world, node, mesh_frame(node->mesh, sim_clock(world, node), bytes));
 }
 
+/* Kills a node and damages its log. Returns whether all of that has happened. */
+static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
+{
+    bool done = sim_lives(node);
+    sim_kill(world, node);
+    node->reboots = false;
+    for (uint64_t i = 0; i < bits && done; i++)
+        done = world->keeper->flip_bit && world->keeper->flip_bit(world, node);
+    return done;
+}
+
 static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time until)
 {
     sim_Fault *fault = &world->faults[number];
     switch (fault->kind) {
-    case KIND(KillNode):
-        fault->effects += node->mesh != NULL;
-        sim_kill(world, node);
-        node->reboots = false;
-        return;
+    case KIND(KillNode): fault->effects += crash(world, node, fault->strength); break;
     case KIND(PauseNode): node->paused_until = until; break;
     case KIND(PartitionNetwork): node->side = number; break;
     case KIND(DrainCredits):
@@ -99,6 +106,8 @@ void sim_heal(sim_World *world, uint32_t number)
         node->faults[kind] = 0;
         if (kind == KIND(PartitionNetwork))
             node->side = 0;
+        if (kind == KIND(KillNode))
+            sim_start(world, node);
         measure(world, node);
     }
 }

@@ -1,23 +1,15 @@
 /* Consensus groups: the voters of each region keep its log together. Their messages travel over the
    same network as frames, and their disks lose whatever was not synced. */
-#include "consensus/consensus.h"
+#include "mesh/voter.h"
 #include "sim/inner.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 enum {
-    TICK = 100 * SIM_MS,
-    HEARTBEAT = 3,  /* ticks */
-    ELECTION = 10,  /* ticks */
-    IDLE = 10,      /* the clock of an idle group is slower by this factor */
-    MESSAGE = 1100, /* bytes of commands, so that most messages fit into a datagram */
-    SHUN = 4 * SIM_SECOND,
-    FORGOTTEN = 10 * SIM_SECOND, /* a leader that has been silent for so long is forgotten */
     SYNC = 2 * SIM_MS,
     RETRY = SIM_SECOND, /* delay before a failed write is repeated */
-    LONG_LOG = 96, /* when the log has so many new entries, a snapshot replaces the old ones */
-    KEEP = 32
+    NODE_BITS = 16      /* the low bits of a member's id tell its node */
 };
 
 typedef struct Buffer {
@@ -32,14 +24,6 @@ typedef struct Write {
     Buffer bytes;
 } Write;
 
-typedef struct Wish {
-    mesh_wire_Wish_tag tag;
-    uint64_t id; /* id of a member */
-    uint64_t voters[SIM_VOTERS];
-    size_t voter_count;
-    Buffer entry;
-} Wish;
-
 /* A log on a node's disk that belongs to a region which the node has left. */
 typedef struct OldLog {
     uint32_t region;
@@ -48,26 +32,19 @@ typedef struct OldLog {
 
 /* The member of a consensus group that runs on a node. */
 typedef struct Seat {
-    Consensus *member; /* NULL if the node does not vote or does not run */
-    uint32_t region;   /* the region that the member and the log belong to */
-    sim_Time ticked;   /* the time up to which the member has received ticks */
-    sim_Time due;      /* time of its next tick event */
-    uint64_t leader, term;
-    uint64_t told_voters; /* a hash of the voters that the node was last told */
+    mesh_Voter voter;
+    uint32_t region; /* the region that the member and the log belong to */
+    uint32_t losses; /* how often the node has lost its logs; each time it gets a new id */
+    sim_Time due;    /* time of its next tick event */
+    uint64_t term;   /* the latest that the node was told */
     uint64_t applied;
-    bool grown; /* the log has become longer since compact() */
-    Wish *wishes;
-    uint32_t wish_count, wish_cap;
-    sim_Time heard; /* time of the latest message from the group */
+    bool leads;
     bool busy; /* settle() is running */
-    uint64_t shunned; /* the member whose messages are ignored */
-    sim_Time shunned_until;
-    bool left; /* the node no longer votes */
-    bool lost; /* the node has missed an entry and must restart */
     bool given; /* the member began with the books of the node, and will return them first */
     uint64_t founders[SIM_VOTERS]; /* first voters of a new group, which the node shall begin */
     size_t founder_count;
     Buffer log; /* the content of the disk that survives a crash */
+    uint64_t mark; /* the hash of the log when the node stopped, like books.mark of a real node */
     OldLog *old;
     uint32_t old_count, old_cap;
     Write *writes;
@@ -149,104 +126,91 @@ static void lose_writes(sim_World *world, Seat *seat)
         drop(&seat->writes[--seat->write_count].bytes);
 }
 
-/* ---- members ---- */
+static uint64_t hash_of(const Buffer *log)
+{
+    return log->len ? dol_hash(&dol_String_type, &(dol_String){(char *)log->data, log->len}) : 0;
+}
+
+static bool flip_bit(sim_World *world, const sim_Node *node)
+{
+    Buffer *log = &seat_of(world, node)->log;
+    if (!log->len)
+        return false;
+    uint64_t bit = sim_below(&world->disks, log->len * 8);
+    log->data[bit / 8] ^= (unsigned char)(1u << bit % 8);
+    return true;
+}
+
+static void drop_logs(Seat *seat)
+{
+    drop(&seat->log);
+    while (seat->old_count)
+        drop(&seat->old[--seat->old_count].log);
+}
+
+/* ---- what a voter asks for; `user` is its node ---- */
 
 static uint64_t id_of(const sim_Node *node)
 {
-    return node->index + 1;
+    return (uint64_t)seat_of(node->world, node)->losses << NODE_BITS | (node->index + 1);
 }
 
-static sim_Node *node_of(const sim_World *world, uint64_t id)
+static sim_Node *node_of(sim_World *world, uint64_t id)
 {
-    return id && id <= world->count ? &world->nodes[id - 1] : NULL;
+    return sim_node(world, (uint32_t)(id % (1u << NODE_BITS)) - 1);
 }
 
-static ConsensusOptions options_for(const sim_World *world, const sim_Node *node)
+static uint64_t id_named(void *user, dol_String name)
 {
-    return (ConsensusOptions){.group = node->region + 1, .id = id_of(node),
-                              .seed = world->plan.seed, .heartbeat_ticks = HEARTBEAT,
-                              .election_ticks = ELECTION, .idle_factor = IDLE,
-                              .message_bytes = MESSAGE};
+    const sim_Node *node = user, *other = sim_find(node->world, name);
+    return other ? id_of(other) : 0;
 }
 
-static void let_time_pass(const sim_World *world, Seat *seat)
+static dol_String name_of(void *user, uint64_t id)
 {
-    uint64_t ticks = (world->now - seat->ticked) / TICK;
-    if (ticks) {
-        seat->ticked += ticks * TICK;
-        consensus_tick(seat->member, ticks);
-    }
+    const sim_Node *node = user;
+    return dol_str(node_of(node->world, id)->name);
 }
 
-static void see_to_tick(sim_World *world, const sim_Node *node, Seat *seat)
+static bool objects(void *user, uint64_t doubted, dol_String entry)
 {
-    uint64_t quiet = consensus_quiet(seat->member);
-    sim_Time at = seat->ticked + (quiet < FORGOTTEN / TICK ? quiet * TICK : FORGOTTEN);
-    if (at >= seat->due)
-        return;
-    seat->due = at;
-    sim_add(&world->events, (sim_Event){.at = at, .kind = SIM_TICK, .node = node->index,
-                                        .life = node->lives});
+    const sim_Node *node = user;
+    return mesh_objects(node->mesh, sim_clock(node->world, node), doubted, entry);
 }
 
-static void tell_leader(sim_World *world, sim_Node *node, Seat *seat)
+static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
+                        const dol_String *voters, uint32_t count)
 {
-    ConsensusStatus status;
-    dol_String voters[SIM_VOTERS], leader = {NULL, 0};
-    consensus_status(seat->member, &status);
-    if (status.role != CONSENSUS_LEADER && world->now - seat->heard > FORGOTTEN)
-        status.leader = 0; /* the node may no longer belong to the group */
-    uint64_t hash = 0;
-    for (size_t i = 0; i < status.voter_count; i++)
-        hash = (hash + status.voters[i]) * UINT64_C(0x9e3779b97f4a7c15);
-    if (status.leader == seat->leader && status.term == seat->term && hash == seat->told_voters)
-        return;
-    if (status.leader == id_of(node) && seat->leader != status.leader && world->listener.leader)
-        world->listener.leader(world->listener.user, world, node->region, node->index,
-                               status.term);
-    seat->leader = status.leader;
-    seat->term = status.term;
-    seat->told_voters = hash;
-    for (size_t i = 0; i < status.voter_count; i++)
-        voters[i] = dol_str(node_of(world, status.voters[i])->name);
-    if (status.leader)
-        leader = dol_str(node_of(world, status.leader)->name);
-    bool good = mesh_leader(node->mesh, sim_clock(world, node), leader, status.term, voters,
-                            (uint32_t)status.voter_count);
-    if (!good)
-        seat->term = 0; /* so that the next call tells the node again */
+    sim_Node *node = user;
+    sim_World *world = node->world;
+    Seat *seat = seat_of(world, node);
+    if (seat->region != node->region)
+        return true;
+    seat->leads = sim_find(world, leader) == node;
+    seat->term = term;
+    if (seat->leads && changed && world->listener.leader)
+        world->listener.leader(world->listener.user, world, node->region, node->index, term);
+    bool good = mesh_leader(node->mesh, sim_clock(world, node), leader, term, voters, count);
     sim_after(world, node, good);
+    return good;
 }
 
-/* Replaces old entries of the log by a snapshot of the books. */
-static void compact(sim_Node *node, Seat *seat)
+/* Handles the result of passing an entry to the node. Returns false if there was no memory for the
+   entry. The node's books are wrong from then on, so it restarts and reads its log again. */
+static bool take(sim_World *world, sim_Node *node, bool good)
 {
-    ConsensusStatus status;
-    if (!seat->grown)
-        return;
-    seat->grown = false;
-    consensus_status(seat->member, &status);
-    if (status.entries < LONG_LOG + KEEP || status.applied != seat->applied)
-        return;
-    dol_String books = mesh_books(node->mesh);
-    if (books.len)
-        consensus_compact(seat->member, status.applied,
-                          (ConsensusBytes){(const uint8_t *)books.data, books.len}, KEEP);
-}
-
-/* Handles the result of passing an entry to the node. If there was no memory for the entry, the
-   node's books are wrong from then on, so the node restarts and reads its log from the disk. */
-static void take(sim_World *world, sim_Node *node, Seat *seat, bool good)
-{
-    if (!good && mesh_starved(world->core)) {
-        seat->lost = true;
+    bool lost = !good && mesh_starved(world->core);
+    if (lost)
         sim_reboot(world, node);
-    }
     sim_after(world, node, good);
+    return !lost;
 }
 
-static void do_work(sim_World *world, sim_Node *node, Seat *seat, const ConsensusWork *work)
+static bool do_work(void *user, const ConsensusWork *work)
 {
+    sim_Node *node = user;
+    sim_World *world = node->world;
+    Seat *seat = seat_of(world, node);
     uint64_t clock = sim_clock(world, node);
     for (size_t i = 0; i < work->message_count; i++) {
         const ConsensusMessage *message = &work->messages[i];
@@ -254,56 +218,49 @@ static void do_work(sim_World *world, sim_Node *node, Seat *seat, const Consensu
         sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
     }
     /* After a move, the node has no use for the books of its old region. */
-    bool belongs = seat->region == node->region;
-    if (work->restored && belongs && !seat->given) {
+    bool follows = seat->region == node->region;
+    if (work->restored && follows && !seat->given) {
         dol_String books = {(const char *)work->books.data, work->books.size};
-        take(world, node, seat, mesh_restore(node->mesh, clock, books));
+        follows = take(world, node, mesh_restore(node->mesh, clock, books));
     }
     seat->given = seat->given && !work->restored;
-    for (size_t i = 0; i < work->committed_count && !seat->lost && belongs; i++) {
+    for (size_t i = 0; i < work->committed_count && follows; i++) {
         const ConsensusCommand *command = &work->committed[i];
         dol_String bytes = {(const char *)command->bytes.data, command->bytes.size};
         sim_read(world, seat->region, command->place.index, bytes);
-        take(world, node, seat,
-             mesh_verify(node->mesh, &bytes) &&
-                 mesh_committed(node->mesh, clock, command->place.index, bytes));
+        follows = take(world, node,
+                       mesh_verify(node->mesh, &bytes) &&
+                           mesh_committed(node->mesh, clock, command->place.index, bytes));
     }
-    seat->grown = seat->grown || work->applied != seat->applied;
     seat->applied = work->applied;
     if (work->write)
         store(world, node, seat, work);
+    return follows;
 }
 
-/* ---- requests of the node ---- */
+/* Most messages fit into a datagram. Logs are short, so that short runs use snapshots, too. */
+static const mesh_VoterDriver driver = {
+    .id_of = id_named, .name_of = name_of, .objects = objects, .work = do_work,
+    .leader = tell_leader, .message_bytes = 1100,
+    .most_entries = 96, .most_bytes = UINT64_MAX, .kept_entries = 32};
 
-static void fulfil(Seat *seat, const Wish *wish)
+/* ---- members ---- */
+
+static void see_to_tick(sim_World *world, const sim_Node *node, Seat *seat)
 {
-    switch (wish->tag) {
-    case mesh_wire_Wish_Leave: seat->left = true; break;
-    case mesh_wire_Wish_Shun:
-        seat->shunned = wish->id;
-        seat->shunned_until = seat->ticked + SHUN;
-        break;
-    case mesh_wire_Wish_Write:
-        /* If the member refuses the entry, the node that asked for it will ask again. */
-        (void)consensus_propose(seat->member, wish->entry.data, wish->entry.len, NULL);
-        break;
-    case mesh_wire_Wish_HandOver: (void)consensus_hand_over(seat->member, wish->id); break;
-    case mesh_wire_Wish_Suspect: consensus_suspect(seat->member, wish->id); break;
-    case mesh_wire_Wish_Voters:
-        (void)consensus_members(seat->member, wish->voters, wish->voter_count, NULL, 0);
-        break;
-    case mesh_wire_Wish_Found: break; /* see found() */
-    }
+    sim_Time at = mesh_voter_due(&seat->voter) * SIM_MS;
+    if (at >= seat->due)
+        return;
+    seat->due = at;
+    sim_add(&world->events, (sim_Event){.at = at, .kind = SIM_TICK, .node = node->index,
+                                        .life = node->lives});
 }
 
 /* Stops the member. Its disk keeps its content. */
 static void stand_up(sim_World *world, Seat *seat)
 {
-    consensus_free(seat->member);
-    seat->member = NULL;
-    while (seat->wish_count)
-        drop(&seat->wishes[--seat->wish_count].entry);
+    mesh_voter_end(&seat->voter);
+    seat->leads = false;
     lose_writes(world, seat);
 }
 
@@ -330,18 +287,14 @@ static bool sit_down(sim_World *world, sim_Node *node, const uint64_t *voters, s
 {
     Seat *seat = seat_of(world, node);
     find_log(seat, node->region);
-    ConsensusOptions options = options_for(world, node);
+    const mesh_VoterStart start = {
+        .group = node->region + 1, .id = id_of(node), .seed = world->plan.seed,
+        .log = {seat->log.data, seat->log.len}, .founders = voters, .founder_count = count,
+        .books = books};
     ConsensusAnswer answer =
-        seat->log.len
-            ? consensus_open(&options, (ConsensusBytes){seat->log.data, seat->log.len},
-                             &seat->member)
-            : consensus_new(&options, voters, count,
-                            (ConsensusBytes){(const uint8_t *)books.data, books.len},
-                            &seat->member);
-    seat->ticked = seat->heard = world->now;
+        mesh_voter_begin(&seat->voter, &driver, node, &start, world->now / SIM_MS);
     seat->due = SIM_NEVER;
-    seat->leader = seat->term = seat->applied = 0;
-    seat->lost = seat->left = false;
+    seat->term = seat->applied = 0;
     seat->given = !seat->log.len && books.len;
     if (answer != CONSENSUS_OK)
         fprintf(stderr, "enr: %s: %s\n", node->name, consensus_explain(answer));
@@ -355,9 +308,9 @@ static void found(sim_World *world, sim_Node *node, Seat *seat)
 {
     size_t count = seat->founder_count;
     seat->founder_count = 0;
-    if (seat->member) {
+    if (seat->voter.member) {
         ConsensusStatus status;
-        consensus_status(seat->member, &status);
+        consensus_status(seat->voter.member, &status);
         stand_up(world, seat);
         if (seat->region == node->region && !status.voter_count)
             drop(&seat->log);
@@ -373,38 +326,23 @@ static void settle(sim_World *world, sim_Node *node)
     Seat *seat = seat_of(world, node);
     if (seat->founder_count && !seat->busy)
         found(world, node, seat);
-    if (!seat->member || seat->busy || seat->lost)
+    if (!seat->voter.member || seat->busy)
         return;
     seat->busy = true;
-    let_time_pass(world, seat);
-    for (bool more = true; more;) {
-        const ConsensusWork *work;
-        more = false;
-        while ((work = consensus_work(seat->member)) != NULL)
-            do_work(world, node, seat, work);
-        if (seat->region == node->region)
-            tell_leader(world, node, seat);
-        for (uint32_t i = 0; i < seat->wish_count; i++, more = true) {
-            Wish wish = seat->wishes[i];
-            fulfil(seat, &wish);
-            drop(&wish.entry);
-        }
-        seat->wish_count = 0;
-    }
+    while (mesh_voter_work(&seat->voter, node->mesh, world->now / SIM_MS))
+        continue;
     seat->busy = false;
-    if (seat->left || seat->region != node->region) {
+    if (seat->voter.left || seat->region != node->region)
         stand_up(world, seat);
-        return;
-    }
-    compact(node, seat);
-    see_to_tick(world, node, seat);
+    else
+        see_to_tick(world, node, seat);
 }
 
 /* After a call on a node, its member has something to do only if the node has asked for it. */
 static void settle_wishes(sim_World *world, sim_Node *node)
 {
     const Seat *seat = seat_of(world, node);
-    if (seat->wish_count || seat->founder_count)
+    if (seat->voter.wishes || seat->founder_count)
         settle(world, node);
 }
 
@@ -413,30 +351,16 @@ static void wish(sim_World *world, sim_Node *node, const mesh_wire_Wish *what, d
     Seat *seat = seat_of(world, node);
     if (what->tag == mesh_wire_Wish_Found)
         for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
-            seat->founders[seat->founder_count++] =
-                id_of(sim_find(world, what->as.Found.data[i].value));
-    if (!seat->member || what->tag == mesh_wire_Wish_Found)
-        return;
-    seat->wishes = grow(seat->wishes, seat->wish_count, &seat->wish_cap, sizeof *seat->wishes);
-    Wish *new = &seat->wishes[seat->wish_count++];
-    *new = (Wish){.tag = what->tag};
-    append(&new->entry, entry.data, entry.len);
-    if (what->tag == mesh_wire_Wish_HandOver)
-        new->id = id_of(sim_find(world, what->as.HandOver.value));
-    if (what->tag == mesh_wire_Wish_Shun)
-        new->id = id_of(sim_find(world, what->as.Shun.value));
-    if (what->tag == mesh_wire_Wish_Suspect)
-        new->id = id_of(sim_find(world, what->as.Suspect.value));
-    if (what->tag == mesh_wire_Wish_Voters)
-        for (uint32_t i = 0; i < what->as.Voters.len && i < SIM_VOTERS; i++)
-            new->voters[new->voter_count++] =
-                id_of(sim_find(world, what->as.Voters.data[i].value));
+            seat->founders[seat->founder_count++] = id_named(node, what->as.Found.data[i].value);
+    else
+        mesh_voter_wish(&seat->voter, what, entry);
 }
 
 /* ---- beginning and end ---- */
 
 static bool begin(sim_World *world)
 {
+    assert(world->count < 1u << NODE_BITS);
     world->kept = sim_alloc(world->count, sizeof(Seat));
     for (uint32_t region = 0; region < world->plan.nexuses; region++) {
         uint32_t nodes[SIM_VOTERS];
@@ -460,6 +384,11 @@ static bool begin(sim_World *world)
 static void start(sim_World *world, sim_Node *node)
 {
     Seat *seat = seat_of(world, node);
+    if (hash_of(&seat->log) != seat->mark) {
+        /* The node no longer knows what it has confirmed, so it has to join as a new member. */
+        drop_logs(seat);
+        seat->losses++;
+    }
     find_log(seat, node->region);
     if (seat->log.len && sit_down(world, node, NULL, 0, (dol_String){NULL, 0}))
         settle(world, node);
@@ -467,7 +396,9 @@ static void start(sim_World *world, sim_Node *node)
 
 static void stop(sim_World *world, sim_Node *node)
 {
-    stand_up(world, seat_of(world, node));
+    Seat *seat = seat_of(world, node);
+    stand_up(world, seat);
+    seat->mark = hash_of(&seat->log);
 }
 
 static void happen(sim_World *world, const sim_Event *event)
@@ -477,19 +408,15 @@ static void happen(sim_World *world, const sim_Event *event)
     if (event->kind == SIM_GROUP &&
         seat_of(world, &world->nodes[event->from])->region != node->region)
         return; /* a group that the node has left, or does not belong to yet */
-    if (!seat->member) {
+    if (!seat->voter.member) {
         /* The node has no member yet, but the leader wants to add it to the group. */
         if (event->kind != SIM_GROUP || !sit_down(world, node, NULL, 0, (dol_String){NULL, 0}))
             return;
     }
-    let_time_pass(world, seat);
     switch (event->kind) {
     case SIM_GROUP:
-        if (event->from + 1 == seat->shunned && world->now < seat->shunned_until)
-            break;
-        seat->heard = world->now;
-        if (consensus_step(seat->member, event->from + 1, event->data, event->len) ==
-            CONSENSUS_BAD_MESSAGE)
+        if (mesh_voter_message(&seat->voter, world->now / SIM_MS, id_of(&world->nodes[event->from]),
+                               (ConsensusBytes){event->data, event->len}) == MESH_MALFORMED)
             world->counts.damaged++;
         break;
     case SIM_STORED:
@@ -501,7 +428,7 @@ static void happen(sim_World *world, const sim_Event *event)
             sim_add(&world->events, again);
             break;
         }
-        consensus_stored(seat->member, finish_write(seat, seat->writes[0].bytes.len));
+        consensus_stored(seat->voter.member, finish_write(seat, seat->writes[0].bytes.len));
         break;
     case SIM_TICK:
         if (seat->due <= world->now) /* the events of a slow machine may come late */
@@ -520,8 +447,7 @@ static sim_Node *leader(sim_World *world, uint32_t region)
     uint64_t term = 0;
     for (uint32_t i = 0; i < world->count; i++) {
         const Seat *seat = (const Seat *)world->kept + i;
-        if (seat->region == region && seat->member && seat->leader == i + 1 &&
-            seat->term > term) {
+        if (seat->region == region && seat->leads && seat->term > term) {
             found = &world->nodes[i];
             term = seat->term;
         }
@@ -536,17 +462,18 @@ static bool has_majority(sim_World *world, const sim_Node *node)
     size_t there = 0;
     for (uint32_t i = 0; i < world->count; i++) {
         const Seat *seat = (const Seat *)world->kept + i;
-        if (seat->region == node->region && seat->member &&
+        if (seat->region == node->region && seat->voter.member &&
             (!newest || seat->term > newest->term ||
              (seat->term == newest->term && seat->applied > newest->applied)))
             newest = seat;
     }
     if (!newest)
         return false;
-    consensus_status(newest->member, &status);
+    consensus_status(newest->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++) {
         const sim_Node *voter = node_of(world, status.voters[i]);
-        there += sim_lives(voter) && voter->paused_until <= world->now && sim_reaches(voter, node);
+        there += sim_lives(voter) && id_of(voter) == status.voters[i] &&
+                 voter->paused_until <= world->now && sim_reaches(voter, node);
     }
     return there * 2 > status.voter_count;
 }
@@ -555,17 +482,14 @@ static void end(sim_World *world)
 {
     for (uint32_t i = 0; world->kept && i < world->count; i++) {
         Seat *seat = (Seat *)world->kept + i;
-        if (seat->member)
+        if (seat->voter.member)
             stop(world, &world->nodes[i]);
-        drop(&seat->log);
-        while (seat->old_count)
-            drop(&seat->old[--seat->old_count].log);
+        drop_logs(seat);
         free(seat->old);
         free(seat->writes);
-        free(seat->wishes);
     }
     free(world->kept);
 }
 
 const sim_Keeper sim_consensus = {"a consensus group for each region", begin, start, stop, wish,
-                                  happen, settle_wishes, leader, has_majority, end};
+                                  happen, settle_wishes, leader, has_majority, flip_bit, end};

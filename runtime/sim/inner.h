@@ -54,6 +54,9 @@ typedef struct sim_Keeper {
     sim_Node *(*leader)(sim_World *world, uint32_t region);
     /* Whether the region's log can be written now and this node can reach the writers. */
     bool (*writes)(sim_World *world, const sim_Node *node);
+    /* Flips a random bit in the log of a node that does not run. Returns false if it has no log.
+       NULL if nodes have no disks. */
+    bool (*flip_bit)(sim_World *world, const sim_Node *node);
     void (*end)(sim_World *world);
 } sim_Keeper;
 
@@ -156,7 +159,7 @@ void sim_after(sim_World *world, sim_Node *node, bool good);
 /* Sends bytes through the simulated network, which may lose or duplicate them. */
 void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,
               dol_String bytes);
-bool sim_reaches(const sim_Node *a, const sim_Node *b);
+bool sim_reaches(const sim_Node *a, const sim_Node *b); /* in both directions */
 sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
 
 /* Finds the first voters of a region, as one of its nodes reports them, and returns their

@@ -48,14 +48,22 @@ sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to)
     return time;
 }
 
+/* Returns the partition that stops frames of a node in this direction, or NULL. */
+static sim_Fault *cut_at(sim_World *world, const sim_Node *node, sim_Direction direction)
+{
+    sim_Fault *cut = node->side ? &world->faults[node->side] : NULL;
+    return cut && (cut->strength == SIM_BOTH_WAYS || cut->strength == direction) ? cut : NULL;
+}
+
 /* Whether a frame is lost on its way. Counts the effect of the fault that causes this. */
 static bool loses(sim_World *world, const sim_Node *from, const sim_Node *to)
 {
     sim_Fault *drop = sim_suffers(world, KIND(DropPackets), from, to);
     sim_Fault *full = sim_suffers(world, KIND(SaturateBandwidth), from, to);
-    if (!sim_reaches(from, to)) {
-        uint32_t cut = from->side ? from->side : to->side;
-        world->faults[cut].effects++;
+    sim_Fault *cut = cut_at(world, from, SIM_OUTGOING);
+    cut = cut ? cut : cut_at(world, to, SIM_INCOMING);
+    if (cut && !sim_reaches(from, to)) {
+        cut->effects++;
         return true;
     }
     if (drop && happens(world, drop->strength)) {

@@ -38,6 +38,10 @@ typedef struct sim_Plan {
 typedef enr_chaos_ChaosAction_action_type sim_FaultKind;
 enum { SIM_FAULT_KINDS = enr_chaos_ChaosAction_action_type_ColludeNodes + 1 };
 
+/* The strength of PartitionNetwork: which frames of the affected nodes are lost. The order is that
+   of DIRECTIONS in specs/enr/chaos.dol. */
+typedef enum sim_Direction { SIM_BOTH_WAYS, SIM_INCOMING, SIM_OUTGOING } sim_Direction;
+
 typedef struct sim_Random {
     uint64_t state;
 } sim_Random;
@@ -58,7 +62,7 @@ typedef struct sim_Node {
     char name[16];
     uint32_t region; /* regions are counted in the order in which they began */
     uint32_t index;
-    uint32_t side;         /* frames are delivered only between nodes of the same side */
+    uint32_t side;         /* the partition that cuts it off, or 0 */
     uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
     sim_Time paused_until; /* it does not react to events before then */
     sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
@@ -121,8 +125,9 @@ const sim_Plan *sim_plan(const sim_World *world);
 bool sim_lives(const sim_Node *node);
 
 /* Starts a fault at these nodes and returns its number. The meaning of `strength` and `variance`
-   depends on the kind: milliseconds, parts per million, or credits. `until` is the time at which
-   the caller will end the fault with sim_heal, or SIM_NEVER. */
+   depends on the kind: milliseconds, parts per million, credits, a sim_Direction, or for KillNode
+   the number of bits that flip in the node's log. `until` is the time at which the caller will end
+   the fault with sim_heal, or SIM_NEVER. Killed nodes start again when their fault ends. */
 uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
                     uint64_t strength, uint64_t variance, sim_Time until);
 void sim_heal(sim_World *world, uint32_t fault);

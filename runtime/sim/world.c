@@ -275,10 +275,12 @@ void sim_start(sim_World *world, sim_Node *node)
 {
     if (node->mesh)
         return;
-    if (begin(world, node))
+    if (begin(world, node)) {
         world->keeper->start(world, node);
-    else if (mesh_starved(world->core))
+    } else if (mesh_starved(world->core)) {
+        node->reboots = true;
         reboot_later(world, node);
+    }
 }
 
 /* ---- beginning and end ---- */

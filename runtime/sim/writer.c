@@ -240,4 +240,4 @@ static void end(sim_World *world)
 }
 
 const sim_Keeper sim_writer = {"one writer for each region", begin, start, stop, wish, happen,
-                               settle, leader, has_writer, end};
+                               settle, leader, has_writer, NULL, end};

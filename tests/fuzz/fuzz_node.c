@@ -137,7 +137,9 @@ static void take_stream(const uint8_t *data, size_t size)
         abort();
     crypto_sign_keypair(me.key, me.secret);
     node_Listener listener = {NULL, &loop, &me, on_ready, on_message, on_closed, 0, NULL, &carrier};
-    node_carried(&listener, other, 1, true, (const uint8_t *)"ENR\1", 4);
+    node_carried(&listener, other, 1, true, (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
+    if (!listener.streams)
+        abort(); /* the greeting is out of date, so the input would reach no parser */
     node_carried(&listener, other, 1, true, data, part);
     node_carried(&listener, other, 1, true, data + part, size - part);
     node_hang_up_all(&listener);

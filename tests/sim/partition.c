@@ -1,5 +1,5 @@
-/* Payments while the network is cut in two. The simulator records who has bought what, and compares
-   that with the books. SEEDS=1000 runs more networks. */
+/* Payments while the network is cut in two, and while voters lose their logs. The simulator records
+   who has bought what, and compares that with the books. SEEDS=1000 runs more networks. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,6 +11,7 @@
 #include "sim/sim.h"
 
 #define CUT enr_chaos_ChaosAction_action_type_PartitionNetwork
+#define KILL enr_chaos_ChaosAction_action_type_KillNode
 enum { NODES = 24, SAVING = 80 * SIM_SECOND, SEEDS = 4 };
 
 static uint64_t seeds(void)
@@ -114,9 +115,147 @@ static void test_rights(void **state)
     assert_true(paid > 2 * refused);
 }
 
+/* ---- cuts in one direction ---- */
+
+/* Returns the index of the latest entry in the books of a node, or 0 if it keeps none. */
+static uint64_t applied(const sim_Node *node)
+{
+    const mesh_node_Node *state = mesh_state(node->mesh);
+    return state->books.some ? state->books.value.applied : 0;
+}
+
+static uint32_t nexus_of(sim_World *world, uint32_t region)
+{
+    assert_non_null(sim_leader(world, region));
+    return sim_leader(world, region)->index;
+}
+
+/* Returns a running voter of region 1 that does not lead it, after skipping some. */
+static uint32_t follower(sim_World *world, uint32_t skipped)
+{
+    const sim_Node *nexus = sim_node(world, nexus_of(world, 1));
+    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
+    for (uint32_t i = 0; i < voters->len; i++) {
+        const sim_Node *voter = sim_find(world, voters->data[i].value);
+        if (voter != nexus && sim_lives(voter) && !skipped--)
+            return voter->index;
+    }
+    fail();
+    return 0;
+}
+
+/* A voter that nobody hears still reads the log, and one that hears nobody does not. */
+static void test_directions(void **state)
+{
+    (void)state;
+    for (sim_Direction way = SIM_BOTH_WAYS; way <= SIM_OUTGOING; way++) {
+        sim_World *world = begin(1);
+        sim_run(world, 30 * SIM_SECOND);
+        uint32_t voter = follower(world, 0);
+        uint32_t fault = sim_strike(world, CUT, &voter, 1, way, 0, SIM_NEVER);
+        sim_run(world, sim_now(world) + 50 * SIM_MS); /* frames that were on their way */
+        uint64_t before = applied(sim_node(world, voter));
+        run_and_audit(world, 5 * SIM_SECOND);
+        assert_true(sim_effects(world, fault) > 0);
+        assert_int_equal(applied(sim_node(world, voter)) > before, way == SIM_OUTGOING);
+        sim_free(world);
+    }
+}
+
+/* A nexus that cannot hear or cannot speak is replaced, and all other nodes go on buying. */
+static void test_one_way(void **state)
+{
+    (void)state;
+    for (sim_Direction way = SIM_INCOMING; way <= SIM_OUTGOING; way++) {
+        uint64_t done = 0, failed = 0;
+        for (uint64_t seed = 1; seed <= seeds(); seed++) {
+            sim_World *world = begin(seed);
+            sim_run(world, 30 * SIM_SECOND);
+            uint32_t nexus = nexus_of(world, 1);
+            uint32_t fault = sim_strike(world, CUT, &nexus, 1, way, 0, SIM_NEVER);
+            run_and_audit(world, 8 * SIM_SECOND);
+            assert_int_not_equal(nexus_of(world, 1), nexus);
+            run_and_audit(world, 80 * SIM_SECOND);
+            done += sim_traffic(world, false)->inside_done;
+            failed += sim_traffic(world, false)->inside_failed;
+            sim_heal(world, fault);
+            run_and_audit(world, 30 * SIM_SECOND);
+            sim_free(world);
+        }
+        print_message("%lu paid, %lu failed\n", (unsigned long)done, (unsigned long)failed);
+        assert_true(done > 300 * seeds());
+        assert_true(failed * 200 <= done + failed);
+    }
+}
+
+/* ---- damaged logs ---- */
+
+/* Restarts a voter with a flipped bit in its log. */
+static void damage(sim_World *world, uint32_t voter)
+{
+    sim_circulating(world); /* it may have read more than all others */
+    uint32_t fault = sim_strike(world, KILL, &voter, 1, 1, 0, SIM_NEVER);
+    assert_int_equal(sim_effects(world, fault), 1);
+    sim_heal(world, fault);
+    assert_int_equal(applied(sim_node(world, voter)), 0);
+}
+
+/* Returns whether region 1 writes entries in the next twenty seconds. */
+static bool writes(sim_World *world, uint32_t witness)
+{
+    uint64_t before = applied(sim_node(world, witness));
+    run_and_audit(world, 20 * SIM_SECOND);
+    return applied(sim_node(world, witness)) > before;
+}
+
+/* Two of five voters lose their logs, one of them again while it is being replaced. Afterwards the
+   region survives the death of two others, so both must be voters again. */
+static void test_damage(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= seeds(); seed++) {
+        sim_World *world = begin(seed);
+        run_and_audit(world, 30 * SIM_SECOND);
+        uint32_t first = follower(world, 0), second = follower(world, 1);
+        uint32_t others[2] = {follower(world, 2), nexus_of(world, 1)};
+        damage(world, first);
+        damage(world, second);
+        while (!applied(sim_node(world, first))) {
+            assert_true(sim_now(world) < 40 * SIM_SECOND);
+            sim_run(world, sim_now(world) + 10 * SIM_MS);
+        }
+        sim_run(world, sim_now(world) + 10 * SIM_MS); /* until the disk has the books */
+        damage(world, first);
+        run_and_audit(world, 10 * SIM_SECOND);
+        sim_strike(world, KILL, others, 2, 0, 0, SIM_NEVER);
+        sim_run(world, sim_now(world) + 5 * SIM_SECOND);
+        assert_true(writes(world, first));
+        sim_free(world);
+    }
+}
+
+/* Three of five voters lose their logs at once. They may have been the only ones who knew of a
+   payment, so the other two must not go on. */
+static void test_too_much_damage(void **state)
+{
+    (void)state;
+    sim_World *world = begin(1);
+    run_and_audit(world, 30 * SIM_SECOND);
+    uint32_t voters[] = {follower(world, 0), follower(world, 1), nexus_of(world, 1)};
+    uint32_t witness = follower(world, 2);
+    for (size_t i = 0; i < DOL_COUNT(voters); i++)
+        damage(world, voters[i]);
+    run_and_audit(world, SIM_SECOND);
+    assert_false(writes(world, witness));
+    assert_false(sim_can_write(world, sim_node(world, witness)));
+    sim_free(world);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_halves),
-                                       cmocka_unit_test(test_rights)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_halves),     cmocka_unit_test(test_rights),
+        cmocka_unit_test(test_directions), cmocka_unit_test(test_one_way),
+        cmocka_unit_test(test_damage),     cmocka_unit_test(test_too_much_damage)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,279 @@
+#include "mesh/voter.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    HEARTBEAT = 3, ELECTION = 10, /* ticks */
+    IDLE = 10                     /* the clock of an idle group is slower by this factor */
+};
+
+/* Lengths of time, in ms. */
+enum {
+    TICK = 100,
+    SHUN = 4000,       /* long enough for the others to elect another leader */
+    FORGOTTEN = 10000, /* a leader that has been silent for so long is forgotten */
+    /* How long a voter objects to an entry before it wants another leader. It may have missed the
+       latest news, and a leader repeats what was not confirmed several times a second. */
+    INSISTS = 2000,
+    REVIEW = 1000, /* between two steps of a change of voters */
+    /* A nexus repeats its wish for other voters every five seconds. Otherwise it has changed its
+       mind, for example because a lost voter is back. */
+    WANTED = 7000
+};
+
+typedef struct mesh_Wish {
+    struct mesh_Wish *next;
+    mesh_wire_Wish_tag tag;
+    size_t count;     /* of the ids; for Write, of the bytes */
+    uint64_t about[]; /* the ids of the members that it names; for Write, the bytes of the entry */
+} mesh_Wish;
+
+static ConsensusBytes bytes_of(dol_String text)
+{
+    return (ConsensusBytes){(const uint8_t *)text.data, text.len};
+}
+
+/* ---- beginning and end ---- */
+
+static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
+{
+    const mesh_Voter *voter = user;
+    return !voter->driver->objects(voter->user, ticks * TICK,
+                                   (dol_String){(const char *)entry.data, entry.size});
+}
+
+ConsensusAnswer mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
+                                 const mesh_VoterStart *start, uint64_t now)
+{
+    const ConsensusOptions options = {
+        .group = start->group, .id = start->id, .seed = start->seed, .heartbeat_ticks = HEARTBEAT,
+        .election_ticks = ELECTION, .idle_factor = IDLE, .message_bytes = driver->message_bytes,
+        .accepts = accepts, .user = voter};
+    assert(!voter->member);
+    *voter = (mesh_Voter){.driver = driver, .user = user, .ticked = now, .heard = now,
+                          .last_wish = &voter->wishes};
+    if (start->log.size)
+        return consensus_open(&options, start->log, &voter->member);
+    return consensus_new(&options, start->founders, start->founder_count, bytes_of(start->books),
+                         &voter->member);
+}
+
+/* Removes the earliest wish and returns it, or NULL. The caller frees it. */
+static mesh_Wish *take_wish(mesh_Voter *voter)
+{
+    mesh_Wish *wish = voter->wishes;
+    if (wish)
+        voter->wishes = wish->next;
+    if (!voter->wishes)
+        voter->last_wish = &voter->wishes;
+    return wish;
+}
+
+void mesh_voter_end(mesh_Voter *voter)
+{
+    consensus_free(voter->member);
+    while (voter->wishes)
+        free(take_wish(voter));
+    free(voter->wanted);
+    *voter = (mesh_Voter){0};
+}
+
+/* ---- wishes ---- */
+
+/* Finds the nodes that a wish names, and returns their number. */
+static size_t nodes_in(const mesh_wire_Wish *wish, const enr_types_NodeId **nodes)
+{
+    switch (wish->tag) {
+    case mesh_wire_Wish_HandOver: *nodes = &wish->as.HandOver; return 1;
+    case mesh_wire_Wish_Shun: *nodes = &wish->as.Shun; return 1;
+    case mesh_wire_Wish_Suspect: *nodes = &wish->as.Suspect; return 1;
+    case mesh_wire_Wish_Voters: *nodes = wish->as.Voters.data; return wish->as.Voters.len;
+    default: *nodes = NULL; return 0;
+    }
+}
+
+void mesh_voter_wish(mesh_Voter *voter, const mesh_wire_Wish *what, dol_String entry)
+{
+    const enr_types_NodeId *nodes;
+    size_t count = nodes_in(what, &nodes);
+    assert(!count || !entry.len);
+    mesh_Wish *wish =
+        voter->member ? malloc(sizeof *wish + count * sizeof *wish->about + entry.len) : NULL;
+    if (!wish)
+        return;
+    *wish = (mesh_Wish){.tag = what->tag, .count = count + entry.len};
+    for (size_t i = 0; i < count; i++)
+        wish->about[i] = voter->driver->id_of(voter->user, nodes[i].value);
+    if (entry.len)
+        memcpy(wish->about, entry.data, entry.len);
+    *voter->last_wish = wish;
+    voter->last_wish = &wish->next;
+}
+
+static void shun(mesh_Voter *voter, uint64_t now, uint64_t id)
+{
+    voter->shunned = id;
+    voter->shunned_until = now + SHUN;
+}
+
+/* Takes ownership of the wish. If the member refuses it, the node will ask again. */
+static void fulfil(mesh_Voter *voter, uint64_t now, mesh_Wish *wish)
+{
+    Consensus *member = voter->member;
+    switch (wish->tag) {
+    case mesh_wire_Wish_Write: consensus_propose(member, wish->about, wish->count, NULL); break;
+    case mesh_wire_Wish_HandOver: consensus_hand_over(member, wish->about[0]); break;
+    case mesh_wire_Wish_Suspect: consensus_suspect(member, wish->about[0]); break;
+    case mesh_wire_Wish_Shun: shun(voter, now, wish->about[0]); break;
+    case mesh_wire_Wish_Leave: voter->left = true; break;
+    case mesh_wire_Wish_Found: break; /* the driver begins another voter for that */
+    case mesh_wire_Wish_Voters:
+        free(voter->wanted);
+        voter->wanted = wish;
+        voter->wanted_until = now + WANTED;
+        voter->review = now;
+        return;
+    }
+    free(wish);
+}
+
+/* ---- changes of voters ---- */
+
+/* Stores the ids that the nodes of these members have now, and returns their number. */
+static size_t present_ids(const mesh_Voter *voter, const uint64_t *ids, size_t count,
+                          uint64_t present[CONSENSUS_MAX_MEMBERS])
+{
+    const mesh_VoterDriver *driver = voter->driver;
+    size_t found = 0;
+    for (size_t i = 0; i < count && found < CONSENSUS_MAX_MEMBERS; i++) {
+        if (!ids[i])
+            continue;
+        dol_String name = driver->name_of(voter->user, ids[i]);
+        uint64_t id = driver->id_of(voter->user, name);
+        if (id && id != ids[i] && !voter->changing && driver->renews)
+            driver->renews(voter->user, name);
+        present[found++] = id ? id : ids[i];
+    }
+    return found;
+}
+
+/* As a leader, makes the next step towards the voters that the group should have. These are
+   determined anew for each step, because a node can lose its log again in between. */
+static void review_voters(mesh_Voter *voter, uint64_t now)
+{
+    ConsensusStatus status;
+    uint64_t ids[CONSENSUS_MAX_MEMBERS];
+    consensus_status(voter->member, &status);
+    voter->review = now + REVIEW;
+    if (status.role != CONSENSUS_LEADER) {
+        voter->changing = false;
+        voter->wanted_until = 0;
+        return;
+    }
+    size_t count = now < voter->wanted_until
+                       ? present_ids(voter, voter->wanted->about, voter->wanted->count, ids)
+                       : present_ids(voter, status.voters, status.voter_count, ids);
+    bool same = count == status.voter_count && !memcmp(ids, status.voters, count * sizeof *ids);
+    if (!same || status.learner_count || voter->changing)
+        voter->changing = consensus_members(voter->member, ids, count, NULL, 0) != CONSENSUS_OK;
+}
+
+/* ---- events ---- */
+
+static void let_time_pass(mesh_Voter *voter, uint64_t now)
+{
+    assert(voter->member && now >= voter->ticked);
+    uint64_t ticks = (now - voter->ticked) / TICK;
+    voter->ticked += ticks * TICK;
+    if (ticks)
+        consensus_tick(voter->member, ticks);
+}
+
+mesh_Heard mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
+                              ConsensusBytes message)
+{
+    let_time_pass(voter, now);
+    if (voter->left || (sender == voter->shunned && now < voter->shunned_until))
+        return MESH_HEARD;
+    voter->heard = now;
+    ConsensusAnswer answer = consensus_step(voter->member, sender, message.data, message.size);
+    if (answer != CONSENSUS_OBJECTION)
+        return answer == CONSENSUS_BAD_MESSAGE ? MESH_MALFORMED : MESH_HEARD;
+    if (now - voter->objected > INSISTS)
+        voter->objecting = now;
+    voter->objected = now;
+    if (now - voter->objecting < INSISTS)
+        return MESH_HEARD;
+    shun(voter, now, sender);
+    return MESH_OPPOSED;
+}
+
+/* Tells the node if the leader, the term or the voters have changed. */
+static void tell_leader(mesh_Voter *voter, uint64_t now, const ConsensusStatus *status)
+{
+    const mesh_VoterDriver *driver = voter->driver;
+    /* A node that hears nothing may no longer belong to the group. */
+    bool forgotten = status->role != CONSENSUS_LEADER && now - voter->heard > FORGOTTEN;
+    uint64_t leader = forgotten ? 0 : status->leader, hash = 0;
+    for (size_t i = 0; i < status->voter_count; i++)
+        hash = (hash + status->voters[i]) * UINT64_C(0x9e3779b97f4a7c15);
+    if (leader == voter->leader && status->term == voter->term && hash == voter->voters)
+        return;
+    dol_String names[CONSENSUS_MAX_MEMBERS];
+    uint32_t count = 0;
+    for (; count < status->voter_count && count < CONSENSUS_MAX_MEMBERS; count++)
+        names[count] = driver->name_of(voter->user, status->voters[count]);
+    dol_String name = leader ? driver->name_of(voter->user, leader) : dol_str("");
+    bool changed = leader != voter->leader;
+    voter->leader = leader;
+    voter->term = status->term;
+    voter->voters = hash;
+    if (!driver->leader(voter->user, name, changed, status->term, names, count))
+        voter->term = 0; /* so that the next call tells the node again */
+}
+
+/* Replaces old entries of the log by a snapshot of the books, if there are many or large ones.
+   Returns whether it has done so. */
+static bool compact(mesh_Voter *voter, mesh_Node *node, const ConsensusStatus *status)
+{
+    const mesh_VoterDriver *driver = voter->driver;
+    bool many = status->entries >= driver->most_entries + driver->kept_entries;
+    if (!voter->added || (!many && voter->added < driver->most_bytes))
+        return false;
+    voter->added = 0;
+    dol_String books = mesh_books(node);
+    return books.len && consensus_compact(voter->member, status->applied, bytes_of(books),
+                                          driver->kept_entries) == CONSENSUS_OK;
+}
+
+bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now)
+{
+    const ConsensusWork *work;
+    ConsensusStatus status;
+    let_time_pass(voter, now);
+    if (now >= voter->review)
+        review_voters(voter, now);
+    while (!voter->left && (work = consensus_work(voter->member)) != NULL) {
+        for (size_t i = 0; i < work->committed_count; i++)
+            voter->added += work->committed[i].bytes.size;
+        voter->left = !voter->driver->work(voter->user, work);
+    }
+    if (voter->left)
+        return false;
+    consensus_status(voter->member, &status);
+    tell_leader(voter, now, &status);
+    if (!voter->wishes)
+        return compact(voter, node, &status);
+    while (voter->wishes)
+        fulfil(voter, now, take_wish(voter));
+    return true;
+}
+
+uint64_t mesh_voter_due(const mesh_Voter *voter)
+{
+    uint64_t quiet = consensus_quiet(voter->member);
+    uint64_t due = voter->ticked + (quiet < FORGOTTEN / TICK ? quiet * TICK : FORGOTTEN);
+    return voter->changing && voter->review < due ? voter->review : due;
+}

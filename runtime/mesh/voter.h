@@ -1,0 +1,94 @@
+/* voter: connects a compiled node with its member of the region's consensus group.
+
+   A voter carries out the wishes of the node, tells it who leads, and replaces members that have
+   lost their logs. The simulator and the real node both use it, so simulations test the decisions
+   that real nodes make. Drivers supply only the network, the disk and the names of members.
+
+   Times are milliseconds of a clock that never goes back. */
+#ifndef MESH_VOTER_H
+#define MESH_VOTER_H
+
+#include "consensus/consensus.h"
+#include "mesh/mesh.h"
+
+typedef struct mesh_VoterDriver {
+    /* Returns the id that a node has in the group now, or 0 if the node is unknown. A node gets a
+       new id when it has lost its log. */
+    uint64_t (*id_of)(void *user, dol_String name);
+    /* Returns the name of the node that has this id, or has had it. */
+    dol_String (*name_of)(void *user, uint64_t id);
+    /* Returns what mesh_objects says about an entry. */
+    bool (*objects)(void *user, uint64_t doubted, dol_String entry);
+    /* Sends, applies and stores, as consensus.h describes. Returns false if the node cannot go on
+       voting. */
+    bool (*work)(void *user, const ConsensusWork *work);
+    /* Passes the arguments to mesh_leader and returns its result. `changed` is false if the leader
+       is the same as in the previous call. */
+    bool (*leader)(void *user, dol_String leader, bool changed, uint64_t term,
+                   const dol_String *voters, uint32_t count);
+    /* Reports that a leader begins to replace the member of a node that has lost its log. It may be
+       NULL. */
+    void (*renews)(void *user, dol_String name);
+    uint32_t message_bytes; /* see ConsensusOptions */
+    /* A snapshot replaces the log when it has grown by so many entries or bytes. The latest
+       `kept_entries` stay in it. */
+    uint64_t most_entries, most_bytes, kept_entries;
+} mesh_VoterDriver;
+
+/* Drivers may read the first three fields. All zeros is a voter that does not run. A voter that runs
+   must stay at its address. */
+typedef struct mesh_Voter {
+    Consensus *member; /* NULL while it does not run */
+    bool left;         /* the node no longer votes, so the driver should end the voter */
+    struct mesh_Wish *wishes; /* those that wait for mesh_voter_work, or NULL */
+
+    const mesh_VoterDriver *driver;
+    void *user;
+    uint64_t ticked; /* the time up to which the member has received ticks */
+    uint64_t heard;  /* the time of the latest message from the group */
+    uint64_t added;  /* bytes of the entries since the latest snapshot */
+    uint64_t leader, term, voters;   /* what the node was last told; `voters` is a hash */
+    uint64_t shunned, shunned_until; /* a member whose messages are ignored */
+    uint64_t objecting, objected;    /* when it first and last objected to an entry */
+    struct mesh_Wish **last_wish;
+    struct mesh_Wish *wanted; /* the latest wish for other voters, or NULL */
+    uint64_t wanted_until;
+    uint64_t review; /* when a leader next compares its voters with those that it should have */
+    bool changing;   /* at the latest review they differed */
+} mesh_Voter;
+
+/* How a member begins: from its stored log, or without one as consensus_new describes. */
+typedef struct mesh_VoterStart {
+    uint64_t group, id, seed; /* see ConsensusOptions */
+    ConsensusBytes log;
+    const uint64_t *founders;
+    size_t founder_count;
+    dol_String books;
+} mesh_VoterStart;
+
+/* Starts a voter that does not run. `driver` must outlive it; its functions receive `user`. */
+ConsensusAnswer mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
+                                 const mesh_VoterStart *start, uint64_t now);
+void mesh_voter_end(mesh_Voter *voter); /* it need not run */
+
+/* Keeps a wish for the next mesh_voter_work. It may be called from the effect `propose`. If the
+   voter does not run or has no memory, the wish is dropped: nodes repeat their wishes. */
+void mesh_voter_wish(mesh_Voter *voter, const mesh_wire_Wish *wish, dol_String entry);
+
+/* The remaining functions need a voter that runs. */
+
+typedef enum mesh_Heard {
+    MESH_HEARD,
+    MESH_MALFORMED,
+    MESH_OPPOSED /* the sender insists on an entry that cannot be true, and is ignored from now */
+} mesh_Heard;
+
+/* Processes a message of the group. The driver must have authenticated the sender. */
+mesh_Heard mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
+                              ConsensusBytes message);
+/* Does what is due. Call it after each event, and again until it returns false. */
+bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now);
+/* Returns the time at which mesh_voter_work must be called if nothing else happens. */
+uint64_t mesh_voter_due(const mesh_Voter *voter);
+
+#endif
