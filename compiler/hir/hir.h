@@ -184,7 +184,8 @@ struct HExpr {
         struct { uint32_t case_; SLICE(HExpr *) args; } make; /* RECORD (0), VARIANT, LIST, MAP */
         struct { HExpr *operand; uint32_t case_; } is;
         struct { HFunc *fn; SLICE(HExpr *) captures; } closure;
-        struct { HExpr *operand; } copy;
+        struct { HExpr *operand; bool shares; } copy; /* shares: a back end need not copy; set by
+                                                         the pass "share" */
     };
 };
 

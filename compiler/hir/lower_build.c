@@ -574,7 +574,7 @@ static void side_place(Fn *fn, HBlock *b, Side *s, HLocal *l, Span at)
     fn_splice(fn, &s->block);
     fn->dead |= s->dead;
     if (l)
-        fn_set_local(fn, l, s->value, at);
+        fn_set_local(fn, l, hx_own(fn, s->value), at);
     fn_leave(fn, outer);
 }
 

@@ -39,7 +39,7 @@ static void note_sets(void *user, HBlock *b)
     Copies *c = user;
     for (uint32_t i = 0; i < b->stmts.len; i++) {
         HStmt *s = b->stmts.data[i];
-        if (s->kind == HS_SET && !hir_is_fresh(s->set.value)) {
+        if (s->kind == HS_SET && s->set.value->type->has_heap && !hir_is_fresh(s->set.value)) {
             HLocal *root = hir_true_root(s->set.place, c->alias_of);
             if (root)
                 c->owned[root->index] = false;
@@ -83,6 +83,8 @@ static bool is_last_use(Copies *c, const HExpr *place)
     if (!root || root->kind != HL_VAR || !c->owned[root->index] || !c->has_let[root->index])
         return false;
     if (family_uses(c, c->stmt, root) != c->seen[root->index] + 1)
+        return false;
+    if (hir_stmt_changes(c->stmt, place, c->alias_of)) /* as in f(mut xs, [xs]) */
         return false;
     if (c->stmt->kind == HS_RETURN)
         return true;

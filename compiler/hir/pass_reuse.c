@@ -177,7 +177,7 @@ static void look(void *user, HExpr **slot)
         s->found |= e->make.args.len > 0;
     else if (e->kind == HX_CLOSURE)
         s->found |= e->closure.captures.len > 0;
-    else if (e->kind == HX_COPY || e->kind == HX_CALL_VALUE)
+    else if ((e->kind == HX_COPY && !e->copy.shares) || e->kind == HX_CALL_VALUE)
         s->found = true;
     else if (e->kind == HX_CALL_HOST)
         s->found |= hir_points(e->type);

@@ -1,7 +1,7 @@
 /* Makes the order of evaluation explicit. Afterwards at most one operand of an expression may trap
    or have an effect, and no other operand reads what it may change. Earlier operands are stored in
    variables. If a branch of `and`, `or` or a choice needs that, the expression becomes
-   statements. */
+   statements. A by-value argument is copied if the call can change it through a REF argument. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -15,6 +15,8 @@ typedef struct Sequence {
     HBlock *out;     /* where statements go */
     Map names;       /* Sym -> how often used; empty until one is needed */
     uint32_t temps;
+    HExpr **alias_of; /* of the locals that the function had before this pass */
+    bool copies;      /* a COPY was added */
 } Sequence;
 
 static HExpr *sequence(Sequence *s, HExpr *e);
@@ -72,13 +74,18 @@ static HExpr *read_of(Sequence *s, HLocal *l, Span at)
     return e;
 }
 
+static HExpr *copy_of(Sequence *s, HExpr *e)
+{
+    HExpr *copy = hir_expr(s->p, HX_COPY, e->type, e->span);
+    copy->copy.operand = e;
+    s->copies = true;
+    return copy;
+}
+
 static HExpr *keep(Sequence *s, HExpr *e, const char *name)
 {
-    if (e->type->has_heap && !hir_is_fresh(e)) {
-        HExpr *copy = hir_expr(s->p, HX_COPY, e->type, e->span);
-        copy->copy.operand = e;
-        e = copy;
-    }
+    if (e->type->has_heap && !hir_is_fresh(e))
+        e = copy_of(s, e);
     HLocal *l = hir_local(s->p, s->f, HL_VAR, fresh_name(s, name), e->type, e->span);
     l->made = true;
     emit_let(s, l, e, e->span);
@@ -194,11 +201,45 @@ static void settle(Sequence *s, const HExpr *e, Operands *o, const Operands *pla
         *o->slots.data[last] = keep(s, *o->slots.data[last], role(e, last));
 }
 
+typedef struct Overlap {
+    HExpr *const *alias_of;
+    const Operands *places;
+    bool found;
+} Overlap;
+
+/* Finds out whether a value may share a list, map or set with one of the places. */
+static void find_overlap(void *user, HExpr **value)
+{
+    Overlap *o = user;
+    if (!(*value)->type->has_heap || hir_is_fresh(*value))
+        return;
+    if (!hir_is_place(*value))
+        hir_operands(*value, find_overlap, o);
+    else
+        for (uint32_t i = 0; i < o->places->slots.len; i++)
+            o->found |= hir_overlap(*value, *o->places->slots.data[i], o->alias_of);
+}
+
+/* In f(xs, mut xs), the first parameter must keep its value while f changes the second. */
+static void separate_arguments(Sequence *s, const Operands *o, const Operands *places)
+{
+    for (uint32_t i = 0; i < o->slots.len && places->slots.len; i++) {
+        HExpr **slot = o->slots.data[i];
+        Overlap overlap = {s->alias_of, places, false};
+        if (!has_slot(places, slot))
+            find_overlap(&overlap, slot);
+        if (overlap.found)
+            *slot = copy_of(s, *slot);
+    }
+}
+
 static void sequence_operands(Sequence *s, HExpr *e)
 {
     Operands o = {.a = s->p->arena}, places = {.a = s->p->arena};
     hir_operands(e, add_slot, &o);
     hir_changed_operands(e, mark_place, &places);
+    if (e->kind != HX_PRIM) /* lowering has copied what a primitive stores */
+        separate_arguments(s, &o, &places);
     o.effects = ARENA_ARRAY(o.a, uint32_t, o.slots.len + 1);
     for (uint32_t i = 0; i < o.slots.len; i++) {
         uint32_t mark = s->out->stmts.len;
@@ -367,6 +408,7 @@ static void sequence_block(void *user, HBlock *b)
 
 bool pass_sequence(HProgram *p)
 {
+    bool more_effects = false;
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         Sequence s = {.p = p, .f = p->funcs.data[i]};
         if (is_calm(s.f))
@@ -375,10 +417,12 @@ bool pass_sequence(HProgram *p)
         if (variables)
             hir_mark_mutable(s.f);
         s.f->one_return = false;
+        s.alias_of = hir_aliases(p, s.f);
         sequence_block(&s, &s.f->body);
         if (variables || s.temps)
             hir_mark_mutable(s.f);
+        more_effects |= s.copies && !(s.f->effects & HEFF_ALLOCS);
     }
     p->sequenced = true;
-    return true;
+    return !more_effects || pass_effects(p);
 }

@@ -14,6 +14,7 @@ const HPass hir_passes[] = {
     {"sequence", pass_sequence},
     {"dce", pass_dce},
     {"layout", pass_layout},
+    {"share", pass_share},
     {"reuse", pass_reuse},
     {NULL, NULL},
 };

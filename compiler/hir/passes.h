@@ -28,6 +28,9 @@ bool pass_sequence(HProgram *p);
 bool pass_dce(HProgram *p);
 /* Sorts functions into source order, and types before their by-value uses. Renumbers the ids. */
 bool pass_layout(HProgram *p);
+/* Marks the copies that need not be made, because neither they nor their originals change. No later
+   pass may move or rewrite expressions. */
+bool pass_share(HProgram *p);
 /* Finds the loops that should reuse memory, and what they change: see HReuse. */
 bool pass_reuse(HProgram *p);
 /* Returns what a loop changes, for the evaluator, which runs functions before the passes. */

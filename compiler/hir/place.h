@@ -22,7 +22,8 @@ HExpr **hir_aliases(HProgram *p, HFunc *f);
 /* Returns the local at the start of a place after following aliases. */
 HLocal *hir_true_root(const HExpr *place, HExpr *const *alias_of);
 /* Whether another argument of the same call, one with refs[i] set, is a `mut` argument that could
-   change the place of `arg`. The callee then needs a copy of `arg`. */
+   change the place of `arg`. The callee then needs a copy of its bytes. Lists in it have been
+   copied by the pass "sequence". */
 bool hir_argument_changes(const HExpr *arg, HExpr *const *args, uint32_t n, const bool *refs,
                           HExpr *const *alias_of);
 

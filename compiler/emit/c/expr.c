@@ -736,7 +736,7 @@ static void global(Fn *fn, const HExpr *e)
 static void copy(Fn *fn, const HExpr *e, int level)
 {
     /* Strings and captured values never change. */
-    if (!c_info(fn->g, e->type)->points || e->type->kind == HT_STRING ||
+    if (e->copy.shares || !c_info(fn->g, e->type)->points || e->type->kind == HT_STRING ||
         e->type->kind == HT_FUN) {
         c_expr(fn, e->copy.operand, level);
         return;

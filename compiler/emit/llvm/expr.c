@@ -255,7 +255,7 @@ static void select_store(LFunc *f, LVal to, HExpr *e)
 static void copy(LFunc *f, LVal to, HExpr *e)
 {
     HTypeKind k = e->type->kind;
-    if (!ll_layout(f->g, e->type)->points || k == HT_STRING || k == HT_FUN) {
+    if (e->copy.shares || !ll_layout(f->g, e->type)->points || k == HT_STRING || k == HT_FUN) {
         ll_store(f, to, e->copy.operand); /* strings and captured values never change */
         return;
     }

@@ -352,7 +352,7 @@ static WExpr select_store(WFunc *f, WDest to, HExpr *e)
 static WExpr copy(WFunc *f, WDest to, HExpr *e)
 {
     WGen *g = f->g;
-    if (!wasm_layout(g, e->type)->points || e->type->kind == HT_STRING)
+    if (e->copy.shares || !wasm_layout(g, e->type)->points || e->type->kind == HT_STRING)
         return wasm_store(f, to, e->copy.operand);
     WExpr from = wasm_address(f, e->copy.operand, false);
     return RT(g, "dol_copy", g->b->TypeNone(), wasm_desc(g, e->type), from, wasm_dest(f, to));

@@ -263,11 +263,14 @@ class Declarations(Maker):
         records = [g for g in self.genes if g.form == "record"]
         t = self.pick([*records, kinds.list_of(self.type(1, kinds.has_json)),
                        kinds.map_of(self.key_type(), self.type(1, kinds.has_json))])
-        more = self.parameters(1)
+        restores = self.chance(0.3)  # this shows whether its second argument has changed, too
+        more = [Variable(self.name("v"), t)] if restores else self.parameters(1)
         name, v = self.name("f"), Variable(self.name("v"), t, mutable=True, owned=True)
         with self.inner(v, *more):
             rows = self.statements(3)
         rows = rows or [Stmt(f"{v.name} = ", self.source(t))]
+        if restores:
+            rows.append(Stmt(f"{v.name} = {more[0].name}"))
         f = Function(name, [t, more[0].type], kinds.UNIT)
         kept = []
         if is_form(t, "List", "Map") and self.chance(0.4):

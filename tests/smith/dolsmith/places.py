@@ -407,6 +407,8 @@ def broken_for_a_while(g, place):
 def given_to_changer(g, place):
     """Calls a function with a `mut` parameter."""
     f = g.pick(f for f in g.changers if f.params[0] == place.type)
+    if f.params[1:] == [place.type] and g.chance(0.7):
+        return [Stmt(f"{f.prefix}({place.text}, {place.text})")]
     more = [x for p in f.params[1:] for x in (", ", g.quiet(p))]
     return [Stmt(f"{f.prefix}({place.text}", *more, ")")]
 

@@ -229,6 +229,8 @@ def call_with_place(g, _):
     """Calls a function with a `mut` parameter."""
     f = g.pick(g.changers)
     v = g.pick(g.changeable(lambda v: v.type == f.params[0]))
+    if f.params[1:] == [v.type] and g.chance(0.7):
+        return [Stmt(f"{f.prefix}({v.name}, {v.name})")]
     with g.inner(frozen=(*g.scope.frozen, v.name)):
         return [Stmt(f"{f.prefix}({v.name}", *[x for p in f.params[1:] for x in (", ", g.expr(p))],
                      ")")]

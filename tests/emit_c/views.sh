@@ -1,0 +1,33 @@
+# RUN
+# Functions that only read a value do not copy it, even if it passes through Options, lists and maps.
+set -u
+cat >"$scratch/shelf.dol" <<'DOL'
+module shelf @ 1.0.0
+
+gene Book { has pages: List<UInt64> }
+gene Shelf {
+    has books: Map<String, Book>
+    has open: Option<Book>
+}
+
+fun length(pages: Option<List<UInt64>>) -> UInt64 {
+    pages.map(|p| p.len()).unwrap_or(0)
+}
+
+fun open_pages(shelf: Shelf) -> UInt64 {
+    let pages: Option<List<UInt64>> = shelf.open.map(|book| book.pages)
+    length(pages) + length(pages)
+}
+
+fun sizes(shelf: Shelf) -> UInt64 {
+    let all: List<Book> = shelf.books.values()
+    let by_size: Map<UInt64, Book> = all.map(|book| (book.pages.len(), book)).to_map()
+    by_size.len() + length(all.find(|book| book.pages.len() > 9).map(|book| book.pages))
+}
+DOL
+copies() {
+    dolc compile "$scratch/shelf.dol" --target c -o "$scratch/c" && grep -c '^ .*[^l]_copy(ctx' "$scratch/c/shelf.c"
+}
+[ "$(copies)" = 0 ] && echo "ok readers copy nothing" || echo "not ok readers copy nothing"
+echo 'fun all(shelf: Shelf) -> List<Book> { shelf.books.values() }' >>"$scratch/shelf.dol"
+[ "$(copies)" = 1 ] && echo "ok results are copies" || echo "not ok results are copies"
