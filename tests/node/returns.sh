@@ -1,0 +1,11 @@
+# RUN
+# WAITS
+# SLOW
+# NEEDS: ip nft dolc vde_switch wirefilter
+# A damaged log and one-way cuts on real processes. tests/sim/enr.sh simulates the same scenario.
+set -u
+enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
+ip netns add "r$$" 2>/dev/null || { echo "no right to make network namespaces"; exit 77; }
+ip netns del "r$$"
+TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
+    timeout 200 enr chaos --real "$srcdir/docs/examples/chaos/returns.dol"
