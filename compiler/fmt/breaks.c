@@ -51,23 +51,35 @@ static bool on_one_line(const Printer *p, uint32_t from, uint32_t to)
     return true;
 }
 
-/* A body stays on one line if it is on one line in the source and has at most one item. */
-static bool stays_inline(const Printer *p, uint32_t open)
+/* Whether a body has at most one item. An enumeration may have more. */
+static bool is_short(const Printer *p, uint32_t open)
 {
     const Token *data = p->t->data;
     uint32_t close = data[open].match, items = 0;
-    if (close == open + 1)
-        return !(data[close].flags & TF_COMMENT);
     for (uint32_t i = open + 1; i < close; i++) {
-        if (data[i].flags & TF_NEWLINE || data[i].kind == T_DOC || data[i].kind == T_SEMI)
+        if (data[i].kind == T_DOC || data[i].kind == T_SEMI)
             return false;
         items += (data[i].flags & TF_ITEM) != 0;
         if (is_opener(&data[i]))
             i = data[i].match;
     }
-    if (data[open].pkind != T_LB_ENUM && items > 1)
+    return data[open].pkind == T_LB_ENUM || items <= 1;
+}
+
+/* A body stays on one line if it is on one line in the source, and if it and all bodies in it are
+   short. */
+static bool stays_inline(const Printer *p, uint32_t open)
+{
+    const Token *data = p->t->data;
+    uint32_t close = data[open].match;
+    if (close == open + 1)
+        return !(data[close].flags & TF_COMMENT);
+    if (!on_one_line(p, open + 1, close) || has_comment(p, open + 1, close))
         return false;
-    return on_one_line(p, open + 1, close) && !has_comment(p, open + 1, close);
+    for (uint32_t i = open; i < close; i++)
+        if (fmt_is_body(&data[i]) && !is_short(p, i))
+            return false;
+    return true;
 }
 
 bool fmt_is_body(const Token *t)
