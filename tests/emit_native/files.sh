@@ -82,6 +82,12 @@ done >missing
 verdict "-g tells where variables are, and their types"
 cat missing
 
+dolc compile shop.dol --target native --triple i386-linux-gnu -o out/short.s &&
+    mv out/short.s short.s &&
+    dolc compile shop.dol --target native --triple i386-pc-linux-gnu -o out/short.s &&
+    cmp -s short.s out/short.s
+verdict "a triple without a vendor names the same system"
+
 dolc compile shop.dol --target native --triple sparc-sun-solaris -o out/none.o 2>message
 [ $? -eq 1 ] && grep -q "E0876.*'sparc-sun-solaris'" message && [ ! -e out/none.o ]
 verdict "a machine without native code is an error"

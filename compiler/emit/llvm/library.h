@@ -16,7 +16,7 @@
     F(ContextCreate) F(ContextDispose) F(CreateMemoryBufferWithMemoryRange) F(ParseIRInContext) \
     F(VerifyModule) F(DisposeModule) F(DisposeMessage) F(DisposeMemoryBuffer) F(GetBufferStart) \
     F(GetBufferSize) F(PrintModuleToString) \
-    F(WriteBitcodeToMemoryBuffer) F(GetTargetFromTriple) \
+    F(WriteBitcodeToMemoryBuffer) F(GetTargetFromTriple) F(NormalizeTargetTriple) \
     F(GetDefaultTargetTriple) F(CreateTargetMachine) F(DisposeTargetMachine) \
     F(TargetMachineEmitToMemoryBuffer) F(CreateTargetDataLayout) F(SetModuleDataLayout) \
     F(SetTarget) F(DisposeTargetData) F(CreatePassBuilderOptions) F(DisposePassBuilderOptions) \

@@ -36,9 +36,11 @@ bool ll_choose_machine(LGen *g)
         diag_add(diags(g), DIAG_NATIVE_NO_LLVM, (Span){0, 0}, why);
         return false;
     }
-    char *own = g->llvm->GetDefaultTargetTriple();
-    g->triple = g->options->triple ? g->options->triple
-                                   : arena_strndup(g->arena, own, strlen(own));
+    /* LLVM reads the parts of a triple by position. It would not see Linux in "i386-linux-gnu", and
+       so would not align the stack as C functions expect it there. */
+    char *own = g->options->triple ? g->llvm->NormalizeTargetTriple(g->options->triple)
+                                   : g->llvm->GetDefaultTargetTriple();
+    g->triple = arena_strndup(g->arena, own, strlen(own));
     g->llvm->DisposeMessage(own);
     for (size_t i = 0; i < sizeof machines / sizeof *machines; i++) {
         const struct Machine *m = &machines[i];
@@ -54,7 +56,8 @@ bool ll_choose_machine(LGen *g)
             return true;
         }
     }
-    diag_add(diags(g), DIAG_NATIVE_MACHINE, (Span){0, 0}, g->triple);
+    diag_add(diags(g), DIAG_NATIVE_MACHINE, (Span){0, 0},
+             g->options->triple ? g->options->triple : g->triple);
     return false;
 }
 
