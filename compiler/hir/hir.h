@@ -283,6 +283,7 @@ struct HFunc {
     HType *result;
     HBlock body;
     uint32_t effects;      /* HEFF_* */
+    uint64_t unchanged;    /* methods: bit i < 63 is set if field i of `this` never changes */
     bool is_pub, is_atomic;
     bool one_return;       /* its body is known to be a single `return`, as in most constraints, so
                               most passes can skip it. Other functions may have such a body, too

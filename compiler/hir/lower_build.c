@@ -463,6 +463,11 @@ HExpr *fn_temp(Fn *fn, HExpr *e)
     return hx_local(fn, fn_let(fn, NULL, e->type, hx_own(fn, e), e->span), e->span);
 }
 
+HExpr *fn_settled(Fn *fn, HExpr *e)
+{
+    return hx_is_cheap(e) ? e : fn_temp(fn, e);
+}
+
 void fn_set(Fn *fn, HExpr *place, HExpr *value, Span at)
 {
     HStmt *s = hir_stmt(fn->hp, HS_SET, at);

@@ -229,7 +229,7 @@ static HExpr *slice(Fn *fn, Expr *e, bool take)
 {
     Expr *es[2] = {e->call.receiver, e->call.args.data[0]};
     HExpr *out[2];
-    static OperandFn *const how[2] = {lw_stable, NULL};
+    OperandFn *const how[2] = {flow_changes(e) ? NULL : lw_stable, NULL};
     lw_operands_by(fn, es, 2, out, how);
     HExpr *from = take ? hx_u64(fn, 0, e->span) : out[1];
     HExpr *to =

@@ -218,12 +218,18 @@ static void closure_params(Fn *inner, Expr *e, HType *t)
     for (uint32_t i = 0; i < t->params.len; i++) {
         const Param *p = &e->closure.params.data[i];
         bool by_ref = hir_takes_ref(t, i);
-        if (!p->pat) {
+        if (p->pat)
+            fn_param(inner, NULL, "item", t->params.data[i], by_ref, p->pat->span);
+        else
             fn_param(inner, p->def, p->name.sym->text, t->params.data[i], by_ref, p->name.span);
-            continue;
-        }
-        HLocal *l = fn_param(inner, NULL, "item", t->params.data[i], by_ref, p->pat->span);
-        pat_bind(inner, p->pat, value_of(inner, hx_local(inner, l, p->pat->span)));
+    }
+    for (uint32_t i = 0; i < t->params.len; i++) { /* other locals come after all parameters */
+        const Param *p = &e->closure.params.data[i];
+        HLocal *l = inner->f->locals.data[inner->f->ncaptures + i];
+        if (p->pat)
+            pat_bind(inner, p->pat, value_of(inner, hx_local(inner, l, p->pat->span)));
+        else if (p->def)
+            fn_own_param(inner, p->def);
     }
 }
 
@@ -313,6 +319,10 @@ HExpr *lw_fun_value(Fn *fn, Def *fun, Type *const *targs, uint32_t n, HType *typ
 Callable lw_callable(Fn *fn, Expr *e)
 {
     Callable c = {0};
+    if (map_get(&fn->early, map_key(e))) {
+        c.value = lw_value(fn, e);
+        return c;
+    }
     if (e->kind == EX_CLOSURE) {
         c.closure = e;
         return c;

@@ -37,8 +37,44 @@ static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, 
     }
 }
 
+static bool is_disturbed(Expr *const *es, uint32_t n, uint32_t i)
+{
+    for (uint32_t k = i + 1; k < n; k++)
+        if (flow_disturbs(es[k], es[i]))
+            return true;
+    return false;
+}
+
+/* Lowers operands of which some change places. Each value is stored at once, so the caller may use
+   the results in any order. */
+static void changing_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out,
+                              OperandFn *const *how)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        OperandFn *lower = how && how[i] ? how[i] : lw_value;
+        bool place = is_place_operand(lower) && is_place_expr(fn, es[i]);
+        out[i] = NULL;
+        if (place && is_disturbed(es, n, i))
+            lw_keys(fn, es[i]);
+        else if (place || lower == lw_place || lower == lw_changed)
+            out[i] = lower(fn, es[i]);
+        else if (lower == lw_owned)
+            out[i] = hx_own(fn, fn_settled(fn, lw_value(fn, es[i])));
+        else
+            out[i] = fn_settled(fn, lower(fn, es[i]));
+    }
+    for (uint32_t i = 0; i < n; i++)
+        if (!out[i])
+            out[i] = how[i](fn, es[i]);
+}
+
 void lw_operands_by(Fn *fn, Expr *const *es, uint32_t n, HExpr **out, OperandFn *const *how)
 {
+    for (uint32_t i = 0; i < n && n > 1; i++)
+        if (flow_changes(es[i])) {
+            changing_operands(fn, es, n, out, how);
+            return;
+        }
     for (uint32_t i = 0; i < n; i++) {
         uint32_t mark = fn->block->stmts.len;
         out[i] = how && how[i] ? how[i](fn, es[i]) : lw_value(fn, es[i]);
@@ -286,8 +322,7 @@ static void take_from_base(Fn *fn, const Expr *e, HExpr *base, const FieldInfo *
                            HExpr **out)
 {
     const TypeInfo *from = sema_info(fn_type_of(fn, e->record.base->type));
-    if (!hx_is_cheap(base))
-        base = fn_temp(fn, base);
+    base = fn_settled(fn, base);
     for (uint32_t i = 0; i < n; i++) {
         const FieldInfo *f = out[i] ? NULL : find_field_info(from, fields[i].name);
         if (f)
@@ -522,7 +557,7 @@ static HExpr *unsupported(Fn *fn, Expr *e)
     return hx_unit(fn, e->span);
 }
 
-HExpr *lw_value(Fn *fn, Expr *e)
+static HExpr *value_by_kind(Fn *fn, Expr *e)
 {
     switch (e->kind) {
     case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_NULL:
@@ -580,4 +615,18 @@ HExpr *lw_value(Fn *fn, Expr *e)
         break;
     }
     return unsupported(fn, e);
+}
+
+void lw_early(Fn *fn, Expr *e)
+{
+    map_put(fn->a, &fn->early, map_key(e), fn_settled(fn, lw_value(fn, e)));
+}
+
+HExpr *lw_value(Fn *fn, Expr *e)
+{
+    HExpr *early = fn->early.len ? map_get(&fn->early, map_key(e)) : NULL;
+    if (!early)
+        return value_by_kind(fn, e);
+    map_put(fn->a, &fn->early, map_key(e), NULL); /* a guard may be lowered a second time */
+    return early;
 }

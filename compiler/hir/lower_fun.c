@@ -14,6 +14,13 @@ HLocal *fn_param(Fn *fn, const Def *d, const char *name, HType *t, bool by_ref, 
     return l;
 }
 
+void fn_own_param(Fn *fn, Def *d)
+{
+    Value *v = bound(fn, d);
+    if (d->local->is_changed && v->e->local->kind == HL_PARAM)
+        bind_value(fn, d, v, d->span);
+}
+
 void fn_open(Fn *fn, Lower *lw, HFunc *f, FunInfo *info, Subst subst)
 {
     *fn = (Fn){.lw = lw, .hp = lw->hp, .a = lw->a, .f = f, .info = info, .subst = subst,
@@ -161,6 +168,7 @@ HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
     f->is_pub = d->is_pub;
     f->is_atomic = info->decl && info->decl->flags & FUN_ATOMIC;
     f->effects = info->effects;
+    f->unchanged = info->self == SELF_MUT && info->writes ? ~info->writes : 0;
     make_signature(lw, f, info, &s);
     Job *j = lower_job(lw, f, info, s, lower_fun_body, NULL);
     if (grows(lw, j, &s) && !lw->endless) {
@@ -228,6 +236,7 @@ static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
     lw_into(fn, body, (Dest){DEST_RETURN, NULL});
     fn_leave(fn, outer);
     fn->frame->inlined = false;
+    bind_signature(fn); /* promises are about the arguments, not about copies that have changed */
     if (fn->frame->result)
         fn->result = hx_local(fn, fn->frame->result, fn->f->span);
     for (uint32_t i = 0; i < d->ensures.len; i++)
@@ -244,6 +253,8 @@ void lower_fun_body(Lower *lw, Job *job)
     const FunDecl *d = info->decl;
     for (uint32_t i = 0; d && i < d->requires.len; i++)
         condition(&fn, d->requires.data[i], HTRAP_REQUIRES);
+    for (uint32_t i = 0; i < info->params.len; i++)
+        fn_own_param(&fn, info->params.data[i]);
     if (!info->body)
         fn_trap(&fn, HTRAP_UNFINISHED, NULL, info->def->span);
     else if (d && d->ensures.len)

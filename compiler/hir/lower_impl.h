@@ -5,6 +5,7 @@
 
 #include "hir/lower.h"
 #include "hir/walk.h"
+#include "sema/flow_order.h"
 
 /* The types that replace the current type parameters. */
 typedef struct Subst {
@@ -101,6 +102,7 @@ typedef struct Fn {
     Frame *frame;
     LoopTarget *loops;
     Map bound;           /* Def -> Value */
+    Map early;           /* Expr -> HExpr: what lw_early has evaluated, until lw_value takes it */
     Map names;           /* Sym -> how often used */
     Value *this_;        /* NULL outside of methods */
     Value *old_this;     /* the state before the call, in a law */
@@ -188,6 +190,8 @@ HLocal *fn_let(Fn *fn, const char *name, HType *t, HExpr *init, Span at); /* ini
 HLocal *fn_alias(Fn *fn, const char *name, HExpr *place, Span at);
 /* Stores a value in a temporary, which is never assigned again. */
 HExpr *fn_temp(Fn *fn, HExpr *e);
+/* The same, unless it is cheap: later changes of places do not affect the result. */
+HExpr *fn_settled(Fn *fn, HExpr *e);
 void fn_set(Fn *fn, HExpr *place, HExpr *value, Span at);
 void fn_set_local(Fn *fn, HLocal *l, HExpr *value, Span at);
 void fn_do(Fn *fn, HExpr *e, Span at);
@@ -231,6 +235,9 @@ bool is_place_expr(Fn *fn, Expr *e);
 HExpr *lw_this(Fn *fn, Span at); /* inside old(…) in a law, this is the state before the call */
 /* Lowers e to an expression that can be evaluated more than once. */
 HExpr *lw_stable(Fn *fn, Expr *e);
+/* Evaluates the indexes, keys and other arguments in a place now. The place itself can then be
+   lowered after code that changes them or its containers. */
+void lw_keys(Fn *fn, Expr *place);
 /* Lowers the receiver of a method that changes it: a place, or a temporary value. */
 HExpr *lw_changed(Fn *fn, Expr *e);
 void bind(Fn *fn, const Def *d, Value *v);
@@ -238,12 +245,14 @@ Value *bound(Fn *fn, const Def *d);
 
 /* ---- lower_expr.c ---------------------------------------------------------------------------- */
 HExpr *lw_value(Fn *fn, Expr *e);
+/* Evaluates e now. The next lw_value or lw_callable of e returns this value. */
+void lw_early(Fn *fn, Expr *e);
 /* Does the same as lw_value, but the result shares no storage with other values. */
 HExpr *lw_owned(Fn *fn, Expr *e);
 /* Lowers a value that is taken apart at once, so that tuples and Options need not be built. */
 Value *lw_virtual(Fn *fn, Expr *e);
 /* Lowers operands from left to right. If a later operand might change an earlier one, the earlier
-   one is stored in a temporary. */
+   one is stored in a temporary; if it is a place, it is looked up afterwards. */
 void lw_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out);
 typedef HExpr *OperandFn(Fn *fn, Expr *e);
 void lw_operands_by(Fn *fn, Expr *const *es, uint32_t n, HExpr **out, OperandFn *const *how);
@@ -310,6 +319,10 @@ typedef struct Seq Seq;
 /* Splits an iterator chain into its source and its stages (map, filter, …). Returns NULL if e is
    not a sequence. */
 Seq *seq_of(Fn *fn, Expr *e);
+/* The same for the receiver of a method, and for the head of a `for`. The stages do not see what
+   the arguments, or the body, change. */
+Seq *seq_of_receiver(Fn *fn, Expr *call);
+Seq *seq_of_loop(Fn *fn, Expr *loop);
 bool seq_is_chain(Expr *e); /* whether it has stages, and is not just a list */
 typedef void SeqBody(Fn *fn, Value *elem, void *data);
 /* Emits the loop over a sequence. `body` is called once to emit the statements inside the loop. */
@@ -369,5 +382,8 @@ void lower_fun_body(Lower *lw, Job *job);
 void fn_open(Fn *fn, Lower *lw, HFunc *f, FunInfo *info, Subst subst);
 void fn_close(Fn *fn);
 HLocal *fn_param(Fn *fn, const Def *d, const char *name, HType *t, bool by_ref, Span at);
+/* If the body changes a part of a by-value parameter, lets its name stand for a copy. All
+   parameters must have been declared. */
+void fn_own_param(Fn *fn, Def *d);
 
 #endif

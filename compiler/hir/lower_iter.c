@@ -138,13 +138,19 @@ static bool takes_function(Builtin b)
     return b != BI_LIST_ENUMERATE && b != BI_LIST_ZIP && b != BI_LIST_TAKE && b != BI_LIST_SKIP;
 }
 
+/* Runs a chain now, and returns the list of its results. */
+static Seq *collected(Fn *fn, Expr *e)
+{
+    HExpr *list = fn_temp(fn, lw_collect(fn, e));
+    return new_seq(fn, SRC_LIST, list, list->type->elem, e->span);
+}
+
 /* Returns the second sequence of a zip in a form whose elements can be accessed by index. */
 static Seq *zip_partner(Fn *fn, Expr *e)
 {
     if (!seq_is_chain(e) && fn_type(fn, e->type)->kind == HT_LIST)
         return seq_of(fn, e);
-    HExpr *list = fn_temp(fn, lw_collect(fn, e));
-    return new_seq(fn, SRC_LIST, list, list->type->elem, e->span);
+    return collected(fn, e);
 }
 
 static void add_stage(Fn *fn, Seq *s, Expr *e, Builtin b)
@@ -154,10 +160,8 @@ static void add_stage(Fn *fn, Seq *s, Expr *e, Builtin b)
         st.f = lw_callable(fn, e->call.args.data[0]);
     else if (b == BI_LIST_ZIP)
         st.other = zip_partner(fn, e->call.args.data[0]);
-    else if (b != BI_LIST_ENUMERATE) {
-        HExpr *n = lw_value(fn, e->call.args.data[0]);
-        st.count = hx_is_cheap(n) ? n : fn_temp(fn, n);
-    }
+    else if (b != BI_LIST_ENUMERATE)
+        st.count = fn_settled(fn, lw_value(fn, e->call.args.data[0]));
     vec_push(fn->a, &s->stages, st);
 }
 
@@ -194,10 +198,31 @@ Seq *seq_of(Fn *fn, Expr *e)
     }
     if (!is_stage(b))
         return value_seq(fn, e);
-    Seq *s = seq_of(fn, e->call.receiver);
+    Seq *s = seq_of_receiver(fn, e);
     if (s)
         add_stage(fn, s, e, b);
     return s;
+}
+
+Seq *seq_of_receiver(Fn *fn, Expr *call)
+{
+    Expr *e = call->call.receiver;
+    return seq_is_chain(e) && flow_disturbs_receiver(call) ? collected(fn, e) : seq_of(fn, e);
+}
+
+Seq *seq_of_loop(Fn *fn, Expr *loop)
+{
+    Expr *head = loop->for_.seq;
+    Builtin b;
+    for (Expr *e = head; is_stage(b = builtin_of(e)) || is_identity(b); e = e->call.receiver) {
+        if (!is_stage(b) || !takes_function(b) ||
+            !flow_disturbs(loop->for_.body, e->call.args.data[0]))
+            continue;
+        if (flow_changes(head))
+            return collected(fn, head);
+        lw_early(fn, e->call.args.data[0]); /* a closure that is built has copies of its captures */
+    }
+    return seq_of(fn, head);
 }
 
 Seq *seq_of_mut(Fn *fn, Expr *e)
@@ -280,7 +305,7 @@ static uint32_t set_bounds(Fn *fn, Seq *s)
         else if (st->b == BI_LIST_ZIP && st->other && is_plain_list(st->other))
             s->hi = smaller(fn, s->hi, source_length(fn, st->other), st->at);
         else if (st->b == BI_LIST_SKIP) {
-            HExpr *hi = hx_is_cheap(s->hi) ? s->hi : fn_temp(fn, s->hi);
+            HExpr *hi = fn_settled(fn, s->hi);
             s->hi = hx_clone(fn, hi);
             s->lo = smaller(fn, hx_clone(fn, st->count), hi, st->at);
             st->in_bounds = true;

@@ -568,7 +568,8 @@ static void lw_chain(Fn *fn, Expr *e, Value *v, Dest d)
 void lw_match(Fn *fn, Expr *e, Dest d)
 {
     unit_or(&d, fn, e);
-    Value *v = lw_virtual(fn, e->match.subject);
+    Value *v = flow_disturbing_guard(e) ? value_of(fn, fn_temp(fn, lw_value(fn, e->match.subject)))
+                                        : lw_virtual(fn, e->match.subject);
     if (fn->dead)
         return;
     if (v->kind == V_EXPR && v->type->kind == HT_VARIANT && v->type->variant_origin != HV_ENUM)

@@ -141,7 +141,10 @@ static HExpr *coalesce(Fn *fn, Expr *e)
 static HExpr *apply_to(Fn *fn, Expr *f, Expr *x, bool argument_first, Span at)
 {
     Value *arg = argument_first ? value_of(fn, lw_stable(fn, x)) : NULL;
-    Callable c = lw_callable(fn, f);
+    if (arg && flow_disturbs(f, x))
+        arg->e = fn_settled(fn, arg->e);
+    Callable c = flow_disturbs(x, f) ? (Callable){.value = fn_temp(fn, lw_value(fn, f))}
+                                     : lw_callable(fn, f);
     if (!arg)
         arg = value_of(fn, lw_stable(fn, x));
     return lw_apply(fn, &c, &arg, 1, at);
@@ -194,7 +197,7 @@ static HExpr *in_range(Fn *fn, Expr *item, Expr *range, Span at)
 {
     Expr *parts[3] = {item, range->range.lo, range->range.hi};
     HExpr *out[3];
-    static OperandFn *const how[3] = {lw_stable, NULL, NULL};
+    OperandFn *const how[3] = {flow_changes(range) ? NULL : lw_stable, NULL, NULL};
     lw_operands_by(fn, parts, 3, out, how);
     HBinary upper = range->range.inclusive ? HB_LE : HB_LT;
     return hx_and(fn, hx_binary(fn, HB_GE, out[0], out[1], at),

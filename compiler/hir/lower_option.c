@@ -66,7 +66,7 @@ static Value *list_get(Fn *fn, Expr *e, HType *t)
     HExpr *out[2];
     static OperandFn *const how[2] = {lw_stable, NULL};
     lw_operands_by(fn, parts, 2, out, how);
-    HExpr *index = hx_is_cheap(out[1]) ? out[1] : fn_temp(fn, out[1]);
+    HExpr *index = fn_settled(fn, out[1]);
     HExpr *has = hx_binary(fn, HB_LT, index, length(fn, out[0], e->span), e->span);
     return elem_option(fn, t, has, out[0], hx_clone(fn, index), e->span);
 }
@@ -87,7 +87,7 @@ static HExpr *found_at(Fn *fn, Expr *e, HPrim op, const char *name)
 {
     Expr *parts[2] = {e->call.receiver, e->call.args.data[0]};
     HExpr *out[2];
-    static OperandFn *const how[2] = {lw_stable, NULL};
+    OperandFn *const how[2] = {op == HP_MAP_FIND || !flow_changes(e) ? lw_stable : NULL, NULL};
     lw_operands_by(fn, parts, 2, out, how);
     HType *i64 = hir_type(fn->hp, HT_I64);
     HExpr *find = hx_prim2(fn, op, i64, out[0], out[1], e->span);
@@ -123,10 +123,23 @@ static Value *option_operand(Fn *fn, Expr *e)
     return value_as_option(fn, lw_virtual(fn, e), e->span);
 }
 
+/* Lowers the receiver of a method whose argument may change it. */
+static Value *option_receiver(Fn *fn, Expr *call)
+{
+    Expr *receiver = call->call.receiver;
+    if (!flow_disturbs_receiver(call))
+        return option_operand(fn, receiver);
+    if (option_has_place(fn, call)) {
+        lw_keys(fn, call);
+        return option_operand(fn, receiver);
+    }
+    return value_as_option(fn, value_of(fn, fn_temp(fn, lw_value(fn, receiver))), receiver->span);
+}
+
 /* Lowers o.ok_or(e) to a Result. The error is an argument, so it is evaluated in any case. */
 static Value *ok_or(Fn *fn, Expr *e, HType *t)
 {
-    Value *o = option_operand(fn, e->call.receiver);
+    Value *o = option_receiver(fn, e);
     HExpr *error = lw_owned(fn, e->call.args.data[0]);
     if (!hx_is_simple(error))
         error = fn_temp(fn, error);
@@ -143,7 +156,7 @@ static Value *result_side(Fn *fn, Expr *e, HType *t, bool ok)
 /* Lowers filter and map. The option need not be built if the function is one short expression. */
 static Value *short_step(Fn *fn, Expr *e, HType *t, bool filter)
 {
-    Value *o = option_operand(fn, e->call.receiver);
+    Value *o = option_receiver(fn, e);
     Callable f = lw_callable(fn, e->call.args.data[0]);
     Value *arg = &o->parts[0];
     Side yes, no;
@@ -263,7 +276,7 @@ static void trap_unless_there(Fn *fn, Value *o, Type *type, HTrap kind, HExpr *w
 Value *lw_unwrapped(Fn *fn, Expr *e)
 {
     Expr *operand = e->kind == EX_TRY ? e->try_.operand : e->call.receiver;
-    Value *o = option_operand(fn, operand);
+    Value *o = e->kind == EX_TRY ? option_operand(fn, operand) : option_receiver(fn, e);
     Builtin b = builtin_of(e);
     if (e->kind == EX_TRY)
         propagate(fn, o, operand, e->span);
@@ -281,8 +294,9 @@ Value *lw_unwrapped(Fn *fn, Expr *e)
    value. */
 static HExpr *unwrap_or(Fn *fn, Expr *e)
 {
-    Expr *map = builtin_of(e->call.receiver) == BI_OPT_MAP ? e->call.receiver : NULL;
-    Value *o = option_operand(fn, map ? map->call.receiver : e->call.receiver);
+    bool joined = builtin_of(e->call.receiver) == BI_OPT_MAP && !flow_changes(e);
+    Expr *map = joined ? e->call.receiver : NULL;
+    Value *o = option_receiver(fn, map ? map : e);
     HExpr *other = lw_owned(fn, e->call.args.data[0]);
     if (!hx_is_simple(other))
         other = fn_temp(fn, other); /* an argument is evaluated in any case */
@@ -354,7 +368,7 @@ static HExpr *bad_side(Fn *fn, const Step *s)
 static HExpr *step(Fn *fn, Expr *e, Builtin b)
 {
     Step s = {.b = b, .type = fn_type(fn, e->type), .at = e->span};
-    s.option = option_operand(fn, e->call.receiver);
+    s.option = option_receiver(fn, e);
     s.f = lw_callable(fn, e->call.args.data[0]);
     Side good, bad;
     side_open(fn, &good);

@@ -160,6 +160,25 @@ bool is_place_expr(Fn *fn, Expr *e)
     }
 }
 
+void lw_keys(Fn *fn, Expr *e)
+{
+    switch ((int)e->kind) {
+    case EX_FIELD: lw_keys(fn, e->field.base); break;
+    case EX_TUPLE_INDEX: lw_keys(fn, e->tuple_index.base); break;
+    case EX_TRY: lw_keys(fn, e->try_.operand); break;
+    case EX_INDEX:
+        lw_keys(fn, e->index.base);
+        lw_early(fn, e->index.index);
+        break;
+    case EX_CALL:
+        lw_keys(fn, e->call.receiver);
+        for (uint32_t i = 0; i < e->call.args.len; i++)
+            lw_early(fn, e->call.args.data[i]);
+        break;
+    default: break;
+    }
+}
+
 /* Lowers xs[i] and m[k]. The map must have an entry for k. */
 static HExpr *index_place(Fn *fn, Expr *e)
 {
@@ -168,7 +187,7 @@ static HExpr *index_place(Fn *fn, Expr *e)
     static OperandFn *const how[2] = {lw_stable, NULL};
     lw_operands_by(fn, parts, 2, out, how);
     if (out[0]->type->kind != HT_MAP) {
-        HExpr *index = hx_is_cheap(out[1]) ? out[1] : fn_temp(fn, out[1]);
+        HExpr *index = fn_settled(fn, out[1]);
         return hx_elem(fn, out[0], index, false, e->span);
     }
     HType *i64 = hir_type(fn->hp, HT_I64);
@@ -183,6 +202,8 @@ static HExpr *index_place(Fn *fn, Expr *e)
 static HExpr *get_or_create(Fn *fn, Expr *e)
 {
     Span at = e->span;
+    if (flow_disturbs_receiver(e))
+        lw_keys(fn, e);
     HExpr *map = lw_stable(fn, e->call.receiver);
     HExpr *key = fn_temp(fn, lw_owned(fn, e->call.args.data[0]));
     HType *i64 = hir_type(fn->hp, HT_I64);
@@ -249,6 +270,8 @@ HExpr *lw_stable(Fn *fn, Expr *e)
         return v;
     if (hir_is_place(v)) {
         HLocal *l = fn_alias(fn, NULL, v, e->span);
+        const HLocal *root = hir_place_root(v);
+        l->mutable_ = root->kind == HL_REF || root->mutable_;
         return hx_local(fn, l, e->span);
     }
     return fn_temp(fn, v);

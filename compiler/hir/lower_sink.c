@@ -455,10 +455,13 @@ static void key_body(Fn *fn, Value *v, void *data)
 
 /* Lowers xs.sort_by(key): computes the key of each element, then sorts the elements by key. The
    sort is stable. */
-static HExpr *lw_sort_by(Fn *fn, Sink *s, Expr *receiver)
+static HExpr *lw_sort_by(Fn *fn, Sink *s, Expr *call)
 {
-    HExpr *list = seq_is_chain(receiver) ? fn_temp(fn, lw_collect(fn, receiver))
-                                         : lw_stable(fn, receiver);
+    Expr *receiver = call->call.receiver;
+    HExpr *list = seq_is_chain(receiver) || flow_disturbs_receiver(call)
+                      ? fn_temp(fn, lw_collect(fn, receiver))
+                      : lw_stable(fn, receiver);
+    s->f = lw_callable(fn, call->call.args.data[0]);
     HStmt *let = hir_stmt(fn->hp, HS_LET, s->at);
     fn_emit(fn, let);
     s->seq = seq_of_list(fn, list);
@@ -648,12 +651,11 @@ HExpr *lw_sink(Fn *fn, Expr *e, Builtin b)
     }
     if (b == BI_LIST_SORT_BY) {
         s.type = fn_type(fn, e->type);
-        s.f = lw_callable(fn, e->call.args.data[0]);
-        return lw_sort_by(fn, &s, receiver);
+        return lw_sort_by(fn, &s, e);
     }
     if (!receiver || !is_sink(b, seq_is_chain(receiver)))
         return NULL;
     s.type = fn_type(fn, e->type);
-    s.seq = seq_of(fn, receiver);
+    s.seq = seq_of_receiver(fn, e);
     return s.seq ? run_sink(fn, &s, e) : NULL;
 }

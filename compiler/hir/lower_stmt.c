@@ -30,6 +30,22 @@ static HLocal *user_local(Fn *fn, const char *name, HType *t, HExpr *init, Span 
     return l;
 }
 
+static void note_variable(void *varies, HExpr **e)
+{
+    *(bool *)varies |= (*e)->kind == HX_LOCAL && !hx_is_cheap(*e);
+}
+
+/* Whether a tuple or Option that has not been built reads a place that may still change. */
+static bool may_vary(Value *v)
+{
+    bool varies = false;
+    if (v->e)
+        hir_expr_tree(&v->e, note_variable, &varies);
+    for (uint32_t i = 0; i < v->n && !varies; i++)
+        varies = may_vary(&v->parts[i]);
+    return varies;
+}
+
 void bind_value(Fn *fn, Def *d, Value *v, Span at)
 {
     const char *name = d->name->text;
@@ -39,8 +55,8 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at)
         bind(fn, d, value_of(fn, hx_local(fn, l, at)));
         return;
     }
-    bool assigned = d->local->is_mut || d->local->writes > 1;
-    if (v->kind != V_EXPR && !assigned) {
+    bool assigned = d->local->is_mut || d->local->is_changed;
+    if (v->kind != V_EXPR && !assigned && !may_vary(v)) {
         bind(fn, d, v); /* its parts are used directly, so it is never built */
         return;
     }
@@ -205,7 +221,7 @@ static const char *pattern_name(const Pat *p)
 static void lw_for(Fn *fn, Expr *e)
 {
     bool changes = e->for_.is_mut || is_iter_mut(e->for_.seq);
-    ForLoop loop = {e, changes ? seq_of_mut(fn, e->for_.seq) : seq_of(fn, e->for_.seq)};
+    ForLoop loop = {e, changes ? seq_of_mut(fn, e->for_.seq) : seq_of_loop(fn, e)};
     if (!loop.seq) {
         lower_unsupported(fn->lw, e->for_.seq->span, "a loop over this");
         return;

@@ -79,6 +79,8 @@ static void lower_migrate(Lower *lw, Job *job)
         HLocal *l = fn_param(&fn, NULL, "this", m->from, false, info->body->span);
         fn.this_ = value_of(&fn, hx_local(&fn, l, info->body->span));
     }
+    for (uint32_t i = 0; i < info->params.len; i++)
+        fn_own_param(&fn, info->params.data[i]);
     lw_into(&fn, info->body, (Dest){DEST_RETURN, NULL});
     fn_close(&fn);
 }

@@ -11,6 +11,8 @@ typedef struct Copies {
     HExpr **alias_of; /* the same as use.alias_of */
     bool *owned;     /* by local: it is the only owner of its storage */
     bool *moved;     /* by local: another owner has taken over its storage */
+    uint32_t *moved_at; /* by local: the statement of its block that does so, or 0 */
+    HExpr **lender;  /* by local: the expression whose elements it shares, or NULL */
     uint32_t *seen;  /* by local: uses in the statement so far */
     HStmt *stmt;     /* the current statement */
     HBlock *block;   /* the block of the statement, and the index in it */
@@ -82,13 +84,13 @@ static bool is_last_use(Copies *c, const HExpr *place)
     HLocal *root = hir_true_root(place, c->alias_of);
     if (!root || root->kind != HL_VAR || !c->owned[root->index] || !c->has_let[root->index])
         return false;
-    if (family_uses(c, c->stmt, root) != c->seen[root->index] + 1)
-        return false;
-    if (hir_stmt_changes(c->stmt, place, c->alias_of)) /* as in f(mut xs, [xs]) */
+    const LocalUse *u = &c->use.local[root->index];
+    bool only = u->count == 1 && !u->aliased; /* this saves two walks over the statement */
+    if (!only && (family_uses(c, c->stmt, root) != c->seen[root->index] + 1 ||
+                  hir_stmt_changes(c->stmt, place, c->alias_of))) /* as in f(mut xs, [xs]) */
         return false;
     if (c->stmt->kind == HS_RETURN)
         return true;
-    const LocalUse *u = &c->use.local[root->index];
     return place->kind == HX_LOCAL && place->local == root && u->home == c->block &&
            u->last <= c->at;
 }
@@ -116,7 +118,10 @@ static void move_in_expr(void *user, HExpr **slot)
         c->seen[root->index]++;
     if (e->kind == HX_COPY && is_last_use(c, e->copy.operand)) {
         *slot = e->copy.operand;
-        c->moved[hir_true_root(*slot, c->alias_of)->index] = true;
+        root = hir_true_root(*slot, c->alias_of);
+        c->moved[root->index] = true;
+        if (c->stmt->kind != HS_RETURN)
+            c->moved_at[root->index] = c->at;
         return;
     }
     hir_operands(e, move_in_expr, c);
@@ -138,15 +143,45 @@ static void moves_in(void *user, HBlock *b)
 
 /* ---- aliases for values that do not change --------------------------------------------------- */
 
-/* Whether a statement after number `at` changes the place while x is in use. */
-static bool changed_while_used(Copies *c, HBlock *b, uint32_t at, const HLocal *x,
-                               const HExpr *place)
+/* A variable that would share storage instead of copying it. */
+typedef struct Loan {
+    Copies *c;
+    HBlock *b;
+    uint32_t at, last; /* the statements of b that declare it and use it last */
+    bool indirect;     /* the storage is being followed to the lender of another variable */
+    bool changed;
+} Loan;
+
+static void check_loan(void *user, HExpr **e)
 {
-    uint32_t last = c->use.local[x->index].last;
-    for (uint32_t i = at + 1; i <= last && i < b->stmts.len; i++)
-        if (hir_stmt_changes(b->stmts.data[i], place, c->alias_of))
-            return true;
-    return false;
+    Loan *l = user;
+    const Copies *c = l->c;
+    const HLocal *root = hir_true_root(*e, c->alias_of);
+    if (!root) {
+        hir_operands(*e, check_loan, l);
+        return;
+    }
+    for (uint32_t i = l->at + 1; i <= l->last && i < l->b->stmts.len && !l->changed; i++)
+        l->changed = hir_stmt_changes(l->b->stmts.data[i], *e, c->alias_of);
+    if (c->use.local[root->index].home != l->b)
+        return; /* the root is in use during all of b, so it is not moved and its own loan holds */
+    uint32_t moved = c->moved_at[root->index];
+    l->changed |= moved > l->at && moved <= l->last; /* the new owner may change it */
+    if (!c->lender[root->index] || l->changed)
+        return;
+    Loan further = *l;
+    further.indirect = true;
+    if (!l->indirect)
+        check_loan(&further, &c->lender[root->index]);
+    l->changed = l->indirect || further.changed; /* longer chains are not followed */
+}
+
+/* Whether a statement after number `at` may change what `value` refers to while x is in use. */
+static bool changed_while_used(Copies *c, HBlock *b, uint32_t at, const HLocal *x, HExpr *value)
+{
+    Loan loan = {.c = c, .b = b, .at = at, .last = c->use.local[x->index].last};
+    check_loan(&loan, &value);
+    return loan.changed;
 }
 
 static uint32_t flat_size(const HType *t, uint32_t limit)
@@ -164,29 +199,14 @@ static uint32_t flat_size(const HType *t, uint32_t limit)
     return n;
 }
 
-/* Whether access through a pointer is cheaper than a copy. */
-static bool is_large(const HType *t)
+/* Whether access through a pointer is cheaper than a copy. A value that shares lists always gets an
+   alias, so that later passes know whose lists they are. */
+static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)
         return true;
-    return (t->kind == HT_RECORD || t->kind == HT_VARIANT) && flat_size(t, 3) >= 3;
-}
-
-typedef struct Shared {
-    Copies *c;
-    HBlock *b;
-    uint32_t at;
-    const HLocal *x;
-    bool changed;
-} Shared;
-
-static void shared_operand(void *user, HExpr **e)
-{
-    Shared *s = user;
-    if (hir_is_place(*e))
-        s->changed |= changed_while_used(s->c, s->b, s->at, s->x, *e);
-    else
-        hir_operands(*e, shared_operand, s);
+    return (t->kind == HT_RECORD || t->kind == HT_VARIANT) &&
+           (t->has_heap || flat_size(t, 3) >= 3);
 }
 
 /* In let x = copy(list_sort(xs)), x may share its elements with xs if nothing changes xs while x is
@@ -195,12 +215,10 @@ static void borrow_elements(Copies *c, HBlock *b, uint32_t i)
 {
     HStmt *s = b->stmts.data[i];
     HExpr *made = s->let.init->copy.operand;
-    Shared shared = {c, b, i, s->let.local, false};
-    hir_operands(made, shared_operand, &shared);
-    if (shared.changed)
+    if (changed_while_used(c, b, i, s->let.local, made))
         return;
     s->let.init = made;
-    c->owned[s->let.local->index] = false;
+    c->lender[s->let.local->index] = made;
 }
 
 /* x is now an alias of a part of root, so its uses are uses of root. */
@@ -227,8 +245,7 @@ static void borrow(Copies *c, HBlock *b, uint32_t i)
     if (!constant && changed_while_used(c, b, i, x, place))
         return;
     s->let.init = place;
-    c->owned[x->index] = false;
-    if (!constant && is_large(x->type)) {
+    if (!constant && wants_alias(x->type)) {
         s->kind = HS_ALIAS;
         x->kind = HL_ALIAS;
         c->alias_of[x->index] = place;
@@ -259,6 +276,8 @@ bool pass_copies(HProgram *p)
         c.owned = ARENA_ARRAY(p->arena, bool, n);
         c.seen = ARENA_ARRAY(p->arena, uint32_t, n);
         c.moved = ARENA_ARRAY(p->arena, bool, n);
+        c.moved_at = ARENA_ARRAY(p->arena, uint32_t, n);
+        c.lender = ARENA_ARRAY(p->arena, HExpr *, n);
         c.has_let = ARENA_ARRAY(p->arena, bool, n);
         hir_mark_mutable(f);
         note_lets(&c, &f->body);

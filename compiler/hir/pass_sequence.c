@@ -203,29 +203,28 @@ static void settle(Sequence *s, const HExpr *e, Operands *o, const Operands *pla
 
 typedef struct Overlap {
     HExpr *const *alias_of;
-    const Operands *places;
+    HExpr *call;
     bool found;
 } Overlap;
 
-/* Finds out whether a value may share a list, map or set with one of the places. */
+/* Finds out whether a value may share a list, map or set with a place that the call changes. */
 static void find_overlap(void *user, HExpr **value)
 {
     Overlap *o = user;
     if (!(*value)->type->has_heap || hir_is_fresh(*value))
         return;
-    if (!hir_is_place(*value))
-        hir_operands(*value, find_overlap, o);
+    if (hir_is_place(*value))
+        o->found |= hir_operation_changes(o->call, *value, o->alias_of);
     else
-        for (uint32_t i = 0; i < o->places->slots.len; i++)
-            o->found |= hir_overlap(*value, *o->places->slots.data[i], o->alias_of);
+        hir_operands(*value, find_overlap, o);
 }
 
 /* In f(xs, mut xs), the first parameter must keep its value while f changes the second. */
-static void separate_arguments(Sequence *s, const Operands *o, const Operands *places)
+static void separate_arguments(Sequence *s, HExpr *call, const Operands *o, const Operands *places)
 {
     for (uint32_t i = 0; i < o->slots.len && places->slots.len; i++) {
         HExpr **slot = o->slots.data[i];
-        Overlap overlap = {s->alias_of, places, false};
+        Overlap overlap = {s->alias_of, call, false};
         if (!has_slot(places, slot))
             find_overlap(&overlap, slot);
         if (overlap.found)
@@ -239,7 +238,7 @@ static void sequence_operands(Sequence *s, HExpr *e)
     hir_operands(e, add_slot, &o);
     hir_changed_operands(e, mark_place, &places);
     if (e->kind != HX_PRIM) /* lowering has copied what a primitive stores */
-        separate_arguments(s, &o, &places);
+        separate_arguments(s, e, &o, &places);
     o.effects = ARENA_ARRAY(o.a, uint32_t, o.slots.len + 1);
     for (uint32_t i = 0; i < o.slots.len; i++) {
         uint32_t mark = s->out->stmts.len;

@@ -49,6 +49,8 @@ uint32_t hir_effects_of_node(HExpr *e); /* without those of its operands */
 /* Returns how often the local occurs in the expression. */
 uint32_t hir_uses_in_expr(HExpr **e, const HLocal *l);
 uint32_t hir_uses_in_stmt(HStmt *s, const HLocal *l);
+/* Whether the operation itself may change `place`, a part of it, or what contains it. */
+bool hir_operation_changes(HExpr *e, const HExpr *place, HExpr *const *alias_of);
 /* Whether the statement or a block in it may change `place`, a part of it, or what contains it. */
 bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of);
 /* Returns the negation of a condition. The caller must not use e afterwards. */

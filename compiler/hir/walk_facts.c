@@ -124,17 +124,41 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
+    HExpr **spared; /* an operand that does not change the place, or NULL */
 } Change;
 
 static void check_change(void *user, HExpr **place)
 {
     Change *c = user;
-    c->found |= hir_overlap(*place, c->place, c->alias_of);
+    c->found |= place != c->spared && hir_overlap(*place, c->place, c->alias_of);
+}
+
+/* Whether the place can only be in a field of the receiver that the method does not change. */
+static bool spares(const HExpr *call, const HExpr *place, HExpr *const *alias_of)
+{
+    HPath receiver, part;
+    hir_path(&receiver, call->call.args.data[0], alias_of);
+    hir_path(&part, place, alias_of);
+    if (part.cut || part.n <= receiver.n)
+        return false;
+    const HExpr *step = part.steps[part.n - receiver.n - 1];
+    return step->kind == HX_FIELD && step->field.index < 63 &&
+           call->call.fn->unchanged >> step->field.index & 1;
+}
+
+bool hir_operation_changes(HExpr *e, const HExpr *place, HExpr *const *alias_of)
+{
+    Change c = {place, alias_of, false, NULL};
+    if (e->kind == HX_CALL && e->call.fn->unchanged && spares(e, place, alias_of))
+        c.spared = &e->call.args.data[0];
+    hir_changed_operands(e, check_change, &c);
+    return c.found;
 }
 
 static void change_in_expr(void *user, HExpr **e)
 {
-    hir_changed_operands(*e, check_change, user);
+    Change *c = user;
+    c->found |= hir_operation_changes(*e, c->place, c->alias_of);
     hir_operands(*e, change_in_expr, user);
 }
 
@@ -157,7 +181,7 @@ static void change_in_block(void *user, HBlock *b)
 
 bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of)
 {
-    Change c = {place, alias_of, false};
+    Change c = {place, alias_of, false, NULL};
     change_in_stmt(&c, s);
     return c.found;
 }

@@ -189,10 +189,11 @@ static void call_function(Collect *c, FunInfo *fun, Expr *receiver, Span at)
 }
 
 /* Records the changes that a call makes to arguments for `mut` parameters. */
-static void call_mut_args(Collect *c, const FunInfo *fun, Expr *const *args, uint32_t n)
+static void call_mut_args(Collect *c, const Expr *call)
 {
-    for (uint32_t i = 0; i < n && i < fun->params.len; i++) {
-        if (fun->params.data[i]->local->is_mut && args[i]) {
+    Expr *const *args = call->call.args.data;
+    for (uint32_t i = 0; i < call->call.args.len; i++) {
+        if (call_changes_argument(call, i) && args[i]) {
             c->changes = true;
             Place p = place_of(args[i]);
             args[i]->is_place = place_changeable(&p);
@@ -233,12 +234,12 @@ static bool walk_call(Collect *c, Expr *e)
     if (t->kind == CALL_BUILTIN) {
         call_builtin(c, e);
     } else if (fun) {
-        call_mut_args(c, fun, e->call.args.data, e->call.args.len);
+        call_mut_args(c, e);
         call_function(c, fun, e->call.receiver, e->span);
     } else if ((t->kind == CALL_NEWTYPE || t->kind == CALL_DERIVED) && has_constraints(e)) {
         collect_effect(c, EFF_TRAPS, e->span);
     } else if (t->kind == CALL_VALUE) {
-        c->changes = true; /* the type of the function value may have `mut` parameters */
+        call_mut_args(c, e);
         collect_edge(c, c->values, EDGE_CALL, 0, e->span);
         collect_effect(c, EFF_TRAPS | EFF_ALLOCS, e->span);
     }

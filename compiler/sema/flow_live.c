@@ -284,17 +284,18 @@ static void live_call_events(Live *l, Expr *e, const FunInfo *fun)
         part_changed(l, receiver, e->span);
         structure_changed(l, &p, true, e->span);
     }
-    if (!fun) {
-        return;
-    }
-    const char *name = fun->decl && fun->decl->name.sym ? fun->decl->name.sym->text : "the call";
-    if (receiver && fun->self == SELF_MUT) {
+    bool named = fun && fun->decl && fun->decl->name.sym;
+    const char *name = named ? fun->decl->name.sym->text
+                       : t->kind == CALL_VALUE
+                           ? flow_source_text(l->check->program, e->call.callee->span)
+                           : "the call";
+    if (fun && call_changes_receiver(e)) {
         Place p = place_of(receiver);
         part_changed(l, receiver, e->span);
         call_writes(l, &p, fun->writes, name, e->span);
     }
-    for (uint32_t i = 0; i < e->call.args.len && i < fun->params.len; i++) {
-        if (fun->params.data[i]->local->is_mut) {
+    for (uint32_t i = 0; i < e->call.args.len; i++) {
+        if (call_changes_argument(e, i)) {
             Place p = place_of(e->call.args.data[i]);
             part_changed(l, e->call.args.data[i], e->span);
             call_writes(l, &p, UINT64_MAX, name, e->span);
@@ -312,8 +313,7 @@ static void live_call(Live *l, Expr *e)
     const FunInfo *fun = flow_callee(t);
     live_call_events(l, e, fun);
     for (uint32_t i = e->call.args.len; i-- > 0;) {
-        bool place = fun && i < fun->params.len && fun->params.data[i]->local->is_mut;
-        if (place) {
+        if (call_changes_argument(e, i)) {
             live_part(l, e->call.args.data[i]);
         } else {
             live(l, e->call.args.data[i]);

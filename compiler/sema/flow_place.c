@@ -20,6 +20,27 @@ bool builtin_gives_place(uint16_t b)
     return strstr(signatures[b], "-> mut ") != NULL;
 }
 
+bool call_changes_receiver(const Expr *call)
+{
+    const CallTarget *t = call->call.target;
+    const FunInfo *fun = flow_callee(t);
+    return call->call.receiver && (t->kind == CALL_BUILTIN ? builtin_changes_receiver(t->builtin)
+                                                           : fun && fun->self == SELF_MUT);
+}
+
+bool call_changes_argument(const Expr *call, uint32_t index)
+{
+    const FunInfo *fun = flow_callee(call->call.target);
+    if (fun) {
+        return index < fun->params.len && fun->params.data[index]->local->is_mut;
+    }
+    if (call->call.target->kind != CALL_VALUE || !call->call.callee->type) {
+        return false;
+    }
+    const Type *value = type_resolve(call->call.callee->type);
+    return value->kind == TY_FUN && type_takes_mut(value, index);
+}
+
 void place_step(Place *p, uint32_t step)
 {
     /* `get(k)` already is a step to an element, so unwrapping its result adds no step. */

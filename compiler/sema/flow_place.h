@@ -66,5 +66,8 @@ bool place_changeable(const Place *p);
 /* Whether a built-in method changes its receiver, according to its signature in builtin.def. */
 bool builtin_changes_receiver(uint16_t b);
 bool builtin_gives_place(uint16_t b);
+/* Whether a resolved call may change its receiver, or its argument with this index. */
+bool call_changes_receiver(const Expr *call);
+bool call_changes_argument(const Expr *call, uint32_t index);
 
 #endif

@@ -3,6 +3,7 @@
 #include "sema/flow_bind.h"
 #include "sema/flow_graph.h"
 #include "sema/flow_live.h"
+#include "sema/flow_order.h"
 #include "sema/flow_topics.h"
 
 #include <stdlib.h>
@@ -16,7 +17,6 @@ typedef struct Local {
     Expr *binder;      /* EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or EX_CLOSURE; NULL for a
                           parameter */
     Pat *pat;          /* the PAT_NAME, or NULL */
-    bool changed;      /* the local or a part of it is assigned */
     bool tracked;
 } Local;
 
@@ -203,7 +203,7 @@ static void part_change(Places *p, const Expr *target, Span at)
     Place place = place_of(target);
     check_state(p, target);
     if (local) {
-        local_of(p, local)->changed = true;
+        local->local->is_changed = true;
         if (local->local->level < p->level) {
             report_captured(p, at, local->name->text, local);
             return;
@@ -248,7 +248,7 @@ static void whole_change(Places *p, const Expr *e)
         return;
     }
     Local *l = local_of(p, d);
-    l->changed = true;
+    d->local->is_changed = true;
     if (l->pat && !d->local->is_alias && !d->local->is_mut && !d->local->is_param) {
         track(p, d);
     }
@@ -306,7 +306,7 @@ static void check_mut_arg(Places *p, const Expr *arg, const Def *param)
     Def *local = place_base_local(arg);
     check_state(p, arg);
     if (local) {
-        local_of(p, local)->changed = true;
+        local->local->is_changed = true;
         if (local->local->level < p->level) {
             report_captured(p, arg->span, local->name->text, local);
             return;
@@ -344,27 +344,24 @@ static void check_call(Places *p, Expr *e)
     }
     const FunInfo *fun = flow_callee(t);
     Expr *receiver = e->call.receiver;
-    bool changes = receiver && ((t->kind == CALL_BUILTIN && builtin_changes_receiver(t->builtin)) ||
-                                (fun && fun->self == SELF_MUT));
+    bool changes = call_changes_receiver(e);
     if (changes) {
         part_change(p, receiver, e->span);
     }
-    const Type *value = t->kind == CALL_VALUE && e->call.callee->type
-                            ? type_resolve(e->call.callee->type)
-                            : NULL;
-    const Expr *first = changes && fun ? receiver : NULL;
+    VEC(const Expr *) changed = {0};
     for (uint32_t i = 0; i < e->call.args.len; i++) {
-        bool by_fun = fun && i < fun->params.len && fun->params.data[i]->local->is_mut;
-        bool by_type = value && value->kind == TY_FUN && type_takes_mut(value, i);
-        if (!by_fun && !by_type) {
+        if (!call_changes_argument(e, i)) {
             continue;
         }
         Expr *arg = e->call.args.data[i];
-        check_mut_arg(p, arg, by_fun ? fun->params.data[i] : NULL);
-        if (first) {
-            check_overlap(p, first, arg, first == receiver ? fun->writes : UINT64_MAX);
+        check_mut_arg(p, arg, fun ? fun->params.data[i] : NULL);
+        if (changes && fun) {
+            check_overlap(p, receiver, arg, fun->writes);
         }
-        first = first ? first : arg;
+        for (uint32_t k = 0; k < changed.len; k++) {
+            check_overlap(p, changed.data[k], arg, UINT64_MAX);
+        }
+        vec_push(p->scratch, &changed, arg);
     }
 }
 
@@ -387,7 +384,7 @@ static void pattern_name(void *user, Def *local, Pat *pat)
                                                    : NULL;
     Def *source = local->local->is_alias && from ? place_base_local(from) : NULL;
     if (source) {
-        local_of(p, source)->changed = true;
+        source->local->is_changed = true;
     }
     if (local->local->is_alias && from && p->binder->kind != EX_FOR) {
         check_state(p, from);
@@ -431,7 +428,7 @@ static void check_let(Places *p, Expr *e)
         check_state(p, e->let.init);
     }
     if (source) {
-        local_of(p, source)->changed = true;
+        source->local->is_changed = true;
     }
 }
 
@@ -443,7 +440,7 @@ static void check_for(Places *p, Expr *e)
         check_state(p, e->for_.seq);
     }
     if (for_names_elements(e) && source) {
-        local_of(p, source)->changed = true;
+        source->local->is_changed = true;
     }
     enter_pattern(p, e->for_.pat, e);
     if (for_names_elements(e) && !place_changeable(&seq) && !has_error_type(e->for_.seq)) {
@@ -467,8 +464,34 @@ static void visit_closure(Places *p, Expr *e)
     p->level--;
 }
 
+static void find_alias(void *found, Def *local, Pat *pat)
+{
+    (void)pat;
+    if (local->local->is_alias) {
+        *(Def **)found = local;
+    }
+}
+
+/* If a guard changes the subject, a copy of it is matched. A `mut` name needs the place itself. */
+static void check_guards(Places *p, Expr *match)
+{
+    const Expr *guard = flow_disturbing_guard(match);
+    Def *alias = NULL;
+    for (uint32_t i = 0; guard && !alias && i < match->match.arms.len; i++) {
+        if (match->match.arms.data[i].pat) {
+            flow_pattern_names(match->match.arms.data[i].pat, find_alias, &alias);
+        }
+    }
+    if (alias) {
+        Diag *d = diag_add(p->diags, DIAG_MUT_GUARD, guard->span);
+        diag_peer(p->diags, d, alias->span, "`%s` names a place in it", alias->name->text);
+        diag_note(p->diags, d, "make the change before the `match`, or in the body of an arm");
+    }
+}
+
 static void visit_match(Places *p, Expr *e)
 {
+    check_guards(p, e);
     visit(p, e->match.subject);
     for (uint32_t i = 0; i < e->match.arms.len; i++) {
         Arm *arm = &e->match.arms.data[i];
@@ -599,7 +622,7 @@ static void check_unused_mut(Places *p)
     for (uint32_t i = 0; i < p->seen.len; i++) {
         const Def *d = p->seen.data[i];
         const Local *l = local_of(p, d);
-        if (!d->local->is_mut || l->changed || d->name->text[0] == '_' ||
+        if (!d->local->is_mut || d->local->is_changed || d->name->text[0] == '_' ||
             (d->local->is_param && p->fun->trait_method)) {
             continue;
         }

@@ -195,11 +195,23 @@ static void check_atomic(Pass *p, const FunInfo *fun)
     }
 }
 
+/* Operands are values, so there is no place that an operator could change. */
+static void check_operands(Pass *p, const FunInfo *fun)
+{
+    const FunDecl *decl = fun->decl;
+    bool changes = fun->self == SELF_MUT || (decl->params.len && decl->params.data[0].is_mut);
+    if ((decl->flags & FUN_OPERATOR) && changes) {
+        Diag *d = diag_add(p->diags, DIAG_MUT_OPERATOR, decl->name.span);
+        diag_note(p->diags, d, "return a new value, or write a method with a name");
+    }
+}
+
 static void check_decl(Pass *p, Def *d)
 {
     if (d->kind == DEF_FUN && d->fun->decl && d->fun->decl->name.sym) {
         check_extern(p, d->fun);
         check_atomic(p, d->fun);
+        check_operands(p, d->fun);
     }
 }
 

@@ -18,6 +18,7 @@ libdolc_sources += \
     compiler/sema/flow_collect.h compiler/sema/flow_effects.c compiler/sema/flow_exhaustive.c \
     compiler/sema/flow_graph.h compiler/sema/flow_lint.c compiler/sema/flow_live.c \
     compiler/sema/flow_live.h compiler/sema/flow_match.c compiler/sema/flow_match.h \
+    compiler/sema/flow_order.c compiler/sema/flow_order.h \
     compiler/sema/flow_paths.c compiler/sema/flow_place.c compiler/sema/flow_place.h \
     compiler/sema/flow_places.c compiler/sema/flow_purity.c compiler/sema/flow_topics.h \
     compiler/sema/flow_walk.c compiler/sema/flow_witness.c

@@ -144,6 +144,7 @@ typedef struct LocalInfo {
     bool is_mut;                 /* `mut x`, `var x`, `for mut x` */
     bool is_alias;               /* flow: a `mut` name of a place: it changes the original */
     bool is_fresh;               /* flow: holds its own value, parts of which may be changed */
+    bool is_changed;             /* flow: it or a part of it is changed after its declaration */
     bool captured;               /* a closure uses it */
     bool in_part;                /* a part of it is changed */
     struct Place *place;         /* flow: the place that an alias names; NULL for parameters */

@@ -240,6 +240,7 @@ struct Expr {
     bool is_place : 1;   /* sema: denotes a place that may be changed (language.md, places) */
     bool has_semi : 1;   /* a ';' ends the statement: the value of its block is then () */
     bool incomplete : 1; /* made by error recovery */
+    bool changes_known : 1, changes : 1; /* sema: the cached result of flow_changes */
     uint32_t depth : 16; /* height of the subtree, this node included; at most limits.nesting */
     Span span;
     Type *type; /* sema */

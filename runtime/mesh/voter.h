@@ -35,8 +35,8 @@ typedef struct mesh_VoterDriver {
     uint64_t most_entries, most_bytes, kept_entries;
 } mesh_VoterDriver;
 
-/* Drivers may read the first three fields. All zeros is a voter that does not run. A voter that runs
-   must stay at its address. */
+/* Drivers may read the first three fields. All zeros is a voter that does not run. A voter that
+   runs must stay at its address. */
 typedef struct mesh_Voter {
     Consensus *member; /* NULL while it does not run */
     bool left;         /* the node no longer votes, so the driver should end the voter */

@@ -8,6 +8,10 @@ gene Book { has pages: List<UInt64> }
 gene Shelf {
     has books: Map<String, Book>
     has open: Option<Book>
+    has seen: UInt64
+
+    fun see(books: Map<String, Book>) { this.seen += books.len() }
+    fun see_all() { for _ in this.books { this.see(this.books) } }
 }
 
 fun length(pages: Option<List<UInt64>>) -> UInt64 {

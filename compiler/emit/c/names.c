@@ -433,7 +433,11 @@ static void name_fun(Cg *g, HType *t)
     if (n)
         memcpy(args, t->params.data, n * sizeof *args);
     args[n] = t->result;
-    name_structural(g, t, "Fun", args, n + 1);
+    const char *kind = "Fun";
+    for (uint32_t i = 0; i < n; i++)
+        if (hir_takes_ref(t, i))
+            kind = arena_printf(g->arena, "%s_mut%u", kind, (unsigned)i);
+    name_structural(g, t, kind, args, n + 1);
 }
 
 static void name_tuple(Cg *g, HType *t)
