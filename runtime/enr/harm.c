@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -65,6 +66,8 @@ static void lie(void *user, mesh_wire_Message *message)
 bool real_start(Real *real, real_Machine *machine)
 {
     node_Config config;
+    if (machine->node->faketime) /* only a new program loads the library */
+        return up_start(machine->node);
     if (!up_fork(machine->node))
         return machine->node->pid > 0;
     if (!node_read_config(machine->node->config, &config))
@@ -154,6 +157,19 @@ static uint64_t mend(Real *real, const real_Effect *effect, uint32_t node)
     if (effect->kind == KIND(PartitionNetwork))
         atomic_store(&real->machines[node].side, 0);
     return sum;
+}
+
+static bool unplug(Real *real, const real_Effect *effect, uint32_t node)
+{
+    (void)real, (void)effect;
+    return real_run("ip -n enr%d-%u link set eth0 down", getpid(), node + 1);
+}
+
+static uint64_t plug(Real *real, const real_Effect *effect, uint32_t node)
+{
+    (void)real, (void)effect;
+    real_run("ip -n enr%d-%u link set eth0 up", getpid(), node + 1);
+    return 0;
 }
 
 /* Each end of a connection adds half of the delay. */
@@ -340,6 +356,43 @@ static uint64_t clear_disk(Real *real, const real_Effect *effect, uint32_t node)
     return 0;
 }
 
+/* ---- clocks ---- */
+
+static bool set_clock(const up_Process *node, uint64_t ahead)
+{
+    return real_run("cd %s && echo +%" PRIu64 " >clock.new && mv clock.new clock", node->folder,
+                    ahead);
+}
+
+bool real_fake_clocks(Real *real)
+{
+    glob_t found;
+    if (glob("/usr/lib{/*,64,}/faketime/libfaketimeMT.so.1", GLOB_BRACE, NULL, &found) != 0)
+        return enr_error("JumpClock needs libfaketime, which is not installed") == ENR_FINE;
+    snprintf(real->faketime, sizeof real->faketime, "%s", found.gl_pathv[0]);
+    globfree(&found);
+    for (uint32_t i = 0; i < real->up.count; i++) {
+        real->up.nodes[i].faketime = real->faketime;
+        if (!set_clock(&real->up.nodes[i], 0))
+            return enr_error("the clock of a node cannot be set") == ENR_FINE;
+    }
+    return true;
+}
+
+static bool jump(Real *real, const real_Effect *effect, uint32_t node)
+{
+    const up_Process *process = &real->up.nodes[node];
+    return set_clock(process, effect->strength) &&
+           real_run("grep -qs libfaketime /proc/%d/maps", (int)process->pid);
+}
+
+static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
+{
+    (void)effect;
+    set_clock(&real->up.nodes[node], 0);
+    return 0;
+}
+
 /* ---- credits ---- */
 
 /* Returns what a node has according to the leader, or 0 if nobody leads. */
@@ -405,7 +458,9 @@ static const Harm harms[] = {
     [KIND(DrainCredits)] = {"without credits", drain, NULL, false},
     [KIND(SendFalseGradients)] = {"lying about its region", invert, be_honest, false},
     [KIND(DelayResponses)] = {"late with its answers", delay_answers, repair, true},
-    [KIND(ColludeNodes)] = {"lying about another node", slander, be_honest, false}};
+    [KIND(ColludeNodes)] = {"lying about another node", slander, be_honest, false},
+    [KIND(TakeLinkDown)] = {"without its link", unplug, plug, true},
+    [KIND(JumpClock)] = {"on a machine whose clock is ahead", jump, jump_back, false}};
 
 /* Except for rules, the end of an action also ends others that work in the same way on that
    machine. These begin again. */

@@ -360,16 +360,28 @@ static void watch(Real *real, uint64_t seconds)
             real_heal(real, &real->effects[i]);
 }
 
-/* Makes one node wait for low prices, if the scenario raises them. */
-static bool make_thrifty(const Real *real)
+static bool has_action(const Real *real, enr_chaos_ChaosAction_action_type kind)
 {
     const mesh_watch_Trial *state = dol_system_state(real->system);
-    bool needed = false;
-    for (uint32_t i = 0; i < real->action_count; i++)
-        needed |= state->scenario.chaos_actions.data[i].action_type ==
-                  enr_chaos_ChaosAction_action_type_AddLatency;
-    return !needed || real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", THRIFTY,
-                               real->up.nodes[real->up.count - 1].config);
+    const dol_List_enr_chaos_ChaosAction *list = &state->scenario.chaos_actions;
+    const dol_List actions = {list->data, list->len, list->cap};
+    for (uint32_t i = 0; i < actions.len; i++) {
+        const enr_chaos_ChaosAction *action = dol_get(actions, i, sizeof *action);
+        if (action->action_type == kind)
+            return true;
+    }
+    return false;
+}
+
+/* Prepares the nodes for the actions of the scenario. If it raises prices, one node waits for low
+   ones. */
+static bool prepare_nodes(Real *real)
+{
+    if (has_action(real, enr_chaos_ChaosAction_action_type_JumpClock) && !real_fake_clocks(real))
+        return false;
+    return !has_action(real, enr_chaos_ChaosAction_action_type_AddLatency) ||
+           real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", THRIFTY,
+                    real->up.nodes[real->up.count - 1].config);
 }
 
 static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
@@ -388,7 +400,7 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
                  real->up.folder, i + 1, DISK, real->up.folder, i + 1))
             return enr_error("a small disk cannot be mounted") == ENR_FINE;
-    if (!up_write_nodes(&real->up) || !make_thrifty(real) || !start_nodes(real) ||
+    if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
         !find_leader(real))
         return false;
     clock_gettime(CLOCK_MONOTONIC, &real->start);

@@ -44,6 +44,7 @@ typedef struct Real {
     up_Network up;
     real_Machine machines[UP_NODES];
     int home; /* the namespace of this process */
+    char faketime[200]; /* see up_Process */
     const trial_Judge *judge;
     dol_Context *ctx;
     dol_System *system;
@@ -79,6 +80,9 @@ __attribute__((format(printf, 3, 4))) bool real_wire(const Real *real, uint32_t 
 
 /* ---- harm.c ---- */
 
+/* Gives all nodes clocks that can jump, before they start. Such nodes cannot be told to lie.
+   Returns false after reporting an error. */
+bool real_fake_clocks(Real *real);
 /* Starts a node as a child of this process that can be told to lie. No thread may run yet. */
 bool real_start(Real *real, real_Machine *machine);
 /* Carries out what the judge wants now. */

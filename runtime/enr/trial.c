@@ -118,7 +118,7 @@ static void look(dol_Context *ctx, void *data)
 static const char *const kinds[] = {
     "PartitionNetwork", "AddLatency", "DropPackets", "CorruptMessages", "KillNode", "PauseNode",
     "SlowNode", "FillDisk", "SpikeCpu", "ExhaustMemory", "SaturateBandwidth", "DrainCredits",
-    "SendFalseGradients", "DelayResponses", "ColludeNodes"};
+    "SendFalseGradients", "DelayResponses", "ColludeNodes", "TakeLinkDown", "JumpClock"};
 
 /* Prints the results of purchases during a partition. */
 static void tell_traffic(const Trial *trial)
@@ -177,7 +177,8 @@ static bool step(Trial *trial)
     for (uint32_t i = 0; i < trial->count; i++) {
         const sim_Node *node = sim_node(world, i);
         cut = cut || node->side;
-        trial->stuck = trial->stuck || (!cut && !sim_can_write(world, node));
+        bool linked = !node->faults[enr_chaos_ChaosAction_action_type_TakeLinkDown];
+        trial->stuck = trial->stuck || (!cut && linked && !sim_can_write(world, node));
     }
     Look l = {.trial = trial,
               .truth = {.at = since_start(sim_now(world)),

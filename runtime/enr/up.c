@@ -117,10 +117,22 @@ bool up_fork(up_Process *node)
     return true;
 }
 
+static void load_faketime(const up_Process *node)
+{
+    char path[220];
+    snprintf(path, sizeof path, "%s/clock", node->folder);
+    setenv("LD_PRELOAD", node->faketime, 1);
+    setenv("FAKETIME_TIMESTAMP_FILE", path, 1);
+    setenv("FAKETIME_CACHE_DURATION", "1", 1);
+    setenv("FAKETIME_DONT_FAKE_MONOTONIC", "1", 1);
+}
+
 bool up_start(up_Process *node)
 {
     if (!up_fork(node))
         return node->pid > 0;
+    if (node->faketime)
+        load_faketime(node);
     execl("/proc/self/exe", "enr", "node", "--config", node->config, (char *)NULL);
     _exit(2);
 }

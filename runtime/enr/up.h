@@ -16,6 +16,9 @@ typedef struct up_Process {
     pid_t pid; /* 0 if it does not run */
     char folder[200], config[220], token[64], name[NODE_NAME + 1];
     struct sockaddr_in6 http;
+    /* The path of libfaketime, or NULL. With it, the process sees a clock that is wrong by what the
+       file "clock" in its folder says. */
+    const char *faketime;
 } up_Process;
 
 typedef struct up_Network {

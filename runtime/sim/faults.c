@@ -157,6 +157,14 @@ bool sim_disk_is_full(sim_World *world, const sim_Node *node)
     return full != NULL;
 }
 
+uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
+{
+    sim_Fault *jump = fault_at(world, node, KIND(JumpClock));
+    if (jump)
+        jump->effects++;
+    return sim_clock(world, node) + (jump ? jump->strength * 1000 : 0);
+}
+
 void sim_reboot(sim_World *world, sim_Node *node)
 {
     sim_add(&world->events, (sim_Event){.at = world->now, .kind = SIM_REBOOT, .node = node->index,

@@ -175,7 +175,7 @@ static dol_String name_of(void *user, uint64_t id)
 static bool objects(void *user, uint64_t doubted, dol_String entry)
 {
     const sim_Node *node = user;
-    return mesh_objects(node->mesh, sim_clock(node->world, node), doubted, entry);
+    return mesh_objects(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,

@@ -124,6 +124,8 @@ sim_Fault *sim_suffers(sim_World *world, sim_FaultKind kind, const sim_Node *a, 
 void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message);
 void *sim_scarce_memory(void *world, size_t size);
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
+/* The time in ms that the machine's clock shows, which may have jumped ahead of the node's. */
+uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);

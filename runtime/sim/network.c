@@ -14,7 +14,8 @@ enum {
 
 bool sim_reaches(const sim_Node *a, const sim_Node *b)
 {
-    return a->side == b->side;
+    bool down = a->faults[KIND(TakeLinkDown)] || b->faults[KIND(TakeLinkDown)];
+    return a == b || (a->side == b->side && !down);
 }
 
 static bool happens(sim_World *world, uint64_t parts)
@@ -60,7 +61,8 @@ static bool loses(sim_World *world, const sim_Node *from, const sim_Node *to)
 {
     sim_Fault *drop = sim_suffers(world, KIND(DropPackets), from, to);
     sim_Fault *full = sim_suffers(world, KIND(SaturateBandwidth), from, to);
-    sim_Fault *cut = cut_at(world, from, SIM_OUTGOING);
+    sim_Fault *cut = sim_suffers(world, KIND(TakeLinkDown), from, to);
+    cut = cut ? cut : cut_at(world, from, SIM_OUTGOING);
     cut = cut ? cut : cut_at(world, to, SIM_INCOMING);
     if (cut && !sim_reaches(from, to)) {
         cut->effects++;

@@ -36,7 +36,7 @@ typedef struct sim_Plan {
 
 /* The kinds of faults: the actions of specs/enr/chaos.dol. */
 typedef enr_chaos_ChaosAction_action_type sim_FaultKind;
-enum { SIM_FAULT_KINDS = enr_chaos_ChaosAction_action_type_ColludeNodes + 1 };
+enum { SIM_FAULT_KINDS = enr_chaos_ChaosAction_action_type_JumpClock + 1 };
 
 /* The strength of PartitionNetwork: which frames of the affected nodes are lost. The order is that
    of DIRECTIONS in specs/enr/chaos.dol. */
@@ -125,9 +125,8 @@ const sim_Plan *sim_plan(const sim_World *world);
 bool sim_lives(const sim_Node *node);
 
 /* Starts a fault at these nodes and returns its number. The meaning of `strength` and `variance`
-   depends on the kind: milliseconds, parts per million, credits, a sim_Direction, or for KillNode
-   the number of bits that flip in the node's log. `until` is the time at which the caller will end
-   the fault with sim_heal, or SIM_NEVER. Killed nodes start again when their fault ends. */
+   depends on the kind, as in Strike of specs/mesh/watch.dol. `until` is the time at which the
+   caller will end the fault with sim_heal, or SIM_NEVER. Killed nodes start again at that end. */
 uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
                     uint64_t strength, uint64_t variance, sim_Time until);
 void sim_heal(sim_World *world, uint32_t fault);

@@ -1,8 +1,9 @@
 #!/bin/sh
-# Measures the time to start: the median of 200 runs of `dolc --version`, compared with /bin/true.
+# Measures the time to start: the median of 200 runs of `dolc --version`, compared with /bin/true,
+# and the time until the first answer of `dolc eval`, compared with `dolc check` of the same files.
 # usage: startup.sh BUILDDIR SRCDIR
 set -eu
-python3 - "$1/dolc" <<'PY'
+python3 - "$1/dolc" "$2/specs/enr" <<'PY'
 import subprocess, sys, time
 def median(*command):
     times = []
@@ -13,4 +14,7 @@ def median(*command):
     return sorted(times)[100] * 1e3
 base, own = median("/bin/true"), median(sys.argv[1], "--version")
 print(f"start: dolc --version {own:.2f} ms, /bin/true {base:.2f} ms, difference {own - base:.2f} ms")
+check = median(sys.argv[1], "check", sys.argv[2])
+answer = median(sys.argv[1], "eval", sys.argv[2], "-e", "enr.core.Credits::zero()")
+print(f"start: dolc eval on specs/enr {answer:.1f} ms, {answer / check:.2f} times dolc check")
 PY

@@ -19,7 +19,7 @@ verdict "a nexus is replaced" $?
 run enr | cmp -s - "$scratch/first"
 verdict "a fresh process gives the same run" $?
 enr sim --seconds 20 --kill n03@0+4 --damage nexus@8+2 --deaf n05@12+3 >"$scratch/more" &&
-    [ "$(grep -cE 'is killed|starts again|damaged: 1|n05 is unable to hear' "$scratch/more")" = 6 ]
+    [ "$(grep -cE 'is killed|starts again|are damaged|n05 is unable to hear' "$scratch/more")" = 6 ]
 verdict "faults at second 0, restarts, damaged logs and one-way cuts" $?
 
 # The same node, compiled with another optimisation level.
@@ -65,9 +65,11 @@ export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 enr chaos --seeds 2 "$srcdir/docs/examples/chaos/deaths.dol" >"$scratch/own" 2>&1 &&
     grep -q '^Two Deaths: 2 of 2 runs passed$' "$scratch/own"
 verdict "scenarios of a file" $?
-enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
-    grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
-verdict "a scenario with a damaged log and one-way cuts" $?
+if [ -n "$engine" ]; then # without consensus groups, nodes have no logs
+    enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
+        grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
+    verdict "a scenario with a damaged log and one-way cuts" $?
+fi
 sed 's/"out"/"sideways"/' "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/returns.dol"
 refused 'parameters_are_valid' chaos "$scratch/returns.dol"
 refused 'cannot read' chaos "$scratch/nothing.dol"
