@@ -290,6 +290,7 @@ static void trap_stmt(LFunc *f, HStmt *s)
 
 static void check_stmt(LFunc *f, HStmt *s)
 {
+    enum { SMALL = 64 }; /* bytes */
     LGen *g = f->g;
     HType *t = s->check.value->type;
     if (!t->validated) {
@@ -308,6 +309,9 @@ static void check_stmt(LFunc *f, HStmt *s)
         return;
     }
     uint32_t good = ll_if_bad(f, ll_ins(f, "xor i1 %s, true", ll_valid(f, t, at)));
+    /* A small variable can stay in registers if only a copy of it reaches the runtime. */
+    if (s->check.value->kind == HX_LOCAL && ll_layout(g, t)->size <= SMALL)
+        at = ll_copied(f, s->check.value);
     LCall c = ll_call(f, hir_type(g->hp, HT_UNIT), NULL);
     ll_arg(&c, "ptr", ll_desc(g, t));
     ll_arg(&c, "ptr", at);
