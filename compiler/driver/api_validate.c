@@ -123,5 +123,5 @@ DolcDiagnostic dolc_validator_diagnostic(DolcValidator *v, size_t index)
 
 char *dolc_validator_text(DolcValidator *v, const char *format)
 {
-    return v->arena ? api_text(&v->session, format) : NULL;
+    return v->diag_count ? api_text(&v->session, format) : NULL;
 }
