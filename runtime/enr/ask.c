@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 static const char usage[] =
@@ -83,17 +84,27 @@ static void print_status(const JsonValue *status)
     print_gateway(status);
 }
 
-static void print_members(const JsonValue *status)
+static bool is_narrow_terminal(void)
+{
+    enum { WIDE = 88 }; /* columns that the table of members needs */
+    struct winsize size;
+    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col && size.ws_col < WIDE;
+}
+
+/* A `narrow` table has short names, as the events do, and no addresses. */
+static void print_members(const JsonValue *status, bool narrow)
 {
     const JsonValue *peers = json_get(status, "peers");
-    printf("%-34s%-10s%-24s%-8s%s\n", "name", "is", "address", "region", "credits");
+    int letters = narrow ? 8 : 32, address = narrow ? 0 : 24;
+    printf("%-*s  %-10s%-*s%-8s%s\n", letters, "name", "is", address, narrow ? "" : "address",
+           "region", "credits");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *name = enr_text(peer, "name"), *credits = credits_of(status, name);
-        printf("%-34s%-10s%-24s%-8s%s\n", name,
+        printf("%.*s  %-10s%-*s%-8s%s\n", letters, name,
                enr_is_true(peer, "revoked") ? "Revoked" : enr_text(peer, "standing"),
-               enr_text(peer, "address"), json_get(peer, "region") ? enr_text(peer, "region") : "-",
-               credits ? credits : "-");
+               address, narrow ? "" : enr_text(peer, "address"),
+               json_get(peer, "region") ? enr_text(peer, "region") : "-", credits ? credits : "-");
     }
 }
 
@@ -124,7 +135,7 @@ static int print(const char *command, const JsonValue *answer)
     if (!strcmp(command, "balance"))
         return print_balance(answer);
     if (!strcmp(command, "members"))
-        print_members(answer);
+        print_members(answer, false);
     else if (!strcmp(command, "gates"))
         print_gates(answer);
     else
@@ -214,7 +225,7 @@ static int watch(enr_Request *request)
         code = ask("status", request);
         putchar('\n');
         if (!code)
-            code = print("members", request->answer);
+            print_members(request->answer, is_narrow_terminal());
         fflush(stdout);
         sleep(1);
     }
