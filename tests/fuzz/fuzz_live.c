@@ -132,7 +132,8 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
     if (path < WHOLE)
         expect(send(node, head, (size_t)len, MSG_NOSIGNAL) == len, "a request");
     (void)!send(node, body, size, MSG_NOSIGNAL);
-    while (path < WHOLE && (n = recv(node, answer, sizeof answer, 0)) > 0)
+    /* The timer of libFuzzer interrupts a call that waits. */
+    while (path < WHOLE && (n = TEMP_FAILURE_RETRY(recv(node, answer, sizeof answer, 0))) > 0)
         ;
     expect(n == 0 || errno == ECONNRESET, "the node does not answer a program");
     close(node);
