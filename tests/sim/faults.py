@@ -16,8 +16,9 @@ import subprocess
 import sys
 import time
 
-ROOTS = ["node", "picture", "audit", "settings", "watch"]
+ROOTS = ["node", "picture", "audit", "scrutiny", "settings", "watch"]
 ROUTING = ["agent", "breaker", "choice", "estimate", "presence"]
+MESH = ["mesh", "voter"]
 SIM = ["audit", "events", "faults", "market", "network", "trade", "world", "writer", "group"]
 ENR = ["chaos", "criteria", "faults", "main", "page", "report", "route", "sim", "trial", "user"]
 TESTS = ["network", "partition", "regions"]
@@ -68,7 +69,8 @@ class Bench:
                      "runtime/consensus", "runtime/dol", "tests/sim", "stdlib"]:
             shutil.copytree(os.path.join(arguments.source, part), os.path.join(self.work, part))
         self.compile_specs()
-        self.compile_c(["runtime/mesh/mesh.c"] + [f"runtime/sim/{name}.c" for name in SIM] +
+        self.compile_c([f"runtime/mesh/{name}.c" for name in MESH] +
+                       [f"runtime/sim/{name}.c" for name in SIM] +
                        [f"runtime/enr/{name}.c" for name in ENR] +
                        [f"tests/sim/{name}.c" for name in TESTS])
 
@@ -95,7 +97,8 @@ class Bench:
                        file.replace("/", "-")[:-2] + ".o"])
 
     def link(self, program):
-        objects = ["node.o", "runtime-mesh-mesh.o"] + [f"runtime-sim-{name}.o" for name in SIM]
+        objects = ["node.o"] + [f"runtime-mesh-{name}.o" for name in MESH]
+        objects += [f"runtime-sim-{name}.o" for name in SIM]
         objects += ([f"runtime-enr-{name}.o" for name in ENR] if program == "enr"
                     else [f"tests-sim-{program}.o"])
         libraries = [os.path.join(self.build, name)

@@ -162,7 +162,7 @@ static void test_directions(void **state)
     }
 }
 
-/* A nexus that cannot hear or cannot speak is replaced, and all other nodes go on buying. */
+/* A nexus that cannot hear or cannot speak is replaced within 8 s, and the others go on buying. */
 static void test_one_way(void **state)
 {
     (void)state;
@@ -173,8 +173,10 @@ static void test_one_way(void **state)
             sim_run(world, 30 * SIM_SECOND);
             uint32_t nexus = nexus_of(world, 1);
             uint32_t fault = sim_strike(world, CUT, &nexus, 1, way, 0, SIM_NEVER);
-            run_and_audit(world, 8 * SIM_SECOND);
-            assert_int_not_equal(nexus_of(world, 1), nexus);
+            while (!sim_leader(world, 1) || nexus_of(world, 1) == nexus) {
+                assert_true(sim_now(world) < 38 * SIM_SECOND);
+                run_and_audit(world, SIM_SECOND);
+            }
             run_and_audit(world, 80 * SIM_SECOND);
             done += sim_traffic(world, false)->inside_done;
             failed += sim_traffic(world, false)->inside_failed;
