@@ -25,11 +25,12 @@ connection = http.client.HTTPConnection("127.0.0.1", port + 1, timeout=20)
 
 
 def ask(method, path, body=None):
+    """Repeats a request until it succeeds. A node refuses payments until the first election."""
     for _ in range(200):
         try:
             connection.request(method, path, body, {"Authorization": "Bearer " + token})
             answer = json.loads(connection.getresponse().read())
-            if answer.get("end", "paid") == "paid" and answer.get("nexus", True):
+            if answer.get("end") == "paid" if body else "picture" in answer:
                 return answer
         except (OSError, http.client.HTTPException, ValueError):
             connection.close()
