@@ -86,7 +86,7 @@ void dol_context_free(dol_Context *ctx)
 void dol_context_reset(dol_Context *ctx)
 {
     dol_Inner *inner = ctx->inner;
-    if (inner->call)
+    if (inner->call || !inner->temporary.chunks)
         return;
     dol_region_free(&inner->memory, &inner->temporary);
     dol_region_show(ctx);
@@ -102,60 +102,21 @@ void dol_context_share_results(dol_Context *ctx)
     ctx->inner->share_results = true;
 }
 
+size_t dol_context_copied(const dol_Context *ctx)
+{
+    return ctx->inner->copied;
+}
+
 /* ---- regions ---- */
 
-static void free_until(const dol_Allocator *m, dol_Region *r, const dol_Chunk *stop)
+void dol_region_cut(const dol_Allocator *m, dol_Region *r, const dol_Chunk *stop)
 {
     while (r->chunks != stop) {
         dol_Chunk *c = r->chunks;
         r->chunks = c->older;
+        r->used -= c->size;
         m->release(m->user, c, c->size);
     }
-}
-
-void dol_region_free(const dol_Allocator *m, dol_Region *r)
-{
-    if (!r->chunks)
-        return;
-    free_until(m, r, NULL);
-    r->used = 0;
-}
-
-void dol_region_empty(const dol_Allocator *m, dol_Region *r)
-{
-    dol_Chunk *first = r->chunks;
-    if (first && !first->older) {
-        first->next = (char *)(first + 1);
-        return;
-    }
-    while (first && first->older)
-        first = first->older;
-    free_until(m, r, first);
-    if (first)
-        first->next = (char *)(first + 1);
-    r->used = first ? first->size : 0;
-}
-
-void dol_region_show(dol_Context *ctx)
-{
-    const dol_Chunk *c = ctx->inner->region->chunks;
-    ctx->used = ctx->inner->region->used;
-    ctx->next = c ? c->next : NULL;
-    ctx->end = c ? (char *)(uintptr_t)c + c->size : NULL;
-}
-
-static void hide_free_part(dol_Context *ctx)
-{
-    dol_Region *r = ctx->inner->region;
-    if (r->chunks)
-        r->chunks->next = ctx->next;
-}
-
-void dol_region_enter(dol_Context *ctx, dol_Region *r)
-{
-    hide_free_part(ctx);
-    ctx->inner->region = r;
-    dol_region_show(ctx);
 }
 
 void *dol_alloc_slow(dol_Context *ctx, size_t size)
@@ -173,7 +134,7 @@ void *dol_alloc_slow(dol_Context *ctx, size_t size)
     dol_Chunk *c = dol_take(&inner->memory, chunk);
     if (!c)
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
-    hide_free_part(ctx);
+    dol_region_hide(ctx);
     *c = (dol_Chunk){r->chunks, chunk, (char *)(c + 1)};
     r->chunks = c;
     r->used += chunk;
@@ -222,8 +183,8 @@ void dol_undo(dol_Context *ctx, size_t to)
         const char *place = inner->log.data + inner->last_change;
         Change c;
         memcpy(&c, place, sizeof c);
-        if (c.kind < CHANGE_BYTES)
-            dol_undo_edit(inner, &c, place);
+        if (c.kind == CHANGE_ITEMS)
+            dol_undo_edit(inner, (const ItemsChange *)(const void *)place);
         else if (c.kind == CHANGE_INSERTED)
             memmove(c.at, c.at + c.size, c.tail);
         else if (c.kind == CHANGE_REMOVED)
@@ -308,7 +269,8 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     ctx->patience = DOL_REUSE_AFTER - (size_t)1;
     if (system) {
         dol_Region oldest = results->before;
-        dol_reclaim(ctx, system);
+        if (system->dead || system->dead_before || system->dead_blobs || system->dead_blobs_before)
+            dol_reclaim(ctx, system);
         dol_region_empty(&system->heap.memory, &oldest);
         results->before = results->latest;
         results->latest = oldest;
@@ -320,15 +282,13 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     call->chunk = call->region->chunks;
     call->next = ctx->next;
     call->end = ctx->end;
-    call->used = call->region->used;
 }
 
 /* Frees everything that the call has allocated in its region. */
 static void drop_memory(dol_Context *ctx, const Call *call)
 {
-    hide_free_part(ctx);
-    free_until(&ctx->inner->memory, call->region, call->chunk);
-    call->region->used = call->used;
+    dol_region_hide(ctx);
+    dol_region_cut(&ctx->inner->memory, call->region, call->chunk);
     ctx->inner->region = call->region;
     ctx->next = call->next;
     ctx->end = call->end;

@@ -324,6 +324,9 @@ enum { DOL_CALLS_DEEP = 1000 }; /* the default */
 DOL_API void dol_context_set_depth(dol_Context *ctx, uint32_t calls);
 /* Whether the laws of systems are checked when their methods return; they are by default. */
 DOL_API void dol_context_set_laws(dol_Context *ctx, bool checked);
+/* Returns how many bytes of a system's state the latest call has copied, in order to change them or
+   to be able to restore them. */
+DOL_API size_t dol_context_copied(const dol_Context *ctx);
 /* Sets the table of a module's extern functions. The module's header defines `key` and the type of
    the table. The table is not copied. Returns false when there is no memory. */
 DOL_API bool dol_context_set_host(dol_Context *ctx, const void *key, const void *table);

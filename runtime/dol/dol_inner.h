@@ -31,6 +31,19 @@ typedef struct dol_Chunk {
     char *next;  /* the beginning of its free part when the next chunk was added */
 } dol_Chunk;
 
+/* Returns the number of the lowest bit that is set in `bits`, which is not 0. */
+static inline uint32_t dol_lowest_bit(uint64_t bits)
+{
+#if defined __GNUC__ && !defined __TINYC__
+    return (uint32_t)__builtin_ctzll(bits);
+#else
+    uint32_t i = 0;
+    while (!(bits >> i & 1))
+        i++;
+    return i;
+#endif
+}
+
 /* ---- the memory of a system ---- */
 
 typedef struct dol_Slab dol_Slab;
@@ -101,7 +114,7 @@ typedef struct Head {
     size_t edits;             /* edited leaf: offset of its latest ItemsChange in the log, or
                                  SIZE_MAX. edited root: counts the edits of the tree */
     const struct Head *leaf;  /* root: the leaf in which an item was found lately, or NULL */
-    uint64_t way;             /* root: which children lead to `leaf`, see dol_way_on */
+    uint64_t way;             /* root: which children lead to `leaf`, see dol_tree.h */
     uint64_t serial;          /* the serial that precedes every block of items; see dol.h */
 } Head;
 enum { DOL_IN_HEAP = 1 }; /* flag in the serial of fresh blocks in the memory of a system */
@@ -132,8 +145,6 @@ static inline bool dol_is_in_heap(const Head *h)
    Changes are undone from the latest to the first. */
 typedef enum ChangeKind {
     CHANGE_ITEMS,    /* the record is an ItemsChange */
-    CHANGE_MORE,     /* `at` is a branch: an item was inserted below child `tail` */
-    CHANGE_FEWER,    /* the same for an item that was removed */
     CHANGE_BYTES,    /* the saved bytes were at `at` */
     CHANGE_INSERTED, /* an element was inserted at `at`; `tail` bytes follow it */
     CHANGE_REMOVED   /* an element was removed at `at`, where `tail` bytes followed it */
@@ -146,7 +157,9 @@ typedef struct Change {
     uint64_t kind; /* a ChangeKind. With 64 bits, whole words follow each other in the log. */
 } Change;
 
-/* The record of an edit of a leaf: the items from `change.at` on, as they were. */
+/* The record of an edit of a leaf: the items from `change.at` on, as they were. `change.tail` is
+   one of these: */
+enum { ITEMS_STAY, ITEM_INSERTED, ITEM_REMOVED };
 typedef struct ItemsChange {
     Change change;
     Head *root, *leaf;
@@ -154,9 +167,16 @@ typedef struct ItemsChange {
     size_t previous; /* offset of the previous ItemsChange, or SIZE_MAX */
     uint64_t epoch;  /* see dol_System */
     uint64_t count;  /* how many items the leaf had */
+    uint64_t way;    /* from the root to the leaf, unless the items stay */
 } ItemsChange;
 DOL_STATIC_ASSERT(sizeof(Change) % 8 == 0 && sizeof(ItemsChange) % 8 == 0,
                   "records in the log, and items that they have saved, are read in place");
+
+/* The items in which the beginning of the running call and the present differ. */
+typedef struct Difference {
+    char *was, *is;
+    uint32_t gone, come; /* how many items */
+} Difference;
 
 typedef struct Effect {
     const void *key;
@@ -183,7 +203,6 @@ typedef struct Call {
     dol_Region *region, *outer;
     dol_Chunk *chunk; /* this and the following: the region as it was before the call */
     char *next, *end;
-    size_t used;
     uint64_t hash;    /* for tests: of the state when the call began */
     jmp_buf jump;
 } Call;
@@ -191,10 +210,14 @@ typedef struct Call {
 /* A key that is searched for, prepared for comparisons with many others. Most keys are a number or
    a string inside a few records, or such a value as the payload of a case. */
 typedef struct Sought {
-    enum { SOUGHT_NUMBER, SOUGHT_TEXT, SOUGHT_NOTHING, SOUGHT_VALUE, SOUGHT_UNKNOWN } kind;
+    enum {
+        SOUGHT_NUMBER, SOUGHT_NARROW, /* numbers of 64 and of 32 bits */
+        SOUGHT_TEXT, SOUGHT_NOTHING, SOUGHT_VALUE, SOUGHT_UNKNOWN
+    } kind;
     uint32_t at;              /* the offset in each key of the value that is compared */
     uint32_t tag, tag_at;     /* the case that it belongs to; if none, 0 and UINT32_MAX */
-    uint64_t number;          /* a number, or the first eight bytes of a text, or 0 */
+    uint64_t number;          /* a number, or the first eight bytes of a text */
+    uint64_t flip;            /* the bits to invert in a number, so that it is ordered as unsigned */
     uint64_t last;            /* the last eight bytes of a text that has so many */
     dol_String text;
     const dol_Type *type;     /* of `value` */
@@ -208,8 +231,7 @@ typedef struct Sought {
 enum { FINDS = 4, FIND_LISTS = 8 };
 typedef struct Find {
     Sought key;              /* SOUGHT_UNKNOWN if the entry cannot be used */
-    uint64_t index;
-    bool found;
+    int64_t index;           /* as dol_search returns it */
     uint32_t leaf_from;
     const struct Head *leaf; /* of a tree: the leaf that holds the index, as in Head; or NULL */
     uint64_t way;
@@ -222,6 +244,9 @@ typedef struct Finds {
     const void *lists[FIND_LISTS]; /* the data of each list, or NULL */
     uint32_t count, next;          /* lists; the one that is replaced next */
     FindList of[FIND_LISTS];
+    /* The latest result of dol_tree_difference, because several laws often ask for it. `root` is
+       NULL if there is none. */
+    struct { const Head *root; size_t edits; Difference items; } changed;
 } Finds;
 
 typedef struct HostTable {
@@ -320,178 +345,9 @@ static inline dol_System *dol_running(const dol_Context *ctx)
     return ctx->inner->system;
 }
 
-/* ---- trees (tree.c): lists whose cap is DOL_TREE ---- */
+/* ---- changes in place (edit.c); dol_tree.h has the rest ---- */
 
-/* The capacity of a leaf. In a stored state, lists that fit in one leaf are not trees. */
-uint32_t dol_leaf_room(size_t step);
-/* Allocates a block for a flat list in the memory of the running system. */
-Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
-void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list);
-void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
-void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
-void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
-/* Copies the nodes of `list` that could be changed through another list. `type` is its type. */
-void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
-void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
-/* Finds the index of a key. If it is missing, returns false and the index at which to insert it. */
-bool dol_tree_search(const Sought *wanted, dol_List list, size_t step, uint64_t *index,
-                     const void **item);
-bool dol_search_items(const Sought *wanted, const void *items, uint32_t count, size_t step,
-                      uint32_t *index);
-
-/* Reads eight bytes as a number whose order is that of the bytes. Compilers make one or two
-   instructions of it. */
-static inline uint64_t dol_first_bytes(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
-           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
-           (uint64_t)b[6] << 8 | b[7];
-}
-/* Returns -1, 0 or 1 if `key` comes before the wanted key, is equal to it, or comes after it. This
-   is the order of dol_compare. */
-static inline int dol_order_of_key(const char *key, const Sought *wanted)
-{
-    if (wanted->tag_at != UINT32_MAX) {
-        uint32_t tag;
-        memcpy(&tag, key + wanted->tag_at, sizeof tag);
-        if (tag != wanted->tag)
-            return tag < wanted->tag ? -1 : 1;
-    }
-    key += wanted->at;
-    if (wanted->kind == SOUGHT_NUMBER) {
-        uint64_t number;
-        memcpy(&number, key, sizeof number);
-        return (number > wanted->number) - (number < wanted->number);
-    }
-    if (wanted->kind == SOUGHT_TEXT) {
-        dol_String text;
-        memcpy(&text, key, sizeof text);
-        if (text.len >= 8 && wanted->text.len >= 8) {
-            uint64_t first = dol_first_bytes(text.data), last;
-            if (first != wanted->number)
-                return first < wanted->number ? -1 : 1;
-            if (text.len == wanted->text.len && text.len <= 16) {
-                last = dol_first_bytes(text.data + text.len - 8);
-                return (last > wanted->last) - (last < wanted->last);
-            }
-        }
-        return dol_string_compare(text, wanted->text);
-    }
-    return wanted->kind == SOUGHT_NOTHING ? 0 : dol_compare(wanted->type, key, wanted->value);
-}
-/* One child of a branch, for code that walks a whole tree. */
-typedef struct Child {
-    Head *node;
-    const void *first; /* the first item below it, for searching */
-    uint32_t end;      /* how many items this child and those before it hold */
-    uint32_t tag;      /* with `number`: what dol_seek finds in that item's key. They are cached */
-    uint64_t number;   /* because reading the key is slow. `tag` is UNKNOWN_TAG until a search. */
-} Child;
-#define UNKNOWN_TAG UINT32_MAX
-static inline Child *dol_children(const Head *branch)
-{
-    return dol_items(branch);
-}
-/* Returns the index of the child that holds item `index`, or of the last child. `total` is the
-   number of items below the branch. Nodes have similar sizes, so the first guess is often right;
-   this saves cache misses. */
-static inline uint32_t dol_child_at(const Head *branch, uint64_t index, uint64_t total)
-{
-    const Child *c = dol_children(branch);
-    uint32_t lo = 0, hi = branch->count - 1;
-    uint32_t at = (uint32_t)(index * branch->count / (total + 1));
-    for (uint32_t tries = 0; lo < hi; tries++) {
-        if (tries > 1 || at < lo || at >= hi)
-            at = lo + (hi - lo) / 2;
-        if (index < c[at].end)
-            hi = at--;
-        else
-            lo = ++at;
-    }
-    return lo;
-}
-/* The way from a root to a leaf, as one number. Each level adds the index of a child with this
-   function, and dol_way_back returns the index `above` levels above the leaf. A number has room for
-   WAY_LEVELS levels, and so many are always enough, except in tests with small nodes. */
-enum { WAY_BITS = 6, WAY_LEVELS = 64 / WAY_BITS };
-static inline uint64_t dol_way_on(uint64_t way, uint32_t child)
-{
-    return way << WAY_BITS | child;
-}
-static inline uint32_t dol_way_back(uint64_t way, uint32_t above)
-{
-    return (uint32_t)(way >> (above - 1) * WAY_BITS) & ((1u << WAY_BITS) - 1);
-}
-/* Programs first find an item and then read or change it, so the root remembers its leaf. */
-static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, uint64_t way)
-{
-    root->leaf = leaf;
-    root->leaf_from = (uint32_t)from;
-    root->way = way;
-}
-/* Starts to load memory that will be read soon, so that several cache misses overlap. */
-static inline void dol_load_early(const void *from, size_t size)
-{
-#if defined __GNUC__ && !defined __TINYC__
-    enum { LINE = 64 };
-    const char *p = from;
-    for (; size > 3 * LINE; p += 4 * LINE, size -= size < 4 * LINE ? size : 4 * LINE) {
-        __builtin_prefetch(p);
-        __builtin_prefetch(p + LINE);
-        __builtin_prefetch(p + 2 * LINE);
-        __builtin_prefetch(p + 3 * LINE);
-    }
-    for (size_t i = 0; i < size; i += LINE)
-        __builtin_prefetch(p + i);
-#else
-    (void)from, (void)size;
-#endif
-}
-static inline uint64_t dol_start_of(const Head *branch, uint32_t child)
-{
-    return child ? dol_children(branch)[child - 1].end : 0;
-}
-/* Returns the number of the lowest bit that is set in `bits`, which is not 0. */
-static inline uint32_t dol_lowest_bit(uint64_t bits)
-{
-#if defined __GNUC__ && !defined __TINYC__
-    return (uint32_t)__builtin_ctzll(bits);
-#else
-    uint32_t i = 0;
-    while (!(bits >> i & 1))
-        i++;
-    return i;
-#endif
-}
-/* Returns the first child of a branch, from i on, that differs from the child at the same place of
-   the branch `was`, from which it was copied. Returns h->count if there is none. */
-static inline uint32_t dol_next_change(const Head *h, uint32_t i)
-{
-    uint64_t left = i < h->count ? h->changed >> i : 0;
-    return left && i + dol_lowest_bit(left) < h->count ? i + dol_lowest_bit(left) : h->count;
-}
-
-/* ---- changing stored trees in place (edit.c) ---- */
-
-/* Whether the running call has edited the node. Results of the latest calls may refer to dead
-   blocks, which have no `system`, so it is compared before anything is read from it. */
-static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
-{
-    const dol_System *s = dol_running(ctx);
-    return s && dol_is_stored(h) && h->system == s && h->edited == s->calls;
-}
-/* These do the same as the functions of tree.c without copying nodes. They return NULL or false if
-   that is not possible, and have then changed nothing. `list` gets its new length. */
-void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t size);
-void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
-bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
-/* Records the items from `at` on, before they change, in a leaf that is edited. */
-void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
-/* Must be called when a copy has replaced the leaf. If the leaf was edited, it gets back the items
-   that it had when the call began, so that only the copy refers to what the call has made. */
-void dol_leave_leaf(dol_Context *ctx, Head *leaf);
-void dol_undo_edit(dol_Inner *inner, const Change *change, const char *record);
+void dol_undo_edit(dol_Inner *inner, const ItemsChange *record);
 /* Must be called when the outermost atomic function has ended, which began when the log had the
    length `from`. Removes the records that only a rollback to this point would need. */
 void dol_shorten_log(dol_Inner *inner, size_t from);
@@ -501,28 +357,6 @@ bool dol_may_move(const dol_Inner *inner);
 /* While a call runs: gives the trees of system->state the contents that they had before the call,
    until this is called again with false. Between these calls, only reading is allowed. */
 void dol_show_before(const dol_System *system, bool before);
-
-/* Whether nothing below two children differs. */
-static inline bool dol_is_same_node(const dol_Context *ctx, const Child *a, const Child *b)
-{
-    return a->node == b->node &&
-           (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a->node));
-}
-/* Whether the call has changed items of the tree in place. */
-bool dol_has_edits(const dol_Context *ctx, const Head *root);
-/* The items of a leaf in which the beginning of the running call and the present differ. `was` may
-   point into the log, which moves when it grows. Generated code can make it grow. */
-typedef struct Difference {
-    char *was, *is;
-    uint32_t gone, come; /* how many items */
-} Difference;
-Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step);
-/* Finds the next leaf of the tree that the call has edited. Returns false if there is none left.
-   *at must first be ctx->inner->last_edit. */
-bool dol_next_difference(dol_Context *ctx, const Head *root, size_t step, size_t *at,
-                         Difference *d);
-/* Returns the items that the leaf had when the call began, and their number. */
-char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t *count);
 
 /* ---- for tests (verify.c) ---- */
 
@@ -547,18 +381,20 @@ void dol_verify_trap(const Call *call);
 typedef struct Domain {
     dol_Context *ctx;
     const dol_Type *type;
-    dol_List values; /* in order, each once */
+    dol_List values;
 } Domain;
+/* Puts the values in order, each once. */
+void dol_sort_domain(Domain *d);
 /* Visits the values of type `wanted` inside a value of type t. Stops and returns false as soon as
    `visit` returns false. */
 typedef bool dol_Visit(void *user, const void *value);
 bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const char *value,
               dol_Visit *visit, void *user);
-/* The values that occur in `after`, and in `before` unless it is NULL. */
+/* The values that occur in `after`, and in `before` unless it is NULL. They are sorted. */
 Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                   const void *before, const void *after);
 /* Only the values in which the two states differ from the lawful one, and the keys of map entries
-   that differ. */
+   that differ. They are not sorted. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
 /* Checks the laws of all systems inside a value that comes from outside. */
@@ -596,13 +432,44 @@ void dol_reclaim(dol_Context *ctx, dol_System *system);
 
 
 void *dol_take(const dol_Allocator *m, size_t size); /* NULL if there is no memory */
-void dol_region_free(const dol_Allocator *m, dol_Region *r);
+/* Frees the chunks that are newer than `stop`, or all if it is NULL. */
+void dol_region_cut(const dol_Allocator *m, dol_Region *r, const dol_Chunk *stop);
+static inline void dol_region_free(const dol_Allocator *m, dol_Region *r)
+{
+    if (r->chunks)
+        dol_region_cut(m, r, NULL);
+}
 /* Frees everything in the region, but keeps its first chunk for reuse. */
-void dol_region_empty(const dol_Allocator *m, dol_Region *r);
-/* Makes `r` the region in which memory is allocated from now on. */
-void dol_region_enter(dol_Context *ctx, dol_Region *r);
+static inline void dol_region_empty(const dol_Allocator *m, dol_Region *r)
+{
+    if (!r->chunks)
+        return;
+    while (r->chunks->older)
+        dol_region_cut(m, r, r->chunks->older);
+    r->chunks->next = (char *)(r->chunks + 1);
+}
 /* Updates ctx->next and ctx->end after the current region has changed. */
-void dol_region_show(dol_Context *ctx);
+static inline void dol_region_show(dol_Context *ctx)
+{
+    const dol_Chunk *c = ctx->inner->region->chunks;
+    ctx->used = ctx->inner->region->used;
+    ctx->next = c ? c->next : NULL;
+    ctx->end = c ? (char *)(uintptr_t)c + c->size : NULL;
+}
+/* Notes in the current region how much of it is free. */
+static inline void dol_region_hide(dol_Context *ctx)
+{
+    dol_Region *r = ctx->inner->region;
+    if (r->chunks)
+        r->chunks->next = ctx->next;
+}
+/* Makes `r` the region in which memory is allocated from now on. */
+static inline void dol_region_enter(dol_Context *ctx, dol_Region *r)
+{
+    dol_region_hide(ctx);
+    ctx->inner->region = r;
+    dol_region_show(ctx);
+}
 void dol_buffer_grow(dol_Context *ctx, Buffer *b, size_t more);
 void dol_buffer_free(const dol_Allocator *m, Buffer *b); /* leaves it empty */
 /* Appends bytes, or leaves room for them if `bytes` is NULL. Returns their address in the buffer.
@@ -670,6 +537,28 @@ static inline char *dol_at(const void *data, uint64_t index, size_t size)
 {
     return (char *)((uintptr_t)data + (size_t)index * size);
 }
+static inline uint64_t dol_word_at(const char *bytes)
+{
+    uint64_t word;
+    memcpy(&word, bytes, sizeof word);
+    return word;
+}
+static inline uint32_t dol_half_word_at(const char *bytes)
+{
+    uint32_t half;
+    memcpy(&half, bytes, sizeof half);
+    return half;
+}
+/* Whether memcmp would return 0. It is quicker for a few words. */
+static inline bool dol_same_bytes(const char *a, const char *b, size_t size)
+{
+    if (size < 8)
+        return size == 0 || memcmp(a, b, size) == 0;
+    for (size_t i = 0; i < size - 8; i += 8)
+        if (dol_word_at(a + i) != dol_word_at(b + i))
+            return false;
+    return dol_word_at(a + size - 8) == dol_word_at(b + size - 8);
+}
 /* The address of a byte of a string. The data of an empty string may be NULL, and C does not allow
    adding an offset to a null pointer. */
 static inline const char *dol_bytes_at(const char *data, size_t index)
@@ -691,7 +580,11 @@ static inline char *dol_walk(dol_Run *run, dol_List list, uint64_t index, size_t
 /* Clears the cached positions of the list at `data`, because its items were added, removed or
    replaced. */
 void dol_forget_finds(dol_Context *ctx, const void *data);
-void dol_forget_all_finds(dol_Inner *inner);
+static inline void dol_forget_all_finds(dol_Inner *inner)
+{
+    inner->finds.count = inner->finds.next = 0;
+    inner->finds.changed.root = NULL;
+}
 /* Keeps the cached positions of a tree whose items stay in their places, although other nodes hold
    them now. `from` and `to` are its data before and after that. */
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to);

@@ -2,7 +2,7 @@
    state, and all cases of Bool and of enumerations without payload. For a state that differs from a
    lawful one, only the differences are needed. Both states share the nodes that the call did not
    change (tree.c), so the cost of finding the differences depends on what the call has changed. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
 
@@ -19,7 +19,7 @@ static inline bool is_other(const dol_Type *t, const dol_Type *wanted)
 
 static void add(Domain *d, const void *value)
 {
-    memcpy(dol_list_open(d->ctx, &d->values, d->values.len, d->type->size), value, d->type->size);
+    memcpy(dol_list_add(d->ctx, &d->values, d->type->size), value, d->type->size);
 }
 
 static bool is_list(const dol_Type *t)
@@ -55,7 +55,7 @@ static bool each_old(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t
     const char *items = h->height ? NULL : dol_items_before(ctx, h, step, &n);
     for (uint32_t i = 0; i < n && good; i++)
         good = items ? each_in_item(ctx, wanted, t, dol_at(items, i, step), visit, user)
-                     : each_old(ctx, wanted, t, dol_children(h)[i].node, visit, user);
+                     : each_old(ctx, wanted, t, dol_children(h)[i], visit, user);
     return good;
 }
 
@@ -89,9 +89,10 @@ static bool add_value(void *domain, const void *value)
     return true;
 }
 
-static void gather(Domain *d, const dol_Type *t, const char *value)
+static inline void gather(Domain *d, const dol_Type *t, const char *value)
 {
-    dol_each(d->ctx, d->type, t, value, add_value, d);
+    if (!is_other(t, d->type))
+        dol_each(d->ctx, d->type, t, value, add_value, d);
 }
 
 static void gather_item(Domain *d, const dol_Type *t, const char *item)
@@ -103,14 +104,14 @@ static void gather_item(Domain *d, const dol_Type *t, const char *item)
 
 /* Contiguous items, or a node of a tree. */
 typedef struct Part {
-    const void *items;
+    const void *items; /* or the children of a branch */
     uint32_t count, height;
     const Head *node; /* NULL if the list is not a tree */
 } Part;
 
 static Part part_of_node(const Head *h)
 {
-    return (Part){dol_items(h), h->count, h->height, h};
+    return (Part){h->height ? dol_children(h) : dol_items(h), h->count, h->height, h};
 }
 
 static Part part_of_list(dol_List l)
@@ -121,12 +122,12 @@ static Part part_of_list(dol_List l)
 /* Gathers the values of a part: as it was when the call began, or as it is now. */
 static void gather_part(Domain *d, const dol_Type *t, Part p, bool old)
 {
-    const Child *c = p.items;
+    const Head *const *c = p.items;
     if (old && p.node && !p.height)
         p.items = dol_items_before(d->ctx, p.node, dol_step(t), &p.count);
     for (uint32_t i = 0; i < p.count; i++) {
         if (p.height)
-            gather_part(d, t, part_of_node(c[i].node), old);
+            gather_part(d, t, part_of_node(c[i]), old);
         else
             gather_item(d, t, dol_at(p.items, i, dol_step(t)));
     }
@@ -138,7 +139,7 @@ static void differ_in_item(Domain *d, const dol_Type *t, const char *was, const 
 {
     if (t->kind != DOL_KIND_MAP) {
         differ(d, t->elem, was, is);
-    } else if (memcmp(was, is, t->key->size) == 0) {
+    } else if (dol_same_bytes(was, is, t->key->size)) {
         gather(d, t->key, is); /* if the value changes, the whole entry counts as changed */
         differ(d, t->elem, was + t->offset, is + t->offset);
     } else {
@@ -152,9 +153,9 @@ static void differ_in_items(Domain *d, const dol_Type *t, Part was, Part is)
     size_t step = dol_step(t);
     uint32_t from = 0, m = was.count, n = is.count;
     const char *a = was.items, *b = is.items;
-    while (from < m && from < n && memcmp(a + from * step, b + from * step, step) == 0)
+    while (from < m && from < n && dol_same_bytes(a + from * step, b + from * step, step))
         from++;
-    while (m > from && n > from && memcmp(a + (m - 1) * step, b + (n - 1) * step, step) == 0) {
+    while (m > from && n > from && dol_same_bytes(a + (m - 1) * step, b + (n - 1) * step, step)) {
         m--;
         n--;
     }
@@ -173,42 +174,42 @@ static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is);
 
 /* Compares the children of two branches. A new node is compared with the one that it was copied
    from. */
-static void differ_in_nodes(Domain *d, const dol_Type *t, const Child *a, uint32_t m,
-                            const Child *b, uint32_t n)
+static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, uint32_t m,
+                            const Head *const *b, uint32_t n)
 {
     uint64_t met = 0; /* bit k is set when a[k] has been compared */
-    while (m && n && dol_is_same_node(d->ctx, a, b)) {
+    while (m && n && dol_is_same_node(d->ctx, *a, *b)) {
         a++, m--;
         b++, n--;
     }
-    while (m && n && dol_is_same_node(d->ctx, &a[m - 1], &b[n - 1])) {
+    while (m && n && dol_is_same_node(d->ctx, a[m - 1], b[n - 1])) {
         m--;
         n--;
     }
     assert(m <= 64);
     for (uint32_t i = 0; i < n; i++) {
-        const Head *is = b[i].node;
+        const Head *is = b[i];
         uint32_t k = 0;
-        while (k < m && ((met >> k & 1) || (a[k].node != is && a[k].node != is->origin)))
+        while (k < m && ((met >> k & 1) || (a[k] != is && a[k] != is->origin)))
             k++;
         if (k < m) {
             met |= UINT64_C(1) << k;
-            differ_in_parts(d, t, part_of_node(a[k].node), part_of_node(is));
+            differ_in_parts(d, t, part_of_node(a[k]), part_of_node(is));
         } else {
             gather_part(d, t, part_of_node(is), false);
         }
     }
     for (uint32_t k = 0; k < m; k++)
         if (!(met >> k & 1))
-            gather_part(d, t, part_of_node(a[k].node), true);
+            gather_part(d, t, part_of_node(a[k]), true);
 }
 
 /* Compares the beginning of the call with the present of a node that was edited in place. */
 static void differ_in_place(Domain *d, const dol_Type *t, const Head *h)
 {
     for (uint32_t i = 0; h->height && (i = dol_next_change(h, i)) < h->count; i++)
-        if (dol_is_edited(d->ctx, dol_children(h)[i].node))
-            differ_in_place(d, t, dol_children(h)[i].node);
+        if (dol_is_edited(d->ctx, dol_children(h)[i]))
+            differ_in_place(d, t, dol_children(h)[i]);
     if (h->height)
         return;
     Difference i = dol_leaf_difference(d->ctx, h, dol_step(t));
@@ -229,19 +230,15 @@ static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is)
         gather_part(d, t, was, true);
         gather_part(d, t, is, false);
     } else { /* the lower tree is compared with the children of the higher root */
-        const Child a = {(Head *)(uintptr_t)was.node, NULL, 0, 0, 0};
-        const Child b = {(Head *)(uintptr_t)is.node, NULL, 0, 0, 0};
         bool higher = was.height >= is.height, lower = was.height <= is.height;
-        differ_in_nodes(d, t, higher ? was.items : &a, higher ? was.count : 1,
-                        lower ? is.items : &b, lower ? is.count : 1);
+        differ_in_nodes(d, t, higher ? was.items : &was.node, higher ? was.count : 1,
+                        lower ? is.items : &is.node, lower ? is.count : 1);
     }
 }
 
 static void differ(Domain *d, const dol_Type *t, const char *was, const char *is)
 {
-    if (is_other(t, d->type))
-        return;
-    bool same = memcmp(was, is, t->size) == 0; /* but items of its lists may differ */
+    bool same = dol_same_bytes(was, is, t->size); /* but items of its lists may differ */
     if (same && !(t->flags & DOL_POINTS && d->ctx->inner->last_edit != SIZE_MAX))
         return;
     if (is_list(t) && !same_type(t, d->type)) {
@@ -261,7 +258,8 @@ static void differ(Domain *d, const dol_Type *t, const char *was, const char *is
     dol_Parts p;
     const dol_Field *f = dol_parts(t, is, &p);
     for (uint32_t i = 0; i < p.count; i++)
-        differ(d, f[i].type, was + f[i].offset, is + f[i].offset);
+        if (!is_other(f[i].type, d->type))
+            differ(d, f[i].type, was + f[i].offset, is + f[i].offset);
 }
 
 /* ---- domains ---- */
@@ -278,7 +276,7 @@ static bool add_all_cases(Domain *d)
     return true;
 }
 
-static void put_in_order(Domain *d)
+void dol_sort_domain(Domain *d)
 {
     dol_list_order(d->ctx, d->type, d->type->size, &d->values);
 }
@@ -292,19 +290,20 @@ Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
     gather(&d, state, after);
     if (before)
         gather(&d, state, before);
-    put_in_order(&d);
+    dol_sort_domain(&d);
     return d;
 }
 
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after)
 {
+    enum { FEW = 4 };
     Domain d = {ctx, type, {NULL, 0, 0}};
     if (add_all_cases(&d))
         return d;
+    d.values = (dol_List){dol_block(ctx, FEW, type->size), 0, FEW};
     differ(&d, state, lawful, after);
     if (before && before != lawful)
         differ(&d, state, lawful, before);
-    put_in_order(&d);
     return d;
 }

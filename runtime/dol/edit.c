@@ -7,24 +7,12 @@
 
    Nodes are never split or merged in place. If that is necessary, or if others share a node, the
    functions here return NULL or false, and tree.c works on copies of nodes. */
-#include "dol_inner.h"
-
-#include <assert.h>
+#include "dol_tree.h"
 
 enum {
-    MOST_LEVELS = 40,  /* as in tree.c */
     MOST_LOG = 1 << 16, /* bytes. Calls that change more work on copies, so the log stays small */
     MANY = 8           /* after so many records of one leaf, all of its items are saved at once */
 };
-
-/* The way from a root to an item. */
-typedef struct Way {
-    struct { Head *node; uint32_t child; } step[MOST_LEVELS];
-    uint32_t levels;
-    uint64_t number; /* see dol_way_on */
-    Head *leaf;
-    uint64_t index; /* of the item in its leaf */
-} Way;
 
 static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
 {
@@ -33,7 +21,7 @@ static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
 
 /* Whether the call may change nodes of the list that no other list refers to. A list inside an item
    is shared by all copies of the item's leaf, so the list must be a member of the state itself. */
-static bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
+static inline bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
 {
     const dol_Inner *inner = ctx->inner;
     const dol_System *s = dol_running(ctx);
@@ -41,88 +29,73 @@ static bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
            (uintptr_t)list - (uintptr_t)s->working < s->type->size && inner->log.len < MOST_LOG;
 }
 
-/* The same as find_way for an item in root->leaf. */
-static bool follow_way(Head *root, uint64_t index, Way *w)
+/* Returns the leaf that the root remembers, or NULL if another list refers to it or to a node
+   above it. */
+static inline Head *own_leaf(Head *root)
 {
     Head *h = root;
-    for (w->levels = 0; h->height && h->refs == 1; w->levels++) {
-        uint32_t k = dol_way_back(root->way, h->height);
-        w->step[w->levels].node = h;
-        w->step[w->levels].child = k;
-        h = dol_children(h)[k].node;
-    }
-    w->number = root->way;
-    w->leaf = h;
-    w->index = index;
-    return h->refs == 1;
+    while (h->refs == 1 && h->height)
+        h = dol_children(h)[dol_way_from(h, root->way)];
+    return h->refs == 1 ? h : NULL;
 }
 
-/* Returns false if another list refers to one of the nodes. For a `gap`, `index` may also be that
-   after the last item. */
-static bool find_way(Head *root, uint64_t index, uint64_t total, size_t size, bool gap, Way *w)
+/* Returns the leaf of an item if it may be edited, otherwise NULL. The root then remembers it. For
+   a `gap`, `index` may also be that after the last item. */
+static inline Head *leaf_to_edit(const dol_Context *ctx, const void *list, uint64_t index,
+                                 size_t size, bool gap)
 {
+    Head *root = dol_head(dol_list_load(list).data);
+    if (!may_edit(ctx, list, root))
+        return NULL;
     const Head *leaf = root->leaf;
-    uint64_t at = index - root->leaf_from;
-    if (leaf && at < leaf->count + (gap && leaf->count < leaf->room) && root->height <= WAY_LEVELS)
-        return follow_way(root, at, w);
-    Head *h = root;
-    w->number = 0;
-    for (w->levels = 0; h->height && h->refs == 1; w->levels++) {
-        uint32_t k = dol_child_at(h, index, total);
-        uint64_t start = dol_start_of(h, k);
-        assert(w->levels < MOST_LEVELS);
-        index -= start;
-        total = dol_children(h)[k].end - start;
-        w->step[w->levels].node = h;
-        w->step[w->levels].child = k;
-        w->number = dol_way_on(w->number, k);
-        if (h->height == 1)
-            dol_load_early(dol_at(dol_items(dol_children(h)[k].node), index, size), size);
-        h = dol_children(h)[k].node;
-    }
-    w->leaf = h;
-    w->index = index;
-    return h->refs == 1;
+    if (!leaf || index - root->leaf_from >= leaf->count + (gap && leaf->count < leaf->room))
+        dol_find_leaf(root, index, size);
+    return own_leaf(root);
 }
 
-static void note_way(const dol_Context *ctx, const Way *w)
+/* Marks the nodes on the way to the leaf that the root remembers as edited. */
+static inline void note_way(Head *root)
 {
-    dol_System *system = w->leaf->system;
-    for (uint32_t i = 0; i < w->levels; i++) {
-        Head *h = w->step[i].node;
-        if (!dol_is_edited(ctx, h)) {
+    dol_System *system = root->system;
+    uint64_t call = system->calls;
+    Head *h = root;
+    while (h->height) {
+        uint32_t k = dol_way_from(h, root->way);
+        if (h->edited != call) {
             if (h->kept)
-                (i ? dol_forget_kept : dol_forget_most)(system, h);
-            h->edited = system->calls;
+                (h == root ? dol_forget_most : dol_forget_kept)(system, h);
+            h->edited = call;
             h->changed = h->edits = 0;
         }
-        h->changed |= UINT64_C(1) << w->step[i].child;
+        h->changed |= UINT64_C(1) << k;
+        h = dol_children(h)[k];
     }
-    if (!dol_is_edited(ctx, w->leaf)) {
-        if (w->leaf->kept)
-            dol_forget_kept(system, w->leaf);
-        w->leaf->edited = system->calls;
-        w->leaf->edits = SIZE_MAX;
+    if (h->edited != call) {
+        if (h->kept)
+            dol_forget_kept(system, h);
+        h->edited = call;
+        h->edits = SIZE_MAX;
     }
 }
 
-static void record(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size, bool moves)
+static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size)
 {
     dol_Inner *inner = ctx->inner;
     size_t start = inner->log.len;
     ItemsChange *c = dol_buffer_add(ctx, &inner->log, NULL,
                                     sizeof *c + ((size + 7u) & ~(size_t)7u));
-    *c = (ItemsChange){{inner->last_change, at, size, moves, CHANGE_ITEMS}, root, leaf,
-                       leaf->edits, inner->last_edit, leaf->system->epoch, leaf->count};
-    memcpy(c + 1, at, size);
+    *c = (ItemsChange){{inner->last_change, at, size, ITEMS_STAY, CHANGE_ITEMS}, root, leaf,
+                       leaf->edits, inner->last_edit, leaf->system->epoch, leaf->count, root->way};
     inner->last_change = inner->last_edit = leaf->edits = start;
     inner->copied += size;
+    memcpy(c + 1, at, size);
+    return c;
 }
 
 /* Whether the record has saved these bytes. Items that moved are recorded on their own. */
 static bool covers(const ItemsChange *r, const char *from, size_t size)
 {
-    return !r->change.tail && from >= r->change.at &&
+    return r->change.tail == ITEMS_STAY && from >= r->change.at &&
            from + size <= r->change.at + r->change.size;
 }
 
@@ -139,10 +112,11 @@ void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t s
             return;
         o = r->older;
     }
-    if (n < MANY)
-        record(ctx, root, leaf, at, size, false);
-    else
-        record(ctx, root, leaf, dol_items(leaf), leaf->count * dol_step(leaf->type), false);
+    if (n >= MANY) {
+        at = dol_items(leaf);
+        size = leaf->count * dol_step(leaf->type);
+    }
+    record(ctx, root, leaf, at, size);
 }
 
 void dol_leave_leaf(dol_Context *ctx, Head *leaf)
@@ -164,116 +138,97 @@ void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t s
     Head *root = dol_head(dol_list_load(list).data), *leaf = (Head *)(uintptr_t)root->leaf;
     if (!dol_is_stored(root) || root->system != dol_running(ctx))
         return NULL;
-    uint64_t at = index - root->leaf_from;
-    if (!leaf || at >= leaf->count || !dol_is_edited(ctx, leaf)) {
-        Way w;
-        if (!may_edit(ctx, list, root) ||
-            !find_way(root, index, dol_list_load(list).len, size, false, &w))
+    if (!leaf || index - root->leaf_from >= leaf->count || leaf->edited != root->system->calls) {
+        leaf = leaf_to_edit(ctx, list, index, size, false);
+        if (!leaf)
             return NULL;
-        note_way(ctx, &w);
-        leaf = w.leaf;
-        at = w.index;
-        dol_note_leaf(root, leaf, index - at, w.number);
+        note_way(root);
     }
-    void *item = dol_at(dol_items(leaf), at, size);
+    void *item = dol_at(dol_items(leaf), index - root->leaf_from, size);
     root->edits++;
-    dol_save_items(ctx, root, leaf, item, size);
+    if (leaf->edits == SIZE_MAX)
+        record(ctx, root, leaf, item, size);
+    else
+        dol_save_items(ctx, root, leaf, item, size);
     return item;
 }
 
-/* Updates the numbers of items on the way to one that is inserted or removed. */
-static void count_items(dol_Context *ctx, const Way *w, ChangeKind kind)
+/* Updates the branches above an item that the record inserts or removes, or takes that back. */
+static void count_items(const ItemsChange *r, bool back)
 {
-    dol_Inner *inner = ctx->inner;
-    for (uint32_t i = 0; i < w->levels; i++) {
-        Head *h = w->step[i].node;
-        Child *c = dol_children(h);
-        Change change = {inner->last_change, (char *)h, 0, w->step[i].child, kind};
-        size_t start = inner->log.len;
-        dol_buffer_add(ctx, &inner->log, &change, sizeof change);
-        inner->last_change = start;
-        if (w->index == 0) /* otherwise the first item stays the same */
-            c[w->step[i].child].tag = UNKNOWN_TAG;
-        for (uint32_t k = w->step[i].child; k < h->count; k++)
-            c[k].end += kind == CHANGE_MORE ? 1u : UINT32_MAX;
+    if (r->change.tail == ITEMS_STAY)
+        return;
+    uint32_t n = (r->change.tail == ITEM_INSERTED) != back ? 1 : UINT32_MAX;
+    bool is_first = r->change.at == dol_items(r->leaf);
+    for (const Head *h = r->root; h->height;) {
+        uint32_t k = dol_way_from(h, r->way);
+        dol_count_below(h, k, n);
+        if (is_first)
+            dol_forget_prefix(h, k);
+        h = dol_children(h)[k];
     }
 }
 
-/* Records the items from `index` on, which are going to move. Returns the address of the first. */
-static char *start_moving(dol_Context *ctx, Head *root, const Way *w, uint64_t index, size_t size,
-                          ChangeKind kind)
+/* Records the items from `index` on, which are going to move in the leaf that the root remembers.
+   `how` is ITEM_INSERTED or ITEM_REMOVED. */
+static const Change *start_moving(dol_Context *ctx, void *list, uint64_t index, size_t size,
+                                  size_t how)
 {
-    char *slot = dol_at(dol_items(w->leaf), w->index, size);
-    note_way(ctx, w);
-    count_items(ctx, w, kind);
-    record(ctx, root, w->leaf, slot, (w->leaf->count - w->index) * size, true);
+    dol_List l = dol_list_load(list);
+    Head *root = dol_head(l.data), *leaf = (Head *)(uintptr_t)root->leaf;
+    uint64_t at = index - root->leaf_from;
+    note_way(root);
+    ItemsChange *r =
+        record(ctx, root, leaf, dol_at(dol_items(leaf), at, size), (leaf->count - at) * size);
+    r->change.tail = how;
+    count_items(r, false);
     root->edits++;
-    dol_note_leaf(root, w->leaf, index - w->index, w->number);
-    return slot;
+    leaf->count += how == ITEM_INSERTED ? 1 : UINT32_MAX;
+    l.len += how == ITEM_INSERTED ? 1 : UINT32_MAX;
+    dol_list_store(list, l);
+    return &r->change;
 }
 
 void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
-    dol_List l = dol_list_load(list);
-    Head *root = dol_head(l.data);
-    Way w;
-    if (!may_edit(ctx, list, root) || !find_way(root, index, l.len, size, true, &w) ||
-        w.leaf->count == w.leaf->room)
+    const Head *leaf = leaf_to_edit(ctx, list, index, size, true);
+    if (!leaf || leaf->count == leaf->room)
         return NULL;
-    char *slot = start_moving(ctx, root, &w, index, size, CHANGE_MORE);
-    memmove(slot + size, slot, (w.leaf->count - w.index) * size);
-    w.leaf->count++;
-    l.len++;
-    dol_list_store(list, l);
-    return slot;
+    const Change *moving = start_moving(ctx, list, index, size, ITEM_INSERTED);
+    memmove(moving->at + size, moving->at, moving->size);
+    return moving->at;
 }
 
-/* Whether tree.c would remove or merge the leaf when it has `left` items. */
-static bool is_too_small(const Way *w, uint64_t left)
+/* Whether tree.c would remove or merge the leaf that the root remembers if it lost an item. */
+static bool is_too_small(const Head *root)
 {
-    const Head *above = w->step[w->levels - 1].node;
-    uint32_t k = w->step[w->levels - 1].child;
-    const Child *c = dol_children(above);
-    uint64_t most = w->leaf->room / 2;
-    return left == 0 || (k + 1 < above->count && left + (c[k + 1].end - c[k].end) <= most) ||
-           (k && left + (c[k - 1].end - dol_start_of(above, k - 1)) <= most);
+    uint32_t left = root->leaf->count - 1, most = root->leaf->room / 2;
+    if (left >= most)
+        return false;
+    const Head *above = root;
+    while (above->height > 1)
+        above = dol_children(above)[dol_way_from(above, root->way)];
+    uint32_t k = dol_way_from(above, root->way);
+    const uint32_t *end = dol_branch(above)->end;
+    return left == 0 || (k + 1 < above->count && left + (end[k + 1] - end[k]) <= most) ||
+           (k && left + (end[k - 1] - dol_start_of(above, k - 1)) <= most);
 }
 
 bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size)
 {
-    dol_List l = dol_list_load(list);
-    Head *root = dol_head(l.data);
-    Way w;
-    if (!may_edit(ctx, list, root) || !find_way(root, index, l.len, size, false, &w) ||
-        is_too_small(&w, w.leaf->count - 1u))
+    if (!leaf_to_edit(ctx, list, index, size, false) ||
+        is_too_small(dol_head(dol_list_load(list).data)))
         return false;
-    char *slot = start_moving(ctx, root, &w, index, size, CHANGE_FEWER);
-    w.leaf->count--;
-    memcpy(item, slot, size);
-    memmove(slot, slot + size, (w.leaf->count - w.index) * size);
-    l.len--;
-    dol_list_store(list, l);
+    const Change *moving = start_moving(ctx, list, index, size, ITEM_REMOVED);
+    memcpy(item, moving->at, size);
+    memmove(moving->at, moving->at + size, moving->size - size);
     return true;
 }
 
-/* Corrects the numbers of items in a branch. `change` is CHANGE_MORE or CHANGE_FEWER. */
-static void count_back(const Change *change, bool more)
+void dol_undo_edit(dol_Inner *inner, const ItemsChange *r)
 {
-    const Head *h = (const Head *)(const void *)change->at;
-    Child *c = dol_children(h);
-    c[change->tail].tag = UNKNOWN_TAG;
-    for (size_t k = change->tail; k < h->count; k++)
-        c[k].end += more ? 1u : UINT32_MAX;
-}
-
-void dol_undo_edit(dol_Inner *inner, const Change *change, const char *saved)
-{
-    if (change->kind != CHANGE_ITEMS) {
-        count_back(change, change->kind == CHANGE_FEWER);
-        return;
-    }
-    const ItemsChange *r = (const ItemsChange *)(const void *)saved;
-    memcpy(change->at, r + 1, change->size);
+    count_items(r, true);
+    memcpy(r->change.at, r + 1, r->change.size);
     r->leaf->count = (uint32_t)r->count;
     r->leaf->edits = r->older;
     r->root->edits++;
@@ -291,7 +246,7 @@ static size_t size_of(const Change *c)
 
 static bool is_covered(const dol_Inner *inner, const ItemsChange *r)
 {
-    size_t o = r->change.tail ? SIZE_MAX : r->leaf->edits;
+    size_t o = r->change.tail == ITEMS_STAY ? r->leaf->edits : SIZE_MAX;
     while (o != SIZE_MAX && !covers(record_at(inner, o), r->change.at, r->change.size))
         o = record_at(inner, o)->older;
     return o != SIZE_MAX;
@@ -318,15 +273,13 @@ void dol_shorten_log(dol_Inner *inner, size_t from)
         Change *c = (Change *)(void *)(log + at);
         ItemsChange *r = c->kind == CHANGE_ITEMS ? (ItemsChange *)(void *)c : NULL;
         size = size_of(c);
-        if (c->kind >= CHANGE_BYTES || (r && is_covered(inner, r)))
+        if (!r || is_covered(inner, r))
             continue;
         c->previous = inner->last_change;
         inner->last_change = inner->log.len;
-        if (r) {
-            r->older = r->leaf->edits;
-            r->previous = inner->last_edit;
-            inner->last_edit = r->leaf->edits = inner->log.len;
-        }
+        r->older = r->leaf->edits;
+        r->previous = inner->last_edit;
+        inner->last_edit = r->leaf->edits = inner->log.len;
         memmove(log + inner->log.len, c, size);
         inner->log.len += size;
     }
@@ -335,9 +288,9 @@ void dol_shorten_log(dol_Inner *inner, size_t from)
 bool dol_may_move(const dol_Inner *inner)
 {
     Change c = {SIZE_MAX, NULL, 0, 0, CHANGE_ITEMS};
-    for (size_t o = inner->last_change; o != SIZE_MAX && c.kind < CHANGE_BYTES; o = c.previous)
+    for (size_t o = inner->last_change; o != SIZE_MAX && c.kind == CHANGE_ITEMS; o = c.previous)
         memcpy(&c, inner->log.data + o, sizeof c);
-    return c.kind < CHANGE_BYTES;
+    return c.kind == CHANGE_ITEMS;
 }
 
 /* ---- the state before the call ---- */
@@ -345,12 +298,11 @@ bool dol_may_move(const dol_Inner *inner)
 /* Exchanges what the record has saved and what is there now. */
 static void exchange(Change *c, bool before)
 {
-    if (c->kind == CHANGE_MORE || c->kind == CHANGE_FEWER)
-        count_back(c, before == (c->kind == CHANGE_FEWER));
     if (c->kind != CHANGE_ITEMS)
         return;
     ItemsChange *r = (ItemsChange *)(void *)c;
     char *saved = (char *)(r + 1);
+    count_items(r, before);
     for (size_t i = 0; i < c->size; i++) {
         char byte = saved[i];
         saved[i] = c->at[i];
@@ -410,7 +362,7 @@ char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t
 static inline Difference of_record(const ItemsChange *r, size_t step)
 {
     char *was = (char *)(uintptr_t)(r + 1);
-    if (r->change.tail) /* one item was inserted or removed */
+    if (r->change.tail != ITEMS_STAY)
         return (Difference){was, r->change.at, r->leaf->count < r->count,
                             r->leaf->count > r->count};
     uint32_t n = r->change.size == step ? 1 : (uint32_t)(r->change.size / step);
@@ -438,17 +390,41 @@ Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step)
     return d;
 }
 
-bool dol_next_difference(dol_Context *ctx, const Head *root, size_t step, size_t *at, Difference *d)
+/* Appends items to the array at *to, which has *count of them and room for *room. */
+static inline void add_items(dol_Context *ctx, char **to, uint32_t *count, uint32_t *room,
+                             const char *items, uint32_t more, size_t step)
 {
-    for (size_t o = *at; o != SIZE_MAX;) {
-        const ItemsChange *r = record_at(ctx->inner, o);
-        bool only = r->leaf->edits == o;
-        o = r->previous;
+    if (!more)
+        return;
+    if (*room - *count < more) {
+        const char *old = *to;
+        *room = 2 * *count + more + 3;
+        *to = dol_alloc(ctx, *room * step);
+        if (*count)
+            memcpy(*to, old, *count * step);
+    }
+    memcpy(*to + *count * step, items, more * step);
+    *count += more;
+}
+
+const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t step)
+{
+    dol_Inner *inner = ctx->inner;
+    Difference *all = &inner->finds.changed.items;
+    uint32_t gone_room = 0, come_room = 0;
+    if (inner->finds.changed.root == root && inner->finds.changed.edits == root->edits)
+        return all;
+    all->gone = all->come = 0;
+    for (size_t o = inner->last_edit; o != SIZE_MAX; o = record_at(inner, o)->previous) {
+        const ItemsChange *r = record_at(inner, o);
         if (r->root != root || r->older != SIZE_MAX) /* each leaf once */
             continue;
-        *d = only ? of_record(r, step) : dol_leaf_difference(ctx, r->leaf, step);
-        *at = o;
-        return true;
+        Difference d =
+            r->leaf->edits == o ? of_record(r, step) : dol_leaf_difference(ctx, r->leaf, step);
+        add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
+        add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }
-    return false;
+    inner->finds.changed.root = root;
+    inner->finds.changed.edits = root->edits;
+    return all;
 }

@@ -4,7 +4,7 @@
    have been lawful, only what the call has changed is tried. The memory for a check (the state
    before, the values, what a law computes) is in a separate region, which is freed after the
    check. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 void dol_context_set_laws(dol_Context *ctx, bool checked)
 {
@@ -228,13 +228,13 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* Checks a law with one parameter for all values of the state. The values need not be sorted
-   first. */
+/* Checks a law with one parameter. The values are sorted only if it fails for one of them. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
     const dol_Law *law;
     const void *before, *after;
+    Domain *changed; /* the values to try, or NULL for all values of the state */
 } Trial;
 
 static bool holds_for(void *user, const void *value)
@@ -248,8 +248,12 @@ static bool holds_for(void *user, const void *value)
 
 static const void **in_order(const Trial *t)
 {
-    Domain *all = all_values(t->ctx, t->state, t->law, t->before, t->after);
-    return find_breach(t->ctx, t->law, all, t->before, t->after);
+    Domain *values = t->changed;
+    if (values)
+        dol_sort_domain(values);
+    else
+        values = all_values(t->ctx, t->state, t->law, t->before, t->after);
+    return find_breach(t->ctx, t->law, values, t->before, t->after);
 }
 
 /* Reports the first value in order that violates the law or traps. */
@@ -261,7 +265,18 @@ static void trap_in_order(dol_Context *ctx, const void *trial)
         dol_trap_law(ctx, t->law, breach);
 }
 
-static const void **try_all(Trial *t)
+static bool holds_for_each(Trial *t, const dol_Type *type)
+{
+    if (!t->changed)
+        return dol_each(t->ctx, type, t->state, t->after, holds_for, t) &&
+               (!t->before || dol_each(t->ctx, type, t->state, t->before, holds_for, t));
+    for (uint32_t i = 0; i < t->changed->values.len; i++)
+        if (!holds_for(t, dol_get(t->changed->values, i, type->size)))
+            return false;
+    return true;
+}
+
+static const void **try_law(Trial *t)
 {
     const dol_Type *type = t->law->count == 1 ? t->law->params[0] : NULL;
     if (!type || type->kind == DOL_KIND_BOOL || type->kind == DOL_KIND_ENUM)
@@ -269,8 +284,7 @@ static const void **try_all(Trial *t)
     dol_Inner *inner = t->ctx->inner;
     Instead ordered = {inner->instead, trap_in_order, t};
     inner->instead = &ordered;
-    bool good = dol_each(t->ctx, type, t->state, t->after, holds_for, t) &&
-                (!t->before || dol_each(t->ctx, type, t->state, t->before, holds_for, t));
+    bool good = holds_for_each(t, type);
     inner->instead = ordered.outer;
     return good ? NULL : in_order(t);
 }
@@ -282,16 +296,17 @@ static void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *la
     bool in_place = law->reads && offset_of(ctx->inner, state, after, &offset);
     const dol_System *system = dol_running(ctx);
     const char *stored = in_place ? (const char *)system->state + offset : NULL;
-    const void **breach;
-    Trial all = {ctx, state, law, before, after};
+    Trial trial = {ctx, state, law, before, after, NULL};
+    Domain changed;
     if (in_place && is_known(system, law, offset) &&
         !has_changed(ctx, state, law->reads, stored, after)) {
-        Domain changed = dol_difference(ctx, law->params[0], state, stored, before, after);
-        breach = find_breach(ctx, law, &changed, before, after);
-        dol_verify(breach || !in_order(&all), "a law was not tried for all it must be");
-    } else {
-        breach = try_all(&all);
+        changed = dol_difference(ctx, law->params[0], state, stored, before, after);
+        trial.changed = &changed;
     }
+    const void **breach = try_law(&trial);
+    dol_verify(breach || !trial.changed ||
+                   !in_order(&(Trial){ctx, state, law, before, after, NULL}),
+               "a law was not tried for all it must be");
     if (breach)
         dol_trap_law(ctx, law, breach);
     if (in_place)

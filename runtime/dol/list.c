@@ -1,7 +1,7 @@
 /* Lists: one block of elements, or a tree of blocks (tree.c). A block is changed in place if this
    call made it or if the change is recorded. A block that has another owner (cap 0) or belongs to
    the stored state of a system is copied first. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
 

@@ -1,83 +1,13 @@
-/* Maps and sets. They are lists or trees in the order of their keys, with binary search. */
-#include "dol_inner.h"
+/* Maps and sets. They are lists or trees in the order of their keys (search.c). */
+#include "dol_tree.h"
 
-void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
+/* Returns the same as dol_search. */
+static int64_t search(const dol_Type *key, dol_List l, size_t step, const void *wanted,
+                      const void **item)
 {
-    const char *value = wanted;
-    s->key = t;
-    s->whole = wanted;
-    s->tag = 0;
-    s->tag_at = UINT32_MAX;
-    s->kind = SOUGHT_VALUE;
-    for (;;) {
-        const dol_Field *f = t->fields;
-        if (t->kind == DOL_KIND_VARIANT && s->tag_at == UINT32_MAX) {
-            uint32_t tag;
-            memcpy(&tag, value, sizeof tag);
-            const dol_Case *c = &t->cases[tag];
-            s->tag = tag;
-            s->tag_at = (uint32_t)(value - (const char *)wanted);
-            if (c->count != 1) {
-                s->kind = c->count ? SOUGHT_VALUE : SOUGHT_NOTHING;
-                break;
-            }
-            f = c->fields;
-        } else if (!dol_is_record(t) || t->count != 1) {
-            break;
-        }
-        value += f->offset;
-        t = f->type;
-    }
-    s->at = (uint32_t)(value - (const char *)wanted);
-    s->number = 0;
-    if (t->kind == DOL_KIND_U64) {
-        s->kind = SOUGHT_NUMBER;
-        memcpy(&s->number, value, sizeof s->number);
-    } else if (t->kind == DOL_KIND_STRING) {
-        s->kind = SOUGHT_TEXT;
-        memcpy(&s->text, value, sizeof s->text);
-        if (s->text.len >= 8) {
-            s->number = dol_first_bytes(s->text.data);
-            s->last = dol_first_bytes(s->text.data + s->text.len - 8);
-        }
-        for (uint32_t i = 0; s->text.len < 8 && i < s->text.len; i++)
-            s->number |= (uint64_t)(unsigned char)s->text.data[i] << (56 - 8 * i);
-    }
-    s->type = t;
-    s->value = value;
-}
-
-bool dol_search_items(const Sought *wanted, const void *items, uint32_t count, size_t step,
-                      uint32_t *index)
-{
-    uint32_t lo = 0, hi = count;
-    while (lo < hi) {
-        uint32_t mid = lo + (hi - lo) / 2;
-        int order = dol_order_of_key(dol_at(items, mid, step), wanted);
-        if (order == 0) {
-            *index = mid;
-            return true;
-        }
-        if (order < 0)
-            lo = mid + 1;
-        else
-            hi = mid;
-    }
-    *index = lo;
-    return false;
-}
-
-/* Finds the index of a key. If it is missing, returns false and the index at which to insert it. */
-static bool search(const Sought *wanted, dol_List l, size_t step, uint64_t *index,
-                   const void **item)
-{
-    if (l.cap == DOL_TREE)
-        return dol_tree_search(wanted, l, step, index, item);
-    uint32_t at;
-    bool found = dol_search_items(wanted, l.data, l.len, step, &at);
-    *index = at;
-    *item = dol_at(l.data, at, step);
-    return found;
+    Sought sought;
+    dol_seek(key, wanted, &sought);
+    return dol_search(&sought, l, step, item);
 }
 
 /* ---- cache of recently sought keys ----
@@ -118,11 +48,6 @@ void dol_forget_finds(dol_Context *ctx, const void *data)
         f->lists[known - f->of] = NULL;
 }
 
-void dol_forget_all_finds(dol_Inner *inner)
-{
-    inner->finds.count = inner->finds.next = 0;
-}
-
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to)
 {
     Finds *f = &ctx->inner->finds;
@@ -144,35 +69,22 @@ static FindList *add_list(Finds *f, const void *data)
     return &f->of[i];
 }
 
-static inline uint64_t word_at(const char *bytes)
-{
-    uint64_t word;
-    memcpy(&word, bytes, sizeof word);
-    return word;
-}
-
 /* Whether a key is that of an entry, if the entry holds it (see keep_key). */
 static inline bool is_held(const Sought *s, const char *key)
 {
-    if (s->tag_at != UINT32_MAX) {
-        uint32_t tag;
-        memcpy(&tag, key + s->tag_at, sizeof tag);
-        if (tag != s->tag)
-            return false;
-    }
+    if (s->tag_at != UINT32_MAX && dol_half_word_at(key + s->tag_at) != s->tag)
+        return false;
     key += s->at;
     if (s->kind == SOUGHT_TEXT) {
         dol_String text;
         memcpy(&text, key, sizeof text);
-        return text.len == s->text.len && word_at(text.data + text.len - 8) == s->last &&
-               word_at(text.data) == s->number;
+        return text.len == s->text.len && dol_word_at(text.data + text.len - 8) == s->last &&
+               dol_word_at(text.data) == s->number;
     }
-    return s->kind == SOUGHT_NUMBER ? word_at(key) == s->number : s->kind == SOUGHT_NOTHING;
-}
-
-static int64_t result_of(bool found, uint64_t index)
-{
-    return found ? (int64_t)index : -1 - (int64_t)index;
+    if (s->kind == SOUGHT_NUMBER)
+        return dol_word_at(key) == s->number;
+    return s->kind == SOUGHT_NARROW ? dol_half_word_at(key) == s->number
+                                    : s->kind == SOUGHT_NOTHING;
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
@@ -191,7 +103,7 @@ static inline int64_t use(const Find *known, dol_List l)
 {
     if (known->leaf)
         dol_note_leaf(dol_head(l.data), known->leaf, known->leaf_from, known->way);
-    return result_of(known->found, known->index);
+    return known->index;
 }
 
 /* Makes an entry independent of memory that belongs to others. It holds a number, or the first and
@@ -201,11 +113,11 @@ static void keep_key(Find *f, const char *found)
 {
     Sought *s = &f->key;
     if (s->kind == SOUGHT_TEXT && s->text.len >= 8 && s->text.len <= 16) {
-        s->number = word_at(s->text.data);
-        s->last = word_at(s->text.data + s->text.len - 8);
+        s->number = dol_word_at(s->text.data);
+        s->last = dol_word_at(s->text.data + s->text.len - 8);
     } else if (s->kind == SOUGHT_TEXT || s->kind == SOUGHT_VALUE) {
-        s->kind = f->found ? SOUGHT_VALUE : SOUGHT_UNKNOWN;
-        s->value = found + s->at;
+        s->kind = f->index >= 0 ? SOUGHT_VALUE : SOUGHT_UNKNOWN;
+        s->whole = found;
     }
 }
 
@@ -214,9 +126,9 @@ static int64_t search_anew(FindList *known, const dol_Type *key, dol_List l, siz
                            const void *wanted)
 {
     Find *at = &known->at[known->next];
-    const void *item;
+    const void *item = NULL;
     dol_seek(key, wanted, &at->key);
-    at->found = search(&at->key, l, step, &at->index, &item);
+    at->index = dol_search(&at->key, l, step, &item);
     keep_key(at, item);
     at->leaf = NULL;
     if (l.cap == DOL_TREE) {
@@ -227,7 +139,7 @@ static int64_t search_anew(FindList *known, const dol_Type *key, dol_List l, siz
     }
     known->next = (known->next + 1) % FINDS;
     known->count += known->count < FINDS;
-    return result_of(at->found, at->index);
+    return at->index;
 }
 
 /* The same as look_up for a key that no entry holds. `known` is what is known of the list, or
@@ -237,20 +149,15 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, FindList *known, const d
 {
     enum { FEW = 8 }; /* up to this length, a search is as fast as the cache */
     dol_List l = dol_list_load(list);
-    if (!known && (l.len <= FEW || !is_ours(ctx, l))) {
-        Sought sought;
-        uint64_t index;
-        const void *item;
-        dol_seek(key, wanted, &sought);
-        bool found = search(&sought, l, step, &index, &item);
-        return result_of(found, index);
-    }
+    const void *item;
+    if (!known && (l.len <= FEW || !is_ours(ctx, l)))
+        return search(key, l, step, wanted, &item);
     if (!known)
         known = add_list(&ctx->inner->finds, l.data);
     for (Find *at = known->at, *end = at + known->count; at != end; at++) {
-        if (at->key.kind != SOUGHT_VALUE || dol_order_of_key(wanted, &at->key) != 0)
+        if (at->key.kind != SOUGHT_VALUE || dol_compare(key, wanted, at->key.whole) != 0)
             continue;
-        dol_verify(is_right(key, l, step, wanted, result_of(at->found, at->index)),
+        dol_verify(is_right(key, l, step, wanted, at->index),
                    "a key that was found before is now elsewhere");
         return use(at, l);
     }
@@ -269,7 +176,7 @@ static inline int64_t look_up(dol_Context *ctx, const dol_Type *key, const void 
     if (known)
         for (const Find *at = known->at, *end = at + known->count; at != end; at++)
             if (is_held(&at->key, wanted)) {
-                dol_verify(is_right(key, l, step, wanted, result_of(at->found, at->index)),
+                dol_verify(is_right(key, l, step, wanted, at->index),
                            "a key that was found is looked for at the wrong place");
                 return use(at, l);
             }
@@ -390,14 +297,11 @@ bool dol_set_subset(const dol_Type *set, const void *a, const void *b)
 {
     dol_List l = dol_list_load(a), of = dol_list_load(b);
     dol_Run run = {NULL, 0, 0};
-    uint64_t index;
+    size_t size = set->elem->size;
     const void *item;
     bool all = true;
-    for (uint32_t i = 0; i < l.len && all; i++) {
-        Sought sought;
-        dol_seek(set->elem, dol_walk(&run, l, i, set->elem->size), &sought);
-        all = search(&sought, of, set->elem->size, &index, &item);
-    }
+    for (uint32_t i = 0; i < l.len && all; i++)
+        all = search(set->elem, of, size, dol_walk(&run, l, i, size), &item) >= 0;
     return all;
 }
 
@@ -405,11 +309,8 @@ bool dol_set_subset(const dol_Type *set, const void *a, const void *b)
 
 const void *dol_map_get(const dol_Type *map, const void *m, const void *key)
 {
-    uint64_t index;
     const void *entry;
-    Sought sought;
-    dol_seek(map->key, key, &sought);
-    bool found = search(&sought, dol_list_load(m), map->entry, &index, &entry);
+    bool found = search(map->key, dol_list_load(m), map->entry, key, &entry) >= 0;
     return found ? (const char *)entry + map->offset : NULL;
 }
 

@@ -4,19 +4,24 @@
    root are kept, and only those that follow from the old ones and from the changed items. A node
    that the running call made may still change. Its results are cached only while laws are checked,
    and the first change after that discards them (tree.c). */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
 
 enum { MOST_NUMBERS = 4 };
 
+/* A sum of 128 bits, so that partial sums can be added and subtracted without overflow. */
+typedef struct Total {
+    uint64_t low, high;
+} Total;
+
 typedef enum How { SUM, SIGNED_SUM, LEAST, MOST, TEST } How;
 
-/* SUM uses `total`, with 128 bits, so that partial sums can be added and subtracted without
-   overflow. SIGNED_SUM uses `span`: the sum, and the least and greatest partial sum, which must fit
-   as well. LEAST and MOST use `option`. For TEST, `total` is the number of parts that fail. */
+/* SUM uses `total`. SIGNED_SUM uses `span`: the sum, and the least and greatest partial sum, which
+   must fit as well. LEAST and MOST use `option`. For TEST, `total` is the number of parts that
+   fail. */
 typedef union Result {
-    struct { uint64_t low, high; } total;
+    Total total;
     struct { int64_t sum, least, most; } span;
     uint64_t option[3];
 } Result;
@@ -27,52 +32,49 @@ struct Kept {
     bool known;       /* `result` is that of the stored node, as it was before the running call */
     bool updated;     /* it can be updated when items change */
     Result result;
-    Result newer;     /* an edited root: the result after `edits` edits in the call `call` */
+    Total newer;      /* an edited root: the result after `edits` edits in the call `call` */
     uint64_t call;
     size_t edits;
     uint64_t n, numbers[]; /* the arguments besides the list */
 };
 
+/* What is computed, and of which list. */
 typedef struct Parts {
     dol_Context *ctx;
     const void *given;    /* the whole list, or a tuple that begins with it */
-    const Head *root;     /* of the whole list */
     const dol_Type *type; /* the type of `given` */
-    How how;
     dol_PartValue *value; /* either `value` or `test` is set */
     dol_PartTest *test;
-    bool expected;           /* what `test` returns for a part that passes */
-    const dol_Type *option;  /* LEAST, MOST: type of the result */
-    bool failed;             /* a partial sum overflows, so the whole list is summed again */
+    const dol_Type *option; /* LEAST, MOST: type of the result */
+    How how;
+    bool expected;          /* what `test` returns for a part that passes */
+    bool failed;            /* a partial sum overflows, so the whole list is summed again */
+    /* find_tree sets the following. */
+    const void *key;        /* of the results in the cache */
+    Head *root;
+    size_t step;
     uint64_t n, numbers[MOST_NUMBERS];
 } Parts;
 
-static const void *key_of(const Parts *p)
-{
-    return p->value ? (const void *)(uintptr_t)p->value : (const void *)(uintptr_t)p->test;
-}
-
-static const dol_Type *list_type(const Parts *p)
-{
-    return p->type->kind == DOL_KIND_TUPLE ? p->type->fields->type : p->type;
-}
-
-static const void *list_of(const Parts *p)
+/* Returns false if the list is not a tree. */
+static inline bool find_tree(Parts *p)
 {
     bool tuple = p->type->kind == DOL_KIND_TUPLE;
-    return (const char *)p->given + (tuple ? p->type->fields->offset : 0);
-}
-
-static void take_numbers(Parts *p)
-{
-    if (p->type->kind != DOL_KIND_TUPLE)
-        return;
-    p->n = p->type->count - 1;
+    const dol_Type *type = tuple ? p->type->fields->type : p->type;
+    dol_List list = dol_list_load((const char *)p->given + (tuple ? p->type->fields->offset : 0));
+    assert(type->kind >= DOL_KIND_LIST && type->kind <= DOL_KIND_MAP);
+    if (list.cap != DOL_TREE)
+        return false;
+    p->key = p->value ? (const void *)(uintptr_t)p->value : (const void *)(uintptr_t)p->test;
+    p->root = dol_head(list.data);
+    p->step = dol_step(type);
+    p->n = tuple ? p->type->count - 1 : 0;
     assert(p->n <= MOST_NUMBERS);
     for (uint32_t i = 0; i < p->n; i++) {
         const dol_Field *f = &p->type->fields[i + 1];
         memcpy(&p->numbers[i], (const char *)p->given + f->offset, f->type->size);
     }
+    return true;
 }
 
 /* ---- the cache ---- */
@@ -80,7 +82,7 @@ static void take_numbers(Parts *p)
 static struct Kept *find(const Parts *p, const Head *h)
 {
     struct Kept *k = h->kept;
-    while (k && k->part != key_of(p))
+    while (k && k->part != p->key)
         k = k->next;
     return k;
 }
@@ -111,7 +113,7 @@ static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct
         k = dol_heap_take(&system->heap, sizeof *k + p->n * sizeof *k->numbers);
         if (!k)
             return NULL;
-        *k = (struct Kept){.next = h->kept, .part = key_of(p), .updated = can_subtract(p),
+        *k = (struct Kept){.next = h->kept, .part = p->key, .updated = can_subtract(p),
                            .n = p->n};
         h->kept = k;
     }
@@ -137,17 +139,17 @@ static void keep(const Parts *p, Head *h, Result result)
 
 /* Keeps the result of an edited root until the end of the call or the next edit. `k` is the entry
    for it, if there is one. */
-static void keep_newer(const Parts *p, Head *h, struct Kept *k, Result result)
+static inline void keep_newer(const Parts *p, struct Kept *k, Total result)
 {
-    if (!can_subtract(p) || h != p->root || h->system != dol_running(p->ctx) ||
-        !p->ctx->inner->in_laws)
+    if (!p->ctx->inner->in_laws)
         return;
-    k = entry_of(p, h->system, h, k);
+    if (!k || p->n)
+        k = entry_of(p, p->root->system, p->root, k);
     if (!k)
         return;
     k->newer = result;
-    k->call = h->system->calls;
-    k->edits = h->edits;
+    k->call = p->root->system->calls;
+    k->edits = p->root->edits;
 }
 
 static bool is_newest(const struct Kept *k, const Head *root)
@@ -182,7 +184,7 @@ void dol_settle_kept(dol_System *system, Head *root)
 {
     for (struct Kept **k = &root->kept; *k;) {
         if (is_newest(*k, root)) {
-            (*k)->result = (*k)->newer;
+            (*k)->result.total = (*k)->newer;
             (*k)->known = true;
             k = &(*k)->next;
         } else {
@@ -193,16 +195,19 @@ void dol_settle_kept(dol_System *system, Head *root)
 
 /* ---- combining results ---- */
 
-static void add(Result *a, Result b)
+static Total plus(Total a, Total b)
 {
-    a->total.low += b.total.low;
-    a->total.high += b.total.high + (a->total.low < b.total.low);
+    return (Total){a.low + b.low, a.high + b.high + (a.low + b.low < b.low)};
 }
 
-static void take_away(Result *a, Result b)
+static Total minus(Total a, Total b)
 {
-    a->total.high -= b.total.high + (a->total.low < b.total.low);
-    a->total.low -= b.total.low;
+    return (Total){a.low - b.low, a.high - b.high - (a.low < b.low)};
+}
+
+static void add(Result *a, Result b)
+{
+    a->total = plus(a->total, b.total);
 }
 
 /* Appends the sum b to the sum a. In both, `least` is at most 0, `most` is at least 0, and the sum
@@ -278,7 +283,7 @@ static Result of_items(const Parts *p, const void *items, uint32_t count)
    while it runs. */
 static inline const void *copy_gone(const Parts *p, const Difference *d)
 {
-    size_t size = d->gone * dol_step(list_type(p));
+    size_t size = d->gone * p->step;
     return size ? memcpy(dol_alloc(p->ctx, size), d->was, size) : NULL;
 }
 
@@ -288,7 +293,7 @@ static void compare_children(Parts *p, const Head *was, const Head *h, Result *g
 static void add_children(Parts *p, Result *r, const Head *h, uint32_t from, uint32_t to)
 {
     for (uint32_t i = from; i < to && !is_decided(p, r); i++)
-        join(p, r, of_node(p, dol_children(h)[i].node));
+        join(p, r, of_node(p, dol_children(h)[i]));
 }
 
 /* Returns what the result of a node was when the call began. */
@@ -299,11 +304,11 @@ static Result of_old(Parts *p, Head *h)
     Result r = {{0, 0}};
     if (!h->height) {
         uint32_t count;
-        const char *was = dol_items_before(p->ctx, h, dol_step(list_type(p)), &count);
+        const char *was = dol_items_before(p->ctx, h, p->step, &count);
         return of_items(p, was, count);
     }
     for (uint32_t i = 0; i < h->count; i++)
-        join(p, &r, of_old(p, dol_children(h)[i].node));
+        join(p, &r, of_old(p, dol_children(h)[i]));
     return r;
 }
 
@@ -322,7 +327,7 @@ static void compare(Parts *p, Head *was, Head *h, Result *gone, Result *come)
     } else if (h->height) {
         compare_children(p, was, h, gone, come);
     } else if (was == h) {
-        Difference d = dol_leaf_difference(p->ctx, h, dol_step(list_type(p)));
+        Difference d = dol_leaf_difference(p->ctx, h, p->step);
         add(gone, of_items(p, copy_gone(p, &d), d.gone));
         add(come, of_items(p, d.is, d.come));
     } else if (dol_is_edited(p->ctx, was)) {
@@ -332,7 +337,7 @@ static void compare(Parts *p, Head *was, Head *h, Result *gone, Result *come)
         uint32_t least = h->before == UNTOLD ? 0 : was->count < h->count ? was->count : h->count;
         uint32_t before = h->before < least ? h->before : least;
         uint32_t both = before + (h->behind < least - before ? h->behind : least - before);
-        size_t skipped = before * dol_step(list_type(p));
+        size_t skipped = before * p->step;
         add(gone, of_items(p, (char *)dol_items(was) + skipped, was->count - both));
         add(come, of_items(p, (char *)dol_items(h) + skipped, h->count - both));
     }
@@ -340,100 +345,99 @@ static void compare(Parts *p, Head *was, Head *h, Result *gone, Result *come)
 
 static void compare_children(Parts *p, const Head *was, const Head *h, Result *gone, Result *come)
 {
-    const Child *a = dol_children(was), *b = dol_children(h);
+    Head *const *a = dol_children(was), *const *b = dol_children(h);
     uint32_t m = was->count, n = h->count, same = 0;
     if (m == n) {
         for (uint32_t i = 0; (i = dol_next_change(h, i)) < n && !is_decided(p, come); i++)
-            if (!dol_is_same_node(p->ctx, &a[i], &b[i]))
-                compare(p, a[i].node, b[i].node, gone, come);
+            if (!dol_is_same_node(p->ctx, a[i], b[i]))
+                compare(p, a[i], b[i], gone, come);
         return;
     }
-    while (same < m && same < n && dol_is_same_node(p->ctx, &a[same], &b[same]))
+    while (same < m && same < n && dol_is_same_node(p->ctx, a[same], b[same]))
         same++;
-    while (m > same && n > same && dol_is_same_node(p->ctx, &a[m - 1], &b[n - 1])) {
+    while (m > same && n > same && dol_is_same_node(p->ctx, a[m - 1], b[n - 1])) {
         m--;
         n--;
     }
     for (uint32_t i = same; i < m; i++)
-        add(gone, of_old(p, a[i].node));
+        add(gone, of_old(p, a[i]));
     add_children(p, come, h, same, n);
 }
 
-/* The same as of_items for a sum and at least one item. It is quicker. */
-static inline Result sum_of(const Parts *p, const void *items, uint32_t count)
+/* The same as of_items for a sum. It is quicker. */
+static inline Total sum_of(const Parts *p, const void *items, uint32_t count)
 {
     dol_List l = {(void *)(uintptr_t)items, count, 0};
     uint64_t sum = 0;
-    if (p->type->kind == DOL_KIND_TUPLE)
-        return of_tuple(p, l);
-    p->value(p->ctx, &l, &sum);
-    return (Result){{sum, 0}};
+    if (count && p->type->kind == DOL_KIND_TUPLE)
+        return of_tuple(p, l).total;
+    if (count)
+        p->value(p->ctx, &l, &sum);
+    return (Total){sum, 0};
 }
 
 /* Updates the sum over a tree. The order of the leaves makes no difference to it, so they need not
-   be looked for in the tree. */
-static void update_sum(const Parts *p, const Head *root, Result *r)
+   be looked for in the tree. The old sum must fit in 64 bits, so that each of its parts does. */
+static inline Total update_sum(const Parts *p, Total before)
 {
-    size_t step = dol_step(list_type(p)), at = p->ctx->inner->last_edit;
-    Difference d;
-    while (dol_next_difference(p->ctx, root, step, &at, &d)) {
-        if (d.gone)
-            take_away(r, sum_of(p, copy_gone(p, &d), d.gone));
-        if (d.come)
-            add(r, sum_of(p, d.is, d.come));
-    }
+    const Difference *d = dol_tree_difference(p->ctx, p->root, p->step);
+    const char *is = d->is;
+    uint32_t come = d->come; /* the first sum may ask for the difference of another tree */
+    Total rest = minus(before, sum_of(p, d->was, d->gone));
+    return plus(rest, sum_of(p, is, come));
 }
 
-static Result of_edited(Parts *p, Head *h)
+/* Computes the result of a branch from that of `was` and from the children that differ. */
+static Result of_changes(Parts *p, Result before, const Head *was, const Head *h)
 {
-    struct Kept *k = can_subtract(p) ? find(p, h) : NULL;
-    if (k && has_numbers(p, k) && is_newest(k, h))
-        return k->newer;
+    Result gone = {{0, 0}};
+    compare_children(p, was, h, &gone, &before);
+    before.total = minus(before.total, gone.total);
+    return before;
+}
+
+static Result of_contents(Parts *p, const Head *h)
+{
     Result r = {{0, 0}};
-    if (!h->height) {
-        r = of_items(p, dol_items(h), h->count);
-    } else if (is_known(p, k)) {
-        r = k->result;
-        if (p->how == SUM) {
-            update_sum(p, h, &r);
-        } else {
-            Result gone = {{0, 0}};
-            compare_children(p, h, h, &gone, &r);
-            take_away(&r, gone);
-        }
-    } else {
-        add_children(p, &r, h, 0, h->count);
-    }
-    if (!is_decided(p, &r))
-        keep_newer(p, h, k, r);
+    if (!h->height)
+        return of_items(p, dol_items(h), h->count);
+    add_children(p, &r, h, 0, h->count);
     return r;
 }
 
 static Result of_node(Parts *p, Head *h)
 {
     if (dol_is_edited(p->ctx, h))
-        return of_edited(p, h);
+        return of_contents(p, h);
     const struct Kept *known = find(p, h), *before = NULL;
     if (is_known(p, known))
         return known->result;
     if (h->height && can_subtract(p) && !dol_is_stored(h) && dol_is_in_heap(h) && h->origin)
         before = find(p, h->origin);
-    Result r = {{0, 0}};
-    if (!h->height) {
-        r = of_items(p, dol_items(h), h->count);
-        if (can_subtract(p))
-            return r;
-    } else if (is_known(p, before)) {
-        Result gone = {{0, 0}};
-        r = before->result;
-        compare_children(p, h->origin, h, &gone, &r);
-        take_away(&r, gone);
-    } else {
-        add_children(p, &r, h, 0, h->count);
-    }
-    if (!h->height || !is_decided(p, &r)) /* otherwise some children may have been skipped */
+    Result r = is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
+    /* After a decision, some children may have been skipped. */
+    if (h->height ? !is_decided(p, &r) : !can_subtract(p))
         keep(p, h, r);
     return r;
+}
+
+/* A root that is edited keeps the results that can be subtracted, and updates them. */
+static inline Total of_edited_root(Parts *p)
+{
+    Head *h = p->root;
+    struct Kept *k = find(p, h);
+    if (k && has_numbers(p, k) && is_newest(k, h))
+        return k->newer;
+    Total total;
+    if (!is_known(p, k))
+        total = of_contents(p, h).total;
+    else if (p->how == SUM && !k->result.total.high)
+        total = update_sum(p, k->result.total);
+    else
+        total = of_changes(p, k->result, h, h).total;
+    if (p->how == SUM || !total.low) /* a test ends with the first part that fails */
+        keep_newer(p, k, total);
+    return total;
 }
 
 static void run_whole(dol_Context *ctx, const void *data)
@@ -452,18 +456,23 @@ static Result of_all(Parts *p)
 {
     dol_Inner *inner = p->ctx->inner;
     Instead whole = {inner->instead, run_whole, p};
-    take_numbers(p);
     inner->instead = &whole;
-    p->root = dol_head(dol_list_load(list_of(p)).data);
-    Result r = of_node(p, (Head *)(uintptr_t)p->root);
+    Result r = of_node(p, p->root);
     inner->instead = whole.outer;
     return r;
 }
 
-static bool is_tree(const Parts *p)
+/* The same as of_all for results that can be subtracted. */
+static Total total_of_all(Parts *p)
 {
-    assert(list_type(p)->kind >= DOL_KIND_LIST && list_type(p)->kind <= DOL_KIND_MAP);
-    return dol_list_load(list_of(p)).cap == DOL_TREE;
+    dol_Inner *inner = p->ctx->inner;
+    if (!dol_is_edited(p->ctx, p->root))
+        return of_all(p).total;
+    Instead whole = {inner->instead, run_whole, p};
+    inner->instead = &whole;
+    Total total = of_edited_root(p);
+    inner->instead = whole.outer;
+    return total;
 }
 
 static Result whole(const Parts *p)
@@ -478,12 +487,11 @@ static Result whole(const Parts *p)
 uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartValue *part)
 {
     Parts p = {.ctx = ctx, .given = given, .type = type, .how = SUM, .value = part};
-    if (is_tree(&p)) {
-        Result r = of_all(&p);
-        dol_verify(r.total.high || whole(&p).total.low == r.total.low,
-                   "a sum that was kept is wrong");
-        if (!r.total.high)
-            return r.total.low;
+    if (find_tree(&p)) {
+        Total sum = total_of_all(&p);
+        dol_verify(sum.high || whole(&p).total.low == sum.low, "a sum that was kept is wrong");
+        if (!sum.high)
+            return sum.low;
     }
     return whole(&p).total.low; /* traps if the sum is too large */
 }
@@ -492,7 +500,7 @@ int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type
                        dol_PartValue *part)
 {
     Parts p = {.ctx = ctx, .given = given, .type = type, .how = SIGNED_SUM, .value = part};
-    if (is_tree(&p)) {
+    if (find_tree(&p)) {
         Result r = of_all(&p);
         dol_verify(p.failed || whole(&p).span.sum == r.span.sum, "a sum that was kept is wrong");
         if (!p.failed)
@@ -510,7 +518,7 @@ static bool is_extreme(const Parts *p, const Result *r)
 
 static void *extreme(Parts *p, void *result)
 {
-    Result r = is_tree(p) ? of_all(p) : whole(p);
+    Result r = find_tree(p) ? of_all(p) : whole(p);
     dol_verify(is_extreme(p, &r), "an extreme that was kept is wrong");
     return memcpy(result, &r, p->option->size);
 }
@@ -533,9 +541,9 @@ void *dol_most(dol_Context *ctx, const void *given, const dol_Type *type, dol_Pa
 
 static bool test(Parts *p)
 {
-    if (!is_tree(p))
+    if (!find_tree(p))
         return p->test(p->ctx, p->given);
-    bool good = (of_all(p).total.low == 0) == p->expected;
+    bool good = (total_of_all(p).low == 0) == p->expected;
     dol_verify(good == p->test(p->ctx, p->given), "an answer that was kept is wrong");
     return good;
 }

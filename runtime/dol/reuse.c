@@ -10,7 +10,7 @@
    Older memory never moves. It is only searched for pointers to newer memory, since the loop may
    have changed it. Blocks of the stored state have no such pointers (store.c), except for those
    that were changed in place (edit.c). */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
 
@@ -121,17 +121,14 @@ static void search_later(Reuse *r, const dol_Type *type, void *at, uint32_t coun
    is the root, otherwise the address of the node. */
 static void search_node(Reuse *r, const dol_Type *type, void *slot, Head *h)
 {
-    Age age = mark(r, slot, h, sizeof *h + h->room * (h->height ? sizeof(Child) : dol_step(type)));
+    Age age = mark(r, slot, h, sizeof *h + dol_node_size(h, dol_step(type)));
     if (age == MARKED || (age == OLDER && dol_is_stored(h)))
         return;
     h->leaf = NULL;
     if (!h->height)
         search_later(r, type, dol_items(h), h->count, true);
-    for (uint32_t i = 0; h->height && i < h->count; i++) {
-        Child *c = &dol_children(h)[i];
-        search_node(r, type, &c->node, c->node);
-        mark(r, &c->first, c->first, 1);
-    }
+    for (uint32_t i = 0; h->height && i < h->count; i++)
+        search_node(r, type, &dol_children(h)[i], dol_children(h)[i]);
 }
 
 static void search_list(Reuse *r, const dol_Type *type, void *list)
@@ -293,14 +290,7 @@ static void find_parts(Reuse *r, const dol_Chunk *stop, const char *next)
 /* Frees the chunks after `stop`, and what follows `next` in `stop`. */
 static void free_parts(dol_Context *ctx, dol_Chunk *stop, const char *next)
 {
-    dol_Region *region = ctx->inner->region;
-    const dol_Allocator *m = &ctx->inner->memory;
-    while (region->chunks != stop) {
-        dol_Chunk *c = region->chunks;
-        region->chunks = c->older;
-        region->used -= c->size;
-        m->release(m->user, c, c->size);
-    }
+    dol_region_cut(&ctx->inner->memory, ctx->inner->region, stop);
     if (!stop)
         return;
     stop->next = (char *)(uintptr_t)next;

@@ -12,7 +12,7 @@
    the old block stays, because another part of the state refers to it, the references of the new
    one must be counted. This is known only after everything has been stored, so such pairs are kept
    until then. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
 
@@ -100,20 +100,6 @@ static inline bool is_same(const dol_Type *t, const char *was, const char *is)
 
 static Visit keep, let_go, count;
 
-/* Compares a few words, inline. Most parts of a state are the same after a call, and looking at
-   their references would take longer. */
-static inline bool is_equal(const char *a, const char *b, size_t size)
-{
-    uint64_t x, y;
-    for (; size >= sizeof x; size -= sizeof x, a += sizeof x, b += sizeof x) {
-        memcpy(&x, a, sizeof x);
-        memcpy(&y, b, sizeof y);
-        if (x != y)
-            return false;
-    }
-    return size == 0 || memcmp(a, b, size) == 0;
-}
-
 /* Visits the references in a value that differ between the states; for `count`, the others. */
 static void each_place(Store *s, const dol_Type *t, const char *was, char *is, Visit *visit)
 {
@@ -138,12 +124,15 @@ static void each_place(Store *s, const dol_Type *t, const char *was, char *is, V
         const dol_Type *type = f->type;
         if (!(type->flags & DOL_POINTS))
             continue;
-        const char *old = was ? was + f->offset : NULL;
-        char *new = is ? is + f->offset : NULL;
+        size_t offset = f->offset;
+        for (; dol_is_record(type) && type->count == 1; type = type->fields->type)
+            offset += type->fields->offset;
+        const char *old = was ? was + offset : NULL;
+        char *new = is ? is + offset : NULL;
         if (is_reference(type)) { /* saves a call of each_place */
             if (is_same(type, old, new) == (visit == count))
                 visit(s, type, old, new);
-        } else if (visit == count || !old || !new || !is_equal(old, new, type->size)) {
+        } else if (visit == count || !old || !new || !dol_same_bytes(old, new, type->size)) {
             each_place(s, type, old, new, visit);
         }
     }
@@ -270,7 +259,7 @@ static void keep_node(Store *s, const dol_Type *t, Head *h);
 static void keep_children(Store *s, const Pair *p, const dol_Type *t, Head *h)
 {
     for (uint32_t i = 0; (i = p ? next_child(p, h, i) : i) < h->count; i++)
-        keep_node(s, t, dol_children(h)[i].node);
+        keep_node(s, t, dol_children(h)[i]);
 }
 
 /* Makes a block in the memory of the system part of the state. */
@@ -369,7 +358,7 @@ static void let_go_of_node(Store *s, const dol_Type *t, Head *h)
         return; /* its references are released later, because there may be many */
     Pair *p = (Pair *)(void *)s->ctx->inner->pairs.data + (h->heir - 1);
     for (uint32_t i = 0; h->height && (i = next_child(p, h, i)) < h->count; i++)
-        let_go_of_node(s, t, dol_children(h)[i].node);
+        let_go_of_node(s, t, dol_children(h)[i]);
     if (!h->height)
         each_of_pair(s, p, false, let_go);
     h->type = NULL;
@@ -432,7 +421,7 @@ static void settle_pair(Store *s, const Pair *p)
     uint32_t next = next_child(p, p->is, 0);
     for (uint32_t i = 0; i < p->is->count; i++) {
         if (i < next)
-            dol_children(p->is)[i].node->refs++;
+            dol_children(p->is)[i]->refs++;
         else
             next = next_child(p, p->is, i + 1);
     }
@@ -441,6 +430,7 @@ static void settle_pair(Store *s, const Pair *p)
 /* ---- items that were changed in place ---- */
 
 typedef struct Edited {
+    const Head *leaf;
     const dol_Type *type;
     Difference items;
 } Edited;
@@ -459,13 +449,13 @@ static bool begins_leaf(const Store *s, const ItemsChange *r)
 
 /* Whether references in a leaf may have changed. An edit of one item never changes the key of a
    map. */
-static bool has_new_references(const Store *s, const Head *leaf)
+static inline bool has_new_references(const Store *s, const Head *leaf)
 {
     const dol_Type *t = leaf->type;
     if (t->kind != DOL_KIND_MAP || t->elem->flags & DOL_POINTS)
         return items_point(t);
     for (size_t o = leaf->edits; items_point(t) && o != SIZE_MAX; o = record_at(s, o)->older)
-        if (record_at(s, o)->change.tail)
+        if (record_at(s, o)->change.tail != ITEMS_STAY)
             return true;
     return false;
 }
@@ -475,25 +465,26 @@ static bool has_new_references(const Store *s, const Head *leaf)
 static void note_edits(Store *s)
 {
     dol_Inner *inner = s->ctx->inner;
-    size_t last = inner->last_edit;
-    inner->differences.len = 0;
-    for (size_t o = last; o != SIZE_MAX; o = record_at(s, o)->previous) {
-        const ItemsChange *r = record_at(s, o);
-        if (begins_leaf(s, r) && r->leaf->edits != o && has_new_references(s, r->leaf))
-            dol_save_items(s->ctx, r->root, r->leaf, dol_items(r->leaf),
-                           r->leaf->count * dol_step(r->leaf->type));
-    }
-    for (size_t o = last; o != SIZE_MAX; o = record_at(s, o)->previous) {
+    Buffer *b = &inner->differences;
+    b->len = 0;
+    for (size_t o = inner->last_edit; o != SIZE_MAX; o = record_at(s, o)->previous) {
         const ItemsChange *r = record_at(s, o);
         if (!begins_leaf(s, r) || !has_new_references(s, r->leaf))
             continue;
-        const dol_Type *t = r->leaf->type;
-        Edited e = {t, dol_leaf_difference(s->ctx, r->leaf, dol_step(t))};
-        dol_buffer_add(s->ctx, &inner->differences, &e, sizeof e);
+        Edited e = {.leaf = r->leaf};
+        dol_buffer_add(s->ctx, b, &e, sizeof e);
+        if (r->leaf->edits != o)
+            dol_save_items(s->ctx, r->root, r->leaf, dol_items(r->leaf),
+                           r->leaf->count * dol_step(r->leaf->type));
+    }
+    for (size_t i = 0; i < b->len; i += sizeof(Edited)) { /* the log does not move any more */
+        Edited *e = (Edited *)(void *)(b->data + i);
+        e->type = e->leaf->type;
+        e->items = dol_leaf_difference(s->ctx, e->leaf, dol_step(e->type));
     }
 }
 
-static void each_edited(Store *s, Visit *visit)
+static inline void each_edited(Store *s, Visit *visit)
 {
     const Buffer *b = &s->ctx->inner->differences;
     for (size_t i = 0; i < b->len; i += sizeof(Edited)) {
@@ -514,9 +505,10 @@ static void settle_edits(const Store *s)
     const ItemsChange *r;
     for (size_t o = s->ctx->inner->last_edit; o != SIZE_MAX; o = r->previous) {
         r = record_at(s, o);
-        if (!begins_leaf(s, r) || !dol_is_edited(s->ctx, r->root))
+        if (r->root->edited != s->system->calls || r->root->system != s->system)
             continue;
-        dol_settle_kept(s->system, r->root);
+        if (r->root->kept)
+            dol_settle_kept(s->system, r->root);
         r->root->edited = 0; /* each root once */
     }
 }
@@ -569,12 +561,18 @@ uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places)
     return n;
 }
 
+static inline bool is_other_list(const char *was, const char *is)
+{
+    dol_List a = dol_list_load(was), b = dol_list_load(is);
+    return (((uintptr_t)a.data ^ (uintptr_t)b.data) | (a.len ^ b.len)) != 0;
+}
+
 /* Finds the changed references in the state's own struct. */
 static void compare_states(Store *s, const char *was, char *is)
 {
     const Place *p = s->system->places;
     for (const Place *end = p + s->system->place_count; p != end; p++)
-        if (!p->is_list || memcmp(was + p->offset, is + p->offset, sizeof(dol_List)) != 0)
+        if (!p->is_list || is_other_list(was + p->offset, is + p->offset))
             each_place(s, p->type, was + p->offset, is + p->offset, note_changed);
 }
 
@@ -639,7 +637,7 @@ static void give_back(Store *s, Head *h)
 {
     for (uint32_t i = 0; h->type && i < h->count && (h->height || items_point(h->type)); i++) {
         if (h->height)
-            let_go_of_node(s, h->type, dol_children(h)[i].node);
+            let_go_of_node(s, h->type, dol_children(h)[i]);
         else
             each_in_item(s, h->type, dol_at(dol_items(h), i, dol_step(h->type)), NULL, let_go);
     }

@@ -5,73 +5,49 @@
    Copies of a tree share the nodes that belong to the stored state of a system. So if edit.c cannot
    change a stored node in place, this file changes a copy of it and of the nodes above it. The old
    and the new tree share all other nodes. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #include <assert.h>
-
-#ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
-enum { LEAF_BYTES = 0, LEAST = 2, FAN = 4 };
-#else
-enum { LEAF_BYTES = 1024, LEAST = 4, FAN = 40 };
-#endif
-enum { MOST_LEVELS = 40 }; /* 2^32 items, with half-filled nodes of the smallest size */
-DOL_STATIC_ASSERT(FAN <= 64, "Head.changed has a bit for each child");
-DOL_STATIC_ASSERT(FAN <= 1 << WAY_BITS, "Head.way has room for each child");
 
 uint32_t dol_leaf_room(size_t step)
 {
     size_t n = step ? LEAF_BYTES / step : LEAF_BYTES;
-    return n < LEAST ? LEAST : (uint32_t)n;
+    return n < LEAST_ITEMS ? LEAST_ITEMS : (uint32_t)n;
 }
 
-static Child *children(const Head *branch)
+static uint32_t total_of(const Head *h)
 {
-    return dol_children(branch);
-}
-
-static size_t size_in(const Head *h, size_t step)
-{
-    return h->height ? sizeof(Child) : step;
-}
-
-static const void *first_of(const Head *h)
-{
-    return h->height ? children(h)->first : dol_items(h);
-}
-
-static uint64_t total_of(const Head *h)
-{
-    return h->height ? children(h)[h->count - 1].end : h->count;
-}
-
-static Child child_of(Head *h, uint64_t before)
-{
-    return (Child){h, first_of(h), (uint32_t)(before + total_of(h)), UNKNOWN_TAG, 0};
-}
-
-/* Must be called when the first item below a child may have changed. */
-static void note_first(Child *c)
-{
-    c->first = first_of(c->node);
-    c->tag = UNKNOWN_TAG;
+    return h->height ? dol_branch(h)->end[FAN - 1] : h->count;
 }
 
 /* ---- reading ---- */
 
-/* Makes the root remember the leaf that holds an item. */
-static DOL_APART void find_leaf(Head *root, uint64_t index)
+/* Returns the index of the child that holds item `index`, or of the last child. */
+static inline uint32_t child_at(const Head *h, uint64_t index)
+{
+    const uint32_t *end = dol_branch(h)->end;
+    size_t k = 0;
+    DOL_UNROLL(8)
+    for (size_t half = FAN / 2; half; half /= 2)
+        k += half & -(size_t)(end[k + half - 1] <= index);
+    return k < h->count ? (uint32_t)k : h->count - 1;
+}
+
+void dol_find_leaf(Head *root, uint64_t index, size_t size)
 {
     const Head *h = root;
-    uint64_t total = total_of(h), from = 0, way = 0;
-    while (h->height) {
-        uint32_t k = dol_child_at(h, index - from, total);
-        uint64_t start = dol_start_of(h, k);
-        from += start;
+    uint64_t at = index, way = 0;
+    for (uint32_t levels = root->height; levels; levels--) {
+        if (levels == 1)
+            dol_load_early(h, sizeof *h + offsetof(Branch, prefix));
+        uint32_t k = child_at(h, at);
+        at -= dol_start_of(h, k);
         way = dol_way_on(way, k);
-        total = children(h)[k].end - start;
-        h = children(h)[k].node;
+        h = dol_children(h)[k];
     }
-    dol_note_leaf(root, h, from, way);
+    dol_load_early(h, sizeof *h);
+    dol_load_early(dol_at(dol_items(h), at, size), 1);
+    dol_note_leaf(root, h, index - at, way);
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
@@ -79,100 +55,31 @@ static bool remembers(Head *root, uint64_t index)
 {
     const Head *leaf = root->leaf;
     uint64_t from = root->leaf_from, way = root->way;
-    find_leaf(root, index);
+    dol_find_leaf(root, index, 0);
     return leaf == root->leaf && from == root->leaf_from && way == root->way;
 }
 
 /* Returns the root, which remembers the leaf that holds the item. */
-static inline const Head *root_with_leaf(dol_List list, uint64_t index)
+static inline const Head *root_with_leaf(dol_List list, uint64_t index, size_t size)
 {
     Head *root = dol_head(list.data);
     if (!root->leaf || index - root->leaf_from >= root->leaf->count)
-        find_leaf(root, index);
+        dol_find_leaf(root, index, size);
     dol_verify(remembers(root, index), "an item was looked for in the wrong leaf");
     return root;
 }
 
 dol_Run dol_tree_run(dol_List list, uint64_t index, size_t size)
 {
-    const Head *root = root_with_leaf(list, index);
-    (void)size;
+    const Head *root = root_with_leaf(list, index, size);
     return (dol_Run){dol_items(root->leaf), root->leaf_from,
                      (uint64_t)root->leaf_from + root->leaf->count};
 }
 
 const void *dol_tree_get(dol_List list, uint64_t index, size_t size)
 {
-    const Head *root = root_with_leaf(list, index);
+    const Head *root = root_with_leaf(list, index, size);
     return dol_at(dol_items(root->leaf), index - root->leaf_from, size);
-}
-
-static void read_key(Child *c, const dol_Type *key)
-{
-    Sought first;
-    dol_seek(key, c->first, &first);
-    c->tag = first.tag;
-    c->number = first.number;
-}
-
-static inline bool begins_after(Child *c, const Sought *wanted)
-{
-    if (c->tag == UNKNOWN_TAG)
-        read_key(c, wanted->key);
-    if (c->tag != wanted->tag)
-        return c->tag > wanted->tag;
-    if (c->number != wanted->number)
-        return c->number > wanted->number;
-    return (wanted->kind == SOUGHT_TEXT || wanted->kind == SOUGHT_VALUE) &&
-           dol_order_of_key(c->first, wanted) > 0;
-}
-
-/* Whether a key belongs to the leaf in which an item was found lately. Programs often give
-   ascending numbers to new items and then work with the latest of them, or look up one key in two
-   calls. */
-static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
-{
-    const Head *leaf = root->leaf;
-    if (wanted->kind == SOUGHT_VALUE || !leaf || dol_order_of_key(dol_items(leaf), wanted) > 0)
-        return false;
-    return root->leaf_from + leaf->count == total ||
-           dol_order_of_key(dol_at(dol_items(leaf), leaf->count - 1, step), wanted) >= 0;
-}
-
-bool dol_tree_search(const Sought *wanted, dol_List list, size_t step, uint64_t *index,
-                     const void **item)
-{
-    const Head *h = dol_head(list.data);
-    uint64_t from = 0, way = 0;
-    if (is_near(wanted, h, list.len, step)) {
-        from = h->leaf_from;
-        way = h->way;
-        h = h->leaf;
-    }
-    while (h->height) {
-        Child *c = children(h); /* c->first <= wanted < c[left].first, or c is the first child */
-        for (uint32_t left = h->count; left > 1;) {
-            uint32_t half = left / 2;
-            bool after = begins_after(c + half, wanted);
-            dol_verify(after == (dol_compare(wanted->key, c[half].first, wanted->whole) > 0),
-                       "the beginning of a key that was kept is wrong");
-            c = after ? c : c + half;
-            left = after ? half : left - half;
-        }
-        uint32_t k = (uint32_t)(c - children(h));
-        uint64_t start = dol_start_of(h, k);
-        if (h->height == 1)
-            dol_load_early(c->node, sizeof *h + (c->end - start) * step);
-        from += start;
-        way = dol_way_on(way, k);
-        h = c->node;
-    }
-    uint32_t at;
-    bool found = dol_search_items(wanted, dol_items(h), h->count, step, &at);
-    dol_note_leaf(dol_head(list.data), h, from, way);
-    *index = from + at;
-    *item = dol_at(dol_items(h), at, step);
-    return found;
 }
 
 /* ---- nodes that may be changed ---- */
@@ -216,16 +123,65 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
 static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, size_t step)
 {
     uint32_t room = height ? FAN : dol_leaf_room(step);
-    size_t size = height ? sizeof(Child) : step;
+    size_t size = height ? sizeof(Branch) : room * step;
     Head *h;
+    assert(height <= MOST_LEVELS);
     if (in_heap) {
-        h = dol_block_in_heap(ctx, room, size);
+        h = dol_block_in_heap(ctx, 1, size);
     } else {
-        h = dol_alloc(ctx, sizeof *h + room * size);
-        *h = (Head){.room = room, .serial = ctx->serial};
+        h = dol_alloc(ctx, sizeof *h + size);
+        *h = (Head){.serial = ctx->serial};
     }
+    h->room = room;
     h->height = height;
     return h;
+}
+
+/* Gives a new node the contents of another. Returns how many bytes these have. */
+static size_t copy_contents(Head *to, const Head *from, size_t step)
+{
+    size_t size = from->height ? sizeof(Branch) : from->count * step;
+    assert(from->count <= to->room);
+    to->count = from->count;
+    memcpy(dol_items(to), dol_items(from), size);
+    return size;
+}
+
+/* Moves the items or children of a node, from `index` to its end, to the place `at`. */
+static void move_rest(Head *to, uint32_t at, const Head *from, uint32_t index, size_t step)
+{
+    size_t n = from->count - index;
+    if (!to->height) {
+        memmove(dol_at(dol_items(to), at, step), dol_at(dol_items(from), index, step), n * step);
+        return;
+    }
+    Branch *a = dol_branch(to);
+    const Branch *b = dol_branch(from);
+    memmove(a->end + at, b->end + index, n * sizeof *a->end);
+    memmove(a->node + at, b->node + index, n * sizeof *a->node);
+    memmove(a->prefix + at, b->prefix + index, n * sizeof *a->prefix);
+    a->unread = true;
+}
+
+/* Sets the number of items or children of a node. The arrays of a branch are filled up. */
+static void set_count(Head *h, uint32_t count)
+{
+    h->count = count;
+    if (!h->height)
+        return;
+    Branch *b = dol_branch(h);
+    for (uint32_t i = count, total = dol_start_of(h, count); i < FAN; i++) {
+        b->end[i] = total;
+        b->prefix[i] = NO_PREFIX;
+    }
+}
+
+/* Fills in child k of a branch. Those before it must be complete. */
+static void set_child(Head *h, uint32_t k, Head *node)
+{
+    dol_branch(h)->end[k] = dol_start_of(h, k) + total_of(node);
+    dol_children(h)[k] = node;
+    dol_forget_prefix(h, k);
 }
 
 /* Returns the node itself if it may be changed, or a copy that replaces it. */
@@ -233,23 +189,20 @@ static Head *changeable(dol_Context *ctx, Head *h, size_t step)
 {
     if (h->serial >= ctx->floor)
         return h;
-    size_t size = size_in(h, step);
     if (dol_is_stored(h)) {
         Head *copy = new_node(ctx, ctx->inner->call->system != NULL, h->height, step);
-        assert(h->count <= copy->room);
-        copy->count = h->count;
         copy->before = copy->behind = (uint16_t)h->count;
         copy->origin = h->system == dol_running(ctx) ? h : NULL;
         if (dol_is_edited(ctx, h)) {
             copy->changed = h->height ? h->changed : UINT64_MAX;
             copy->before = copy->behind = h->height ? copy->before : 0;
         }
-        memcpy(dol_items(copy), dol_items(h), h->count * size);
-        ctx->inner->copied += h->count * size;
+        ctx->inner->copied += copy_contents(copy, h, step);
         dol_leave_leaf(ctx, h);
         return copy;
     }
-    dol_log(ctx, CHANGE_BYTES, &h->count, sizeof *h - offsetof(Head, count) + h->room * size, 0);
+    dol_log(ctx, CHANGE_BYTES, &h->count,
+            sizeof *h - offsetof(Head, count) + dol_node_size(h, step), 0);
     h->serial = ctx->serial | (h->serial & DOL_IN_HEAP);
     if (h->kept)
         dol_forget_kept(dol_running(ctx), h);
@@ -282,39 +235,29 @@ static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t inde
 /* Copies the nodes on the way to an item that cannot be changed in place, and returns the item. */
 static DOL_APART void *copy_way(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
-    struct { Head *node; uint32_t child; } way[MOST_LEVELS];
     dol_List l = dol_list_load(list);
     Head *h = changeable(ctx, dol_head(l.data), size);
-    uint64_t whole = index, number = 0;
-    uint32_t levels = 0;
+    uint64_t whole = index, way = 0;
     dol_move_finds(ctx, l.data, dol_items(h));
     if (l.data != dol_items(h)) {
         l.data = dol_items(h);
         dol_list_store(list, l);
     }
     while (h->height) {
-        assert(levels < MOST_LEVELS);
-        uint32_t k = dol_child_at(h, index, total_of(h));
+        uint32_t k = child_at(h, index);
         index -= dol_start_of(h, k);
-        way[levels].node = h;
-        way[levels++].child = k;
-        number = dol_way_on(number, k);
-        Child *c = &children(h)[k];
-        if (c->node->height || !dol_is_edited(ctx, c->node)) /* an edited leaf has no other owner */
-            c->node = changeable(ctx, c->node, size);
+        way = dol_way_on(way, k);
+        Head **child = &dol_children(h)[k];
+        if ((*child)->height || !dol_is_edited(ctx, *child)) /* an edited leaf has no other owner */
+            *child = changeable(ctx, *child, size);
         note_child(h, k);
-        h = c->node;
+        h = *child;
     }
-    dol_note_leaf(dol_head(l.data), h, whole - index, number);
+    dol_note_leaf(dol_head(l.data), h, whole - index, way);
     if (dol_is_stored(h))
         dol_save_items(ctx, dol_head(l.data), h, dol_at(dol_items(h), index, size), size);
     else
         note_change(h, (uint32_t)index, h->count - (uint32_t)index - 1);
-    for (const void *first = dol_items(h); levels--;) {
-        children(way[levels].node)[way[levels].child].first = first;
-        if (way[levels].child)
-            break;
-    }
     return dol_at(dol_items(h), index, size);
 }
 
@@ -335,10 +278,9 @@ typedef struct Gap {
     void *item;
 } Gap;
 
-static void open_gap(Head *h, uint32_t index, size_t size)
+static void open_gap(Head *h, uint32_t index, size_t step)
 {
-    char *slot = dol_at(dol_items(h), index, size);
-    memmove(slot + size, slot, (h->count - index) * size);
+    move_rest(h, index + 1, h, index, step);
     note_change(h, index, h->count - index);
     note_shift(h, index);
     h->count++;
@@ -349,16 +291,15 @@ static Head *split(Gap *g, Head *h)
 {
     Head *right = new_node(g->ctx, dol_is_in_heap(h), h->height, g->step);
     uint32_t keep = g->last ? h->count : h->count / 2;
-    size_t size = size_in(h, g->step);
     if (h->height && keep == h->count)
         keep--; /* a branch has at least one child */
-    right->count = h->count - keep;
-    memcpy(dol_items(right), dol_at(dol_items(h), keep, size), right->count * size);
-    h->count = keep;
+    move_rest(right, 0, h, keep, g->step);
+    set_count(right, h->count - keep);
+    set_count(h, keep);
+    if (h->height)
+        dol_count_below(right, 0, -total_of(h));
     note_change(h, keep, 0);
     note_shift(h, keep);
-    for (uint32_t i = 0; h->height && i < right->count; i++)
-        children(right)[i].end -= children(h)[keep - 1].end;
     return right;
 }
 
@@ -383,11 +324,9 @@ static Head *add_child(Gap *g, Head *h, uint32_t k, Head *node)
         k -= h->count;
         h = right;
     }
-    Child *c = children(h);
-    uint32_t end = c[k].end;
-    open_gap(h, k + 1, sizeof *c);
-    c[k].end = end - (uint32_t)total_of(node);
-    c[k + 1] = (Child){node, first_of(node), end, UNKNOWN_TAG, 0};
+    open_gap(h, k + 1, g->step);
+    dol_branch(h)->end[k] -= total_of(node);
+    set_child(h, k + 1, node);
     return right;
 }
 
@@ -397,13 +336,13 @@ static Head *open_below(Gap *g, Head **slot, uint64_t index)
     Head *h = *slot = changeable(g->ctx, *slot, g->step);
     if (!h->height)
         return open_in_leaf(g, h, (uint32_t)index);
-    uint32_t k = dol_child_at(h, index, total_of(h));
-    Child *c = children(h);
-    Head *more = open_below(g, &c[k].node, index - dol_start_of(h, k));
+    uint32_t k = child_at(h, index);
+    index -= dol_start_of(h, k);
+    Head *more = open_below(g, &dol_children(h)[k], index);
     note_child(h, k);
-    note_first(&c[k]);
-    for (uint32_t i = k; i < h->count; i++)
-        c[i].end++;
+    dol_count_below(h, k, 1);
+    if (index == 0)
+        dol_forget_prefix(h, k);
     return more ? add_child(g, h, k, more) : NULL;
 }
 
@@ -420,9 +359,9 @@ void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
     Head *root = dol_head(l.data), *more = open_below(&g, &root, index);
     if (more) {
         Head *top = new_node(ctx, dol_is_in_heap(root), root->height + 1, size);
-        children(top)[0] = child_of(root, 0);
-        children(top)[1] = child_of(more, children(top)[0].end);
-        top->count = 2;
+        set_child(top, 0, root);
+        set_child(top, 1, more);
+        set_count(top, 2);
         root = top;
     }
     set_root(list, root, l.len + 1);
@@ -431,35 +370,32 @@ void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
 
 /* ---- removing ---- */
 
-static void close_gap(Head *h, uint32_t index, size_t size)
+static void close_gap(Head *h, uint32_t index, size_t step)
 {
-    char *slot = dol_at(dol_items(h), index, size);
-    memmove(slot, slot + size, (h->count - index - 1) * size);
+    move_rest(h, index, h, index + 1, step);
     note_change(h, index, h->count - index - 1);
     note_shift(h, index);
-    h->count--;
+    set_count(h, h->count - 1);
 }
 
 /* Merges child k + 1 into child k if both are small. */
 static void merge_next(dol_Context *ctx, Head *h, uint32_t k, size_t step)
 {
-    Child *c = children(h);
-    if (k + 1 >= h->count || c[k].node->count + c[k + 1].node->count > c[k].node->room / 2)
+    Head **c = dol_children(h);
+    if (k + 1 >= h->count || c[k]->count + c[k + 1]->count > c[k]->room / 2)
         return;
-    Head *to = c[k].node = changeable(ctx, c[k].node, step), *from = c[k + 1].node;
-    size_t size = size_in(to, step);
-    uint64_t before = total_of(to);
-    memcpy(dol_at(dol_items(to), to->count, size), dol_items(from), from->count * size);
-    for (uint32_t i = 0; to->height && i < from->count; i++)
-        children(to)[to->count + i].end += (uint32_t)before;
-    note_change(to, to->count, 0);
-    note_shift(to, to->count);
-    to->count += from->count;
+    Head *to = c[k] = changeable(ctx, c[k], step), *from = c[k + 1];
+    uint32_t at = to->count, before = total_of(to);
+    move_rest(to, at, from, 0, step);
+    note_change(to, at, 0);
+    note_shift(to, at);
+    set_count(to, at + from->count);
+    if (to->height)
+        dol_count_below(to, at, before);
     dol_leave_leaf(ctx, from);
     note_child(h, k);
-    note_first(&c[k]);
-    c[k].end = c[k + 1].end;
-    close_gap(h, k + 1, sizeof *c);
+    dol_branch(h)->end[k] = dol_branch(h)->end[k + 1];
+    close_gap(h, k + 1, step);
 }
 
 static void remove_below(dol_Context *ctx, Head **slot, uint64_t index, void *item, size_t step)
@@ -470,17 +406,17 @@ static void remove_below(dol_Context *ctx, Head **slot, uint64_t index, void *it
         close_gap(h, (uint32_t)index, step);
         return;
     }
-    uint32_t k = dol_child_at(h, index, total_of(h));
-    Child *c = children(h);
-    remove_below(ctx, &c[k].node, index - dol_start_of(h, k), item, step);
+    uint32_t k = child_at(h, index);
+    index -= dol_start_of(h, k);
+    remove_below(ctx, &dol_children(h)[k], index, item, step);
     note_child(h, k);
-    for (uint32_t i = k; i < h->count; i++)
-        c[i].end--;
-    if (c[k].node->count == 0) {
-        close_gap(h, k, sizeof *c);
+    dol_count_below(h, k, UINT32_MAX);
+    if (dol_children(h)[k]->count == 0) {
+        close_gap(h, k, step);
         return;
     }
-    note_first(&c[k]);
+    if (index == 0)
+        dol_forget_prefix(h, k);
     merge_next(ctx, h, k, step);
     if (k)
         merge_next(ctx, h, k - 1, step);
@@ -495,7 +431,7 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
         return;
     remove_below(ctx, &root, index, item, size);
     while (root->height && root->count == 1)
-        root = children(root)->node;
+        root = dol_children(root)[0];
     set_root(list, root, l.len - 1);
 }
 
@@ -538,12 +474,12 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, 
         nodes = 0;
         while (below) {
             Head *h = new_node(ctx, in_heap, height, size), *next;
-            for (uint64_t end = 0; below && h->count < filled(h, total); below = next) {
+            for (; below && h->count < filled(h, total); below = next) {
                 next = below->origin;
                 below->origin = NULL;
-                children(h)[h->count] = child_of(below, end);
-                end = children(h)[h->count++].end;
+                set_child(h, h->count++, below);
             }
+            set_count(h, h->count);
             *(last ? &last->origin : &row) = h;
             last = h;
             nodes++;
@@ -560,19 +496,15 @@ static Head *copy_below(dol_Context *ctx, Head *h, const dol_Type *type, size_t 
         return h;
     }
     Head *copy = new_node(ctx, dol_is_in_heap(h) && dol_running(ctx), h->height, step);
-    copy->count = h->count;
     copy->origin = dol_is_stored(h) ? NULL : h->origin;
     copy->before = h->height ? 0 : UNTOLD;
     copy->changed = UINT64_MAX;
-    memcpy(dol_items(copy), dol_items(h), h->count * size_in(h, step));
+    copy_contents(copy, h, step);
     for (uint32_t i = 0; i < h->count; i++) {
-        if (h->height) {
-            Child *c = &children(copy)[i];
-            c->node = copy_below(ctx, c->node, type, step);
-            c->first = first_of(c->node);
-        } else {
+        if (h->height)
+            dol_children(copy)[i] = copy_below(ctx, dol_children(h)[i], type, step);
+        else
             dol_own_item(ctx, type, dol_at(dol_items(copy), i, step));
-        }
     }
     return copy;
 }

@@ -1,5 +1,5 @@
 /* Operations on values of any type, which use its descriptor. */
-#include "dol_inner.h"
+#include "dol_tree.h"
 
 #define READ(T, p) (*(const T *)(p))
 
@@ -147,7 +147,11 @@ static int order_of(const dol_Type *t, const void *a, const void *b, bool equal)
         double x = READ(double, a), y = READ(double, b);
         return equal ? !(x == y) : compare_f64(x, y);
     }
-    case DOL_KIND_STRING: return dol_string_compare(READ(dol_String, a), READ(dol_String, b));
+    case DOL_KIND_STRING: {
+        dol_String x = READ(dol_String, a), y = READ(dol_String, b);
+        return equal ? x.len != y.len || !dol_same_bytes(x.data, y.data, x.len)
+                     : dol_string_compare(x, y);
+    }
     case DOL_KIND_LIST:
     case DOL_KIND_SET:
     case DOL_KIND_MAP: return order_of_lists(t, a, b, equal);

@@ -3,7 +3,7 @@
 # ledger of specs/enr with its laws is compared with SQLite in memory, which needs libsqlite3-dev,
 # and with C written by hand. The first row of SQLite has the same rules; the second has numbers as
 # keys and checks less (sqlite_ledger.c).
-#   BENCH_ACCOUNTS=10000 BENCH_RESERVATIONS=100000 (open ones) BENCH_SECONDS=3
+#   BENCH_ACCOUNTS=10000 BENCH_RESERVATIONS=100000 (open ones) BENCH_SECONDS=12
 # usage: ledger.sh BUILDDIR SRCDIR
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
@@ -19,12 +19,5 @@ fi
 libraries=-lsqlite3
 compile ledger.c containers.c hand.c hand_ledger.c books.c sqlite_ledger.c
 
-payments() {
-    "$work/ledger" "$1" "$accounts" "$reservations" "${BENCH_SECONDS:-3}"
-}
 echo "reserve and consume, pairs a second; $accounts accounts, $reservations open reservations:"
-dol=$(payments shipped) sqlite=$(payments sqlite)
-printf '  %-32s %9s\n' dolc "$dol" "SQLite, the same rules" "$sqlite" \
-    "SQLite, numbers as keys" "$(payments sqlite-numbers)" "C by hand" "$(payments hand)"
-awk -v a="$dol" -v b="$sqlite" \
-    'BEGIN { printf "  %-32s %9.2f\n", "dolc / SQLite, the same rules", a / b }'
+"$work/ledger" "$accounts" "$reservations" "${BENCH_SECONDS:-12}"

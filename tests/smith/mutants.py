@@ -41,7 +41,8 @@ GROUPS = {  # name: (share of the mutants, files…)
     # Optimisations that make the cost of a call depend on its changes. They must not affect
     # results.
     "state": (2, "runtime/dol/store.c", "runtime/dol/tree.c", "runtime/dol/edit.c",
-              "runtime/dol/domain.c", "runtime/dol/law.c", "runtime/dol/parts.c",
+              "runtime/dol/search.c", "runtime/dol/domain.c",
+              "runtime/dol/law.c", "runtime/dol/parts.c",
               "compiler/hir/law_reads.c", "compiler/hir/pass_parts.c",
               "compiler/hir/lower_checks.c",
               "compiler/hir/lower_stored.c", "compiler/eval/seq.c", "compiler/eval/parts.c",

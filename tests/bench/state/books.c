@@ -15,6 +15,7 @@ typedef struct Books {
     uint64_t sequence;
     enr_accounts_LedgerEntry entry;
     bool accepted;
+    size_t most_copied;
 } Books;
 
 static void open_books(dol_Context *ctx, void *data)
@@ -63,6 +64,8 @@ static bool give(Books *b, uint32_t owner)
     bool done = dol_call(b->ctx, b->system, apply, b);
     if (!done)
         fprintf(stderr, "%s\n", dol_error_json(b->ctx).data);
+    size_t copied = dol_context_copied(b->ctx);
+    b->most_copied = copied > b->most_copied ? copied : b->most_copied;
     dol_context_reset(b->ctx);
     b->sequence += done && b->accepted;
     return done && b->accepted;
@@ -101,4 +104,9 @@ static bool transfer(void *books, uint64_t i)
     return give(b, p.from);
 }
 
-const Ledger shipped_ledger = {books_new, pay, transfer};
+static size_t most_copied(const void *books)
+{
+    return ((const Books *)books)->most_copied;
+}
+
+const Ledger shipped_ledger = {books_new, pay, transfer, most_copied};

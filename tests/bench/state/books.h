@@ -4,6 +4,7 @@
 #define BOOKS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* `make` returns a ledger with this many accounts in which this many reservations have been made.
@@ -13,6 +14,7 @@ typedef struct Ledger {
     void *(*make)(uint32_t accounts, uint32_t reservations, bool open);
     bool (*pay)(void *books, uint64_t i); /* one reserve and one consume */
     bool (*transfer)(void *books, uint64_t i);
+    size_t (*most_copied)(const void *books); /* by any call so far; NULL if it is not counted */
 } Ledger;
 extern const Ledger shipped_ledger, hand_ledger, sqlite_ledger, sqlite_numbers_ledger;
 

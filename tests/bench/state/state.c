@@ -1,18 +1,16 @@
 /* Measures calls that change little of a large state, in generated C and in C written by hand.
 
    state rows                        the names of the rows
-   state ROW SIZE dol|hand SECONDS   "NANOSECONDS CALLS SLOW LONGEST": the processor time of a
-                                     call; how many calls were timed one by one, how many of them
-                                     took over a millisecond, and the longest in milliseconds
-   state ROW SIZE dol|hand calls N   makes N calls, for callgrind, which leaves out the rest */
+   state ROW SIZE SECONDS            prints the fields of Figures, below
+   state ROW SIZE dol|hand N         makes N calls, for callgrind, which leaves out the rest */
 #define _POSIX_C_SOURCE 199309L
 #include "bench/state.h"
 #include "books.h"
 #include "hand.h"
+#include "turns.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #if defined __has_include
 #if __has_include(<valgrind/callgrind.h>)
@@ -144,8 +142,9 @@ static void arguments(Args *a, Keys keys, uint64_t size, uint64_t i)
     }
 }
 
-static void call(Subject *s, uint64_t i)
+static void call(void *subject, uint64_t i)
 {
+    Subject *s = subject;
     const Row *row = s->row;
     if (row->payment) {
         if (!(row->payment == PAY ? s->ledger->pay : s->ledger->transfer)(s->self, i))
@@ -169,54 +168,64 @@ static void call(Subject *s, uint64_t i)
     dol_context_reset(s->ctx);
 }
 
-/* ---- time ---- */
+/* ---- measurements ---- */
 
-static double now(void)
+typedef struct Figures {
+    double nanoseconds, by_hand; /* the processor time of a call */
+    uint64_t calls, slow;        /* those that were timed singly; those over a millisecond */
+    double longest;              /* in milliseconds */
+    size_t most_copied;          /* bytes of old state, in one call */
+} Figures;
+
+/* Times single calls, from number i on. Reading the clock takes longer than some of them. */
+static void look_at_each(Subject *s, uint64_t i, double seconds, Figures *f)
 {
-    struct timespec t;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &t);
-    return (double)t.tv_sec + (double)t.tv_nsec * 1e-9;
+    for (double start = processor_time(), t = start; t - start < seconds; f->calls++) {
+        call(s, i++);
+        double end = processor_time(), took = (end - t) * 1e3;
+        size_t copied = s->ledger ? s->ledger->most_copied(s->self) : dol_context_copied(s->ctx);
+        t = end;
+        f->slow += took > 1;
+        f->longest = took > f->longest ? took : f->longest;
+        f->most_copied = copied > f->most_copied ? copied : f->most_copied;
+    }
 }
 
-/* Reading the clock takes longer than some calls. Therefore the first half measures many calls at
-   once, and the second half looks for slow single calls. */
-static void measure(Subject *s, double seconds)
+static void measure(const Row *row, uint64_t size, double seconds)
 {
-    uint64_t i = 0, slow = 0, before;
-    double start = now(), t = start, longest = 0;
-    for (uint64_t some = 1; t - start < seconds / 2; t = now(), some += i / 8)
-        for (uint64_t k = 0; k < some; k++)
-            call(s, i++);
-    double each = (t - start) / (double)i;
-    for (before = i, start = t; t - start < seconds / 2;) {
-        call(s, i++);
-        double end = now(), took = end - t;
-        t = end;
-        slow += took > 1e-3;
-        longest = took > longest ? took : longest;
-    }
-    printf("%.1f %.0f %.0f %.3f\n", each * 1e9, (double)(i - before), (double)slow, longest * 1e3);
+    Subject dol = {row, size, false}, hand = {row, size, true};
+    make(&dol);
+    make(&hand);
+    Runner runners[] = {{call, &dol}, {call, &hand}};
+    run_by_turns(runners, 2, seconds * 2 / 3);
+    Figures f = {runners[0].best * 1e9, runners[1].best * 1e9};
+    look_at_each(&dol, runners[0].calls, seconds / 3, &f);
+    printf("%.1f %.1f %.0f %.0f %.3f %zu\n", f.nanoseconds, f.by_hand, (double)f.calls,
+           (double)f.slow, f.longest, f.most_copied);
+}
+
+static void count(Subject *s, uint64_t calls)
+{
+    make(s);
+    call(s, 0); /* excludes work that only the first call does */
+    CALLGRIND_TOGGLE_COLLECT;
+    for (uint64_t i = 1; i <= calls; i++)
+        call(s, i);
+    CALLGRIND_TOGGLE_COLLECT;
 }
 
 int main(int argc, char **argv)
 {
-    if (argc < 5) {
+    if (argc < 4) {
         for (int i = 0; i < ROWS; i++)
             puts(rows[i].name);
         return 0;
     }
-    int row = atoi(argv[1]);
-    Subject s = {&rows[row], strtoull(argv[2], NULL, 10), strcmp(argv[3], "hand") == 0};
-    make(&s);
-    if (argc == 5) {
-        measure(&s, atof(argv[4]));
-        return 0;
-    }
-    uint64_t calls = strtoull(argv[5], NULL, 10);
-    call(&s, 0); /* excludes work that only the first call does */
-    CALLGRIND_TOGGLE_COLLECT;
-    for (uint64_t i = 1; i <= calls; i++)
-        call(&s, i);
-    CALLGRIND_TOGGLE_COLLECT;
+    const Row *row = &rows[atoi(argv[1])];
+    uint64_t size = strtoull(argv[2], NULL, 10);
+    if (argc == 4)
+        measure(row, size, atof(argv[3]));
+    else
+        count(&(Subject){row, size, strcmp(argv[3], "hand") == 0}, strtoull(argv[4], NULL, 10));
     return 0;
 }

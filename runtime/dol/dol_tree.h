@@ -1,0 +1,185 @@
+/* Internal declarations for lists whose cap is DOL_TREE: their nodes (tree.c), the search for keys
+   (search.c), and changes in place (edit.c). */
+#ifndef DOL_TREE_H
+#define DOL_TREE_H
+
+#include "dol_inner.h"
+
+/* Asks the compiler to write out up to n rounds of the following loop. */
+#if defined __GNUC__ && !defined __TINYC__
+#define DOL_PRAGMA(text) _Pragma(#text)
+#define DOL_UNROLL(n) DOL_PRAGMA(GCC unroll n)
+#else
+#define DOL_UNROLL(n)
+#endif
+
+/* ---- nodes ---- */
+
+#ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
+enum { LEAF_BYTES = 0, LEAST_ITEMS = 2, FAN_BITS = 2 };
+#else
+enum { LEAF_BYTES = 1024, LEAST_ITEMS = 4, FAN_BITS = 5 };
+#endif
+enum { FAN = 1 << FAN_BITS }; /* the greatest number of children */
+DOL_STATIC_ASSERT(FAN <= 32, "Head.changed and dol_count_below have room for each child");
+
+/* The beginning of a key, as one number of 128 bits. A smaller prefix means a smaller key. */
+typedef struct Prefix {
+    uint64_t high, low;
+} Prefix;
+#define NO_PREFIX ((Prefix){UINT64_MAX, UINT64_MAX}) /* greater than that of any key */
+
+/* What follows the Head of a branch. The arrays `end` and `prefix` are filled to their ends, so a
+   search in them always takes the same steps and the processor has no jumps to predict. */
+typedef struct Branch {
+    /* How many items a child and those before it hold. After the last child, the total repeats. */
+    uint32_t end[FAN];
+    Head *node[FAN];
+    /* Of the first key below a child. It is NO_PREFIX after the last child, and until a search has
+       read the key. Lists have no keys. */
+    Prefix prefix[FAN];
+    bool unread; /* a child may have NO_PREFIX */
+} Branch;
+
+static inline Branch *dol_branch(const Head *h)
+{
+    return dol_items(h);
+}
+static inline Head **dol_children(const Head *branch)
+{
+    return dol_branch(branch)->node;
+}
+/* The bytes that follow the Head of a node. */
+static inline size_t dol_node_size(const Head *h, size_t step)
+{
+    return h->height ? sizeof(Branch) : h->room * step;
+}
+/* The number of items before a child. */
+static inline uint32_t dol_start_of(const Head *branch, uint32_t child)
+{
+    return child ? dol_branch(branch)->end[child - 1] : 0;
+}
+/* Adds `n` to the number of items below a child. UINT32_MAX subtracts one. */
+static inline void dol_count_below(const Head *branch, uint32_t child, uint32_t n)
+{
+#define EIGHT(x) x, x, x, x, x, x, x, x
+    static const uint32_t step[64] = {EIGHT(0u),  EIGHT(0u),  EIGHT(0u),  EIGHT(0u),
+                                      EIGHT(~0u), EIGHT(~0u), EIGHT(~0u), EIGHT(~0u)};
+#undef EIGHT
+    const uint32_t *mask = step + 32 - child;
+    uint32_t *end = dol_branch(branch)->end;
+    DOL_UNROLL(8)
+    for (size_t i = 0; i < FAN; i++) /* this form becomes a few vector instructions */
+        end[i] += mask[i] & n;
+}
+/* Must be called when the first item below a child may have changed. */
+static inline void dol_forget_prefix(const Head *branch, uint32_t child)
+{
+    dol_branch(branch)->prefix[child] = NO_PREFIX;
+    dol_branch(branch)->unread = true;
+}
+
+/* The way from a root to a leaf is one number, with the index of a child for each level. A tree
+   gets another level only when a full root is split, so no tree lives to have more of them. */
+enum { MOST_LEVELS = 64 / FAN_BITS };
+static inline uint64_t dol_way_on(uint64_t way, uint32_t child)
+{
+    return way << FAN_BITS | child;
+}
+/* Returns the index of the child through which a way leaves a branch. */
+static inline uint32_t dol_way_from(const Head *branch, uint64_t way)
+{
+    return (uint32_t)(way >> (branch->height - 1) * FAN_BITS) & (FAN - 1);
+}
+/* Programs first find an item and then read or change it, so the root remembers its leaf. */
+static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, uint64_t way)
+{
+    root->leaf = leaf;
+    root->leaf_from = (uint32_t)from;
+    root->way = way;
+}
+/* Makes the root remember the leaf that holds an item, or the last leaf if `index` is the number of
+   items. */
+void dol_find_leaf(Head *root, uint64_t index, size_t size);
+
+/* Trees with fewer items than this are probably in the processor's cache. */
+enum { LARGE_TREE = 1 << 12 };
+/* Starts to load memory that will be read soon, so that several cache misses overlap. */
+static inline void dol_load_early(const void *from, size_t size)
+{
+#if defined __GNUC__ && !defined __TINYC__
+    enum { LINE = 64 };
+    DOL_UNROLL(32)
+    for (size_t i = 0; i < size - 1; i += LINE)
+        __builtin_prefetch(dol_at(from, i, 1));
+    __builtin_prefetch(dol_at(from, size - 1, 1));
+#else
+    (void)from, (void)size;
+#endif
+}
+
+/* Returns the first child of a branch, from i on, that differs from the child at the same place of
+   the branch from which it was copied. Returns h->count if there is none. */
+static inline uint32_t dol_next_change(const Head *h, uint32_t i)
+{
+    uint64_t left = i < h->count ? h->changed >> i : 0;
+    return left && i + dol_lowest_bit(left) < h->count ? i + dol_lowest_bit(left) : h->count;
+}
+
+/* ---- changes of trees (tree.c) ---- */
+
+/* The capacity of a leaf. In a stored state, lists that fit in one leaf are not trees. */
+uint32_t dol_leaf_room(size_t step);
+/* Allocates a block for a flat list in the memory of the running system. */
+Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
+void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list);
+void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
+void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
+void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
+/* Copies the nodes of `list` that could be changed through another list. `type` is its type. */
+void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
+
+/* ---- keys (search.c) ---- */
+
+void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
+/* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address
+   of its item. If it is missing, returns -1 - i, where i is the index at which to insert it. */
+int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void **item);
+
+/* ---- changes of stored trees in place (edit.c) ---- */
+
+/* Whether the running call has edited the node. Results of the latest calls may refer to dead
+   blocks, which have no `system`, so it is compared before anything is read from it. */
+static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
+{
+    const dol_System *s = dol_running(ctx);
+    return s && dol_is_stored(h) && h->system == s && h->edited == s->calls;
+}
+/* These do the same as the functions of tree.c without copying nodes. They return NULL or false if
+   that is not possible, and have then changed nothing. `list` gets its new length. */
+void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t size);
+void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
+bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
+/* Records the items from `at` on, before they change, in a leaf that is edited. */
+void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
+/* Must be called when a copy has replaced the leaf. If the leaf was edited, it gets back the items
+   that it had when the call began, so that only the copy refers to what the call has made. */
+void dol_leave_leaf(dol_Context *ctx, Head *leaf);
+
+/* Whether nothing below two nodes differs. */
+static inline bool dol_is_same_node(const dol_Context *ctx, const Head *a, const Head *b)
+{
+    return a == b && (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a));
+}
+/* Whether the call has changed items of the tree in place. */
+bool dol_has_edits(const dol_Context *ctx, const Head *root);
+/* Returns what the call has changed in a leaf. `was` may point into the log, which moves when it
+   grows. Generated code can make it grow. */
+Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step);
+/* Returns copies of the items that the call has changed in all leaves of an edited tree, in any
+   order. The result is valid until this function is called again. */
+const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t step);
+/* Returns the items that the leaf had when the call began, and their number. */
+char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t *count);
+
+#endif

@@ -1,0 +1,337 @@
+/* Finds keys in maps and sets, by binary search. Most keys are a number or a text inside a few
+   records, and are compared without their type descriptors. The branches of a tree hold the
+   prefixes of keys, so a search reads hardly any key before it reaches the leaf. */
+#include "dol_tree.h"
+
+#define SIGN (UINT64_C(1) << 63)
+#define NARROW_SIGN (UINT64_C(1) << 31)
+
+/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
+   of each function. */
+static inline uint64_t four_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
+}
+
+static inline uint64_t eight_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
+           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
+           (uint64_t)b[6] << 8 | b[7];
+}
+
+/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
+static inline uint64_t start_of_text(dol_String text)
+{
+    const unsigned char *b = (const unsigned char *)text.data;
+    size_t n = text.len;
+    if (n >= 8)
+        return eight_bytes(text.data);
+    if (n >= 4)
+        return four_bytes(text.data) << 32 | four_bytes(text.data + n - 4) << (64 - 8 * n);
+    if (n == 0)
+        return 0;
+    return (uint64_t)b[0] << 56 | (uint64_t)b[n / 2] << (56 - 8 * (n / 2)) |
+           (uint64_t)b[n - 1] << (64 - 8 * n);
+}
+
+void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
+{
+    const char *value = wanted;
+    s->key = t;
+    s->whole = wanted;
+    s->tag = 0;
+    s->tag_at = UINT32_MAX;
+    s->kind = SOUGHT_VALUE;
+    while (t->kind > DOL_KIND_STRING) {
+        const dol_Field *f = t->fields;
+        if (t->kind == DOL_KIND_VARIANT && s->tag_at == UINT32_MAX) {
+            s->tag = dol_half_word_at(value);
+            const dol_Case *c = &t->cases[s->tag];
+            s->tag_at = (uint32_t)(value - (const char *)wanted);
+            if (c->count != 1) {
+                s->kind = c->count ? SOUGHT_VALUE : SOUGHT_NOTHING;
+                break;
+            }
+            f = c->fields;
+        } else if (!dol_is_record(t) || t->count != 1) {
+            break;
+        }
+        value += f->offset;
+        t = f->type;
+    }
+    s->at = (uint32_t)(value - (const char *)wanted);
+    s->type = t;
+    s->value = value;
+    if (t->kind == DOL_KIND_U64 || t->kind == DOL_KIND_I64) {
+        s->kind = SOUGHT_NUMBER;
+        s->flip = t->kind == DOL_KIND_I64 ? SIGN : 0;
+        s->number = dol_word_at(value);
+    } else if (t->kind == DOL_KIND_STRING) {
+        s->kind = SOUGHT_TEXT;
+        memcpy(&s->text, value, sizeof s->text);
+        s->number = start_of_text(s->text);
+        s->last = s->text.len >= 8 ? eight_bytes(s->text.data + s->text.len - 8) : 0;
+    } else if (t->kind == DOL_KIND_U32 || t->kind == DOL_KIND_I32 || t->kind == DOL_KIND_CHAR ||
+               t->kind == DOL_KIND_ENUM) {
+        s->kind = SOUGHT_NARROW;
+        s->flip = t->kind == DOL_KIND_I32 ? NARROW_SIGN : 0;
+        s->number = dol_half_word_at(value);
+    }
+}
+
+/* ---- comparing keys ---- */
+
+static inline int order_of_numbers(uint64_t a, uint64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+static inline int order_of_text(dol_String text, const Sought *wanted)
+{
+    uint64_t first = start_of_text(text);
+    if (first != wanted->number)
+        return first < wanted->number ? -1 : 1;
+    if (text.len <= 8 || wanted->text.len <= 8)
+        return order_of_numbers(text.len, wanted->text.len);
+    if (text.len == wanted->text.len && text.len <= 16)
+        return order_of_numbers(eight_bytes(text.data + text.len - 8), wanted->last);
+    return dol_string_compare(text, wanted->text);
+}
+
+/* Returns -1, 0 or 1 if `key` comes before the wanted key, is equal to it, or comes after it. This
+   is the order of dol_compare. */
+static inline int order_of_key(const char *key, const Sought *wanted)
+{
+    if (wanted->tag_at != UINT32_MAX) {
+        uint32_t tag = dol_half_word_at(key + wanted->tag_at);
+        if (tag != wanted->tag)
+            return tag < wanted->tag ? -1 : 1;
+    }
+    key += wanted->at;
+    if (wanted->kind == SOUGHT_NUMBER)
+        return order_of_numbers(dol_word_at(key) ^ wanted->flip, wanted->number ^ wanted->flip);
+    if (wanted->kind == SOUGHT_TEXT)
+        return order_of_text(*(const dol_String *)(const void *)key, wanted);
+    if (wanted->kind == SOUGHT_NARROW)
+        return order_of_numbers(dol_half_word_at(key) ^ wanted->flip,
+                                wanted->number ^ wanted->flip);
+    return wanted->kind == SOUGHT_NOTHING ? 0 : dol_compare(wanted->type, key, wanted->value);
+}
+
+/* ---- prefixes ----
+
+   The first byte is the number of the case, or 0. Then comes a number, or 14 bytes of a text and
+   one byte for its length. */
+
+enum { LAST_TAG = 254, TEXT_BYTES = 14 };
+
+static inline Prefix prefix_of_text(dol_String text)
+{
+    size_t n = text.len < 16 ? text.len : 16;
+    uint64_t first = start_of_text(text);
+    uint64_t next = n > 8 ? eight_bytes(text.data + n - 8) << 8 * (16 - n) : 0;
+    return (Prefix){first >> 8,
+                    first << 56 | next >> 16 << 8 | (n > TEXT_BYTES ? TEXT_BYTES + 1 : n)};
+}
+
+static Prefix prefix_of_record(const dol_Type *t, const char *value);
+
+static inline Prefix prefix_of(const Sought *s)
+{
+    Prefix p = {0, 0};
+    if (s->tag >= LAST_TAG)
+        return (Prefix){(uint64_t)LAST_TAG << 56, 0};
+    if (s->kind == SOUGHT_NUMBER || s->kind == SOUGHT_NARROW)
+        p.low = s->number ^ s->flip;
+    else if (s->kind == SOUGHT_TEXT)
+        p = prefix_of_text(s->text);
+    else if (s->kind == SOUGHT_VALUE && dol_is_record(s->type) && s->type->count)
+        p = prefix_of_record(s->type, s->value);
+    p.high |= (uint64_t)s->tag << 56;
+    return p;
+}
+
+/* Records and tuples are ordered by their first field first. The byte for a case may be in use, so
+   an enumeration gives no prefix. */
+static DOL_APART Prefix prefix_of_record(const dol_Type *t, const char *value)
+{
+    Sought first;
+    dol_seek(t->fields->type, value + t->fields->offset, &first);
+    return first.tag_at == UINT32_MAX ? prefix_of(&first) : (Prefix){0, 0};
+}
+
+/* Whether no other key has the same prefix. */
+static bool is_whole(const Sought *s)
+{
+    return s->tag < LAST_TAG && s->kind != SOUGHT_VALUE &&
+           (s->kind != SOUGHT_TEXT || s->text.len <= TEXT_BYTES);
+}
+
+/* ---- branches ---- */
+
+static const char *first_key(const Head *h)
+{
+    while (h->height)
+        h = dol_children(h)[0];
+    return dol_items(h);
+}
+
+static DOL_APART void read_prefixes(const Head *h, const dol_Type *key)
+{
+    Branch *b = dol_branch(h);
+    for (uint32_t i = 0; i < h->count; i++) {
+        if (b->prefix[i].high != NO_PREFIX.high)
+            continue;
+        Sought first;
+        dol_seek(key, first_key(b->node[i]), &first);
+        b->prefix[i] = prefix_of(&first);
+    }
+    b->unread = false;
+}
+
+/* Chooses among child `last` and those before it that have the same prefix. */
+static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought *wanted)
+{
+    uint32_t lo = last, hi = last;
+    while (lo && !memcmp(&b->prefix[lo], &b->prefix[last], sizeof(Prefix)))
+        lo--;
+    while (lo < hi) {
+        uint32_t mid = hi - (hi - lo) / 2;
+        if (order_of_key(first_key(b->node[mid]), wanted) > 0)
+            hi = mid - 1;
+        else
+            lo = mid;
+    }
+    return lo;
+}
+
+__attribute__((unused)) /* without DOL_VERIFY */
+static bool belongs_below(const Head *h, uint32_t k, const Sought *wanted)
+{
+    Head *const *c = dol_children(h);
+    return (k == 0 || dol_compare(wanted->key, first_key(c[k]), wanted->whole) <= 0) &&
+           (k + 1 == h->count || dol_compare(wanted->key, first_key(c[k + 1]), wanted->whole) > 0);
+}
+
+/* Returns the last child whose first key does not come after the wanted key, or the first child. */
+static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
+{
+    const Branch *b = dol_branch(h);
+    if (b->unread)
+        read_prefixes(h, wanted->key);
+    const Prefix *at = b->prefix;
+    DOL_UNROLL(8)
+    for (uint32_t half = FAN / 2; half; half /= 2) /* p.high + 1 fits, because of LAST_TAG */
+        at += half & -(size_t)(at[half].high < p.high + (at[half].low <= p.low));
+    uint32_t k = (uint32_t)(at - b->prefix);
+    if (at->low == p.low && at->high == p.high && !is_whole(wanted))
+        k = break_tie(b, k, wanted);
+    dol_verify(belongs_below(h, k, wanted), "the prefix of a key that was kept is wrong");
+    return k;
+}
+
+/* ---- items ---- */
+
+/* The same as search_items for keys that are only a number. It has no jumps that depend on them. */
+static inline int64_t search_numbers(const Sought *wanted, const char *items, uint32_t count,
+                                     size_t step)
+{
+    uint64_t flip = wanted->flip, number = wanted->number ^ flip;
+    const char *numbers = items + wanted->at;
+    size_t at = 0;
+    for (size_t left = count; left > 1; left -= left / 2) {
+        size_t middle = at + left / 2;
+        at = (dol_word_at(numbers + middle * step) ^ flip) <= number ? middle : at;
+    }
+    uint64_t found = dol_word_at(numbers + at * step) ^ flip;
+    return found == number ? (int64_t)at : -1 - (int64_t)(at + (found < number));
+}
+
+/* Returns the same as dol_search for an array of at least one item. */
+static inline int64_t search_items(const Sought *wanted, const char *items, uint32_t count,
+                                   size_t step)
+{
+    if (wanted->kind == SOUGHT_NUMBER && wanted->tag_at == UINT32_MAX)
+        return search_numbers(wanted, items, count, step);
+    uint32_t lo = 0, hi = count;
+    while (lo < hi) {
+        uint32_t mid = lo + (hi - lo) / 2;
+        int order = order_of_key(items + mid * step, wanted);
+        if (order == 0)
+            return mid;
+        if (order < 0)
+            lo = mid + 1;
+        else
+            hi = mid;
+    }
+    return -1 - (int64_t)lo;
+}
+
+/* ---- trees ---- */
+
+/* The texts of a leaf lie elsewhere. If an item has another case, its bytes may be no address; that
+   does no harm. */
+static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
+{
+    const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
+    for (uint32_t left = leaf->count; left; left--, key += step) {
+        memcpy(&text, key + offsetof(dol_String, data), sizeof text);
+        dol_load_early(text, 1);
+    }
+}
+
+/* Whether a key belongs to the leaf in which an item was found lately. Programs often give
+   ascending numbers to new items and then work with the latest of them. */
+static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
+{
+    const Head *leaf = root->leaf;
+    if (!leaf || wanted->kind != SOUGHT_NUMBER)
+        return false;
+    const char *first = dol_items(leaf), *last = first + (leaf->count - 1) * step;
+    bool is_last = root->leaf_from + leaf->count == total;
+    return (order_of_key(first, wanted) <= 0) & (is_last | (order_of_key(last, wanted) >= 0));
+}
+
+/* Makes the root remember the leaf to which a key belongs. */
+static void find_leaf_for(const Sought *wanted, Head *root, uint64_t total, size_t step)
+{
+    const Head *h = root;
+    uint64_t from = 0, way = 0;
+    Prefix p = prefix_of(wanted);
+    for (uint32_t levels = root->height; levels; levels--) {
+        if (levels <= 2 && total >= (uint64_t)LARGE_TREE << (levels - 1) * FAN_BITS)
+            dol_load_early(h, sizeof *h + sizeof(Branch));
+        uint32_t k = child_for(h, wanted, p);
+        from += dol_start_of(h, k);
+        way = dol_way_on(way, k);
+        h = dol_children(h)[k];
+    }
+    dol_note_leaf(root, h, from, way);
+    if (total < LARGE_TREE)
+        return;
+    dol_load_early(h, sizeof *h + LEAF_BYTES);
+    if (wanted->kind == SOUGHT_TEXT)
+        load_texts_early(wanted, h, step);
+}
+
+int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void **item)
+{
+    int64_t from = 0;
+    if (list.len == 0)
+        return -1;
+    if (list.cap == DOL_TREE) {
+        Head *root = dol_head(list.data);
+        if (!is_near(wanted, root, list.len, step))
+            find_leaf_for(wanted, root, list.len, step);
+        from = root->leaf_from;
+        list = (dol_List){dol_items(root->leaf), root->leaf->count, 0};
+    }
+    int64_t at = search_items(wanted, list.data, list.len, step);
+    if (at < 0)
+        return at - from;
+    *item = dol_at(list.data, (uint64_t)at, step);
+    return at + from;
+}
