@@ -16,7 +16,8 @@
 # write files. The commands run in tests/. Their stdout and stderr must equal the files NAME.out and
 # NAME.err beside the test, and must be empty if there is no such file. --bless writes these files:
 # read them before you commit. A .sh test passes with exit code 0 and is skipped with 77. Its output
-# is shown if it fails. Lines "ok NAME" and "not ok NAME" in it count as separate tests.
+# is shown if it fails. Lines "ok NAME" and "not ok NAME" in it count as separate tests. Scripts
+# and unit tests may listen on 100 ports, from $DOLC_TEST_PORT on.
 set -u
 results=$DOLC_TEST_WORK/result.$$
 cd "$srcdir/tests" || exit 2
@@ -40,11 +41,25 @@ count_tap() { # name, output file, exit code
     fi
 }
 
+# Sets DOLC_TEST_PORT to the first of 100 ports that no other test of this run has. They lie below
+# those that the system gives to clients, because a client can otherwise connect to itself.
+claim_ports() {
+    block=$(($$ % 220))
+    until mkdir "$DOLC_TEST_WORK/ports.$block" 2>/dev/null; do block=$(((block + 1) % 220)); done
+    export DOLC_TEST_PORT=$((10000 + block * 100))
+}
+
+release_ports() {
+    rmdir "$DOLC_TEST_WORK/ports.$block"
+}
+
 run_unit() {
     out=$DOLC_TEST_WORK/unit.$$
+    claim_ports
     (cd "$builddir" && LD_PRELOAD=${DOLC_TEST_PRELOAD:-} CMOCKA_MESSAGE_OUTPUT=TAP "./$1" \
         >"$out" 2>&1)
     count_tap "$1" "$out" $?
+    release_ports
 }
 
 read_header() { # sets commands, expected_exit, is_script, skip
@@ -112,8 +127,10 @@ run_file() {
         [ "$skip" = slow ] || report "skip $1: $skip"
     elif [ "$is_script" = yes ]; then
         mkdir -p "$scratch"
+        claim_ports
         scratch="$scratch" sh "$1" >"$scratch.out" 2>&1 </dev/null
         count_tap "$1" "$scratch.out" $?
+        release_ports
     elif [ -n "$commands" ]; then
         run_golden "$1"
     fi

@@ -36,7 +36,7 @@ done
 
 # The server must know the type of .wasm files, and the page must show the same in a browser as in
 # Node.
-port=$((20000 + $$ % 20000))
+port=$DOLC_TEST_PORT
 sed "s/8000/$port/" "$(grep -l http.server commands.*)" >serve
 sh -c "exec $(cat serve)" >server.log 2>&1 &
 server=$!

@@ -7,7 +7,7 @@ set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((13000 + $$ % 1100 * 10))
+port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
 verdict() { # name, whether it is so

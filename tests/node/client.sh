@@ -5,7 +5,7 @@ set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((17000 + $$ % 1100 * 10))
+port=$DOLC_TEST_PORT
 ${CC:-cc} -std=c11 -Wall -Wextra -Werror -I"$srcdir/runtime/client" node/client.c \
     "$srcdir/runtime/client/enr_client.c" -o "$scratch/client" || exit 1
 enr up --nodes 3 --port $port --seconds 60 --idle --quiet >"$scratch/out" 2>&1 &

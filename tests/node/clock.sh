@@ -9,7 +9,7 @@ library=$(ls /usr/lib/*/faketime/libfaketime.so.1 2>/dev/null | head -n 1)
 [ -z "${DOLC_TEST_SANITIZED:-}" ] || { echo "libfaketime does not work with sanitizers"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((19000 + $$ % 1100 * 10))
+port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
 verdict() { # name, whether it is so

@@ -7,7 +7,7 @@ set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((24100 + $$ % 400 * 2))
+port=$DOLC_TEST_PORT
 enr up --nodes 2 --port $port --balance 1000000000 --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
 folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
 nodes=

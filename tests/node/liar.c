@@ -14,6 +14,7 @@
 
 #include "node/node.h"
 #include "node/setup.h"
+#include "port.h"
 
 #include <signal.h>
 #include <sqlite3.h>
@@ -146,7 +147,7 @@ ConsensusAnswer __wrap_consensus_propose(Consensus *member, const void *bytes, s
 static void write_members(const char *folder)
 {
     static node_Founder founders[NODES];
-    unsigned port = 25000 + (unsigned)getpid() % 1000 * 2 * NODES;
+    unsigned port = first_port();
     network = (node_Network){.balance = BALANCE, .founders = founders, .count = NODES};
     for (unsigned i = 0; i < NODES; i++) {
         Member *one = &members[i];

@@ -10,6 +10,7 @@
 #include "node/node.h"
 #include "node/renew.h"
 #include "node/setup.h"
+#include "port.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -218,7 +219,7 @@ static void test_revoked_streams(void **state)
     static Place place;
     Intruder intruder = {.place = &place};
     (void)state;
-    make_place(&place, 23000 + (unsigned)getpid() % 1000 * 2);
+    make_place(&place, first_port());
     pid_t node = fork();
     if (!node) {
         if (!freopen("/dev/null", "w", stderr))

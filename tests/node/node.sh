@@ -7,7 +7,7 @@ set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((10000 + $$ % 1100 * 10)) # below those that the system gives to clients
+port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done' EXIT
 verdict() { # name, whether it is so

@@ -7,7 +7,7 @@ set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
-port=$((21000 + $$ % 1100 * 10))
+port=$DOLC_TEST_PORT
 enr up --nodes 3 --port $port --seconds 60 >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT
