@@ -217,7 +217,7 @@ typedef struct Sought {
     uint32_t at;              /* the offset in each key of the value that is compared */
     uint32_t tag, tag_at;     /* the case that it belongs to; if none, 0 and UINT32_MAX */
     uint64_t number;          /* a number, or the first eight bytes of a text */
-    uint64_t flip;            /* the bits to invert in a number, so that it is ordered as unsigned */
+    uint64_t flip;            /* the bits to invert in a number, to order it as unsigned */
     uint64_t last;            /* the last eight bytes of a text that has so many */
     dol_String text;
     const dol_Type *type;     /* of `value` */

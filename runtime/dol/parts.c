@@ -414,7 +414,8 @@ static Result of_node(Parts *p, Head *h)
         return known->result;
     if (h->height && can_subtract(p) && !dol_is_stored(h) && dol_is_in_heap(h) && h->origin)
         before = find(p, h->origin);
-    Result r = is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
+    Result r =
+        is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
     /* After a decision, some children may have been skipped. */
     if (h->height ? !is_decided(p, &r) : !can_subtract(p))
         keep(p, h, r);
