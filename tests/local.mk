@@ -73,6 +73,7 @@ tests_fuzz_fuzz_node_SOURCES = tests/fuzz/fuzz_node.c $(fuzz_main)
 tests_fuzz_fuzz_node_CPPFLAGS = $(libnode_la_CPPFLAGS)
 tests_fuzz_fuzz_node_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_node_LDADD = $(node_libs)
+$(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): enr.gen/mesh/node.h
 endif
 
 # Generated files may be missing unless "make all" was run before.
