@@ -287,6 +287,8 @@ static const Goal *same_goal(const Run *r, const Goal *g)
 /* Answers that need no solver are tried for all goals before the solver is asked about any. */
 typedef Answer AskFn(Prover *p, Walk *w, const Formula *f, Model *m, const char **why);
 
+static const char NOT_FOLLOWED[] = "it depends on a part that cannot be followed";
+
 static bool is_open(const Claim *c)
 {
     return c->verdict == VERDICT_UNKNOWN || c->verdict == VERDICT_BOUNDED;
@@ -310,7 +312,7 @@ static void decide_whole(Subject *s, Goal *g, Claim *c, AskFn *ask)
     else if (a == ANSWER_YES && replay(s, &s->whole, g, &m, c))
         c->verdict = VERDICT_REFUTED;
     else if (c->verdict == VERDICT_UNKNOWN)
-        c->reason = a == ANSWER_YES ? "it depends on a part that cannot be followed" : why;
+        c->reason = a == ANSWER_YES ? NOT_FOLLOWED : why;
 }
 
 /* Decides a goal for loops of a few rounds, because a proof for any number of them has failed. */
@@ -334,6 +336,8 @@ static void decide_rounds(Subject *s, Goal *g, Claim *c, AskFn *ask)
                                  (unsigned)s->prover->unroll);
     } else if (a == ANSWER_UNKNOWN) {
         c->reason = why;
+    } else if (!g->whole_is_hard) {
+        c->reason = NOT_FOLLOWED; /* and not that it takes a solver, which has answered */
     }
 }
 

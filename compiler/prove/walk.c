@@ -477,9 +477,22 @@ static bool is_followed(Walk *w, HFunc *f, const Arg *args)
     return (f->effects & HEFF_TRAPS) && !told && !w->silent;
 }
 
+/* A function that gets valid values checks what it changes and returns. The walk cannot always see
+   that, for example after a loop. */
+static const SVal *leave_valid(Walk *w, const HFunc *f, const Arg *args, const SVal *result)
+{
+    for (uint32_t i = 0; i < f->nparams; i++) {
+        const SVal *v = f->locals.data[i]->kind == HL_REF ? place_read(w, args[i].place) : NULL;
+        if (v && !v->valid)
+            place_write(w, args[i].place, sym_marked_valid(&w->syms, v));
+    }
+    return sym_marked_valid(&w->syms, result);
+}
+
 static const SVal *follow(Walk *w, HFunc *f, const Arg *args, Span at)
 {
     Activation fr = {.fn = f, .called_at = at};
+    bool valid = w->frame && is_subject(w->program, f) && args_are_valid(w, f, args);
     enter(w, &fr, args);
     walk_block(w, &f->body);
     if (walk_is_followed(w)) { /* a function without result may end without `return` */
@@ -489,7 +502,7 @@ static const SVal *follow(Walk *w, HFunc *f, const Arg *args, Span at)
     const SVal *result = join_returns(w, &fr);
     w->frame = fr.outer;
     w->now.len = fr.first;
-    return result;
+    return result && valid ? leave_valid(w, f, args, result) : result;
 }
 
 /* Follows a function whose loops compute sums. Returns NULL if they do more. */

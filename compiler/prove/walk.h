@@ -70,6 +70,12 @@ typedef struct Jump {
     Slots slots;
 } Jump;
 
+/* A whole number, and the float that it became. */
+typedef struct Conversion {
+    const Formula *from;
+    const SVal *to;
+} Conversion;
+
 typedef struct WTotal WTotal; /* see walk_sum.c */
 typedef struct WSum WSum;
 
@@ -93,6 +99,7 @@ typedef struct Walk {
     VEC(Branch) branches;
     Map loops;           /* HFunc -> whether it has a loop */
     VEC(double) floats;  /* whole numbers among the constants */
+    VEC(Conversion) conversions;
     VEC(WSum *) sums;
     Map not_summed;      /* HFunc -> itself, if it has loops that are no sums */
     uint32_t summing;    /* > 0: loops must be written as sums */

@@ -140,6 +140,34 @@ const SVal *walk_float_binary(Walk *w, const HExpr *e, const SVal *const *ab)
 
 /* ---- conversions --------------------------------------------------------------------------- */
 
+static const Formula *converted(const Floats *x, const HType *to, Wide n)
+{
+    return number(x->f, to->kind == HT_F32 ? (double)(float)n : (double)n);
+}
+
+/* Rounding keeps the order of whole numbers. This relates r, the float for n, to the limits of n,
+   to 0 and 1, and to the first few other conversions. */
+static void know_converted(Walk *w, const SVal *r, const Formula *n)
+{
+    enum { MOST_RELATED = 6 };
+    Floats x = floats_of(w);
+    f_know(x.f, r->value, both(&x, at_most(&x, converted(&x, r->type, n->low), r->value),
+                               at_most(&x, r->value, converted(&x, r->type, n->high))));
+    know(&x, r, f_at_most(x.f, f_number(x.f, 0), n), at_most(&x, x.zero, r->value));
+    know(&x, r, f_at_most(x.f, f_number(x.f, 1), n), at_most(&x, x.one, r->value));
+    for (uint32_t i = 0; i < w->conversions.len; i++) {
+        const Conversion *c = &w->conversions.data[i];
+        if (c->to->value == r->value)
+            return;
+        if (c->to->type != r->type)
+            continue;
+        know(&x, r, f_at_most(x.f, c->from, n), at_most(&x, c->to->value, r->value));
+        know(&x, r, f_at_most(x.f, n, c->from), at_most(&x, r->value, c->to->value));
+    }
+    if (w->conversions.len < MOST_RELATED)
+        vec_push(w->syms.arena, &w->conversions, ((Conversion){n, r}));
+}
+
 const SVal *walk_to_float(Walk *w, HType *to, const SVal *v)
 {
     bool from_float = v->type->kind == HT_F32 || v->type->kind == HT_F64;
@@ -150,13 +178,8 @@ const SVal *walk_to_float(Walk *w, HType *to, const SVal *v)
         return sym_constant(&w->syms, to, word_of_double(d));
     }
     const SVal *r = walk_function(w, to, to->kind == HT_F32 ? "as f32" : "as f64", &v, 1);
-    if (from_float || !f_is_number(v->value) || v->value->low < 0)
-        return r;
-    Floats x = floats_of(w);
-    const Formula *most = number(x.f, to->kind == HT_F32 ? (double)(float)v->value->high
-                                                         : (double)v->value->high);
-    f_know(x.f, r->value, both(&x, at_most(&x, x.zero, r->value), at_most(&x, r->value, most)));
-    know(&x, r, f_at_most(x.f, f_number(x.f, 1), v->value), at_most(&x, x.one, r->value));
+    if (!from_float && f_is_number(v->value))
+        know_converted(w, r, v->value);
     return r;
 }
 

@@ -130,6 +130,25 @@ static void claim_guard(Loop *l, FormulaVec *out)
     vec_push(w->syms.arena, out, f_at_most(f, b, f_add(f, a, f_number(f, more))));
 }
 
+/* One number often counts a part of what another one counts. */
+static void claim_order(Loop *l, FormulaVec *out)
+{
+    enum { MOST_NUMBERS = 3 };
+    Walk *w = l->walk;
+    const Formula *numbers[MOST_NUMBERS];
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < l->tracked.len && n < MOST_NUMBERS; i++) {
+        const SVal *v = place_read(w, &l->tracked.data[i].at);
+        if (!type_is_whole(v->type))
+            continue;
+        for (uint32_t k = 0; k < n; k++) {
+            vec_push(w->syms.arena, out, f_at_most(formulas(w), numbers[k], v->value));
+            vec_push(w->syms.arena, out, f_at_most(formulas(w), v->value, numbers[k]));
+        }
+        numbers[n++] = v->value;
+    }
+}
+
 /* Lists what may be true of the present values. The order is always the same. */
 static FormulaVec list_claims(Loop *l, const Formula *rounds)
 {
@@ -155,6 +174,7 @@ static FormulaVec list_claims(Loop *l, const Formula *rounds)
                                                sym_equal(&w->syms, v, t->start)));
     }
     claim_guard(l, &out);
+    claim_order(l, &out);
     out.len = out.len < MOST_CLAIMS ? out.len : MOST_CLAIMS;
     return out;
 }
@@ -184,9 +204,11 @@ static bool drop_false(Loop *l, const FormulaVec *claims)
     }
     if (any || a == ANSWER_NO)
         return any;
+    /* The loops of the function that is being proved deserve more work than those that it calls. */
+    uint64_t steps = w->frame->outer || w->nested > 1 ? MOST_STEPS : 5 * MOST_STEPS;
     for (uint32_t i = 0; i < claims->len; i++) {
         const Formula *one = f_and(f, w->now.when, f_not(f, claims->data[i]));
-        if (!l->dropped[i] && solve(f, one, MOST_STEPS, &m) != ANSWER_NO)
+        if (!l->dropped[i] && solve(f, one, steps, &m) != ANSWER_NO)
             any = l->dropped[i] = true;
     }
     return any;
