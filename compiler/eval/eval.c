@@ -54,7 +54,7 @@ static bool busy(Eval *ev)
     if (!ev->escape)
         return false;
     ev_trap_begin(ev, HTRAP_HOST, (Span){0, 0});
-    ev->trap.message = "a host function may not call back";
+    ev_trap_text(ev, "a host function may not call back");
     return true;
 }
 
@@ -296,7 +296,7 @@ bool eval_call(Eval *ev, HFunc *f, const EvalValue *args, uint32_t nargs, EvalVa
     Outermost o = {.fn = f, .args = args, .nargs = nargs, .result = result};
     if (nargs != f->nparams) {
         ev_trap_begin(ev, HTRAP_HOST, f->span);
-        ev->trap.message = "wrong number of arguments";
+        ev_trap_text(ev, "wrong number of arguments");
         return false;
     }
     bool good = run_call(ev, &o);

@@ -90,6 +90,7 @@ typedef struct EvalTrap {
     Span span;
     const char *at;       /* "file:line:column", "" when there is no place */
     const char *message;  /* message given by the program (expect, trap, assert), or NULL */
+    size_t message_len;   /* in bytes; the message may contain NUL, and is not empty */
     VEC(const char *) values;     /* operands as JSON */
     VEC(const char *) violations; /* violations as JSON objects, if the kind is VIOLATION */
     EvalCall trace[EVAL_TRACE];   /* the calls that led to it, the innermost first */

@@ -230,7 +230,7 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     else if (!error)
         error = arena_printf(ev->tables, "'%s' failed", h->name);
     if (error)
-        ev_trap_message(ev, HTRAP_HOST, e->span, error);
+        ev_trap_message(ev, HTRAP_HOST, e->span, error, strlen(error));
     ev_copy_words(dst, result.words, ev_words(ev, h->result));
 }
 
@@ -561,7 +561,7 @@ static void trap(Eval *ev, Frame *fr, const HStmt *s)
     if (!s->trap.message)
         ev_trap(ev, s->trap.kind, s->span);
     Str *text = str_of(ev_word(ev, fr, s->trap.message));
-    ev_trap_message(ev, s->trap.kind, s->span, text->text);
+    ev_trap_message(ev, s->trap.kind, s->span, text->text, text->len);
 }
 
 static void check(Eval *ev, Frame *fr, const HStmt *s)

@@ -95,12 +95,14 @@ struct Eval {
 
 /* ---- traps (trap.c): none of these returns ---- */
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at);
-_Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text);
+_Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text, size_t len);
 /* These also report operand values, given as pairs of type and words. */
 _Noreturn void ev_trap1(Eval *ev, HTrap kind, Span at, const HType *t, const Word *a);
 _Noreturn void ev_trap2(Eval *ev, HTrap kind, Span at, const HType *t, Word a, const HType *u,
                         Word b);
 void ev_trap_begin(Eval *ev, HTrap kind, Span at);
+/* Gives the trap a message. The text is not copied. */
+void ev_trap_text(Eval *ev, const char *text);
 void ev_trap_value(Eval *ev, const HType *t, const Word *v);
 _Noreturn void ev_trap_throw(Eval *ev);
 

@@ -10,7 +10,7 @@ static _Noreturn void broken(Eval *ev, const HSystem *s, const HLaw *l, Word *co
                              uint32_t n)
 {
     ev_trap_begin(ev, HTRAP_LAW, l->span);
-    ev->trap.message = s ? arena_printf(ev->tables, "%s.%s", s->name, l->name) : l->name;
+    ev_trap_text(ev, s ? arena_printf(ev->tables, "%s.%s", s->name, l->name) : l->name);
     for (uint32_t i = 0; i < n; i++)
         ev_trap_value(ev, l->holds->locals.data[i]->type, args[i]);
     ev_trap_throw(ev);

@@ -76,10 +76,17 @@ _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at)
     ev_trap_throw(ev);
 }
 
-_Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text)
+void ev_trap_text(Eval *ev, const char *text)
+{
+    ev->trap.message = text;
+    ev->trap.message_len = strlen(text);
+}
+
+_Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text, size_t len)
 {
     ev_trap_begin(ev, kind, at);
-    ev->trap.message = arena_strndup(ev->tables, text, strlen(text));
+    ev->trap.message = len ? arena_strndup(ev->tables, text, len) : NULL;
+    ev->trap.message_len = len;
     ev_trap_throw(ev);
 }
 
@@ -117,7 +124,7 @@ static void trap_members(Out *o, const EvalTrap *t)
     out_json_string(o, t->at, strlen(t->at));
     if (t->message) {
         out_str(o, ",\"message\":");
-        out_json_string(o, t->message, strlen(t->message));
+        out_json_string(o, t->message, t->message_len);
     }
     out_str(o, ",\"values\":");
     list_json(o, t->values.data, t->values.len);
