@@ -425,7 +425,7 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
     /* A part is left for the surcharge and the tax. */
     for (int i = 0; i < PAYMENTS && credits > EMPTY; i++) {
         if (real_enter(real, &real->machines[node]))
-            up_pay(payer, payee, (unsigned)(credits * 8 / 10));
+            up_pay(payer, payee, (unsigned)(credits * 8 / 10), UP_PATIENCE);
         credits = credits_of(real, payer);
     }
     real_enter(real, NULL);

@@ -147,7 +147,8 @@ static void buy(void *data)
         uint32_t other = (next + randombytes_uniform(count - 1)) % count;
         real_Machine *seller = &real->machines[other];
         uint64_t began = real_now(real);
-        up_Payment end = up_pay(buyer->node, seller->node, 1 + randombytes_uniform(MOST_CREDITS));
+        unsigned amount = 1 + randombytes_uniform(MOST_CREDITS);
+        up_Payment end = up_pay(buyer->node, seller->node, amount, UP_PATIENCE);
         if (buyer->alive && !buyer->paused)
             count_purchase(real, buyer, seller, end, began);
     }

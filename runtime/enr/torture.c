@@ -12,6 +12,7 @@
 
 enum {
     MOST_WAIT = 1500000, /* greatest time until the next kill, in µs */
+    PATIENCE = 1,        /* s. A killed node is restarted only between two payments. */
     CALM_SECONDS = 40    /* time for all books to agree at the end */
 };
 
@@ -96,10 +97,12 @@ int up_torture(up_Network *up)
 {
     struct sigaction action = {.sa_handler = on_alarm, .sa_flags = SA_RESTART};
     up_Process *payee = &up->nodes[up->count - 1];
-    uint64_t confirmed = 0, unknown = 0, balance = 0;
+    uint64_t confirmed = 0, unknown = 0, balance = 0, kills = 0;
     sigaction(SIGALRM, &action, NULL);
-    for (uint64_t kills = 0; kills < up->kills && !up_interrupted;) {
+    while (!up_interrupted) {
         if (!victim) {
+            if (kills == up->kills)
+                break;
             if (!revive(up))
                 return ENR_BROKEN;
             choose_victim(up);
@@ -107,20 +110,21 @@ int up_torture(up_Network *up)
         }
         unsigned amount = 1 + randombytes_uniform(5);
         up_Process *payer = &up->nodes[randombytes_uniform((uint32_t)up->count - 1)];
-        up_Payment end = up_pay(payer, payee, amount);
+        up_Payment end = up_pay(payer, payee, amount, PATIENCE);
         up->paid += end == UP_PAID;
         confirmed += end == UP_PAID ? amount : 0;
         unknown += end == UP_UNKNOWN ? amount : 0;
     }
     victim = 0;
     if (!read_balance(up, &balance)) {
-        enr_error("the nodes do not agree on their books");
+        enr_error("%s", up_interrupted ? "interrupted before the books were compared"
+                                       : "the nodes do not agree on their books");
         return ENR_BROKEN;
     }
     uint64_t earned = balance - up->balance;
     bool good = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
     printf("%" PRIu64 " kills, %" PRIu64 " payments confirmed, of %" PRIu64 " credits; %" PRIu64
-           " credits arrived, and the end of %" PRIu64 " was unknown.\n%s\n", up->kills, up->paid,
+           " credits arrived, and the end of %" PRIu64 " was unknown.\n%s\n", kills, up->paid,
            confirmed, earned, unknown,
            good ? "Nothing that was confirmed is lost, and nothing was paid twice."
                 : "BROKEN: the books do not have what was confirmed.");

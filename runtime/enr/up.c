@@ -237,14 +237,14 @@ static void read_token(up_Process *node)
     }
 }
 
-up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount)
+up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
 {
     char path[100];
     node_Bytes body;
     if (!*payer->token)
         read_token(payer);
     snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
-    int status = enr_http(&payer->http, "POST", path, payer->token, 10, &body);
+    int status = enr_http(&payer->http, "POST", path, payer->token, seconds, &body);
     const char *text = status == 200 ? (char *)body.data : "";
     /* If the node has not got the request, or answers with an error, it has not tried to pay. */
     bool tried = status == 200 || status < 0;
@@ -259,7 +259,8 @@ static void pay_somebody(up_Network *up)
 {
     uint32_t count = (uint32_t)up->count, payer = randombytes_uniform(count);
     uint32_t payee = (payer + 1 + randombytes_uniform(count - 1)) % count;
-    if (up_pay(&up->nodes[payer], &up->nodes[payee], 1 + randombytes_uniform(20)) == UP_PAID)
+    unsigned amount = 1 + randombytes_uniform(20);
+    if (up_pay(&up->nodes[payer], &up->nodes[payee], amount, UP_PATIENCE) == UP_PAID)
         up->paid++;
     else
         up->unpaid++;

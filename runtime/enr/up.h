@@ -49,7 +49,9 @@ void up_end_nodes(up_Network *up); /* and waits until they have ended */
 /* Returns the status that a node reports, allocated in the arena, or NULL if it does not answer. */
 const JsonValue *up_status(const up_Process *node, Arena *arena);
 typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
-up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount);
+/* Pays, and waits for the answer for at most `seconds`. */
+up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);
+enum { UP_PATIENCE = 10 }; /* seconds in which a node always answers */
 
 /* Kills nodes while they pay, and compares the books with the confirmed payments. */
 int up_torture(up_Network *up);
