@@ -435,7 +435,7 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
 /* ---- all kinds ---- */
 
 typedef struct Harm {
-    const char *state; /* what a machine is that suffers it */
+    const char *begun, *ended; /* the rest of a sentence that begins with the name of a node */
     /* Returns whether it has had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
     /* Returns how many more effects it has had. NULL: it does not end. */
@@ -444,23 +444,31 @@ typedef struct Harm {
 } Harm;
 
 static const Harm harms[] = {
-    [KIND(PartitionNetwork)] = {"cut off from the others", cut, mend, false},
-    [KIND(AddLatency)] = {"far from the others", delay, repair, false},
-    [KIND(DropPackets)] = {"losing packets", drop, mend, true},
-    [KIND(CorruptMessages)] = {"on a line that damages packets", corrupt, repair, true},
-    [KIND(KillNode)] = {"killed", kill_node, restart, false},
-    [KIND(PauseNode)] = {"stopped", pause_node, go_on, false},
-    [KIND(SlowNode)] = {"on a slow machine", slow, speed_up, true},
-    [KIND(ExhaustMemory)] = {"without more memory", starve, feed, true},
-    [KIND(SpikeCpu)] = {"on a busy machine", slow, speed_up, true},
-    [KIND(FillDisk)] = {"without room on the disk", fill_disk, clear_disk, true},
-    [KIND(SaturateBandwidth)] = {"on a full line", saturate, repair, true},
-    [KIND(DrainCredits)] = {"without credits", drain, NULL, false},
-    [KIND(SendFalseGradients)] = {"lying about its region", invert, be_honest, false},
-    [KIND(DelayResponses)] = {"late with its answers", delay_answers, repair, true},
-    [KIND(ColludeNodes)] = {"lying about another node", slander, be_honest, false},
-    [KIND(TakeLinkDown)] = {"without its link", unplug, plug, true},
-    [KIND(JumpClock)] = {"on a machine whose clock is ahead", jump, jump_back, false}};
+    [KIND(PartitionNetwork)] = {"is cut off from the others", "is no longer cut off", cut, mend,
+                                false},
+    [KIND(AddLatency)] = {"has a slow line", "has a fast line again", delay, repair, false},
+    [KIND(DropPackets)] = {"loses packets", "no longer loses packets", drop, mend, true},
+    [KIND(CorruptMessages)] = {"has a line that damages packets", "has a good line again", corrupt,
+                               repair, true},
+    [KIND(KillNode)] = {"is killed", "starts again", kill_node, restart, false},
+    [KIND(PauseNode)] = {"is stopped", "goes on", pause_node, go_on, false},
+    [KIND(SlowNode)] = {"is slowed down", "runs at full speed again", slow, speed_up, true},
+    [KIND(ExhaustMemory)] = {"gets no more memory", "gets memory again", starve, feed, true},
+    [KIND(SpikeCpu)] = {"has a busy processor", "runs at full speed again", slow, speed_up, true},
+    [KIND(FillDisk)] = {"has a full disk", "has room on its disk again", fill_disk, clear_disk,
+                        true},
+    [KIND(SaturateBandwidth)] = {"has a full line", "has a free line again", saturate, repair,
+                                 true},
+    [KIND(DrainCredits)] = {"loses its credits", NULL, drain, NULL, false},
+    [KIND(SendFalseGradients)] = {"lies about its region", "is honest again", invert, be_honest,
+                                  false},
+    [KIND(DelayResponses)] = {"is late with its answers", "is no longer late", delay_answers,
+                              repair, true},
+    [KIND(ColludeNodes)] = {"lies about another node", "is honest again", slander, be_honest,
+                            false},
+    [KIND(TakeLinkDown)] = {"has lost its link", "has its link again", unplug, plug, true},
+    [KIND(JumpClock)] = {"has a clock that is ahead", "has the right time again", jump, jump_back,
+                         false}};
 
 /* Except for rules, the end of an action also ends others that work in the same way on that
    machine. These begin again. */
@@ -485,7 +493,7 @@ void real_heal(Real *real, real_Effect *effect)
         resume(real, effect, effect->nodes[i]);
         atomic_fetch_sub(&machine->hindered, harm->hinders);
         atomic_store(&machine->healed, real_now(real));
-        real_tell(real, "%.8s is no longer %s", real->up.nodes[effect->nodes[i]].name, harm->state);
+        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->ended);
     }
     effect->count = 0;
 }
@@ -506,7 +514,7 @@ void real_strike(Real *real, const mesh_watch_Strike *what)
             if (!memcmp(real->up.nodes[k].name, what->nodes.data[i].value.data, NODE_NAME))
                 effect->nodes[effect->count++] = k;
     for (uint32_t i = 0; i < effect->count; i++) {
-        real_tell(real, "%.8s is %s", real->up.nodes[effect->nodes[i]].name, harm->state);
+        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->begun);
         atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, harm->hinders);
         effect->done += harm->begin(real, effect, effect->nodes[i]);
     }

@@ -38,7 +38,7 @@ libnode_la_SOURCES = runtime/node/api.c runtime/node/buy.c runtime/node/bytes.c 
     runtime/node/peers.c runtime/node/peers.h runtime/node/record.c \
     runtime/node/record.h runtime/node/renew.c runtime/node/renew.h \
     runtime/node/seat.c runtime/node/services.c runtime/node/setup.c runtime/node/setup.h runtime/node/stream.c \
-    runtime/node/stream.h runtime/node/view.c runtime/node/view.h
+    runtime/node/stream.h runtime/node/view.c runtime/node/view.h runtime/node/watch.c
 libnode_la_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_GNU_SOURCE -I$(top_srcdir)/compiler
 if NATS
 libnode_la_SOURCES += runtime/node/bus.c runtime/node/bus.h runtime/node/carry.c

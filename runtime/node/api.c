@@ -96,7 +96,7 @@ static void add_peers(dol_Context *ctx, const Showing *show)
             "\"connected\": %s, \"standing\": ", i ? "," : "", peer->name, address,
             peer->revoked ? "true" : "false",
             peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY) ? "true" : "false");
-        add_value(ctx, show->text, type, &node->standings[i]);
+        add_value(ctx, show->text, type, &node->told[i].standing);
         dol_Option_enr_types_RegionId region = mesh_node_Node_region_of(
             ctx, mesh_state(node->mesh), (enr_types_NodeId){dol_str(peer->name)});
         if (region.some)
@@ -183,7 +183,8 @@ static uint64_t count_alive(const node_Node *node)
 {
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
-        alive += node->standings[i] == mesh_wire_Standing_Alive && !node->peers.list[i]->revoked;
+        alive += node->told[i].standing == mesh_wire_Standing_Alive &&
+                 !node->peers.list[i]->revoked;
     return alive;
 }
 

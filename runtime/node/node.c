@@ -173,7 +173,7 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
             continue;
         news = true;
         if (node->peers.count > count) {
-            node->standings[count] = mesh_wire_Standing_Lost; /* until it answers */
+            node->told[count].standing = mesh_wire_Standing_Lost; /* until it answers */
             node_tell(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
         }
         for (size_t i = 0; i < node->peers.count; i++)
@@ -473,32 +473,15 @@ static void on_wake(uv_timer_t *timer)
     node_settle(node);
 }
 
-/* Reports which peers have fallen silent, and which have returned. */
-static void watch_peers(node_Node *node)
-{
-    static const char *const sentences[] = {"%.8s answers.",
-                                            "%.8s does not answer, and others say so, too.",
-                                            "%.8s is lost: it has been silent for too long."};
-    for (size_t i = 0; i < node->peers.count; i++) {
-        const node_Peer *peer = node->peers.list[i];
-        mesh_wire_Standing standing;
-        if (!mesh_standing(node->mesh, dol_str(peer->name), &standing) ||
-            standing == node->standings[i])
-            continue;
-        node->standings[i] = standing;
-        switch (standing) {
-        case mesh_wire_Standing_Alive: node_tell(node, sentences[0], peer->name); break;
-        case mesh_wire_Standing_Suspect: node_tell(node, sentences[1], peer->name); break;
-        case mesh_wire_Standing_Lost: node_tell(node, sentences[2], peer->name); break;
-        }
-    }
-}
-
-static void update_view(node_Node *node)
+/* Passes what the core knows on to the journal and to the file for queries. */
+static void look_at_core(node_Node *node)
 {
     mesh_picture_Picture picture;
-    if (mesh_picture(node->mesh, &picture) && picture.applied != node->viewed &&
-        node_view_update(node->view, &picture))
+    node_watch_peers(node);
+    if (!mesh_picture(node->mesh, &picture))
+        return;
+    node_watch_books(node, &picture);
+    if (picture.applied != node->viewed && node_view_update(node->view, &picture))
         node->viewed = picture.applied;
 }
 
@@ -546,12 +529,11 @@ static void on_second(uv_timer_t *timer)
     }
     node_forget_questions(node);
     node_check_clock(node);
-    watch_peers(node);
     measure(node);
     node_api_second(node);
     node_services_second(node);
     node_settle(node);
-    update_view(node);
+    look_at_core(node);
 }
 
 /* Ends the node. A leader first hands over to another node, so that no election is needed. A second
@@ -799,7 +781,7 @@ static bool begin(node_Node *node, const char *path)
     node_start_clock(node);
     node->listener = (node_Listener){node, &node->loop, &node->me, on_ready, on_message,
                                      on_stream_closed, 0, NULL, NULL};
-    node->standings = node_alloc(NODE_MOST_PEERS, sizeof *node->standings);
+    node->told = node_alloc(NODE_MOST_PEERS, sizeof *node->told);
     if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
         !node_api_begin(node) || !open_view(node) || !node_services_begin(node, path))
         return false;
@@ -850,7 +832,7 @@ static void end(node_Node *node)
     }
     node_peers_end(&node->peers);
     free(node->network.founders);
-    free(node->standings);
+    free(node->told);
     node_drop(&node->echoes);
     node_empty(&node->inbox);
     sodium_memzero(&node->me, sizeof node->me);

@@ -81,6 +81,13 @@ typedef struct node_Seat node_Seat;
 typedef struct node_Api node_Api;
 typedef struct node_Services node_Services;
 
+/* What the node has last reported about a peer. */
+typedef struct node_Told {
+    mesh_wire_Standing standing;
+    bool shut;     /* this node's gate towards it is closed */
+    bool isolated; /* in the books */
+} node_Told;
+
 typedef struct node_Node {
     node_Config config;
     node_Identity me;
@@ -115,7 +122,8 @@ typedef struct node_Node {
     uint64_t event_count;
     node_Item news[NODE_NEWS_KEPT];
     uint64_t news_count;
-    mesh_wire_Standing *standings; /* standings of the peers, as the core last reported them */
+    node_Told *told;     /* about each peer */
+    uint64_t shared_out; /* the latest round of the pool that the node knows of, in ms; or 0 */
     uint64_t seconds; /* since the node started */
     uint64_t leaving; /* when the node was told to end, or 0 */
     bool settling, ending;
@@ -150,6 +158,10 @@ void node_tell_duties(node_Node *node);
 /* Reports an event that people may want to know about. It is one sentence, for the journal and the
    page. */
 __attribute__((format(printf, 2, 3))) void node_tell(node_Node *node, const char *format, ...);
+
+/* These report what has changed since they were last called: watch.c. */
+void node_watch_peers(node_Node *node);
+void node_watch_books(node_Node *node, const mesh_picture_Picture *picture);
 
 /* Begins to receive datagrams: receive.c. Returns an error of libuv, or 0. */
 int node_receive(node_Node *node);
