@@ -1,5 +1,5 @@
 /* Adds checks for values that leave a function. A value that may be invalid is checked before it is
-   stored in a place that others see, passed to the host or returned. */
+   stored in a place that others see, passed to the host, returned, or captured by a closure. */
 #include "hir/lower_checks.h"
 
 /* What is known about the validity of a value. */
@@ -173,6 +173,9 @@ static void store_in_expr(void *user, HExpr **slot)
     if (e->kind == HX_CALL_HOST)
         for (uint32_t i = 0; i < e->host.args.len; i++)
             store(s->st, s->out, &e->host.args.data[i], GIVEN, s->at);
+    if (e->kind == HX_CLOSURE) /* captures cannot be checked later */
+        for (uint32_t i = 0; i < e->closure.captures.len; i++)
+            store(s->st, s->out, &e->closure.captures.data[i], CHANGED, s->at);
     hir_operands(e, store_in_expr, s);
 }
 

@@ -337,7 +337,7 @@ static void decide_rounds(Subject *s, Goal *g, Claim *c, AskFn *ask)
     } else if (a == ANSWER_UNKNOWN) {
         c->reason = why;
     } else if (!g->whole_is_hard) {
-        c->reason = NOT_FOLLOWED; /* and not that it takes a solver, which has answered */
+        c->reason = NOT_FOLLOWED; /* the old reason may be that a solver is needed */
     }
 }
 

@@ -177,7 +177,9 @@ const SVal *walk_to_float(Walk *w, HType *to, const SVal *v)
             d = from_float ? (double)(float)d : (double)(float)v->value->constant;
         return sym_constant(&w->syms, to, word_of_double(d));
     }
-    const SVal *r = walk_function(w, to, to->kind == HT_F32 ? "as f32" : "as f64", &v, 1);
+    /* Floats are represented by whole numbers, too, so their conversions need other names. */
+    static const char *const names[2][2] = {{"as f64", "as f32"}, {"float as f64", "float as f32"}};
+    const SVal *r = walk_function(w, to, names[from_float][to->kind == HT_F32], &v, 1);
     if (!from_float && f_is_number(v->value))
         know_converted(w, r, v->value);
     return r;

@@ -244,8 +244,8 @@ typedef struct Finds {
     const void *lists[FIND_LISTS]; /* the data of each list, or NULL */
     uint32_t count, next;          /* lists; the one that is replaced next */
     FindList of[FIND_LISTS];
-    /* The latest result of dol_tree_difference, because several laws often ask for it. `root` is
-       NULL if there is none. */
+    /* The latest result of dol_tree_difference while laws are checked, because several of them
+       often ask for it. `root` is NULL if there is none. */
     struct { const Head *root; size_t edits; Difference items; } changed;
 } Finds;
 

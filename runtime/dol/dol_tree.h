@@ -36,7 +36,7 @@ typedef struct Branch {
     uint32_t end[FAN];
     Head *node[FAN];
     /* Of the first key below a child. It is NO_PREFIX after the last child, and until a search has
-       read the key. Lists have no keys. */
+       read the key. Lists do not use it. */
     Prefix prefix[FAN];
     bool unread; /* a child may have NO_PREFIX */
 } Branch;
@@ -80,7 +80,8 @@ static inline void dol_forget_prefix(const Head *branch, uint32_t child)
 }
 
 /* The way from a root to a leaf is one number, with the index of a child for each level. A tree
-   gets another level only when a full root is split, so no tree lives to have more of them. */
+   gets another level only when a full root is split, so each level takes at least FAN / 2 times as
+   many insertions as the one before. That makes the limit unreachable. */
 enum { MOST_LEVELS = 64 / FAN_BITS };
 static inline uint64_t dol_way_on(uint64_t way, uint32_t child)
 {
@@ -104,7 +105,8 @@ void dol_find_leaf(Head *root, uint64_t index, size_t size);
 
 /* Trees with fewer items than this are probably in the processor's cache. */
 enum { LARGE_TREE = 1 << 12 };
-/* Starts to load memory that will be read soon, so that several cache misses overlap. */
+/* Starts to load memory that will be read soon, so that several cache misses overlap. `size` is at
+   least 1. */
 static inline void dol_load_early(const void *from, size_t size)
 {
 #if defined __GNUC__ && !defined __TINYC__
@@ -177,7 +179,7 @@ bool dol_has_edits(const dol_Context *ctx, const Head *root);
    grows. Generated code can make it grow. */
 Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step);
 /* Returns copies of the items that the call has changed in all leaves of an edited tree, in any
-   order. The result is valid until this function is called again. */
+   order. The next call overwrites the struct; the copies stay in the current region. */
 const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t step);
 /* Returns the items that the leaf had when the call began, and their number. */
 char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t *count);

@@ -424,7 +424,8 @@ const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t
         add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
         add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }
-    inner->finds.changed.root = root;
+    /* Outside of laws, the program may still write to items that it has begun to edit. */
+    inner->finds.changed.root = inner->in_laws ? root : NULL;
     inner->finds.changed.edits = root->edits;
     return all;
 }

@@ -228,7 +228,8 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* Checks a law with one parameter. The values are sorted only if it fails for one of them. */
+/* The check of a law with parameters. If it has only one, its values are sorted only when the law
+   fails for one of them. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
@@ -330,6 +331,7 @@ static void check_laws(dol_Context *ctx, const dol_Laws *laws, const void *befor
             dol_trap_law(ctx, law, states);
     }
     ctx->inner->in_laws = within;
+    ctx->inner->finds.changed.root = NULL;
     /* From here on, changing any block discards the results that are cached with it. */
     ctx->inner->looked_at = ctx->floor = ctx->serial += 2;
     dol_region_enter(ctx, region);

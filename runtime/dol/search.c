@@ -124,7 +124,8 @@ static inline int order_of_key(const char *key, const Sought *wanted)
 /* ---- prefixes ----
 
    The first byte is the number of the case, or 0. Then comes a number, or 14 bytes of a text and
-   one byte for its length. */
+   one byte for its length, which is 15 for all longer texts. All cases from LAST_TAG on have the
+   same prefix. */
 
 enum { LAST_TAG = 254, TEXT_BYTES = 14 };
 
@@ -155,7 +156,7 @@ static inline Prefix prefix_of(const Sought *s)
 }
 
 /* Records and tuples are ordered by their first field first. The byte for a case may be in use, so
-   an enumeration gives no prefix. */
+   a field with cases that have payloads gives no prefix. */
 static DOL_APART Prefix prefix_of_record(const dol_Type *t, const char *value)
 {
     Sought first;

@@ -122,6 +122,17 @@ static void test_old_result(dol_Context *ctx, dol_System *system)
     expect("the result itself", t.total, sum_below(COUNT) + 7);
 }
 
+/* A sum that was computed before the end of a change is not that of the law. */
+static void test_late_change(dol_Context *ctx, dol_System *system)
+{
+    uint64_t sum = ((const boxes_Shop *)dol_system_state(system))->sum, is = 0;
+    for (uint64_t i = 0; i < 6; i++) {
+        boxes_Shop_change_late_call(ctx, system, 3, 3, &is);
+        expect("a change after a sum keeps the law", is, sum + 3 * i);
+    }
+    expect("or breaks it", boxes_Shop_change_late_call(ctx, system, 3, 0, &is), false);
+}
+
 /* A host function that asks for the state gets that before the call. */
 static void test_view(dol_Context *ctx, dol_System *system)
 {
@@ -237,6 +248,7 @@ int main(void)
     test_moved_items(ctx, system);
     test_many_items(ctx, system);
     test_view(ctx, system);
+    test_late_change(ctx, system);
     test_old_result(ctx, system);
     test_laws(ctx);
     test_copies(ctx, boxes_Desk_copy_between_call, "a map that is copied between two changes");
