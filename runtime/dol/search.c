@@ -241,13 +241,16 @@ static inline int64_t search_numbers(const Sought *wanted, const char *items, ui
                                      size_t step)
 {
     uint64_t flip = wanted->flip, number = wanted->number ^ flip;
-    const char *numbers = items + wanted->at;
-    size_t at = 0;
+    const char *key = items + wanted->at;
+    size_t at = 0; /* the index of `key`; computing the address from it would delay each step */
     for (size_t left = count; left > 1; left -= left / 2) {
-        size_t middle = at + left / 2;
-        at = (dol_word_at(numbers + middle * step) ^ flip) <= number ? middle : at;
+        size_t half = left / 2;
+        const char *middle = key + half * step;
+        bool later = (dol_word_at(middle) ^ flip) <= number;
+        key = later ? middle : key;
+        at += half & -(size_t)later;
     }
-    uint64_t found = dol_word_at(numbers + at * step) ^ flip;
+    uint64_t found = dol_word_at(key) ^ flip;
     return found == number ? (int64_t)at : -1 - (int64_t)(at + (found < number));
 }
 

@@ -28,7 +28,7 @@ gcc -o "$work/native" "$work/native.o" "$work/lib"/*.o -lm
     $(find "$work/c" -name '*.c') "$work/lib"/*.o -lm
 
 names="network compute multiplier composite tax dynamic median ledger gradient"
-for round in 1 2 3 4 5; do
+for round in $(seq 20); do # the time of some functions depends on where a process lies in memory
     for program in native clang; do
         # shellcheck disable=SC2086
         "$work/$program" 5 200000 $names | sed "s/^/$program /"
