@@ -44,6 +44,19 @@ int __builtin_ctzll(unsigned long long x)
     return n;
 }
 
+int __builtin_popcountll(unsigned long long x)
+{
+    int n = 0;
+    for (; x; x &= x - 1)
+        n++;
+    return n;
+}
+
+int __builtin_popcount(unsigned x)
+{
+    return __builtin_popcountll(x);
+}
+
 int __builtin_ctz(unsigned x)
 {
     return __builtin_ctzll(x);

@@ -13,9 +13,9 @@ BACK = {new: old for old, new in LETTERS.items()}
 
 
 def renamed(text, letters):
-    """Renames every generated name, even if names follow each other without a space. Hashes and
-    escapes stay as they are."""
-    return re.sub(r"(#[0-9a-f]{16}|\\u\{[0-9A-F]+\})|([A-Za-z])(\d+)",
+    """Renames every generated name, even if names follow each other without a space. Hashes,
+    escapes and hexadecimal numbers stay as they are."""
+    return re.sub(r"(#[0-9a-f]{16}|\\u\{[0-9A-F]+\}|\b0x[0-9a-fA-F_]+)|([A-Za-z])(\d+)",
                   lambda m: m[1] or letters.get(m[2], m[2]) + m[3], text)
 
 
