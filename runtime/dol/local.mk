@@ -32,3 +32,6 @@ tests_unit_test_read_LDADD = libdol.la $(CMOCKA_LIBS)
 unit_programs += tests/unit/test_pack
 tests_unit_test_pack_SOURCES = tests/unit/test_pack.c
 tests_unit_test_pack_LDADD = libdol.la $(CMOCKA_LIBS)
+unit_programs += tests/unit/test_search
+tests_unit_test_search_SOURCES = tests/unit/test_search.c
+tests_unit_test_search_LDADD = libdol-core.la $(CMOCKA_LIBS)
