@@ -296,7 +296,8 @@ static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size
         return false;
     const char *first = dol_items(leaf), *last = first + (leaf->count - 1) * step;
     bool is_last = root->leaf_from + leaf->count == total;
-    return (order_of_key(first, wanted) <= 0) & (is_last | (order_of_key(last, wanted) >= 0));
+    int from_first = order_of_key(first, wanted) <= 0, to_last = order_of_key(last, wanted) >= 0;
+    return from_first & (is_last | to_last); /* one jump, which is easy to predict */
 }
 
 /* Makes the root remember the leaf to which a key belongs. */
