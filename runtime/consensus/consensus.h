@@ -252,12 +252,6 @@ typedef struct ConsensusStatus {
     ConsensusRole role;
     uint64_t leader; /* the leader that this member knows, perhaps itself; 0 if there is none */
     uint64_t term;
-
-    /* For a leader, the ticks since a majority last answered; for others, the ticks since the last
-       message of a leader. Normally it is below twice heartbeat_ticks. A leader for which it is
-       higher should refuse new commands, because its voters are dead or cannot be reached. In an
-       idle group it counts from the moment when the group was last active again. */
-    uint64_t silence;
     bool idle; /* the clock runs slower by idle_factor */
 
     uint64_t committed; /* last index that is committed, as far as this member knows */

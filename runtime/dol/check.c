@@ -2,6 +2,48 @@
    all violations. */
 #include "dol_inner.h"
 
+/* ---- whether all constraints hold ------------------------------------------------------------ */
+
+static bool are_valid(dol_Context *ctx, const dol_Field *f, uint32_t count, const char *value);
+
+static DOL_APART bool has_valid_items(dol_Context *ctx, const dol_Type *t, dol_List l)
+{
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(t, &p);
+    dol_Run run = {NULL, 0, 0};
+    for (uint32_t i = 0; i < l.len; i++)
+        if (!are_valid(ctx, f, p.count, dol_walk(&run, l, i, dol_step(t))))
+            return false;
+    return true;
+}
+
+/* Checks the parts first, because a constraint of the whole may rely on those of its parts. */
+static inline bool is_valid(dol_Context *ctx, const dol_Type *t, const char *value)
+{
+    if (dol_has_items(t))
+        return dol_list_load(value).len == 0 || has_valid_items(ctx, t, dol_list_load(value));
+    dol_Parts p;
+    const dol_Field *f = dol_parts(t, value, &p);
+    while (p.count && !(f->type->flags & DOL_VALIDATED)) /* often that saves a call */
+        p.count--, f++;
+    return (!p.count || are_valid(ctx, f, p.count, value)) && dol_meets(ctx, t, value);
+}
+
+static bool are_valid(dol_Context *ctx, const dol_Field *f, uint32_t count, const char *value)
+{
+    for (; count; count--, f++)
+        if (f->type->flags & DOL_VALIDATED && !is_valid(ctx, f->type, value + f->offset))
+            return false;
+    return true;
+}
+
+bool dol_valid(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    return !(type->flags & DOL_VALIDATED) || is_valid(ctx, type, value);
+}
+
+/* ---- which constraints are violated ---------------------------------------------------------- */
+
 typedef struct Walk {
     dol_Context *ctx;
     dol_List_Violation *found; /* NULL to stop at the first violation */
@@ -10,14 +52,6 @@ typedef struct Walk {
 
 static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_Conjunct *j,
                 const void *value);
-
-static bool holds(dol_Context *ctx, const dol_Constraint *c, const void *value)
-{
-    for (uint32_t i = 0; i < c->count; i++)
-        if (!c->conjuncts[i].holds(ctx, value))
-            return false;
-    return c->count || c->holds(ctx, value);
-}
 
 static void blame(Walk *w, const dol_Type *t, const dol_Constraint *c, const void *value)
 {
@@ -35,19 +69,11 @@ static void blame(Walk *w, const dol_Type *t, const dol_Constraint *c, const voi
 static bool check_constraint(Walk *w, const dol_Type *t, uint64_t number, const void *value)
 {
     const dol_Constraint *c = &t->constraints[number];
-    if (holds(w->ctx, c, value))
+    if (dol_holds(w->ctx, c, value))
         return true;
     if (w->found)
         blame(w, t, c, value);
     return false;
-}
-
-static bool check_constraints(Walk *w, const dol_Type *t, const void *value)
-{
-    bool good = true;
-    for (uint32_t i = 0; i < t->constraint_count && (good || w->found); i++)
-        good &= check_constraint(w, t, i, value);
-    return good;
 }
 
 static dol_String kept(dol_Context *ctx, const char *text)
@@ -92,7 +118,7 @@ static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_C
     *(dol_Violation *)dol_list_add(ctx, w->found, sizeof v) = v;
 }
 
-static bool check(Walk *w, const dol_Type *t, const void *value);
+static void find_all(Walk *w, const dol_Type *t, const void *value);
 
 static void enter_field(Walk *w, const dol_Field *f)
 {
@@ -101,24 +127,14 @@ static void enter_field(Walk *w, const dol_Field *f)
     dol_text_str(&w->path, f->name);
 }
 
-static bool check_field(Walk *w, const dol_Field *f, const void *value)
+static void find_in_fields(Walk *w, const dol_Field *f, uint32_t count, const char *value)
 {
-    if (!(f->type->flags & DOL_VALIDATED))
-        return true;
-    size_t length = w->path.len;
-    if (w->found)
+    for (size_t length = w->path.len; count; count--, f++, w->path.len = length) {
+        if (!(f->type->flags & DOL_VALIDATED))
+            continue;
         enter_field(w, f);
-    bool good = check(w, f->type, (const char *)value + f->offset);
-    w->path.len = length;
-    return good;
-}
-
-static bool check_fields(Walk *w, const dol_Field *f, uint32_t count, const void *value)
-{
-    bool good = true;
-    for (uint32_t i = 0; i < count && (good || w->found); i++)
-        good &= check_field(w, &f[i], value);
-    return good;
+        find_all(w, f->type, value + f->offset);
+    }
 }
 
 /* Appends an element with its index, "[3]", or an entry with its key, "[\"key\"]", to the path. */
@@ -132,56 +148,43 @@ static void enter_item(Walk *w, const dol_Type *t, const char *item, uint64_t in
     dol_text_str(&w->path, "]");
 }
 
-static bool check_item(Walk *w, const dol_Type *t, const char *item, uint64_t index)
+static void find_in_items(Walk *w, const dol_Type *t, dol_List l)
 {
-    size_t length = w->path.len;
-    bool map = t->kind == DOL_KIND_MAP;
-    if (w->found)
-        enter_item(w, t, item, index);
-    bool good = !map || check(w, t->key, item);
-    if (good || w->found)
-        good &= check(w, t->elem, item + (map ? t->offset : 0));
-    w->path.len = length;
-    return good;
-}
-
-static bool check_items(Walk *w, const dol_Type *t, const void *value)
-{
-    dol_List l = dol_list_load(value);
-    bool good = true;
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(t, &p);
     dol_Run run = {NULL, 0, 0};
-    for (uint32_t i = 0; i < l.len && (good || w->found); i++)
-        good &= check_item(w, t, dol_walk(&run, l, i, dol_step(t)), i);
-    return good;
+    size_t length = w->path.len;
+    for (uint32_t i = 0; i < l.len; i++, w->path.len = length) {
+        const char *item = dol_walk(&run, l, i, dol_step(t));
+        enter_item(w, t, item, i);
+        for (uint32_t k = 0; k < p.count; k++)
+            find_all(w, f[k].type, item + f[k].offset);
+    }
 }
 
-static bool check_inside(Walk *w, const dol_Type *t, const void *value)
-{
-    if (dol_is_record(t))
-        return check_fields(w, t->fields, t->count, value);
-    if (t->kind == DOL_KIND_LIST || t->kind == DOL_KIND_SET || t->kind == DOL_KIND_MAP)
-        return check_items(w, t, value);
-    if (t->kind == DOL_KIND_VARIANT) {
-        const dol_Case *c = &t->cases[dol_tag_of(t, value)];
-        return check_fields(w, c->fields, c->count, value);
-    }
-    if (t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_RESULT) {
-        const dol_Type *held = dol_payload_of(t, dol_tag_of(t, value));
-        return !held || !(held->flags & DOL_VALIDATED) ||
-               check(w, held, (const char *)value + t->offset);
-    }
-    return true;
-}
-
-/* Checks the parts first, because a constraint of the whole may rely on those of its parts. */
-static bool check(Walk *w, const dol_Type *t, const void *value)
+/* Adds the violations of a value to w->found, those of its parts first. */
+static void find_all(Walk *w, const dol_Type *t, const void *value)
 {
     if (!(t->flags & DOL_VALIDATED))
-        return true;
-    bool good = check_inside(w, t, value);
-    if (good || w->found)
-        good &= check_constraints(w, t, value);
-    return good;
+        return;
+    dol_Parts p;
+    const dol_Field *f = dol_parts(t, value, &p);
+    if (dol_has_items(t))
+        find_in_items(w, t, dol_list_load(value));
+    else if (f != p.made)
+        find_in_fields(w, f, p.count, value);
+    else if (p.count) /* the payload of an Option or Result has no name in a path */
+        find_all(w, f->type, (const char *)value + f->offset);
+    for (uint32_t i = 0; i < t->constraint_count; i++)
+        check_constraint(w, t, i, value);
+}
+
+dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    dol_List_Violation found = {NULL, 0, 0};
+    Walk w = {ctx, &found, {ctx, NULL, 0, 0}};
+    find_all(&w, type, value);
+    return found;
 }
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
@@ -220,7 +223,7 @@ static bool check_item_rows(Walk *w, const dol_Type *t, const void *value, Rows 
 /* Checks the rows that lead into part `number`, if the value has this part. */
 static bool check_part_rows(Walk *w, const dol_Type *t, const void *value, Rows r, uint64_t number)
 {
-    if (t->kind == DOL_KIND_LIST || t->kind == DOL_KIND_SET || t->kind == DOL_KIND_MAP)
+    if (dol_has_items(t))
         return check_item_rows(w, t, value, r, number);
     const dol_Field *fields = t->fields;
     if (!dol_is_record(t)) {
@@ -237,12 +240,21 @@ static bool check_part_rows(Walk *w, const dol_Type *t, const void *value, Rows 
     return check_rows(w, f->type, (const char *)value + f->offset, r);
 }
 
+static bool check_whole(Walk *w, const dol_Type *t, const void *value)
+{
+    if (!w->found)
+        return dol_valid(w->ctx, t, value);
+    uint32_t before = w->found->len;
+    find_all(w, t, value);
+    return w->found->len == before;
+}
+
 static bool check_rows(Walk *w, const dol_Type *t, const void *value, Rows r)
 {
     bool good = true;
     for (uint32_t i = 0; i < r.n; i++)
         if (is_last(&r, i) && step(&r, i) == UINT64_MAX)
-            return check(w, t, value);
+            return check_whole(w, t, value);
     for (uint32_t i = 0, end; i < r.n && (good || w->found); i = end) {
         end = i + 1;
         if (is_last(&r, i))
@@ -272,20 +284,4 @@ void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void *value, 
     w.found = &found;
     check_rows(&w, type, value, all);
     dol_trap_violations(ctx, DOL_TRAP_VIOLATION, at, &found);
-}
-
-/* ---- whole values ---------------------------------------------------------------------------- */
-
-bool dol_valid(dol_Context *ctx, const dol_Type *type, const void *value)
-{
-    Walk w = {ctx, NULL, {ctx, NULL, 0, 0}};
-    return check(&w, type, value);
-}
-
-dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const void *value)
-{
-    dol_List_Violation found = {NULL, 0, 0};
-    Walk w = {ctx, &found, {ctx, NULL, 0, 0}};
-    check(&w, type, value);
-    return found;
 }

@@ -88,7 +88,10 @@ void dol_context_reset(dol_Context *ctx)
     dol_Inner *inner = ctx->inner;
     if (inner->call || !inner->temporary.chunks)
         return;
-    dol_region_free(&inner->memory, &inner->temporary);
+    /* One small chunk stays, because hosts often reset after every call. */
+    dol_region_empty(&inner->memory, &inner->temporary);
+    if (inner->temporary.used > CHUNK)
+        dol_region_free(&inner->memory, &inner->temporary);
     dol_region_show(ctx);
 }
 
@@ -364,12 +367,11 @@ DOL_FLAT bool dol_protect(dol_Context *ctx, dol_System *system,
 {
     Call call;
     open_call(ctx, &call, system);
-    if (setjmp(call.jump) == 0)
+    if (setjmp(call.jump) == 0) /* a failed effect returns here, too */
         run(ctx, &call, body, data);
     if (!call.stored)
         return false;
     if (ctx->inner->effects.len) {
-        (void)setjmp(call.jump); /* a failed effect continues here */
         dol_region_enter(ctx, call.region);
         send_effects(ctx, &call);
     }

@@ -207,21 +207,20 @@ typedef struct Call {
     jmp_buf jump;
 } Call;
 
-/* A key that is searched for, prepared for comparisons with many others. Most keys are a number or
-   a string inside a few records, or such a value as the payload of a case. */
+/* A key that is searched for, prepared for comparisons with many others. Most keys begin with a
+   number or a string inside a few records, or with such a value as the payload of a case. */
 typedef struct Sought {
     enum {
         SOUGHT_NUMBER, SOUGHT_NARROW, /* numbers of 64 and of 32 bits */
         SOUGHT_TEXT, SOUGHT_NOTHING, SOUGHT_VALUE, SOUGHT_UNKNOWN
     } kind;
-    uint32_t at;              /* the offset in each key of the value that is compared */
+    uint32_t at;              /* the offset in each key of the value with which it begins */
     uint32_t tag, tag_at;     /* the case that it belongs to; if none, 0 and UINT32_MAX */
+    bool more;                /* keys that begin in the same way may differ */
     uint64_t number;          /* a number, or the first eight bytes of a text */
     uint64_t flip;            /* the bits to invert in a number, to order it as unsigned */
     uint64_t last;            /* the last eight bytes of a text that has so many */
     dol_String text;
-    const dol_Type *type;     /* of `value` */
-    const void *value;
     const dol_Type *key;      /* of `whole`, the key */
     const void *whole;
 } Sought;
@@ -311,7 +310,8 @@ typedef struct Known {
 typedef struct Place {
     const dol_Type *type;
     uint32_t offset;
-    bool is_list; /* or a set or map */
+    uint32_t inner; /* 0 for a reference. Otherwise 1, plus the number of places that follow for
+                       the payload of an Option. */
 } Place;
 /* Stores the places of a value of this type, which lies at `offset`, and returns their number. If
    `places` is NULL, it only counts them. */
@@ -552,12 +552,34 @@ static inline uint32_t dol_half_word_at(const char *bytes)
 /* Whether memcmp would return 0. It is quicker for a few words. */
 static inline bool dol_same_bytes(const char *a, const char *b, size_t size)
 {
+    if (size < 4)
+        return size == 0 ||
+               (a[0] == b[0] && a[size / 2] == b[size / 2] && a[size - 1] == b[size - 1]);
     if (size < 8)
-        return size == 0 || memcmp(a, b, size) == 0;
+        return dol_half_word_at(a) == dol_half_word_at(b) &&
+               dol_half_word_at(a + size - 4) == dol_half_word_at(b + size - 4);
     for (size_t i = 0; i < size - 8; i += 8)
         if (dol_word_at(a + i) != dol_word_at(b + i))
             return false;
     return dol_word_at(a + size - 8) == dol_word_at(b + size - 8);
+}
+/* Does the same as memcpy for at least one byte. It is quicker for short texts. */
+static inline char *dol_move_bytes(char *to, const char *from, size_t size)
+{
+    if (size > 16) {
+        memcpy(to, from, size);
+    } else if (size >= 8) {
+        memcpy(to, from, 8);
+        memcpy(to + size - 8, from + size - 8, 8);
+    } else if (size >= 4) {
+        memcpy(to, from, 4);
+        memcpy(to + size - 4, from + size - 4, 4);
+    } else {
+        to[0] = from[0];
+        to[size / 2] = from[size / 2];
+        to[size - 1] = from[size - 1];
+    }
+    return to;
 }
 /* The address of a byte of a string. The data of an empty string may be NULL, and C does not allow
    adding an offset to a null pointer. */
@@ -594,6 +616,11 @@ void dol_own_item(dol_Context *ctx, const dol_Type *type, void *item);
 static inline size_t dol_step(const dol_Type *type)
 {
     return type->kind == DOL_KIND_MAP ? type->entry : type->elem->size;
+}
+/* Whether the items of a list, set or map of this type refer to other memory. */
+static inline bool dol_items_point(const dol_Type *t)
+{
+    return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
 }
 /* Makes room for a new item at `index` and returns its address. */
 void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
@@ -682,12 +709,23 @@ static inline bool dol_key_is_integer(const dol_Type *t)
     return t->kind >= DOL_KIND_I8 && t->kind <= DOL_KIND_U64;
 }
 
-/* The fields of a record, or the payload fields of the current case of an enumeration. */
-typedef struct dol_Parts {
-    uint32_t count;
-    dol_Field payload; /* describes the payload of an Option or Result */
-} dol_Parts;
-const dol_Field *dol_parts(const dol_Type *type, const void *value, dol_Parts *parts);
+/* Many types are records of one field, such as names and amounts. That field is at offset 0. */
+static inline bool dol_is_wrapper(const dol_Type *t)
+{
+    return dol_is_record(t) && t->count == 1;
+}
+/* Returns the innermost type of such records. Returns any other type as it is. */
+static inline const dol_Type *dol_unwrap(const dol_Type *t)
+{
+    while (dol_is_wrapper(t))
+        t = t->fields->type;
+    return t;
+}
+static inline bool dol_has_items(const dol_Type *t)
+{
+    return t->kind >= DOL_KIND_LIST && t->kind <= DOL_KIND_MAP;
+}
+
 /* The index of the current case. For Option, None is 0 and Some is 1; for Result, Ok is 0 and Err
    is 1. */
 static inline uint32_t dol_tag_of(const dol_Type *type, const void *value)
@@ -698,8 +736,84 @@ static inline uint32_t dol_tag_of(const dol_Type *type, const void *value)
     memcpy(&tag, value, sizeof tag);
     return tag;
 }
-void dol_set_tag(const dol_Type *type, void *value, uint32_t tag);
+static inline void dol_set_tag(const dol_Type *type, void *value, uint32_t tag)
+{
+    if (type->kind == DOL_KIND_OPTION || type->kind == DOL_KIND_RESULT)
+        *(bool *)value = (tag != 0) == (type->kind == DOL_KIND_OPTION);
+    else
+        memcpy(value, &tag, sizeof tag);
+}
 /* The type of the payload of an Option or Result with this tag, or NULL for None. */
-const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag);
+static inline const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
+{
+    if (type->kind == DOL_KIND_OPTION)
+        return tag ? type->elem : NULL;
+    return tag ? type->key : type->elem;
+}
+
+/* The parts of a value, as fields. The walks over values have one loop over such fields, and call
+   themselves only for those that have several parts in turn. */
+typedef struct dol_Parts {
+    uint32_t count;
+    dol_Field made[2]; /* for parts that no table describes; only `type` and `offset` are set */
+} dol_Parts;
+
+static inline void dol_make_part(dol_Parts *parts, uint32_t i, const dol_Type *type, size_t offset)
+{
+    parts->made[i].type = type;
+    parts->made[i].offset = (uint32_t)offset;
+}
+/* Returns the value itself as its only part. */
+static inline const dol_Field *dol_whole(const dol_Type *type, dol_Parts *parts)
+{
+    parts->count = 1;
+    dol_make_part(parts, 0, type, 0);
+    return parts->made;
+}
+/* Returns the parts of an item of a list, set or map of this type. */
+static inline const dol_Field *dol_item_parts(const dol_Type *type, dol_Parts *parts)
+{
+    if (type->kind != DOL_KIND_MAP)
+        return dol_whole(type->elem, parts);
+    parts->count = 2;
+    dol_make_part(parts, 0, type->key, 0);
+    dol_make_part(parts, 1, type->elem, type->offset);
+    return parts->made;
+}
+/* Returns the fields of a record, or the payload of the current case of an enumeration. Other types
+   have no parts, and the result may be NULL then. */
+static inline const dol_Field *dol_parts(const dol_Type *type, const void *value, dol_Parts *parts)
+{
+    if (dol_is_record(type)) {
+        parts->count = type->count;
+        return type->fields;
+    }
+    if (type->kind == DOL_KIND_VARIANT) {
+        const dol_Case *c = &type->cases[dol_half_word_at(value)];
+        parts->count = c->count;
+        return c->fields;
+    }
+    bool two = type->kind == DOL_KIND_OPTION || type->kind == DOL_KIND_RESULT;
+    const dol_Type *held = two ? dol_payload_of(type, dol_tag_of(type, value)) : NULL;
+    parts->count = held != NULL;
+    dol_make_part(parts, 0, held, type->offset);
+    return parts->made;
+}
+
+static inline bool dol_holds(dol_Context *ctx, const dol_Constraint *c, const void *value)
+{
+    for (uint32_t i = 0; i < c->count; i++)
+        if (!c->conjuncts[i].holds(ctx, value))
+            return false;
+    return c->count || c->holds(ctx, value);
+}
+/* Whether a value meets the constraints of its own type. Its parts must be valid. */
+static inline bool dol_meets(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    for (uint32_t i = 0; i < type->constraint_count; i++)
+        if (!dol_holds(ctx, &type->constraints[i], value))
+            return false;
+    return true;
+}
 
 #endif

@@ -130,8 +130,11 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 
 /* ---- changes of trees (tree.c) ---- */
 
-/* The capacity of a leaf. In a stored state, lists that fit in one leaf are not trees. */
-uint32_t dol_leaf_room(size_t step);
+/* Whether so many items fit in a leaf. In a stored state, such lists are not trees. */
+static inline bool dol_fits_leaf(uint64_t count, size_t step)
+{
+    return count <= LEAST_ITEMS || count * (step ? step : 1) <= LEAF_BYTES;
+}
 /* Allocates a block for a flat list in the memory of the running system. */
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
 void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list);
@@ -142,6 +145,35 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
 
 /* ---- keys (search.c) ---- */
+
+/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
+   of each function. */
+static inline uint64_t dol_four_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
+}
+static inline uint64_t dol_eight_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
+           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
+           (uint64_t)b[6] << 8 | b[7];
+}
+/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
+static inline uint64_t dol_start_of_text(dol_String text)
+{
+    const unsigned char *b = (const unsigned char *)text.data;
+    size_t n = text.len;
+    if (n >= 8)
+        return dol_eight_bytes(text.data);
+    if (n >= 4)
+        return dol_four_bytes(text.data) << 32 | dol_four_bytes(text.data + n - 4) << (64 - 8 * n);
+    if (n == 0)
+        return 0;
+    return ((uint64_t)b[0] << 56 | (uint64_t)b[n / 2] << 48 | (uint64_t)b[n - 1] << 40) &
+           ~(UINT64_MAX >> 8 * n);
+}
 
 void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
 /* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address

@@ -62,7 +62,7 @@ static void add_block(dol_Heap *heap, unsigned class, void *block)
         heap->some[class / WORD] |= UINT64_C(1) << class % WORD;
 }
 
-static void *take_block(dol_Heap *heap, unsigned class)
+static inline void *take_block(dol_Heap *heap, unsigned class)
 {
     dol_Free *block = heap->waiting[class];
     heap->waiting[class] = block->next;
@@ -176,7 +176,7 @@ static bool add_slab(dol_Heap *heap, size_t room)
     return true;
 }
 
-void *dol_heap_take(dol_Heap *heap, size_t size)
+static DOL_APART void *take_slowly(dol_Heap *heap, size_t size)
 {
     if (size > MOST_IN_SLAB)
         return take_slab(heap, size);
@@ -194,6 +194,14 @@ void *dol_heap_take(dol_Heap *heap, size_t size)
     void *fresh = heap->next;
     heap->next += room;
     return fresh;
+}
+
+void *dol_heap_take(dol_Heap *heap, size_t size)
+{
+    size_t room;
+    if (size <= MOST_IN_SLAB && size <= DOL_EVEN_BLOCKS && heap->waiting[dol_size_class(size, &room)])
+        return take_block(heap, dol_size_class(size, &room));
+    return take_slowly(heap, size);
 }
 
 void dol_heap_give(dol_Heap *heap, void *block, size_t size)

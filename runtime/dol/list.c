@@ -17,7 +17,7 @@ enum { MOVED_AT_MOST = 1 << 12 };
 
 void *dol_block(dol_Context *ctx, uint64_t cap, size_t size)
 {
-    if (cap > LEN_MAX || (size && cap > (SIZE_MAX / 2 - sizeof(uint64_t)) / size))
+    if (cap > LEN_MAX || cap * size > SIZE_MAX / 2 - sizeof(uint64_t)) /* sizes have 32 bits */
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
     uint64_t *head = dol_alloc(ctx, sizeof *head + (size_t)cap * size);
     *head = ctx->serial;
@@ -98,7 +98,7 @@ static void grow(dol_Context *ctx, dol_List *l, uint64_t more, size_t size)
    list in a state no longer fits in one block. */
 static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size)
 {
-    return l->len && (is_in_heap(l) ? len > dol_leaf_room(size) : tail > MOVED_AT_MOST);
+    return l->len && (is_in_heap(l) ? !dol_fits_leaf(len, size) : tail > MOVED_AT_MOST);
 }
 
 static void make_tree(dol_Context *ctx, void *list, size_t size)

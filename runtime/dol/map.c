@@ -78,7 +78,11 @@ static inline bool is_held(const Sought *s, const char *key)
     if (s->kind == SOUGHT_TEXT) {
         dol_String text;
         memcpy(&text, key, sizeof text);
-        return text.len == s->text.len && dol_word_at(text.data + text.len - 8) == s->last &&
+        if (text.len != s->text.len)
+            return false;
+        if (text.len < 8)
+            return dol_start_of_text(text) == s->number;
+        return dol_word_at(text.data + text.len - 8) == s->last &&
                dol_word_at(text.data) == s->number;
     }
     if (s->kind == SOUGHT_NUMBER)
@@ -107,17 +111,17 @@ static inline int64_t use(const Find *known, dol_List l)
 }
 
 /* Makes an entry independent of memory that belongs to others. It holds a number, or the first and
-   the last eight bytes of a text of 8 to 16 bytes. Any other key refers to the item that was found;
-   if there is none, the entry cannot be used. */
+   the last eight bytes of a text of up to 16 bytes. Any other key refers to the item that was
+   found; if there is none, the entry cannot be used. */
 static void keep_key(Find *f, const char *found)
 {
     Sought *s = &f->key;
-    if (s->kind == SOUGHT_TEXT && s->text.len >= 8 && s->text.len <= 16) {
-        s->number = dol_word_at(s->text.data);
-        s->last = dol_word_at(s->text.data + s->text.len - 8);
-    } else if (s->kind == SOUGHT_TEXT || s->kind == SOUGHT_VALUE) {
+    if (s->more || (s->kind == SOUGHT_TEXT && s->text.len > 16)) {
         s->kind = f->index >= 0 ? SOUGHT_VALUE : SOUGHT_UNKNOWN;
         s->whole = found;
+    } else if (s->kind == SOUGHT_TEXT && s->text.len >= 8) {
+        s->number = dol_word_at(s->text.data);
+        s->last = dol_word_at(s->text.data + s->text.len - 8);
     }
 }
 

@@ -10,213 +10,222 @@ enum {
     RESERVED = 1 << 12, /* bytes that a list gets before its items are read */
     LARGEST_NUMBER = 10 /* bytes of an integer */
 };
+#define NAN_32 UINT32_C(0x7fc00000)
+#define NAN_64 UINT64_C(0x7ff8000000000000)
 
-/* ---- packing ---- */
-
-static void pack_byte(Text *t, unsigned byte)
+/* Returns how many bytes at the beginning are below 0x80. */
+static inline size_t count_low_bytes(const char *bytes, size_t n)
 {
-    *dol_text_room(t, 1) = (char)byte;
-    t->len++;
+    size_t i = 0;
+    while (n - i >= 8 && !(dol_word_at(bytes + i) & UINT64_C(0x8080808080808080)))
+        i += 8;
+    while (i < n && (unsigned char)bytes[i] < 0x80)
+        i++;
+    return i;
+}
+
+/* ---- packing ----
+
+   These functions write at `at` and return the address behind what they have written. The length
+   of the text is set only when it grows, and at the end. */
+
+static inline char *make_room(Text *t, char *at, size_t n)
+{
+    if (DOL_LIKELY((size_t)(t->data + t->cap - at) >= n))
+        return at;
+    t->len = (size_t)(at - t->data);
+    return dol_text_grow(t, n);
 }
 
 /* Writes seven bits in each byte, the low ones first. All bytes but the last have the high bit
-   set. */
-static void pack_u64(Text *t, uint64_t v)
+   set. There must be room for LARGEST_NUMBER bytes. */
+static inline char *pack_u64(char *at, uint64_t v)
 {
-    char *start = dol_text_room(t, LARGEST_NUMBER), *at = start;
     for (; v >= 0x80; v >>= 7)
         *at++ = (char)(v | 0x80);
     *at++ = (char)v;
-    t->len += (size_t)(at - start);
+    return at;
 }
 
 /* Writes 0, -1, 1, -2, … as 0, 1, 2, 3, …, so that small numbers of either sign are short. */
-static void pack_i64(Text *t, int64_t v)
+static char *pack_i64(char *at, int64_t v)
 {
-    pack_u64(t, ((uint64_t)v << 1) ^ (v < 0 ? UINT64_MAX : 0));
+    return pack_u64(at, ((uint64_t)v << 1) ^ (v < 0 ? UINT64_MAX : 0));
 }
 
-static void pack_fixed(Text *t, uint64_t bits, unsigned bytes)
+/* Compilers make one instruction of this. */
+static inline char *pack_four(char *at, uint32_t bits)
 {
-    for (unsigned i = 0; i < bytes; i++)
-        pack_byte(t, (unsigned)(bits >> (8 * i)) & 0xffu);
+    const unsigned char bytes[] = {(unsigned char)bits, (unsigned char)(bits >> 8),
+                                   (unsigned char)(bits >> 16), (unsigned char)(bits >> 24)};
+    memcpy(at, bytes, sizeof bytes);
+    return at + sizeof bytes;
 }
 
-static void pack_float(Text *t, const dol_Type *type, const void *value)
+static inline char *pack_float(char *at, const dol_Type *type, const void *value)
 {
-    bool single = type->kind == DOL_KIND_F32;
-    uint32_t narrow = 0;
-    uint64_t wide = 0;
-    memcpy(single ? (void *)&narrow : (void *)&wide, value, type->size);
-    if (single)
-        pack_fixed(t, isnan(*(const float *)value) ? 0x7fc00000u : narrow, 4);
-    else
-        pack_fixed(t, isnan(*(const double *)value) ? UINT64_C(0x7ff8000000000000) : wide, 8);
+    if (type->kind == DOL_KIND_F32)
+        return pack_four(at, isnan(*(const float *)value) ? NAN_32 : dol_half_word_at(value));
+    uint64_t bits = isnan(*(const double *)value) ? NAN_64 : dol_word_at(value);
+    return pack_four(pack_four(at, (uint32_t)bits), (uint32_t)(bits >> 32));
 }
 
-static uint64_t integer_at(const dol_Type *type, const void *value)
+static inline char *pack_string(Text *t, char *at, const dol_String *s)
 {
-    switch (type->kind) {
-    case DOL_KIND_I8: return (uint64_t)(int64_t)*(const int8_t *)value;
-    case DOL_KIND_I16: return (uint64_t)(int64_t)*(const int16_t *)value;
-    case DOL_KIND_I32: return (uint64_t)(int64_t)*(const int32_t *)value;
-    case DOL_KIND_U8: return *(const uint8_t *)value;
-    case DOL_KIND_U16: return *(const uint16_t *)value;
-    case DOL_KIND_CHAR: case DOL_KIND_U32: return *(const uint32_t *)value;
-    default: return *(const uint64_t *)value;
-    }
+    at = pack_u64(at, s->len);
+    return s->len ? dol_move_bytes(make_room(t, at, s->len), s->data, s->len) + s->len : at;
 }
 
-/* Many types are records of one field, such as names and amounts. Their bytes are those of the
-   field. Returns the innermost type, and adds the place of its value to *offset. */
-static inline const dol_Type *unwrap(const dol_Type *type, size_t *offset)
+static char *pack(Text *t, char *at, const dol_Field *f, uint32_t count, const char *value);
+
+/* Writes items of the type UInt8. Signatures are lists of them, and there are many. */
+static char *pack_bytes(Text *t, char *at, const char *bytes, size_t n)
 {
-    while (dol_is_record(type) && type->count == 1) {
-        *offset += type->fields->offset;
-        type = type->fields->type;
-    }
-    return type;
+    size_t low = count_low_bytes(bytes, n);
+    at = (char *)memcpy(make_room(t, at, 2 * n - low), bytes, low) + low;
+    for (size_t i = low; i < n; i++)
+        at = pack_u64(at, (unsigned char)bytes[i]);
+    return at;
 }
 
-static void pack(Text *t, const dol_Type *type, const void *value);
-
-/* Writes a list of UInt8. Signatures are such lists, and there are many of them. */
-static void pack_bytes(Text *t, dol_List l)
+static DOL_APART char *pack_items(Text *t, char *at, const dol_Type *type, dol_List l)
 {
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(type, &p);
+    size_t step = dol_step(type);
     for (uint64_t i = 0; i < l.len;) {
-        dol_Run run = dol_run(l, i, 1);
+        dol_Run run = dol_run(l, i, step);
         size_t n = (size_t)(run.end - run.from);
-        char *start = dol_text_room(t, 2 * n), *at = start;
-        for (const uint8_t *byte = run.items; n--; byte++) {
-            *at++ = (char)*byte;
-            if (*byte >= 0x80)
-                *at++ = 1;
-        }
-        t->len += (size_t)(at - start);
+        if (p.count == 1 && f->type->kind == DOL_KIND_U8)
+            at = pack_bytes(t, at, run.items, n);
+        else
+            for (size_t k = 0; k < n; k++)
+                at = pack(t, at, f, p.count, dol_at(run.items, k, step));
         i = run.end;
     }
+    return at;
 }
 
-static void pack_items(Text *t, const dol_Type *type, const void *value)
+/* There must be room for LARGEST_NUMBER bytes. */
+static inline char *pack_part(Text *t, char *at, const dol_Type *type, const void *value)
 {
-    dol_List l = dol_list_load(value);
-    dol_Run run = {NULL, 0, 0};
-    pack_u64(t, l.len);
-    if (type->elem->kind == DOL_KIND_U8 && type->kind != DOL_KIND_MAP) {
-        pack_bytes(t, l);
-        return;
-    }
-    for (uint32_t i = 0; i < l.len; i++) {
-        const char *item = dol_walk(&run, l, i, dol_step(type));
-        if (type->kind == DOL_KIND_MAP)
-            pack(t, type->key, item);
-        pack(t, type->elem, item + (type->kind == DOL_KIND_MAP ? type->offset : 0));
-    }
-}
-
-static void pack(Text *t, const dol_Type *type, const void *value)
-{
-    size_t offset = 0;
-    type = unwrap(type, &offset);
-    value = (const char *)value + offset;
     switch (type->kind) {
-    case DOL_KIND_UNIT: pack_byte(t, 0); return;
-    case DOL_KIND_BOOL: pack_byte(t, *(const bool *)value); return;
-    case DOL_KIND_I8: case DOL_KIND_I16: case DOL_KIND_I32: case DOL_KIND_I64:
-        pack_i64(t, (int64_t)integer_at(type, value));
-        return;
-    case DOL_KIND_CHAR: case DOL_KIND_U8: case DOL_KIND_U16: case DOL_KIND_U32: case DOL_KIND_U64:
-        pack_u64(t, integer_at(type, value));
-        return;
-    case DOL_KIND_F32: case DOL_KIND_F64: pack_float(t, type, value); return;
-    case DOL_KIND_STRING: {
-        const dol_String *s = value;
-        pack_u64(t, s->len);
-        dol_text_add(t, s->data, s->len);
-        return;
+    case DOL_KIND_UNIT: return pack_u64(at, 0);
+    case DOL_KIND_BOOL: return pack_u64(at, *(const bool *)value);
+    case DOL_KIND_I8: return pack_i64(at, *(const int8_t *)value);
+    case DOL_KIND_I16: return pack_i64(at, *(const int16_t *)value);
+    case DOL_KIND_I32: return pack_i64(at, *(const int32_t *)value);
+    case DOL_KIND_I64: return pack_i64(at, *(const int64_t *)value);
+    case DOL_KIND_U8: return pack_u64(at, *(const uint8_t *)value);
+    case DOL_KIND_U16: return pack_u64(at, *(const uint16_t *)value);
+    case DOL_KIND_CHAR: case DOL_KIND_U32: return pack_u64(at, *(const uint32_t *)value);
+    case DOL_KIND_U64: return pack_u64(at, *(const uint64_t *)value);
+    case DOL_KIND_F32: case DOL_KIND_F64: return pack_float(at, type, value);
+    case DOL_KIND_STRING: return pack_string(t, at, value);
+    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP: {
+        dol_List l = dol_list_load(value);
+        at = pack_u64(at, l.len);
+        return l.len ? pack_items(t, at, type, l) : at;
     }
-    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP: pack_items(t, type, value); return;
     case DOL_KIND_FUN:
         dol_trap_text(t->ctx, DOL_TRAP_INPUT, "", dol_str("a function has no bytes"));
     case DOL_KIND_ENUM: case DOL_KIND_VARIANT: case DOL_KIND_OPTION: case DOL_KIND_RESULT:
-        pack_u64(t, dol_tag_of(type, value));
+        at = pack_u64(at, dol_tag_of(type, value));
         break;
     case DOL_KIND_RECORD: case DOL_KIND_TUPLE: case DOL_KIND_NAMED:
         if (type->count == 0) /* so that a list never has more items than bytes */
-            pack_byte(t, 0);
+            return pack_u64(at, 0);
         break;
     }
     dol_Parts p;
     const dol_Field *f = dol_parts(type, value, &p);
-    for (uint32_t i = 0; i < p.count; i++)
-        pack(t, f[i].type, (const char *)value + f[i].offset);
+    return p.count ? pack(t, at, f, p.count, value) : at;
+}
+
+static char *pack(Text *t, char *at, const dol_Field *f, uint32_t count, const char *value)
+{
+    for (; count; count--, f++)
+        at = pack_part(t, make_room(t, at, LARGEST_NUMBER), dol_unwrap(f->type), value + f->offset);
+    return at;
 }
 
 dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value)
 {
-    Text t = {ctx, NULL, 0, 0};
-    dol_text_room(&t, USUAL);
-    pack(&t, type, value);
-    return dol_text_end(&t);
+    Text t = {ctx, dol_alloc(ctx, USUAL), 0, USUAL};
+    dol_Parts p;
+    bool fields = dol_is_record(type) && type->count;
+    const dol_Field *f = fields ? dol_parts(type, value, &p) : dol_whole(type, &p);
+    const char *end = pack(&t, t.data, f, p.count, value);
+    return (dol_String){t.data, (size_t)(end - t.data)};
 }
 
-/* ---- unpacking ---- */
+/* ---- unpacking ----
+
+   These functions read at `at` and return the address behind what they have read. The memory for a
+   value is all zeros before. */
 
 typedef struct Bytes {
     dol_Context *ctx;
-    const char *start, *at, *end;
+    const char *start, *end;
     uint32_t depth;
+    bool valid; /* all values so far meet their constraints */
 } Bytes;
 
-DOL_NORETURN DOL_COLD static void fail(const Bytes *b, const char *why)
+DOL_NORETURN DOL_COLD static void fail(const Bytes *b, const char *at, const char *why)
 {
     Text t = {b->ctx, NULL, 0, 0};
     dol_text_str(&t, "byte ");
-    dol_text_u64(&t, (uint64_t)(b->at - b->start));
+    dol_text_u64(&t, (uint64_t)(at - b->start));
     dol_text_str(&t, ": ");
     dol_text_str(&t, why);
     dol_trap_text(b->ctx, DOL_TRAP_INPUT, "", dol_text_end(&t));
 }
 
-static const char *take(Bytes *b, uint64_t n)
+static inline void need(const Bytes *b, const char *at, uint64_t n)
 {
-    if (n > (uint64_t)(b->end - b->at))
-        fail(b, "the bytes end too early");
-    const char *from = b->at;
-    b->at += n;
-    return from;
+    if (n > (uint64_t)(b->end - at))
+        fail(b, at, "the bytes end too early");
 }
 
-static uint64_t unpack_long(Bytes *b, uint64_t most)
+typedef struct Number {
+    const char *end;
+    uint64_t value;
+} Number;
+
+static DOL_APART Number unpack_long(const Bytes *b, const char *at, uint64_t most)
 {
-    uint64_t v = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        unsigned byte = (unsigned char)*take(b, 1);
-        bool last = byte < 0x80;
-        if (shift == 63 && byte > 1)
-            fail(b, "a number of more than 64 bits");
-        v |= (uint64_t)(byte & 0x7fu) << shift;
-        if (!last)
-            continue;
-        if (byte == 0 && shift)
-            fail(b, "a number with needless bytes");
-        if (v > most)
-            fail(b, "a number out of range");
-        return v;
+    const char *first = at, *end = b->end - at > LARGEST_NUMBER ? at + LARGEST_NUMBER : b->end;
+    uint64_t v = 0, byte = 0x80;
+    for (unsigned shift = 0; byte >= 0x80 && at != end; shift += 7) {
+        byte = (unsigned char)*at++;
+        v |= (byte & 0x7fu) << shift;
     }
+    if (at - first == LARGEST_NUMBER && byte > 1)
+        fail(b, at, "a number of more than 64 bits");
+    if (byte >= 0x80)
+        fail(b, at, "the bytes end too early");
+    if (byte == 0 && at - first > 1)
+        fail(b, at, "a number with needless bytes");
+    if (v > most)
+        fail(b, at, "a number out of range");
+    return (Number){at, v};
 }
 
-static inline uint64_t unpack_u64(Bytes *b, uint64_t most)
+static inline Number unpack_u64(const Bytes *b, const char *at, uint64_t most)
 {
-    if (DOL_LIKELY(b->at < b->end && (unsigned char)*b->at < 0x80 &&
-                   (unsigned char)*b->at <= most))
-        return (unsigned char)*b->at++;
-    return unpack_long(b, most);
+    if (DOL_LIKELY(at != b->end && (unsigned char)*at < 0x80 && (unsigned char)*at <= most))
+        return (Number){at + 1, (unsigned char)*at};
+    return unpack_long(b, at, most);
 }
 
-static void unpack_integer(Bytes *b, const dol_Type *type, void *out)
+static DOL_APART const char *unpack_integer(const Bytes *b, const char *at, const dol_Type *type,
+                                            void *out)
 {
-    uint64_t v = unpack_u64(b, UINT64_MAX >> (64 - 8 * type->size));
+    bool is_char = type->kind == DOL_KIND_CHAR;
+    Number n = unpack_u64(b, at, is_char ? 0x10FFFF : UINT64_MAX >> (64 - 8 * type->size));
+    uint64_t v = n.value;
+    if (is_char && v >= 0xD800 && v <= 0xDFFF)
+        fail(b, n.end, "half a character");
     if (type->kind >= DOL_KIND_I8 && type->kind <= DOL_KIND_I64)
         v = (v >> 1) ^ (v & 1 ? UINT64_MAX : 0);
     switch (type->size) {
@@ -225,136 +234,166 @@ static void unpack_integer(Bytes *b, const dol_Type *type, void *out)
     case 4: *(uint32_t *)out = (uint32_t)v; break;
     default: *(uint64_t *)out = v; break;
     }
+    return n.end;
 }
 
-static void unpack_float(Bytes *b, const dol_Type *type, void *out)
+static inline uint32_t unpack_four(const char *at)
 {
-    const unsigned char *from = (const unsigned char *)take(b, type->size);
-    uint64_t bits = 0;
-    for (uint32_t i = 0; i < type->size; i++)
-        bits |= (uint64_t)from[i] << (8 * i);
-    uint32_t narrow = (uint32_t)bits;
-    memcpy(out, type->size == 4 ? (const void *)&narrow : (const void *)&bits, type->size);
-    bool nan = type->size == 4 ? isnan(*(float *)out) : isnan(*(double *)out);
-    if (nan && bits != (type->size == 4 ? 0x7fc00000u : UINT64_C(0x7ff8000000000000)))
-        fail(b, "a NaN of another kind");
+    const unsigned char *b = (const unsigned char *)at;
+    return b[0] | (uint32_t)b[1] << 8 | (uint32_t)b[2] << 16 | (uint32_t)b[3] << 24;
 }
 
-static void unpack_string(Bytes *b, void *out)
+static inline const char *unpack_float(const Bytes *b, const char *at, const dol_Type *type,
+                                       void *out)
 {
-    uint64_t len = unpack_u64(b, SIZE_MAX / 2);
-    const char *text = take(b, len);
-    for (size_t i = 0; i < len;) {
-        dol_Char c;
-        size_t n = (unsigned char)text[i] < 0x80
-                       ? 1 : dol_utf8_decode(text + i, (size_t)len - i, &c);
-        if (!n)
-            fail(b, "a text that is not UTF-8");
-        i += n;
+    need(b, at, type->size);
+    uint32_t low = unpack_four(at);
+    bool odd;
+    if (type->kind == DOL_KIND_F32) {
+        memcpy(out, &low, sizeof low);
+        odd = isnan(*(float *)out) && low != NAN_32;
+    } else {
+        uint64_t bits = low | (uint64_t)unpack_four(at + 4) << 32;
+        memcpy(out, &bits, sizeof bits);
+        odd = isnan(*(double *)out) && bits != NAN_64;
     }
-    dol_String s = {len ? dol_capture(b->ctx, text, (size_t)len) : "", (size_t)len};
-    memcpy(out, &s, sizeof s);
+    if (odd)
+        fail(b, at + type->size, "a NaN of another kind");
+    return at + type->size;
 }
 
-static void unpack(Bytes *b, const dol_Type *type, void *out);
-
-/* Reads a list of UInt8, whose length was compared with the number of remaining bytes. */
-static void unpack_bytes(Bytes *b, uint32_t count, void *out)
+static DOL_APART void check_text(const Bytes *b, const char *at, const char *end)
 {
-    dol_List l;
-    dol_list_of(b->ctx, &l, b->at, count, 1);
-    uint8_t *to = l.data;
-    uint32_t same = 0;
-    while (same < count && to[same] < 0x80)
-        same++;
-    b->at += same;
-    for (uint32_t i = same; i < count; i++)
-        to[i] = (uint8_t)unpack_u64(b, UINT8_MAX);
-    dol_list_store(out, l);
+    for (size_t n; at != end; at += n) {
+        dol_Char c;
+        if (!(n = dol_utf8_decode(at, (size_t)(end - at), &c)))
+            fail(b, end, "a text that is not UTF-8");
+    }
 }
 
-static void unpack_items(Bytes *b, const dol_Type *type, void *out)
+static inline const char *unpack_string(const Bytes *b, const char *at, dol_String *out)
+{
+    Number n = unpack_u64(b, at, SIZE_MAX / 2);
+    need(b, n.end, n.value);
+    size_t len = (size_t)n.value, low = count_low_bytes(n.end, len);
+    if (low < len)
+        check_text(b, n.end + low, n.end + len);
+    *out = (dol_String){len ? dol_move_bytes(dol_alloc(b->ctx, len), n.end, len) : "", len};
+    return n.end + len;
+}
+
+static const char *unpack(Bytes *b, const char *at, const dol_Field *f, uint32_t count, char *out);
+
+/* Reads the items of a list of UInt8. */
+static const char *unpack_bytes(const Bytes *b, const char *at, uint32_t count, void *out)
+{
+    size_t low = count_low_bytes(at, count);
+    dol_list_of(b->ctx, out, at, count, 1);
+    uint8_t *to = dol_list_load(out).data;
+    at += low;
+    for (size_t i = low; i < count; i++) {
+        Number n = unpack_u64(b, at, UINT8_MAX);
+        to[i] = (uint8_t)n.value;
+        at = n.end;
+    }
+    return at;
+}
+
+static DOL_APART const char *unpack_items(Bytes *b, const char *at, const dol_Type *type,
+                                          uint64_t count, void *out)
 {
     const dol_Type *key = type->kind == DOL_KIND_SET ? type->elem : type->key;
     size_t step = dol_step(type);
-    uint64_t count = unpack_u64(b, UINT32_MAX);
-    dol_List l = {NULL, 0, 0};
-    if (count > (uint64_t)(b->end - b->at))
-        fail(b, "more items than bytes");
-    if (type->kind == DOL_KIND_LIST && type->elem->kind == DOL_KIND_U8) {
-        unpack_bytes(b, (uint32_t)count, out);
-        return;
-    }
-    if (count)
-        dol_list_reserve(b->ctx, &l, count * step < RESERVED ? count : RESERVED / step, step);
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(type, &p);
+    if (count > (uint64_t)(b->end - at))
+        fail(b, at, "more items than bytes");
+    if (type->kind == DOL_KIND_LIST && type->elem->kind == DOL_KIND_U8)
+        return unpack_bytes(b, at, (uint32_t)count, out);
+    uint64_t room = count * step < RESERVED ? count : RESERVED / step;
+    room += room <= DOL_TREE ? 2 : 0;
+    dol_List l = {dol_block(b->ctx, room, step), 0, (uint32_t)room};
     for (uint64_t i = 0; i < count; i++) {
         char *item = dol_list_add(b->ctx, &l, step);
-        memset(item, 0, step);
-        if (type->kind == DOL_KIND_MAP)
-            unpack(b, key, item);
-        unpack(b, type->elem, item + (type->kind == DOL_KIND_MAP ? type->offset : 0));
+        at = unpack(b, at, f, p.count, memset(item, 0, step));
         if (key && i && dol_compare(key, item - step, item) >= 0)
-            fail(b, "keys that are not in order");
+            fail(b, at, "keys that are not in order");
     }
     dol_list_store(out, l);
+    return at;
 }
 
-static void unpack_tag(Bytes *b, const dol_Type *type, void *out)
+static inline const char *unpack_tag(const Bytes *b, const char *at, const dol_Type *type,
+                                     void *out)
 {
     bool two = type->kind == DOL_KIND_OPTION || type->kind == DOL_KIND_RESULT;
     uint32_t count = two ? 2 : type->count;
     if (!count)
-        fail(b, "a value of a type that has none");
-    dol_set_tag(type, out, (uint32_t)unpack_u64(b, count - 1u));
+        fail(b, at, "a value of a type that has none");
+    Number n = unpack_u64(b, at, count - 1u);
+    dol_set_tag(type, out, (uint32_t)n.value);
+    return n.end;
 }
 
-static void unpack(Bytes *b, const dol_Type *type, void *out)
+static inline const char *unpack_part(Bytes *b, const char *at, const dol_Type *type, void *out)
 {
-    size_t offset = 0;
-    type = unwrap(type, &offset);
-    out = (char *)out + offset;
-    if (++b->depth > DOL_NESTING)
-        fail(b, "nested too deeply");
+    Number n;
     switch (type->kind) {
-    case DOL_KIND_UNIT: *(dol_Unit *)out = (dol_Unit)unpack_u64(b, 0); break;
-    case DOL_KIND_BOOL: *(bool *)out = unpack_u64(b, 1) != 0; break;
-    case DOL_KIND_CHAR: {
-        uint64_t c = unpack_u64(b, 0x10FFFF);
-        if (c >= 0xD800 && c <= 0xDFFF)
-            fail(b, "half a character");
-        *(dol_Char *)out = (dol_Char)c;
-        break;
-    }
+    case DOL_KIND_UNIT: return unpack_u64(b, at, 0).end;
+    case DOL_KIND_BOOL:
+        n = unpack_u64(b, at, 1);
+        *(bool *)out = n.value != 0;
+        return n.end;
+    case DOL_KIND_U64:
+        n = unpack_u64(b, at, UINT64_MAX);
+        *(uint64_t *)out = n.value;
+        return n.end;
     case DOL_KIND_I8: case DOL_KIND_I16: case DOL_KIND_I32: case DOL_KIND_I64:
-    case DOL_KIND_U8: case DOL_KIND_U16: case DOL_KIND_U32: case DOL_KIND_U64:
-        unpack_integer(b, type, out);
-        break;
-    case DOL_KIND_F32: case DOL_KIND_F64: unpack_float(b, type, out); break;
-    case DOL_KIND_STRING: unpack_string(b, out); break;
-    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP: unpack_items(b, type, out); break;
-    case DOL_KIND_FUN: fail(b, "a function cannot come from outside");
+    case DOL_KIND_U8: case DOL_KIND_U16: case DOL_KIND_U32: case DOL_KIND_CHAR:
+        return unpack_integer(b, at, type, out);
+    case DOL_KIND_F32: case DOL_KIND_F64: return unpack_float(b, at, type, out);
+    case DOL_KIND_STRING: return unpack_string(b, at, out);
+    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP:
+        n = unpack_u64(b, at, UINT32_MAX);
+        return n.value ? unpack_items(b, n.end, type, n.value, out) : n.end;
+    case DOL_KIND_FUN: fail(b, at, "a function cannot come from outside");
     case DOL_KIND_ENUM: case DOL_KIND_VARIANT: case DOL_KIND_OPTION: case DOL_KIND_RESULT:
-        unpack_tag(b, type, out);
-        /* fall through */
-    case DOL_KIND_RECORD: case DOL_KIND_TUPLE: case DOL_KIND_NAMED: {
-        dol_Parts p;
-        const dol_Field *f = dol_parts(type, out, &p);
-        if (dol_is_record(type) && type->count == 0)
-            unpack_u64(b, 0);
-        for (uint32_t i = 0; i < p.count; i++)
-            unpack(b, f[i].type, (char *)out + f[i].offset);
+        at = unpack_tag(b, at, type, out);
+        break;
+    case DOL_KIND_RECORD: case DOL_KIND_TUPLE: case DOL_KIND_NAMED:
+        if (type->count == 0)
+            return unpack_u64(b, at, 0).end;
+        break;
     }
+    dol_Parts p;
+    const dol_Field *f = dol_parts(type, out, &p);
+    return p.count ? unpack(b, at, f, p.count, out) : at;
+}
+
+/* Each value is checked as soon as it is complete, which saves a second walk. */
+static const char *unpack(Bytes *b, const char *at, const dol_Field *f, uint32_t count, char *out)
+{
+    if (++b->depth > DOL_NESTING)
+        fail(b, at, "nested too deeply");
+    for (; count; count--, f++) {
+        const dol_Type *type = f->type;
+        while (dol_is_wrapper(type) && !type->fields->type->constraint_count)
+            type = type->fields->type;
+        at = unpack_part(b, at, type, out + f->offset);
+        if (f->type->constraint_count && b->valid)
+            b->valid = dol_meets(b->ctx, f->type, out + f->offset);
     }
     b->depth--;
+    return at;
 }
 
 void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out)
 {
-    Bytes b = {ctx, bytes.data, bytes.data, bytes.data + bytes.len, 0};
-    memset(out, 0, type->size);
-    unpack(&b, type, out);
-    if (b.at != b.end)
-        fail(&b, "more bytes than the value has");
-    if (!dol_valid(ctx, type, out))
+    Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
+    dol_Parts p;
+    const char *end = unpack(&b, b.start, dol_whole(type, &p), 1, memset(out, 0, type->size));
+    if (end != b.end)
+        fail(&b, end, "more bytes than the value has");
+    if (!b.valid)
         dol_trap_input(ctx, type, out);
 }

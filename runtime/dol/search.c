@@ -6,37 +6,6 @@
 #define SIGN (UINT64_C(1) << 63)
 #define NARROW_SIGN (UINT64_C(1) << 31)
 
-/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
-   of each function. */
-static inline uint64_t four_bytes(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    return (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
-}
-
-static inline uint64_t eight_bytes(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
-           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
-           (uint64_t)b[6] << 8 | b[7];
-}
-
-/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
-static inline uint64_t start_of_text(dol_String text)
-{
-    const unsigned char *b = (const unsigned char *)text.data;
-    size_t n = text.len;
-    if (n >= 8)
-        return eight_bytes(text.data);
-    if (n >= 4)
-        return four_bytes(text.data) << 32 | four_bytes(text.data + n - 4) << (64 - 8 * n);
-    if (n == 0)
-        return 0;
-    return (uint64_t)b[0] << 56 | (uint64_t)b[n / 2] << (56 - 8 * (n / 2)) |
-           (uint64_t)b[n - 1] << (64 - 8 * n);
-}
-
 void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
 {
     const char *value = wanted;
@@ -45,40 +14,43 @@ void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
     s->tag = 0;
     s->tag_at = UINT32_MAX;
     s->kind = SOUGHT_VALUE;
+    s->more = false;
     while (t->kind > DOL_KIND_STRING) {
         const dol_Field *f = t->fields;
+        uint32_t count = t->count;
         if (t->kind == DOL_KIND_VARIANT && s->tag_at == UINT32_MAX) {
             s->tag = dol_half_word_at(value);
-            const dol_Case *c = &t->cases[s->tag];
             s->tag_at = (uint32_t)(value - (const char *)wanted);
-            if (c->count != 1) {
-                s->kind = c->count ? SOUGHT_VALUE : SOUGHT_NOTHING;
-                break;
-            }
-            f = c->fields;
-        } else if (!dol_is_record(t) || t->count != 1) {
+            f = t->cases[s->tag].fields;
+            count = t->cases[s->tag].count;
+        } else if (!dol_is_record(t)) {
             break;
         }
+        if (count == 0) {
+            s->kind = SOUGHT_NOTHING;
+            break;
+        }
+        s->more |= count > 1;
         value += f->offset;
         t = f->type;
     }
     s->at = (uint32_t)(value - (const char *)wanted);
-    s->type = t;
-    s->value = value;
-    if (t->kind == DOL_KIND_U64 || t->kind == DOL_KIND_I64) {
+    if (t->kind == DOL_KIND_STRING) {
+        s->kind = SOUGHT_TEXT;
+        memcpy(&s->text, value, sizeof s->text);
+        s->number = dol_start_of_text(s->text);
+        s->last = s->text.len >= 8 ? dol_eight_bytes(s->text.data + s->text.len - 8) : 0;
+    } else if (t->kind == DOL_KIND_U64 || t->kind == DOL_KIND_I64) {
         s->kind = SOUGHT_NUMBER;
         s->flip = t->kind == DOL_KIND_I64 ? SIGN : 0;
         s->number = dol_word_at(value);
-    } else if (t->kind == DOL_KIND_STRING) {
-        s->kind = SOUGHT_TEXT;
-        memcpy(&s->text, value, sizeof s->text);
-        s->number = start_of_text(s->text);
-        s->last = s->text.len >= 8 ? eight_bytes(s->text.data + s->text.len - 8) : 0;
     } else if (t->kind == DOL_KIND_U32 || t->kind == DOL_KIND_I32 || t->kind == DOL_KIND_CHAR ||
                t->kind == DOL_KIND_ENUM) {
         s->kind = SOUGHT_NARROW;
         s->flip = t->kind == DOL_KIND_I32 ? NARROW_SIGN : 0;
         s->number = dol_half_word_at(value);
+    } else if (s->kind == SOUGHT_VALUE) {
+        s->more = true;
     }
 }
 
@@ -91,34 +63,45 @@ static inline int order_of_numbers(uint64_t a, uint64_t b)
 
 static inline int order_of_text(dol_String text, const Sought *wanted)
 {
-    uint64_t first = start_of_text(text);
+    uint64_t first = dol_start_of_text(text);
     if (first != wanted->number)
         return first < wanted->number ? -1 : 1;
     if (text.len <= 8 || wanted->text.len <= 8)
         return order_of_numbers(text.len, wanted->text.len);
     if (text.len == wanted->text.len && text.len <= 16)
-        return order_of_numbers(eight_bytes(text.data + text.len - 8), wanted->last);
+        return order_of_numbers(dol_eight_bytes(text.data + text.len - 8), wanted->last);
     return dol_string_compare(text, wanted->text);
+}
+
+static inline int order_of_tag(const char *key, const Sought *wanted)
+{
+    if (wanted->tag_at == UINT32_MAX)
+        return 0;
+    return order_of_numbers(dol_half_word_at(key + wanted->tag_at), wanted->tag);
+}
+
+/* Compares the beginnings of two keys of the same case. */
+static inline int order_of_start(const char *key, const Sought *wanted)
+{
+    key += wanted->at;
+    if (wanted->kind == SOUGHT_TEXT)
+        return order_of_text(*(const dol_String *)(const void *)key, wanted);
+    if (wanted->kind == SOUGHT_NUMBER)
+        return order_of_numbers(dol_word_at(key) ^ wanted->flip, wanted->number ^ wanted->flip);
+    if (wanted->kind == SOUGHT_NARROW)
+        return order_of_numbers(dol_half_word_at(key) ^ wanted->flip,
+                                wanted->number ^ wanted->flip);
+    return 0;
 }
 
 /* Returns -1, 0 or 1 if `key` comes before the wanted key, is equal to it, or comes after it. This
    is the order of dol_compare. */
 static inline int order_of_key(const char *key, const Sought *wanted)
 {
-    if (wanted->tag_at != UINT32_MAX) {
-        uint32_t tag = dol_half_word_at(key + wanted->tag_at);
-        if (tag != wanted->tag)
-            return tag < wanted->tag ? -1 : 1;
-    }
-    key += wanted->at;
-    if (wanted->kind == SOUGHT_NUMBER)
-        return order_of_numbers(dol_word_at(key) ^ wanted->flip, wanted->number ^ wanted->flip);
-    if (wanted->kind == SOUGHT_TEXT)
-        return order_of_text(*(const dol_String *)(const void *)key, wanted);
-    if (wanted->kind == SOUGHT_NARROW)
-        return order_of_numbers(dol_half_word_at(key) ^ wanted->flip,
-                                wanted->number ^ wanted->flip);
-    return wanted->kind == SOUGHT_NOTHING ? 0 : dol_compare(wanted->type, key, wanted->value);
+    int order = order_of_tag(key, wanted);
+    if (order || (order = order_of_start(key, wanted)) || !wanted->more)
+        return order;
+    return dol_compare(wanted->key, key, wanted->whole);
 }
 
 /* ---- prefixes ----
@@ -132,13 +115,11 @@ enum { LAST_TAG = 254, TEXT_BYTES = 14 };
 static inline Prefix prefix_of_text(dol_String text)
 {
     size_t n = text.len < 16 ? text.len : 16;
-    uint64_t first = start_of_text(text);
-    uint64_t next = n > 8 ? eight_bytes(text.data + n - 8) << 8 * (16 - n) : 0;
+    uint64_t first = dol_start_of_text(text);
+    uint64_t next = n > 8 ? dol_eight_bytes(text.data + n - 8) << 8 * (16 - n) : 0;
     return (Prefix){first >> 8,
                     first << 56 | next >> 16 << 8 | (n > TEXT_BYTES ? TEXT_BYTES + 1 : n)};
 }
-
-static Prefix prefix_of_record(const dol_Type *t, const char *value);
 
 static inline Prefix prefix_of(const Sought *s)
 {
@@ -149,26 +130,14 @@ static inline Prefix prefix_of(const Sought *s)
         p.low = s->number ^ s->flip;
     else if (s->kind == SOUGHT_TEXT)
         p = prefix_of_text(s->text);
-    else if (s->kind == SOUGHT_VALUE && dol_is_record(s->type) && s->type->count)
-        p = prefix_of_record(s->type, s->value);
     p.high |= (uint64_t)s->tag << 56;
     return p;
-}
-
-/* Records and tuples are ordered by their first field first. The byte for a case may be in use, so
-   a field with cases that have payloads gives no prefix. */
-static DOL_APART Prefix prefix_of_record(const dol_Type *t, const char *value)
-{
-    Sought first;
-    dol_seek(t->fields->type, value + t->fields->offset, &first);
-    return first.tag_at == UINT32_MAX ? prefix_of(&first) : (Prefix){0, 0};
 }
 
 /* Whether no other key has the same prefix. */
 static bool is_whole(const Sought *s)
 {
-    return s->tag < LAST_TAG && s->kind != SOUGHT_VALUE &&
-           (s->kind != SOUGHT_TEXT || s->text.len <= TEXT_BYTES);
+    return s->tag < LAST_TAG && !s->more && (s->kind != SOUGHT_TEXT || s->text.len <= TEXT_BYTES);
 }
 
 /* ---- branches ---- */
@@ -258,7 +227,7 @@ static inline int64_t search_numbers(const Sought *wanted, const char *items, ui
 static inline int64_t search_items(const Sought *wanted, const char *items, uint32_t count,
                                    size_t step)
 {
-    if (wanted->kind == SOUGHT_NUMBER && wanted->tag_at == UINT32_MAX)
+    if (wanted->kind == SOUGHT_NUMBER && wanted->tag_at == UINT32_MAX && !wanted->more)
         return search_numbers(wanted, items, count, step);
     uint32_t lo = 0, hi = count;
     while (lo < hi) {
@@ -292,7 +261,7 @@ static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step
 static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
 {
     const Head *leaf = root->leaf;
-    if (!leaf || wanted->kind != SOUGHT_NUMBER)
+    if (!leaf || wanted->kind != SOUGHT_NUMBER || wanted->more)
         return false;
     const char *first = dol_items(leaf), *last = first + (leaf->count - 1) * step;
     bool is_last = root->leaf_from + leaf->count == total;

@@ -24,18 +24,10 @@ typedef struct Pair {
     uint32_t before, behind;
 } Pair;
 
-/* A reference in the state's own struct that the call has changed. */
-typedef struct Changed {
-    const dol_Type *type;
-    const char *was;
-    char *is;
-} Changed;
-
 typedef struct Store {
     dol_Context *ctx;
     dol_System *system;
     uint64_t first;
-    bool differs; /* set by note_difference */
     dol_String text;  /* the latest string that was copied to the system, */
     const char *copy; /* and its copy */
 } Store;
@@ -49,7 +41,7 @@ static void *add_blob(Store *s, const void *bytes, size_t size)
         dol_trap(s->ctx, DOL_TRAP_MEMORY, "");
     *b = (Blob){{s->system->fresh_blobs}, sizeof *b + size};
     s->system->fresh_blobs = b;
-    return memcpy(b + 1, bytes, size);
+    return dol_move_bytes((char *)(b + 1), bytes, size);
 }
 
 static Blob *blob_of(const void *bytes)
@@ -73,9 +65,8 @@ static const char *add_text(Store *s, dol_String text)
 
 /* ---- references in the old and in the new state ---- */
 
-/* Receives the same reference in the old and in the new state. `was` or `is` is NULL if that state
-   does not have it. */
-typedef void Visit(Store *s, const dol_Type *t, const char *was, char *is);
+/* Receives the address of a reference: a string, list, set, map or function. */
+typedef void Visit(Store *s, const dol_Type *t, char *place);
 
 static bool is_reference(const dol_Type *t)
 {
@@ -84,72 +75,67 @@ static bool is_reference(const dol_Type *t)
 
 /* Whether two references lead to the same target. The items of a tree may have been inserted or
    removed in place. */
-static inline bool is_same(const dol_Type *t, const char *was, const char *is)
+static inline bool is_same(const dol_Type *t, const char *one, const char *other)
 {
-    if (!was || !is)
-        return false;
-    if (t->kind == DOL_KIND_FUN)
-        return memcmp(was, is, t->size) == 0;
-    if (t->kind != DOL_KIND_STRING) {
-        dol_List a = dol_list_load(was), b = dol_list_load(is);
-        return a.data == b.data && (a.len == b.len || (a.cap == DOL_TREE && b.cap == DOL_TREE));
+    if (!dol_has_items(t))
+        return memcmp(one, other, sizeof(dol_String)) == 0;
+    dol_List a = dol_list_load(one), b = dol_list_load(other);
+    return a.data == b.data && (a.len == b.len || (a.cap == DOL_TREE && b.cap == DOL_TREE));
+}
+DOL_STATIC_ASSERT(sizeof(dol_String) == sizeof(dol_Fun), "is_same compares both in the same way");
+
+static Visit keep, let_go;
+
+/* Visits the references in the parts of a value that `other` does not have at the same place.
+   `other` is the value in the other state, or NULL. */
+static void each_own(Store *s, const dol_Field *f, uint32_t count, char *value, const char *other,
+                     Visit *visit)
+{
+    for (; count; count--, f++) {
+        if (!(f->type->flags & DOL_POINTS))
+            continue;
+        const dol_Type *t = dol_unwrap(f->type);
+        char *ours = value + f->offset;
+        const char *theirs = other ? other + f->offset : NULL;
+        if (is_reference(t)) {
+            if (!theirs || !is_same(t, ours, theirs))
+                visit(s, t, ours);
+            continue;
+        }
+        if (theirs && !dol_is_record(t) && dol_tag_of(t, ours) != dol_tag_of(t, theirs))
+            theirs = NULL;
+        dol_Parts p;
+        const dol_Field *parts = dol_parts(t, ours, &p);
+        while (p.count && !(parts->type->flags & DOL_POINTS)) /* often that saves a call */
+            p.count--, parts++;
+        if (p.count)
+            each_own(s, parts, p.count, ours, theirs, visit);
     }
-    const dol_String *a = (const void *)was, *b = (const void *)is;
-    return a->data == b->data && a->len == b->len;
 }
 
-static Visit keep, let_go, count;
-
-/* Visits the references in a value that differ between the states; for `count`, the others. */
-static void each_place(Store *s, const dol_Type *t, const char *was, char *is, Visit *visit)
+static inline void each_in_value(Store *s, const dol_Type *t, char *value, const char *other,
+                                 Visit *visit)
 {
     dol_Parts p;
-    const dol_Field *f = t->fields;
-    p.count = t->count;
-    if (!(t->flags & DOL_POINTS))
-        return;
-    if (is_reference(t)) {
-        if (is_same(t, was, is) == (visit == count))
-            visit(s, t, was, is);
-        return;
-    }
-    if (!dol_is_record(t)) {
-        if (was && is && dol_tag_of(t, was) != dol_tag_of(t, is)) {
-            each_place(s, t, was, NULL, visit);
-            was = NULL;
-        }
-        f = dol_parts(t, is ? is : was, &p);
-    }
-    for (uint32_t left = p.count; left; left--, f++) { /* f is NULL if there is none */
-        const dol_Type *type = f->type;
-        if (!(type->flags & DOL_POINTS))
-            continue;
-        size_t offset = f->offset;
-        for (; dol_is_record(type) && type->count == 1; type = type->fields->type)
-            offset += type->fields->offset;
-        const char *old = was ? was + offset : NULL;
-        char *new = is ? is + offset : NULL;
-        if (is_reference(type)) { /* saves a call of each_place */
-            if (is_same(type, old, new) == (visit == count))
-                visit(s, type, old, new);
-        } else if (visit == count || !old || !new || !dol_same_bytes(old, new, type->size)) {
-            each_place(s, type, old, new, visit);
-        }
-    }
+    if (!is_reference(t))
+        each_own(s, dol_whole(t, &p), 1, value, other, visit);
+    else if (!other || !is_same(t, value, other))
+        visit(s, t, value);
 }
 
-static void each_in_item(Store *s, const dol_Type *t, const char *was, char *is, Visit *visit)
+/* The same for `count` items of a list, set or map. `others` has as many, or is NULL. */
+static void each_in_items(Store *s, const dol_Type *t, char *items, const char *others,
+                          uint32_t count, Visit *visit)
 {
-    uint32_t value = t->kind == DOL_KIND_MAP ? t->offset : 0;
-    if (t->kind == DOL_KIND_MAP)
-        each_place(s, t->key, was, is, visit);
-    each_place(s, t->elem, was ? was + value : NULL, is ? is + value : NULL, visit);
-}
-
-/* Whether the items contain references. Otherwise they need not be visited. */
-static bool items_point(const dol_Type *t)
-{
-    return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
+    size_t step = dol_step(t);
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(t, &p);
+    for (uint32_t i = 0; i < count; i++) {
+        char *item = dol_at(items, i, step);
+        const char *other = others ? dol_at(others, i, step) : NULL;
+        if (!other || !dol_same_bytes(item, other, step))
+            each_own(s, f, p.count, item, other, visit);
+    }
 }
 
 /* Whether a call has changed only values of a map that hold no references. */
@@ -159,30 +145,17 @@ static bool has_same_items(const Pair *p)
            p->is->before != UNTOLD && p->is->changed == 0;
 }
 
-/* Visits the references in a stored block and its changed copy. Items that are the same in both are
-   visited only with `common`. */
-static void each_of_pair(Store *s, const Pair *p, bool common, Visit *visit)
+/* Visits the references that the block `h` of a pair has and the other one does not. */
+static inline void each_of_pair(Store *s, const Pair *p, const Head *h, Visit *visit)
 {
-    if (!items_point(p->type) || (!common && has_same_items(p)))
+    uint32_t count = h->count - p->before - p->behind;
+    if (!count || !dol_items_point(p->type) || has_same_items(p))
         return;
+    const Head *other = h == p->is ? p->was : p->is;
     size_t step = dol_step(p->type);
-    char *was = dol_items(p->was), *is = dol_items(p->is);
-    uint32_t before = common ? 0 : p->before, behind = common ? 0 : p->behind;
-    uint32_t m = p->was->count - p->before - p->behind, n = p->is->count - p->before - p->behind;
-    if (m == n) {
-        for (uint32_t i = before; i < p->is->count - behind; i++)
-            each_in_item(s, p->type, dol_at(was, i, step), dol_at(is, i, step), visit);
-        return;
-    }
-    for (uint32_t i = 0; i < p->before && common; i++)
-        each_in_item(s, p->type, dol_at(was, i, step), dol_at(is, i, step), visit);
-    for (uint32_t i = 0; i < m && visit == let_go; i++)
-        each_in_item(s, p->type, dol_at(was, p->before + i, step), NULL, visit);
-    for (uint32_t i = 0; i < n && visit == keep; i++)
-        each_in_item(s, p->type, NULL, dol_at(is, p->before + i, step), visit);
-    for (uint32_t i = 0; i < p->behind && common; i++)
-        each_in_item(s, p->type, dol_at(was, p->before + m + i, step),
-                     dol_at(is, p->before + n + i, step), visit);
+    each_in_items(s, p->type, dol_at(dol_items(h), p->before, step),
+                  other->count == h->count ? dol_at(dol_items(other), p->before, step) : NULL,
+                  count, visit);
 }
 
 /* ---- storing new values ---- */
@@ -192,21 +165,8 @@ static void count_later(Store *s, Head *h)
     dol_buffer_add(s->ctx, &s->ctx->inner->counted, &h, sizeof h);
 }
 
-static void note_difference(Store *s, const dol_Type *t, const char *was, char *is)
-{
-    (void)t, (void)was, (void)is;
-    s->differs = true;
-}
-
-static bool has_same_references(Store *s, const dol_Type *t, const char *was, char *is)
-{
-    s->differs = false;
-    each_in_item(s, t, was, is, note_difference);
-    return !s->differs;
-}
-
 /* Finds how many items the two blocks of a pair have in common at each end. */
-static void compare(Store *s, Pair *p)
+static void compare(Pair *p)
 {
     const Head *was = p->was, *is = p->is;
     uint32_t least = was->count < is->count ? was->count : is->count;
@@ -215,17 +175,16 @@ static void compare(Store *s, Pair *p)
         p->behind = is->behind < least - p->before ? is->behind : least - p->before;
         return;
     }
-    if (!items_point(p->type))
-        return;
+    if (!dol_items_point(p->type) || was->count == is->count)
+        return; /* each_in_items skips what is the same */
     size_t step = dol_step(p->type);
-    const char *a = dol_items(was);
-    char *b = dol_items(is);
-    while (p->before < least && has_same_references(s, p->type, dol_at(a, p->before, step),
-                                                    dol_at(b, p->before, step)))
+    const char *a = dol_items(was), *b = dol_items(is);
+    while (p->before < least &&
+           dol_same_bytes(dol_at(a, p->before, step), dol_at(b, p->before, step), step))
         p->before++;
     while (p->behind < least - p->before &&
-           has_same_references(s, p->type, dol_at(a, was->count - p->behind - 1, step),
-                               dol_at(b, is->count - p->behind - 1, step)))
+           dol_same_bytes(dol_at(a, was->count - p->behind - 1, step),
+                          dol_at(b, is->count - p->behind - 1, step), step))
         p->behind++;
 }
 
@@ -248,7 +207,7 @@ static const Pair *pair_up(Store *s, const dol_Type *t, Head *h)
     if (!was || was->heir || was->height != h->height)
         return NULL;
     Pair p = {was, h, t, 0, 0};
-    compare(s, &p);
+    compare(&p);
     Pair *kept = dol_buffer_add(s->ctx, pairs, &p, sizeof p);
     was->heir = (uint32_t)(pairs->len / sizeof p);
     return kept;
@@ -272,23 +231,29 @@ static void keep_node(Store *s, const dol_Type *t, Head *h)
     }
     const Pair *found = pair_up(s, t, h);
     Pair p = found ? *found : (Pair){0}; /* a copy, because the buffer may move */
-    size_t step = dol_step(t);
     h->serial = 0;
     h->type = t;
     if (h->height)
         keep_children(s, found ? &p : NULL, t, h);
     else if (found)
-        each_of_pair(s, &p, false, keep);
-    else
-        for (uint32_t i = 0; i < h->count && items_point(t); i++)
-            each_in_item(s, t, NULL, dol_at(dol_items(h), i, step), keep);
+        each_of_pair(s, &p, h, keep);
+    else if (dol_items_point(t))
+        each_in_items(s, t, dol_items(h), NULL, h->count, keep);
 }
 
-/* Copies a list from elsewhere to blocks in the memory of the system. */
+/* Copies a list from elsewhere to blocks in the memory of the system. A short one gets no more room
+   than it needs, because the next change copies it anyway. */
 static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
 {
     size_t step = dol_step(t);
-    dol_tree_build(s->ctx, true, l, step, place);
+    if (l.cap == DOL_TREE || !dol_fits_leaf(l.len, step)) {
+        dol_tree_build(s->ctx, true, l, step, place);
+    } else {
+        Head *h = dol_block_in_heap(s->ctx, l.len > DOL_TREE ? l.len : DOL_TREE + 1, step);
+        h->count = l.len;
+        h->before = UNTOLD;
+        dol_list_store(place, (dol_List){memcpy(dol_items(h), l.data, l.len * step), l.len, h->room});
+    }
     keep_node(s, t, dol_head(dol_list_load(place).data));
 }
 
@@ -313,11 +278,8 @@ static void keep_list(Store *s, const dol_Type *t, char *is)
 }
 
 /* Stores the target of a reference that only the new state has. */
-static void keep(Store *s, const dol_Type *t, const char *was, char *is)
+static void keep(Store *s, const dol_Type *t, char *is)
 {
-    (void)was;
-    if (!is)
-        return;
     if (t->kind == DOL_KIND_STRING) {
         dol_String v = *(dol_String *)(void *)is;
         v.data = v.len ? add_text(s, v) : "";
@@ -329,7 +291,7 @@ static void keep(Store *s, const dol_Type *t, const char *was, char *is)
         char *env = add_blob(s, v.env, v.code->env->size);
         v.env = env;
         memcpy(is, &v, sizeof v);
-        each_place(s, v.code->env, NULL, env, keep);
+        each_in_value(s, v.code->env, env, NULL, keep);
     } else {
         keep_list(s, t, is);
     }
@@ -360,18 +322,15 @@ static void let_go_of_node(Store *s, const dol_Type *t, Head *h)
     for (uint32_t i = 0; h->height && (i = next_child(p, h, i)) < h->count; i++)
         let_go_of_node(s, t, dol_children(h)[i]);
     if (!h->height)
-        each_of_pair(s, p, false, let_go);
+        each_of_pair(s, p, h, let_go);
     h->type = NULL;
     h->heir = 0;
     p->was = NULL;
 }
 
 /* Releases the target of a reference that only the old state has. */
-static void let_go(Store *s, const dol_Type *t, const char *was, char *is)
+static void let_go(Store *s, const dol_Type *t, char *was)
 {
-    (void)is;
-    if (!was)
-        return;
     if (t->kind == DOL_KIND_STRING) {
         const dol_String *v = (const void *)was;
         if (v->len)
@@ -381,7 +340,7 @@ static void let_go(Store *s, const dol_Type *t, const char *was, char *is)
         if (!v->code || !v->code->env)
             return;
         if (blob_of(v->env)->refs == 1)
-            each_place(s, v->code->env, v->env, NULL, let_go);
+            each_in_value(s, v->code->env, (char *)(uintptr_t)v->env, NULL, let_go);
         let_go_of_blob(s, v->env);
     } else {
         dol_List l = dol_list_load(was);
@@ -390,32 +349,46 @@ static void let_go(Store *s, const dol_Type *t, const char *was, char *is)
     }
 }
 
-/* Counts a reference that an old block and its copy have in common, if both blocks stay. */
-static void count(Store *s, const dol_Type *t, const char *was, char *is)
+static void add_references(const dol_Type *t, const char *place, int n)
 {
-    (void)s, (void)was;
     if (t->kind == DOL_KIND_STRING) {
-        const dol_String *v = (const void *)is;
+        const dol_String *v = (const void *)place;
         if (v->len)
-            blob_of(v->data)->refs++;
+            blob_of(v->data)->refs += (uint64_t)n;
     } else if (t->kind == DOL_KIND_FUN) {
-        const dol_Fun *v = (const void *)is;
+        const dol_Fun *v = (const void *)place;
         if (v->code && v->code->env)
-            blob_of(v->env)->refs++;
+            blob_of(v->env)->refs += (uint64_t)n;
     } else {
-        dol_List l = dol_list_load(is);
+        dol_List l = dol_list_load(place);
         if (l.len)
-            dol_head(l.data)->refs++;
+            dol_head(l.data)->refs += (uint32_t)n;
     }
 }
 
+static void count_up(Store *s, const dol_Type *t, char *place)
+{
+    (void)s;
+    add_references(t, place, 1);
+}
+
+static void count_down(Store *s, const dol_Type *t, char *place)
+{
+    (void)s;
+    add_references(t, place, -1);
+}
+
+/* If both blocks of a pair stay, counts the references that they have in common. Those that only
+   the new one has were counted when they were stored. */
 static void settle_pair(Store *s, const Pair *p)
 {
     if (!p->was)
         return;
     p->was->heir = 0;
     if (!p->was->height) {
-        each_of_pair(s, p, true, count);
+        if (dol_items_point(p->type))
+            each_in_items(s, p->type, dol_items(p->is), NULL, p->is->count, count_up);
+        each_of_pair(s, p, p->is, count_down);
         return;
     }
     uint32_t next = next_child(p, p->is, 0);
@@ -453,8 +426,8 @@ static inline bool has_new_references(const Store *s, const Head *leaf)
 {
     const dol_Type *t = leaf->type;
     if (t->kind != DOL_KIND_MAP || t->elem->flags & DOL_POINTS)
-        return items_point(t);
-    for (size_t o = leaf->edits; items_point(t) && o != SIZE_MAX; o = record_at(s, o)->older)
+        return dol_items_point(t);
+    for (size_t o = leaf->edits; dol_items_point(t) && o != SIZE_MAX; o = record_at(s, o)->older)
         if (record_at(s, o)->change.tail != ITEMS_STAY)
             return true;
     return false;
@@ -490,13 +463,11 @@ static inline void each_edited(Store *s, Visit *visit)
     for (size_t i = 0; i < b->len; i += sizeof(Edited)) {
         const Edited *e = (const Edited *)(const void *)(b->data + i);
         const Difference *d = &e->items;
-        size_t step = dol_step(e->type);
         bool same = d->gone == d->come;
-        for (uint32_t k = 0; k < d->come && (same || visit == keep); k++)
-            each_in_item(s, e->type, same ? dol_at(d->was, k, step) : NULL, dol_at(d->is, k, step),
-                         visit);
-        for (uint32_t k = 0; k < d->gone && !same && visit == let_go; k++)
-            each_in_item(s, e->type, dol_at(d->was, k, step), NULL, visit);
+        if (visit == keep)
+            each_in_items(s, e->type, d->is, same ? d->was : NULL, d->come, keep);
+        else
+            each_in_items(s, e->type, d->was, same ? d->is : NULL, d->gone, let_go);
     }
 }
 
@@ -538,42 +509,53 @@ static void sort_fresh(dol_System *s)
     }
 }
 
-static void note_changed(Store *s, const dol_Type *t, const char *was, char *is)
-{
-    Changed c = {t, was, is};
-    dol_buffer_add(s->ctx, &s->ctx->inner->places, &c, sizeof c);
-}
-
 uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places)
 {
     uint32_t n = 0;
     if (!(type->flags & DOL_POINTS))
         return 0;
-    if (!dol_is_record(type)) {
-        if (places)
-            *places = (Place){type, (uint32_t)offset,
-                              type->kind >= DOL_KIND_LIST && type->kind <= DOL_KIND_MAP};
-        return 1;
+    type = dol_unwrap(type);
+    if (dol_is_record(type)) {
+        for (uint32_t i = 0; i < type->count; i++)
+            n += dol_find_places(type->fields[i].type, offset + type->fields[i].offset,
+                                 places ? places + n : NULL);
+        return n;
     }
-    for (uint32_t i = 0; i < type->count; i++)
-        n += dol_find_places(type->fields[i].type, offset + type->fields[i].offset,
-                             places ? places + n : NULL);
-    return n;
+    if (type->kind == DOL_KIND_OPTION)
+        n = dol_find_places(type->elem, offset + type->offset, places ? places + 1 : NULL);
+    if (places)
+        *places = (Place){type, (uint32_t)offset, is_reference(type) ? 0 : 1 + n};
+    return 1 + n;
 }
 
-static inline bool is_other_list(const char *was, const char *is)
-{
-    dol_List a = dol_list_load(was), b = dol_list_load(is);
-    return (((uintptr_t)a.data ^ (uintptr_t)b.data) | (a.len ^ b.len)) != 0;
-}
-
-/* Finds the changed references in the state's own struct. */
-static void compare_states(Store *s, const char *was, char *is)
+/* Finds the places in the state's own struct that may have changed. */
+static void compare_states(Store *s, const char *was, const char *is)
 {
     const Place *p = s->system->places;
-    for (const Place *end = p + s->system->place_count; p != end; p++)
-        if (!p->is_list || is_other_list(was + p->offset, is + p->offset))
-            each_place(s, p->type, was + p->offset, is + p->offset, note_changed);
+    for (const Place *end = p + s->system->place_count; p != end; p++) {
+        const char *a = was + p->offset, *b = is + p->offset;
+        const Place *changed = p;
+        if (DOL_LIKELY(!p->inner)) { /* the address and the length come first in all references */
+            if (DOL_LIKELY(memcmp(a, b, sizeof(dol_String)) == 0))
+                continue;
+        } else if (p->type->kind == DOL_KIND_OPTION && *a == *b) {
+            p += *a ? 0 : p->inner - 1;
+            continue;
+        } else {
+            p += p->inner - 1;
+        }
+        dol_buffer_add(s->ctx, &s->ctx->inner->places, &changed, sizeof changed);
+    }
+}
+
+/* Visits the references that the state `ours` has at these places and `theirs` does not. */
+static inline void each_changed(Store *s, char *ours, const char *theirs, Visit *visit)
+{
+    const Buffer *b = &s->ctx->inner->places;
+    for (size_t i = 0; i < b->len; i += sizeof(Place *)) {
+        const Place *p = *(const Place **)(void *)(b->data + i);
+        each_in_value(s, p->type, ours + p->offset, theirs + p->offset, visit);
+    }
 }
 
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first)
@@ -591,10 +573,7 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     each_edited(&s, keep);
     if (!same)
         compare_states(&s, was, state);
-    for (size_t i = 0; i < inner->places.len; i += sizeof(Changed)) {
-        const Changed *c = (const Changed *)(void *)(inner->places.data + i);
-        keep(&s, c->type, c->was, c->is);
-    }
+    each_changed(&s, state, was, keep);
     /* From here on nothing can fail. */
     for (size_t i = 0; i < inner->counted.len; i += sizeof(Head *))
         (*(Head **)(void *)(inner->counted.data + i))->refs++;
@@ -602,10 +581,7 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     for (size_t i = 0; i < inner->shared.len; i += sizeof(Blob *))
         (*(Blob **)(void *)(inner->shared.data + i))->refs++;
     settle_edits(&s);
-    for (size_t i = 0; i < inner->places.len; i += sizeof(Changed)) {
-        const Changed *c = (const Changed *)(void *)(inner->places.data + i);
-        let_go(&s, c->type, c->was, c->is);
-    }
+    each_changed(&s, was, state, let_go);
     each_edited(&s, let_go);
     for (size_t i = 0; i < inner->pairs.len; i += sizeof(Pair))
         settle_pair(&s, (Pair *)(void *)(inner->pairs.data + i));
@@ -635,13 +611,12 @@ void dol_forget(dol_Context *ctx, dol_System *system)
 
 static void give_back(Store *s, Head *h)
 {
-    for (uint32_t i = 0; h->type && i < h->count && (h->height || items_point(h->type)); i++) {
-        if (h->height)
-            let_go_of_node(s, h->type, dol_children(h)[i]);
-        else
-            each_in_item(s, h->type, dol_at(dol_items(h), i, dol_step(h->type)), NULL, let_go);
-    }
-    dol_forget_kept(s->system, h);
+    for (uint32_t i = 0; h->type && h->height && i < h->count; i++)
+        let_go_of_node(s, h->type, dol_children(h)[i]);
+    if (h->type && !h->height && dol_items_point(h->type))
+        each_in_items(s, h->type, dol_items(h), NULL, h->count, let_go);
+    if (h->kept)
+        dol_forget_kept(s->system, h);
     dol_heap_give(&s->system->heap, h, h->bytes);
 }
 

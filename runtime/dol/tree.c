@@ -9,7 +9,7 @@
 
 #include <assert.h>
 
-uint32_t dol_leaf_room(size_t step)
+static uint32_t leaf_room(size_t step)
 {
     size_t n = step ? LEAF_BYTES / step : LEAF_BYTES;
     return n < LEAST_ITEMS ? LEAST_ITEMS : (uint32_t)n;
@@ -109,7 +109,7 @@ static void note_shift(Head *h, uint32_t k)
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
 {
     dol_System *system = ctx->inner->call->system;
-    if (size && room > (UINT32_MAX / 2 - sizeof(Head)) / size)
+    if ((uint64_t)room * size > UINT32_MAX / 2 - sizeof(Head))
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
     Head *h = dol_heap_take(&system->heap, sizeof *h + room * size);
     if (!h)
@@ -122,7 +122,7 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
 
 static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, size_t step)
 {
-    uint32_t room = height ? FAN : dol_leaf_room(step);
+    uint32_t room = height ? FAN : leaf_room(step);
     size_t size = height ? sizeof(Branch) : room * step;
     Head *h;
     assert(height <= MOST_LEVELS);

@@ -3,44 +3,6 @@
 
 #define READ(T, p) (*(const T *)(p))
 
-void dol_set_tag(const dol_Type *type, void *value, uint32_t tag)
-{
-    if (type->kind == DOL_KIND_OPTION)
-        *(bool *)value = tag != 0;
-    else if (type->kind == DOL_KIND_RESULT)
-        *(bool *)value = tag == 0;
-    else
-        memcpy(value, &tag, sizeof tag);
-}
-
-const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
-{
-    if (type->kind == DOL_KIND_OPTION)
-        return tag ? type->elem : NULL;
-    return tag ? type->key : type->elem;
-}
-
-const dol_Field *dol_parts(const dol_Type *type, const void *value, dol_Parts *parts)
-{
-    parts->count = 0;
-    if (dol_is_record(type)) {
-        parts->count = type->count;
-        return type->fields;
-    }
-    if (type->kind == DOL_KIND_VARIANT) {
-        const dol_Case *c = &type->cases[dol_tag_of(type, value)];
-        parts->count = c->count;
-        return c->fields;
-    }
-    if (type->kind == DOL_KIND_OPTION || type->kind == DOL_KIND_RESULT) {
-        const dol_Type *held = dol_payload_of(type, dol_tag_of(type, value));
-        parts->payload = (dol_Field){"", held, type->offset, 0, NULL};
-        parts->count = held != NULL;
-        return &parts->payload;
-    }
-    return NULL;
-}
-
 static const void *field_at(const void *value, const dol_Field *f)
 {
     return (const char *)value + f->offset;
@@ -72,61 +34,32 @@ int dol_string_compare(dol_String a, dol_String b)
     return order ? (order > 0) - (order < 0) : compare_u64(a.len, b.len);
 }
 
-/* Returns the order of two values. With `equal`, only equality matters, and NaN differs from
-   everything. */
-static int order_of(const dol_Type *t, const void *a, const void *b, bool equal);
+/* Returns the order of two values that have these parts. With `equal`, only equality matters, and
+   NaN differs from everything. */
+static int order_of(const dol_Field *f, uint32_t count, const char *a, const char *b, bool equal);
 
-static int order_of_parts(const dol_Type *t, const void *a, const void *b, bool equal)
-{
-    dol_Parts p;
-    const dol_Field *f = dol_parts(t, a, &p);
-    for (uint32_t i = 0; i < p.count; i++) {
-        int order = order_of(f[i].type, field_at(a, &f[i]), field_at(b, &f[i]), equal);
-        if (order)
-            return order;
-    }
-    return 0;
-}
-
-static int order_of_lists(const dol_Type *t, const void *a, const void *b, bool equal)
+static DOL_APART int order_of_lists(const dol_Type *t, const void *a, const void *b, bool equal)
 {
     dol_List x = dol_list_load(a), y = dol_list_load(b);
     if (equal && x.len != y.len)
         return 1;
-    bool map = t->kind == DOL_KIND_MAP;
     size_t step = dol_step(t);
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(t, &p);
     dol_Run in_x = {NULL, 0, 0}, in_y = {NULL, 0, 0};
     for (uint32_t i = 0; i < x.len && i < y.len; i++) {
-        const char *p = dol_walk(&in_x, x, i, step), *q = dol_walk(&in_y, y, i, step);
-        if (p == q && !equal)
+        const char *one = dol_walk(&in_x, x, i, step), *other = dol_walk(&in_y, y, i, step);
+        if (t->elem->kind == DOL_KIND_U64 && p.count == 1 && dol_word_at(one) == dol_word_at(other))
             continue;
-        int order = map ? order_of(t->key, p, q, equal) : 0;
-        if (order == 0)
-            order = map ? order_of(t->elem, p + t->offset, q + t->offset, equal)
-                        : order_of(t->elem, p, q, equal);
+        int order = one == other && !equal ? 0 : order_of(f, p.count, one, other, equal);
         if (order)
             return order;
     }
     return compare_u64(x.len, y.len);
 }
 
-/* If the order of two values is that of their only field, returns this field. */
-static inline const dol_Field *only_field(const dol_Type *t, const void *a, const void *b)
+static inline int order_of_part(const dol_Type *t, const void *a, const void *b, bool equal)
 {
-    if (dol_is_record(t))
-        return t->count == 1 ? t->fields : NULL;
-    if (t->kind != DOL_KIND_VARIANT || dol_tag_of(t, a) != dol_tag_of(t, b))
-        return NULL;
-    const dol_Case *c = &t->cases[dol_tag_of(t, a)];
-    return c->count == 1 ? c->fields : NULL;
-}
-
-static int order_of(const dol_Type *t, const void *a, const void *b, bool equal)
-{
-    for (const dol_Field *f; (f = only_field(t, a, b)); t = f->type) { /* saves calls */
-        a = field_at(a, f);
-        b = field_at(b, f);
-    }
     switch (t->kind) {
     case DOL_KIND_UNIT: return 0;
     case DOL_KIND_BOOL: return compare_u64(READ(bool, a), READ(bool, b));
@@ -156,48 +89,57 @@ static int order_of(const dol_Type *t, const void *a, const void *b, bool equal)
     case DOL_KIND_SET:
     case DOL_KIND_MAP: return order_of_lists(t, a, b, equal);
     case DOL_KIND_FUN: return READ(dol_Fun, a).code != READ(dol_Fun, b).code;
-    case DOL_KIND_ENUM: return compare_u64(dol_tag_of(t, a), dol_tag_of(t, b));
-    case DOL_KIND_RECORD:
-    case DOL_KIND_NAMED:
-    case DOL_KIND_TUPLE: return order_of_parts(t, a, b, equal);
+    case DOL_KIND_ENUM:
     case DOL_KIND_VARIANT:
     case DOL_KIND_OPTION:
-    case DOL_KIND_RESULT: {
-        int order = compare_u64(dol_tag_of(t, a), dol_tag_of(t, b));
-        return order ? order : order_of_parts(t, a, b, equal);
+    case DOL_KIND_RESULT:
+        if (dol_tag_of(t, a) != dol_tag_of(t, b))
+            return compare_u64(dol_tag_of(t, a), dol_tag_of(t, b));
+        break;
+    case DOL_KIND_RECORD:
+    case DOL_KIND_NAMED:
+    case DOL_KIND_TUPLE: break;
     }
-    }
-    return 0;
+    dol_Parts p;
+    const dol_Field *f = dol_parts(t, a, &p);
+    return p.count ? order_of(f, p.count, a, b, equal) : 0;
+}
+
+static int order_of(const dol_Field *f, uint32_t count, const char *a, const char *b, bool equal)
+{
+    int order = 0;
+    for (; count && !order; count--, f++)
+        order = order_of_part(dol_unwrap(f->type), a + f->offset, b + f->offset, equal);
+    return order;
+}
+
+static inline int order_of_values(const dol_Type *type, const void *a, const void *b, bool equal)
+{
+    dol_Parts p;
+    const dol_Field *f = dol_is_record(type) ? dol_parts(type, a, &p) : dol_whole(type, &p);
+    return order_of(f, p.count, a, b, equal);
 }
 
 int dol_compare(const dol_Type *type, const void *a, const void *b)
 {
-    return order_of(type, a, b, false);
+    return order_of_values(type, a, b, false);
 }
 
 bool dol_equal(const dol_Type *type, const void *a, const void *b)
 {
-    return order_of(type, a, b, true) == 0;
+    return order_of_values(type, a, b, true) == 0;
 }
 
 /* ---- copies ---- */
 
-static dol_String copy_string(dol_Context *ctx, dol_String s)
-{
-    if (s.len)
-        s.data = dol_capture(ctx, s.data, s.len);
-    return s;
-}
-
-/* Copies what a value points to. The bytes of the value itself have already been copied. */
-static void own(dol_Context *ctx, const dol_Type *t, void *value);
+/* Copies what the parts of a value point to. Its own bytes have already been copied. */
+static void own(dol_Context *ctx, const dol_Field *f, uint32_t count, char *value);
 
 void dol_own_item(dol_Context *ctx, const dol_Type *t, void *item)
 {
-    bool map = t->kind == DOL_KIND_MAP;
-    if (map)
-        own(ctx, t->key, item);
-    own(ctx, t->elem, (char *)item + (map ? t->offset : 0));
+    dol_Parts p;
+    const dol_Field *f = dol_item_parts(t, &p);
+    own(ctx, f, p.count, item);
 }
 
 /* Whether a copy may share the list. Stored nodes that have several owners never change. */
@@ -207,7 +149,7 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
-static void own_list(dol_Context *ctx, const dol_Type *t, void *value)
+static DOL_APART void own_list(dol_Context *ctx, const dol_Type *t, void *value)
 {
     dol_List from = dol_list_load(value), to;
     size_t step = dol_step(t);
@@ -221,12 +163,11 @@ static void own_list(dol_Context *ctx, const dol_Type *t, void *value)
     }
     dol_list_of(ctx, &to, from.data, from.len, step);
     dol_list_store(value, to);
-    bool points = (t->elem->flags | (t->key ? t->key->flags : 0)) & DOL_POINTS;
-    for (uint32_t i = 0; points && i < to.len; i++)
+    for (uint32_t i = 0; i < to.len && dol_items_point(t); i++)
         dol_own_item(ctx, t, dol_at(to.data, i, step));
 }
 
-static void own_fun(dol_Context *ctx, void *value)
+static DOL_APART void own_fun(dol_Context *ctx, void *value)
 {
     dol_Fun f = READ(dol_Fun, value);
     if (!f.code || !f.code->env)
@@ -237,29 +178,39 @@ static void own_fun(dol_Context *ctx, void *value)
     memcpy(value, &f, sizeof f);
 }
 
-static void own(dol_Context *ctx, const dol_Type *t, void *value)
+static void own(dol_Context *ctx, const dol_Field *f, uint32_t count, char *value)
 {
-    if (!(t->flags & DOL_POINTS))
-        return;
-    if (t->kind == DOL_KIND_STRING) {
-        dol_String s = copy_string(ctx, READ(dol_String, value));
-        memcpy(value, &s, sizeof s);
-    } else if (t->kind == DOL_KIND_LIST || t->kind == DOL_KIND_SET || t->kind == DOL_KIND_MAP) {
-        own_list(ctx, t, value);
-    } else if (t->kind == DOL_KIND_FUN) {
-        own_fun(ctx, value);
-    } else {
-        dol_Parts p;
-        const dol_Field *f = dol_parts(t, value, &p);
-        for (uint32_t i = 0; i < p.count; i++)
-            own(ctx, f[i].type, (char *)value + f[i].offset);
+    for (; count; count--, f++) {
+        if (!(f->type->flags & DOL_POINTS))
+            continue;
+        const dol_Type *t = dol_unwrap(f->type);
+        char *part = value + f->offset;
+        if (t->kind == DOL_KIND_STRING) {
+            dol_String *s = (dol_String *)(void *)part;
+            if (s->len)
+                s->data = dol_move_bytes(dol_alloc(ctx, s->len), s->data, s->len);
+        } else if (dol_has_items(t)) {
+            if (dol_list_load(part).len)
+                own_list(ctx, t, part);
+            else
+                dol_list_store(part, (dol_List){NULL, 0, 0});
+        } else if (t->kind == DOL_KIND_FUN) {
+            own_fun(ctx, part);
+        } else {
+            dol_Parts p;
+            const dol_Field *parts = dol_parts(t, part, &p);
+            if (p.count)
+                own(ctx, parts, p.count, part);
+        }
     }
 }
 
 void dol_copy(dol_Context *ctx, const dol_Type *type, const void *from, void *to)
 {
+    dol_Parts p;
     memmove(to, from, type->size);
-    own(ctx, type, to);
+    const dol_Field *f = dol_is_record(type) ? dol_parts(type, to, &p) : dol_whole(type, &p);
+    own(ctx, f, p.count, to);
 }
 
 /* ---- hash: FNV-1a over the canonical bytes ---- */

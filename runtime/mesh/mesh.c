@@ -336,25 +336,31 @@ bool mesh_objects(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String en
     return dol_call(node->core->ctx, NULL, judge_entry, &input) && input.number;
 }
 
+/* An entry of the log between the two calls that it takes. It refers to results of the first. */
+typedef struct Applied {
+    mesh_wire_Batch batch;
+    dol_List_mesh_books_Reply replies;
+} Applied;
+
 static void take_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_wire_Batch batch;
-    dol_unpack(ctx, &mesh_wire_Batch_type, in->bytes, &batch);
-    *(mesh_node_Applied *)in->out =
-        mesh_node_Node_committed(ctx, dol_state(ctx), in->number, &batch);
+    Applied *entry = in->out;
+    dol_unpack(ctx, &mesh_wire_Batch_type, in->bytes, &entry->batch);
+    entry->replies = mesh_node_Node_committed(ctx, dol_state(ctx), in->number, &entry->batch);
 }
 
 static void follow_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_node_Node_follow(ctx, dol_state(ctx), in->out);
+    const Applied *entry = in->out;
+    mesh_node_Node_follow(ctx, dol_state(ctx), &entry->batch, entry->replies);
     tell_wake(ctx, in->node);
 }
 
 bool mesh_committed(mesh_Node *node, uint64_t now, uint64_t index, dol_String entry)
 {
-    mesh_node_Applied applied; /* it refers to results of the first call */
+    Applied applied;
     Input input = {.number = index, .bytes = entry, .out = &applied};
     /* What a node does after it has applied an entry depends on what others have told it. If that
        fails, its books must still be the same as those of all other voters. */

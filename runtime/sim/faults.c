@@ -19,12 +19,6 @@ static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_Fau
     return node->faults[kind] ? &world->faults[node->faults[kind]] : NULL;
 }
 
-sim_Fault *sim_suffers(sim_World *world, sim_FaultKind kind, const sim_Node *a, const sim_Node *b)
-{
-    sim_Fault *fault = fault_at(world, a, kind);
-    return fault ? fault : fault_at(world, b, kind);
-}
-
 /* ---- beginning and end ---- */
 
 /* Tells a node the free resources of its machine, which depend on its faults. */

@@ -21,25 +21,33 @@ typedef enum sim_Kind {
 
 typedef struct sim_Event {
     sim_Time at;
-    uint64_t order; /* of two events at the same time, the one with the lower number comes first */
     sim_Kind kind;
     uint32_t node; /* or the index of a region */
     uint32_t from;
     uint64_t life; /* the node's `lives`; the event is void after a restart */
     bool late;     /* a slow machine has already delayed it */
     bool damaged;  /* the signature is invalid */
-    unsigned char *data; /* the bytes of a frame or message */
+    unsigned char *data; /* the bytes of a frame or message, from sim_keep_bytes; or NULL */
     size_t len;
 } sim_Event;
 
+/* The events that have not happened yet. Those of one time happen in the order in which they were
+   added. All zeros is an empty queue. */
 typedef struct sim_Events {
-    sim_Event *heap;
+    struct sim_Ticket *heap; /* behind the first `len`, the tickets of free slots */
+    sim_Event *slots;
     size_t len, cap;
-    uint64_t order;
+    uint64_t added;
+    void *spare; /* a list of free blocks for bytes */
 } sim_Events;
 
 void sim_add(sim_Events *events, sim_Event event);
-sim_Event sim_take(sim_Events *events);
+/* Takes the earliest event. Returns false if there is none up to the time `until`. */
+bool sim_take(sim_Events *events, sim_Time until, sim_Event *event);
+/* Copies bytes for an event. sim_drop_bytes frees them after it has happened. */
+unsigned char *sim_keep_bytes(sim_Events *events, dol_String bytes);
+void sim_drop_bytes(sim_Events *events, const sim_Event *event);
+void sim_events_free(sim_Events *events);
 
 /* The implementation of the log of each region: by a consensus group, or by a single writer. */
 typedef struct sim_Keeper {
@@ -120,7 +128,13 @@ struct sim_World {
 };
 
 /* Returns a fault of this kind that affects one of two nodes, or NULL. */
-sim_Fault *sim_suffers(sim_World *world, sim_FaultKind kind, const sim_Node *a, const sim_Node *b);
+static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind, const sim_Node *a,
+                                     const sim_Node *b)
+{
+    if (!(a->faults[kind] | b->faults[kind]))
+        return NULL;
+    return &world->faults[a->faults[kind] ? a->faults[kind] : b->faults[kind]];
+}
 void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message);
 void *sim_scarce_memory(void *world, size_t size);
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
@@ -129,6 +143,8 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
+/* Tells different bytes apart. It depends on the byte order of the machine. */
+uint64_t sim_checksum(dol_String bytes);
 /* A node has read an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
 /* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */

@@ -1,8 +1,6 @@
 /* How frames travel: they can be delayed, lost, damaged or duplicated. */
 #include "sim/inner.h"
 
-#include <stdlib.h>
-
 #define MILLION 1000000u
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
@@ -80,8 +78,7 @@ static void deliver(sim_World *world, sim_Kind kind, const sim_Node *from, const
 {
     sim_Fault *corrupt = sim_suffers(world, KIND(CorruptMessages), from, to);
     bool damaged = corrupt && happens(world, corrupt->strength);
-    unsigned char *data = sim_resize(NULL, bytes.len);
-    memcpy(data, bytes.data, bytes.len);
+    unsigned char *data = sim_keep_bytes(&world->events, bytes);
     if (damaged)
         corrupt->effects++;
     sim_add(&world->events, (sim_Event){.at = world->now + sim_travel(world, from, to),

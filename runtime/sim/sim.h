@@ -66,6 +66,7 @@ typedef struct sim_Node {
     uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
     sim_Time paused_until; /* it does not react to events before then */
     sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
+    uint64_t wanted;       /* what mesh_wake has returned last */
     int64_t skew, drift;   /* error of its clock in ms, and of its speed in parts per million */
     uint64_t lives;        /* how often it has been started */
     sim_Time served;       /* when it last bought or sold something */

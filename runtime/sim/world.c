@@ -99,10 +99,23 @@ static void see_to_region(sim_World *world, sim_Node *node)
     world->records[node->index].region.value = id;
 }
 
+uint64_t sim_checksum(dol_String bytes)
+{
+    uint64_t sum = bytes.len, word = 0;
+    size_t i = 0;
+    for (; bytes.len - i >= sizeof word; i += sizeof word) {
+        memcpy(&word, bytes.data + i, sizeof word);
+        sum = (sum ^ sum >> 29 ^ word) * UINT64_C(0x9e3779b97f4a7c15);
+    }
+    for (; i < bytes.len; i++)
+        sum = (sum ^ (unsigned char)bytes.data[i]) * UINT64_C(0x9e3779b97f4a7c15);
+    return sum;
+}
+
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry)
 {
     sim_Log *log = &world->logs[region];
-    uint64_t hash = dol_hash(&dol_String_type, &entry) | 1; /* 0 means unread */
+    uint64_t hash = sim_checksum(entry) | 1; /* 0 means unread */
     if (index >= log->len) {
         uint64_t len = index * 2 + 64;
         uint64_t *hashes = sim_alloc(len, sizeof *hashes);
@@ -120,8 +133,9 @@ void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entr
 static void see_to_wake(sim_World *world, sim_Node *node)
 {
     uint64_t wake = mesh_wake(node->mesh);
-    if (wake == UINT64_MAX)
+    if (wake == UINT64_MAX || (wake == node->wanted && node->wake != SIM_NEVER))
         return;
+    node->wanted = wake;
     sim_Time at = moment_of(node, wake);
     if (at < world->now)
         at = world->now;
@@ -205,8 +219,7 @@ static void happen(sim_World *world, const sim_Event *event)
 
 void sim_run(sim_World *world, sim_Time until)
 {
-    while (world->events.len && world->events.heap[0].at <= until) {
-        sim_Event event = sim_take(&world->events);
+    for (sim_Event event; sim_take(&world->events, until, &event);) {
         world->now = event.at;
         const sim_Node *node = event.kind == SIM_REVIEW ? NULL : &world->nodes[event.node];
         if (node && node->paused_until > world->now) {
@@ -223,7 +236,7 @@ void sim_run(sim_World *world, sim_Time until)
             continue;
         }
         happen(world, &event);
-        free(event.data);
+        sim_drop_bytes(&world->events, &event);
     }
     world->now = until;
 }
@@ -414,9 +427,7 @@ void sim_free(sim_World *world)
 {
     if (!world)
         return;
-    while (world->events.len)
-        free(sim_take(&world->events).data);
-    free(world->events.heap);
+    sim_events_free(&world->events);
     free(world->deals);
     free(world->faults);
     for (uint32_t i = 0; i < world->region_count; i++)
@@ -463,7 +474,10 @@ sim_Node *sim_find(sim_World *world, dol_String name)
     if (index >= world->count)
         return NULL;
     sim_Node *node = &world->nodes[index];
-    return strlen(node->name) == name.len && !memcmp(node->name, name.data, name.len) ? node : NULL;
+    bool same = name.len < sizeof node->name && !node->name[name.len];
+    for (size_t i = 0; i < name.len && same; i++)
+        same = node->name[i] == name.data[i];
+    return same ? node : NULL;
 }
 
 uint32_t sim_regions(const sim_World *world) { return world->region_count; }

@@ -203,13 +203,12 @@ static void describe(const World *w, const Operator *o)
         if (!w->machines[i].member)
             continue;
         consensus_status(w->machines[i].member, &s);
-        printf("  %llu: %s in term %llu, follows %llu, committed %llu, applied %llu, "
-               "silence %llu%s",
+        printf("  %llu: %s in term %llu, follows %llu, committed %llu, applied %llu%s",
                (unsigned long long)w->machines[i].id,
                s.role == CONSENSUS_LEADER ? "leader" : s.role ? "candidate" : "follower",
                (unsigned long long)s.term, (unsigned long long)s.leader,
                (unsigned long long)s.committed, (unsigned long long)s.applied,
-               (unsigned long long)s.silence, s.idle ? ", idle" : "");
+               s.idle ? ", idle" : "");
         print_ids("; voters ", s.voters, s.voter_count);
         print_ids("; old voters ", s.old_voters, s.old_voter_count);
         print_ids("; learners ", s.learners, s.learner_count);

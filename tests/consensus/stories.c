@@ -107,25 +107,19 @@ static void busy_hand_over(World *w)
     world_end(w);
 }
 
-/* If two of three voters fail, the leader notices it within a second. */
+/* If two of three voters fail, the leader resigns within three seconds. */
 static void silence(World *w)
 {
     world_begin(w, 3);
     found(w, 3);
     world_run(w, w->now + 5000);
     unsigned leader = world_leader(w);
-    check(status_of(w, leader).silence < 6, "a leader hears its followers");
     world_crash(w, leader % 3 + 1);
-    world_run(w, w->now + 1000);
-    check(world_leader(w) == leader && status_of(w, leader).silence < 6,
-          "two voters of three are enough");
+    world_run(w, w->now + 3000);
+    check(world_command(w, leader) == CONSENSUS_OK, "two voters of three are enough");
     world_crash(w, (leader + 1) % 3 + 1);
-    world_run(w, w->now + 1000);
-    check(status_of(w, leader).silence >= 6, "a leader without followers notices the silence");
-    world_run(w, w->now + 2000);
+    world_run(w, w->now + 3000);
     check(world_command(w, leader) == CONSENSUS_NO_LEADER, "a leader without followers resigns");
-    world_run(w, w->now + 60000);
-    check(status_of(w, leader).silence > 600, "a lonely voter counts the time without a leader");
     world_end(w);
 }
 

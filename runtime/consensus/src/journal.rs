@@ -131,43 +131,41 @@ fn confirmed_later(bytes: &[u8], write: u64) -> bool {
     })
 }
 
-// --- writing
+// --- writing: `out` is empty before
 
 /// Begins a record with the number of its write and that of the last write confirmed before it.
-fn begin(kind: u8, write: u64, confirmed: u64, hard: &HardState) -> Vec<u8> {
-    let mut out = vec![0; HEADER];
+fn begin(out: &mut Vec<u8>, kind: u8, write: u64, confirmed: u64, hard: &HardState) {
+    out.extend_from_slice(&[0; HEADER]);
     out.push(kind);
     for number in [write, confirmed, hard.term, hard.vote, hard.commit] {
-        put_number(&mut out, number);
+        put_number(out, number);
     }
-    out
 }
 
-fn end(mut out: Vec<u8>) -> Vec<u8> {
+fn end(out: &mut [u8]) {
     let crc = checksum(&out[HEADER..]);
     let length = (out.len() - HEADER) as u32;
     out[..4].copy_from_slice(&length.to_le_bytes());
     out[4..HEADER].copy_from_slice(&crc.to_le_bytes());
-    out
 }
 
-pub fn image(store: &Store, group: u64, id: u64, write: u64) -> Vec<u8> {
-    let mut out = begin(IMAGE, write, 0, &store.hard);
+pub fn image(out: &mut Vec<u8>, store: &Store, group: u64, id: u64, write: u64) {
+    begin(out, IMAGE, write, 0, &store.hard);
     let (index, term) = store.before();
     for number in [group, id, index, term] {
-        put_number(&mut out, number);
+        put_number(out, number);
     }
-    put_snapshot(&mut out, store.snapshot());
-    put_number(&mut out, store.entries().len() as u64);
-    store.entries().iter().for_each(|entry| put_entry(&mut out, entry));
-    end(out)
+    put_snapshot(out, store.snapshot());
+    put_number(out, store.entries().len() as u64);
+    store.entries().iter().for_each(|entry| put_entry(out, entry));
+    end(out);
 }
 
-pub fn addition(hard: &HardState, entries: &[Entry], write: u64, confirmed: u64) -> Vec<u8> {
-    let mut out = begin(ENTRIES, write, confirmed, hard);
-    put_number(&mut out, entries.first().map_or(0, |entry| entry.index));
-    put_entries(&mut out, entries);
-    end(out)
+pub fn addition(out: &mut Vec<u8>, hard: &HardState, entries: &[Entry], write: u64, confirmed: u64) {
+    begin(out, ENTRIES, write, confirmed, hard);
+    put_number(out, entries.first().map_or(0, |entry| entry.index));
+    put_entries(out, entries);
+    end(out);
 }
 
 // --- reading

@@ -80,7 +80,6 @@ pub struct CStatus {
     role: i32,
     leader: u64,
     term: u64,
-    silence: u64,
     idle: bool,
     committed: u64,
     applied: u64,
@@ -244,20 +243,20 @@ pub unsafe extern "C" fn consensus_free(member: *mut Consensus) {
     }
 }
 
+/// Calls a member, unless it has panicked before. After a panic, its state cannot be trusted.
+fn guarded<T>(broken: &mut bool, otherwise: T, call: impl FnOnce() -> T) -> T {
+    if *broken {
+        return otherwise;
+    }
+    catch_unwind(AssertUnwindSafe(call)).unwrap_or_else(|_| {
+        *broken = true;
+        otherwise
+    })
+}
+
 impl Consensus {
-    /// Calls the member, unless it has panicked before. After a panic, its state cannot be trusted.
     fn call<T>(&mut self, otherwise: T, call: impl FnOnce(&mut Member) -> T) -> T {
-        if self.broken {
-            return otherwise;
-        }
-        let member = &mut self.member;
-        match catch_unwind(AssertUnwindSafe(|| call(member))) {
-            Ok(answer) => answer,
-            Err(_) => {
-                self.broken = true;
-                otherwise
-            }
-        }
+        guarded(&mut self.broken, otherwise, || call(&mut self.member))
     }
 }
 
@@ -313,15 +312,15 @@ pub unsafe extern "C" fn consensus_suspect(member: *mut Consensus, id: u64) {
 #[no_mangle]
 pub unsafe extern "C" fn consensus_work(member: *mut Consensus) -> *const CWork {
     let this = &mut *member;
-    let Some(work) = this.call(None, Member::work) else {
+    let work = &mut this.work;
+    if !guarded(&mut this.broken, false, || this.member.work(work)) {
         return null();
-    };
-    this.work = work;
-    let work = &this.work;
+    }
     this.messages.clear();
-    this.messages.extend(
-        work.messages.iter().map(|(to, bytes)| CMessage { to: *to, bytes: CBytes::of(bytes) }),
-    );
+    this.messages.extend(work.messages.iter().map(|(to, place)| CMessage {
+        to: *to,
+        bytes: CBytes::of(&work.encoded[place.clone()]),
+    }));
     this.committed.clear();
     this.committed.extend(work.committed.iter().map(|entry| CCommand {
         place: CPlace { index: entry.index, term: entry.term },
@@ -391,7 +390,6 @@ pub unsafe extern "C" fn consensus_status(member: *const Consensus, status: *mut
         },
         leader: raft.leader_id,
         term: raft.term,
-        silence: member.silence(),
         idle: member.asleep(),
         committed: raft.raft_log.committed,
         applied: member.applied,

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot, SnapshotMetadata};
 use raft::{Config, ProgressState, Raft, RawNode, SnapshotStatus, StateRole, Storage};
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// The reasons why something was not done. The numbers are those of ConsensusAnswer.
@@ -38,15 +39,32 @@ pub struct Options {
     pub accepts: Option<Rc<dyn Fn(&[u8], u64) -> bool>>,
 }
 
-/// The work that the driver must do; see ConsensusWork.
+/// The work that the driver must do; see ConsensusWork. Each round uses the same memory again.
 #[derive(Default)]
 pub struct Work {
-    pub messages: Vec<(u64, Vec<u8>)>,
+    /// The receiver of each message, and its place in `encoded`.
+    pub messages: Vec<(u64, Range<usize>)>,
+    pub encoded: Vec<u8>,
     pub books: Option<Bytes>,
     pub committed: Vec<Entry>,
     pub write: u64,
     pub replace: bool,
     pub log: Vec<u8>,
+}
+
+impl Work {
+    fn clear(&mut self) {
+        const USUAL: usize = 1 << 10; // bytes. Snapshots are larger, and their memory is not kept
+        for bytes in [&mut self.encoded, &mut self.log] {
+            bytes.clear();
+            if bytes.capacity() > USUAL {
+                *bytes = Vec::new();
+            }
+        }
+        self.messages.clear();
+        self.committed.clear();
+        (self.books, self.write, self.replace) = (None, 0, false);
+    }
 }
 
 /// The greatest number of bytes of commands that are not committed yet.
@@ -69,7 +87,6 @@ pub struct Member {
     resting: bool,      // all members have the whole log, and messages tell them to sleep
     sleepers: Vec<u64>, // the members that have answered that they sleep
     woken: u64,
-    led: u64,                             // when this member last heard a leader or was one
     heard: BTreeMap<u64, u64>,            // when each member was last heard, in this term
     snapshots: BTreeMap<u64, (u64, u32)>, // when each member was last sent one, and how often
     elections: u64,
@@ -155,7 +172,6 @@ impl Member {
             resting: false,
             sleepers: Vec::new(),
             woken: 0,
-            led: 0,
             heard: BTreeMap::new(),
             snapshots: BTreeMap::new(),
             elections: 0,
@@ -197,7 +213,6 @@ impl Member {
         raft.set_randomized_election_timeout(timeout as usize);
         let is = (raft.term, raft.state);
         if self.was != is {
-            self.led = if self.was.1 == StateRole::Leader { self.now } else { self.led };
             self.was = is;
             self.wake();
             self.woken = self.now;
@@ -222,7 +237,7 @@ impl Member {
         self.sleepers.clear();
         if self.asleep {
             self.passed = 0;
-            (self.woken, self.led) = (self.now, self.now);
+            self.woken = self.now;
         }
         std::mem::take(&mut self.asleep)
     }
@@ -332,30 +347,6 @@ impl Member {
         }
     }
 
-    /// Returns the ticks since this leader last heard a majority of both kinds of voters or, for
-    /// other members, since the leader was last heard. Only the time since the group woke up
-    /// counts.
-    pub fn silence(&self) -> u64 {
-        if self.asleep {
-            return 0;
-        }
-        let majority = |voters: &Vec<u64>| {
-            let mut times = [self.now; 2 * MAX_MEMBERS];
-            for (time, id) in times.iter_mut().zip(voters) {
-                *time = self.last_heard(*id);
-            }
-            times[..voters.len()].sort_unstable();
-            times[(voters.len().max(1) - 1) / 2]
-        };
-        let group = self.group();
-        let when = if self.leads() {
-            majority(&group.voters).min(majority(&group.old_voters))
-        } else {
-            self.led
-        };
-        self.now - when
-    }
-
     /// Tells whether a member was heard recently. Call this before `wake`, because after it only
     /// the answer to a new heartbeat can show this.
     pub fn answers(&self, id: u64) -> bool {
@@ -393,8 +384,8 @@ impl Member {
     /// Tells whether the driver accepts all commands that a leader adds to the log. What is already
     /// committed is not up to this member.
     fn acceptable(&mut self, message: &Message) -> bool {
-        let Some(accepts) = self.options.accepts.clone() else { return true };
-        let log = &self.raft().raft_log;
+        let Some(accepts) = &self.options.accepts else { return true };
+        let log = &self.node.raft.raft_log;
         let is_new = |entry: &&Entry| {
             entry.entry_type == EntryType::EntryNormal
                 && !entry.data.is_empty()
@@ -452,7 +443,6 @@ impl Member {
         self.settle();
         if self.raft().term == term && (self.leads() || self.raft().leader_id == from) {
             self.heard.insert(from, self.now);
-            self.led = self.now;
             let raft = self.raft();
             let done = raft.raft_log.committed == raft.raft_log.last_index();
             if idle && heartbeat && !self.leads() && done && self.options.idle_factor > 1 {
@@ -527,29 +517,39 @@ impl Member {
 
     // --- work for the driver
 
-    pub fn work(&mut self) -> Option<Work> {
-        while self.node.has_ready() || !self.free.is_empty() || self.rewrite || self.restore {
-            if !self.node.has_ready() && !self.rewrite && !self.restore {
-                // The disk has finished, so only the messages that waited for it are left.
-                let messages = std::mem::take(&mut self.free);
-                return Some(Work { messages: self.encode(messages), ..Work::default() });
-            }
+    /// Finds the next work. Returns false if there is none.
+    pub fn work(&mut self, work: &mut Work) -> bool {
+        while self.rewrite || self.restore || self.node.has_ready() {
             let applied = self.applied;
-            let work = self.round();
+            work.clear();
+            self.round(work);
             let news = self.applied > applied || work.books.is_some();
             if news || work.write > 0 || !work.messages.is_empty() {
-                return Some(work);
+                return true;
             }
         }
-        None
+        if self.free.is_empty() {
+            return false;
+        }
+        // The disk has finished, so only the messages that waited for it are left.
+        work.clear();
+        self.encode(work);
+        true
     }
 
-    fn round(&mut self) -> Work {
-        let mut work = Work::default();
+    /// Adds messages to those that may be sent now.
+    fn release(&mut self, mut messages: Vec<Message>) {
+        if self.free.is_empty() {
+            self.free = messages; // they are large, so this saves much copying
+        } else {
+            self.free.append(&mut messages);
+        }
+    }
+
+    fn round(&mut self, work: &mut Work) {
         let mut ready = self.node.ready();
         self.round = ready.number();
-        let mut messages = std::mem::take(&mut self.free);
-        messages.extend(ready.take_messages());
+        self.release(ready.take_messages());
         let late = ready.take_persisted_messages();
         let store = self.node.mut_store();
         if !ready.snapshot().is_empty() {
@@ -568,13 +568,13 @@ impl Member {
         self.node.mut_store().hard = hard;
 
         if must_store {
-            self.store_round(&mut work, &entries);
+            self.store_round(work, &entries);
             self.change = if change { self.write } else { self.change };
         } else if self.confirmed == self.write {
             self.node.on_persist_ready(self.round);
         }
         if self.confirmed == self.write {
-            messages.extend(late);
+            self.release(late);
         } else if !late.is_empty() {
             self.waiting.push_back((self.write, late));
         }
@@ -586,8 +586,7 @@ impl Member {
         self.apply(&work.committed);
         work.committed
             .retain(|entry| entry.entry_type == EntryType::EntryNormal && !entry.data.is_empty());
-        work.messages = self.encode(messages);
-        work
+        self.encode(work);
     }
 
     /// Tells whether a change of members is newly committed, which must be stored. The engine does
@@ -609,29 +608,28 @@ impl Member {
         work.write = self.write;
         work.replace = std::mem::take(&mut self.rewrite);
         let (store, options) = (self.node.store(), &self.options);
-        work.log = if work.replace {
-            journal::image(store, options.group, options.id, self.write)
+        if work.replace {
+            journal::image(&mut work.log, store, options.group, options.id, self.write);
         } else {
-            journal::addition(&store.hard, entries, self.write, self.confirmed)
-        };
+            journal::addition(&mut work.log, &store.hard, entries, self.write, self.confirmed);
+        }
     }
 
-    /// Encodes messages in the order of their receivers, because the engine's order is not always
-    /// the same.
-    fn encode(&mut self, mut messages: Vec<Message>) -> Vec<(u64, Vec<u8>)> {
-        messages.sort_by_key(|message| message.to);
+    /// Encodes the messages that may be sent. They are in the order of their receivers, because the
+    /// engine's order is not always the same.
+    fn encode(&mut self, work: &mut Work) {
         let idle = self.asleep || self.resting;
-        let mut encoded = Vec::with_capacity(messages.len());
-        for message in messages {
+        for message in &self.free {
             if message.msg_type == MessageType::MsgSnapshot {
                 let sent = self.snapshots.entry(message.to).or_default();
                 *sent = (self.now, sent.1 + 1);
             }
-            let mut bytes = Vec::with_capacity(32);
-            put_message(&mut bytes, self.options.group, &message, idle);
-            encoded.push((message.to, bytes));
+            let from = work.encoded.len();
+            put_message(&mut work.encoded, self.options.group, message, idle);
+            work.messages.push((message.to, from..work.encoded.len()));
         }
-        encoded
+        work.messages.sort_by_key(|message| message.0);
+        self.free = Vec::new();
     }
 
     fn apply(&mut self, committed: &[Entry]) {
@@ -685,8 +683,8 @@ impl Member {
         // Rounds after the last write had nothing to store, so they are confirmed with it.
         self.node.on_persist_ready(if write == self.write { self.round } else { write });
         while self.waiting.front().is_some_and(|(until, _)| *until <= write) {
-            self.free
-                .extend(self.waiting.pop_front().into_iter().flat_map(|(_, messages)| messages));
+            let (_, messages) = self.waiting.pop_front().expect("there is one");
+            self.release(messages);
         }
         self.catch_up();
         self.settle();
