@@ -179,6 +179,9 @@ void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
 /* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address
    of its item. If it is missing, returns -1 - i, where i is the index at which to insert it. */
 int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void **item);
+/* Does the same for a key of the type `key` that is not prepared. */
+int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
+                       const void **item);
 
 /* ---- changes of stored trees in place (edit.c) ---- */
 

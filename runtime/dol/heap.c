@@ -199,7 +199,8 @@ static DOL_APART void *take_slowly(dol_Heap *heap, size_t size)
 void *dol_heap_take(dol_Heap *heap, size_t size)
 {
     size_t room;
-    if (size <= MOST_IN_SLAB && size <= DOL_EVEN_BLOCKS && heap->waiting[dol_size_class(size, &room)])
+    bool small = size <= MOST_IN_SLAB && size <= DOL_EVEN_BLOCKS;
+    if (small && heap->waiting[dol_size_class(size, &room)])
         return take_block(heap, dol_size_class(size, &room));
     return take_slowly(heap, size);
 }

@@ -1,15 +1,6 @@
 /* Maps and sets. They are lists or trees in the order of their keys (search.c). */
 #include "dol_tree.h"
 
-/* Returns the same as dol_search. */
-static int64_t search(const dol_Type *key, dol_List l, size_t step, const void *wanted,
-                      const void **item)
-{
-    Sought sought;
-    dol_seek(key, wanted, &sought);
-    return dol_search(&sought, l, step, item);
-}
-
 /* ---- cache of recently sought keys ----
 
    Programs look up the same few keys again and again. An item keeps its index until an item is
@@ -151,11 +142,10 @@ static int64_t search_anew(FindList *known, const dol_Type *key, dol_List l, siz
 static DOL_APART int64_t look_closely(dol_Context *ctx, FindList *known, const dol_Type *key,
                                       const void *list, size_t step, const void *wanted)
 {
-    enum { FEW = 8 }; /* up to this length, a search is as fast as the cache */
     dol_List l = dol_list_load(list);
     const void *item;
-    if (!known && (l.len <= FEW || !is_ours(ctx, l)))
-        return search(key, l, step, wanted, &item);
+    if (!known && !is_ours(ctx, l))
+        return dol_search_for(key, wanted, l, step, &item);
     if (!known)
         known = add_list(&ctx->inner->finds, l.data);
     for (Find *at = known->at, *end = at + known->count; at != end; at++) {
@@ -173,9 +163,13 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, FindList *known, const d
 static inline int64_t look_up(dol_Context *ctx, const dol_Type *key, const void *list, size_t step,
                               const void *wanted)
 {
+    enum { FEW = 8 }; /* up to this length, a search is as fast as the cache */
     dol_List l = dol_list_load(list);
+    const void *item;
     if (l.len == 0)
         return -1;
+    if (l.cap != DOL_TREE && (l.len <= FEW || key->size == sizeof(uint64_t)))
+        return dol_search_for(key, wanted, l, step, &item);
     FindList *known = l.cap ? finds_of(&ctx->inner->finds, l.data) : NULL;
     if (known)
         for (const Find *at = known->at, *end = at + known->count; at != end; at++)
@@ -305,7 +299,7 @@ bool dol_set_subset(const dol_Type *set, const void *a, const void *b)
     const void *item;
     bool all = true;
     for (uint32_t i = 0; i < l.len && all; i++)
-        all = search(set->elem, of, size, dol_walk(&run, l, i, size), &item) >= 0;
+        all = dol_search_for(set->elem, dol_walk(&run, l, i, size), of, size, &item) >= 0;
     return all;
 }
 
@@ -314,7 +308,7 @@ bool dol_set_subset(const dol_Type *set, const void *a, const void *b)
 const void *dol_map_get(const dol_Type *map, const void *m, const void *key)
 {
     const void *entry;
-    bool found = search(map->key, dol_list_load(m), map->entry, key, &entry) >= 0;
+    bool found = dol_search_for(map->key, key, dol_list_load(m), map->entry, &entry) >= 0;
     return found ? (const char *)entry + map->offset : NULL;
 }
 

@@ -205,13 +205,13 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 
 /* ---- items ---- */
 
-/* The same as search_items for keys that are only a number. It has no jumps that depend on them. */
-static inline int64_t search_numbers(const Sought *wanted, const char *items, uint32_t count,
-                                     size_t step)
+/* The same as search_items for keys that are only a number, the first of which is at `key`. It has
+   no jumps that depend on them. */
+static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char *key,
+                                     uint32_t count, size_t step)
 {
-    uint64_t flip = wanted->flip, number = wanted->number ^ flip;
-    const char *key = items + wanted->at;
     size_t at = 0; /* the index of `key`; computing the address from it would delay each step */
+    number ^= flip;
     for (size_t left = count; left > 1; left -= left / 2) {
         size_t half = left / 2;
         const char *middle = key + half * step;
@@ -228,7 +228,7 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
                                    size_t step)
 {
     if (wanted->kind == SOUGHT_NUMBER && wanted->tag_at == UINT32_MAX && !wanted->more)
-        return search_numbers(wanted, items, count, step);
+        return search_numbers(wanted->number, wanted->flip, items + wanted->at, count, step);
     uint32_t lo = 0, hi = count;
     while (lo < hi) {
         uint32_t mid = lo + (hi - lo) / 2;
@@ -308,4 +308,24 @@ int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void 
         return at - from;
     *item = dol_at(list.data, (uint64_t)at, step);
     return at + from;
+}
+
+/* Most short maps have keys that begin with a UInt64, which need not be prepared. */
+int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
+                       const void **item)
+{
+    const dol_Type *first = key;
+    while (dol_is_record(first) && first->count && first->fields->offset == 0)
+        first = first->fields->type;
+    if (first->kind == DOL_KIND_U64 && list.cap != DOL_TREE && list.len) {
+        int64_t at = search_numbers(dol_word_at(wanted), 0, list.data, list.len, step);
+        if (at < 0)
+            return at;
+        *item = dol_at(list.data, (uint64_t)at, step);
+        if (dol_same_bytes(*item, wanted, key->size))
+            return at;
+    }
+    Sought sought;
+    dol_seek(key, wanted, &sought);
+    return dol_search(&sought, list, step, item);
 }

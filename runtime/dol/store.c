@@ -252,7 +252,8 @@ static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
         Head *h = dol_block_in_heap(s->ctx, l.len > DOL_TREE ? l.len : DOL_TREE + 1, step);
         h->count = l.len;
         h->before = UNTOLD;
-        dol_list_store(place, (dol_List){memcpy(dol_items(h), l.data, l.len * step), l.len, h->room});
+        memcpy(dol_items(h), l.data, l.len * step);
+        dol_list_store(place, (dol_List){dol_items(h), l.len, h->room});
     }
     keep_node(s, t, dol_head(dol_list_load(place).data));
 }

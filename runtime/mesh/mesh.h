@@ -17,7 +17,7 @@ enum {
        streams contain it, and a node takes nothing of another version. Raise it whenever a stored
        or sent type changes, and whenever the rules change by which the books follow from their log:
        tests/node/format.c and tests/enr/rules.dol notice that. */
-    MESH_FORMAT = 2,
+    MESH_FORMAT = 3,
     /* Bytes of a frame that fits into a datagram. Larger ones go by stream. */
     MESH_FRAME_MAX = 1400,
     MESH_PROOF = 96 /* bytes of a signature with the key that verifies it */

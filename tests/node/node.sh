@@ -71,7 +71,7 @@ enr log verify --config "$scratch/older/enr.toml" >"$scratch/out"
 [ $? = 2 ] && grep -q 'cannot be used at byte 0: another version' "$scratch/out"
 verdict "the log of another version is not called damaged" $?
 timeout 20 enr node --config "$scratch/older/enr.toml" 2>"$scratch/out"
-[ $? = 2 ] && grep -q 'in format 1. This one reads format 2' "$scratch/out" &&
+[ $? = 2 ] && grep -q 'in format 1. This one reads format 3' "$scratch/out" &&
     cksum "$scratch/older/books.log" | cmp -s - "$scratch/before"
 verdict "a node does not start with the books of another version, and keeps them" $?
 for i in 1 2 3; do run "$folder/node$i"; done
