@@ -11,7 +11,8 @@ EXTRA_DIST += tests
 # TESTS='check/x.dol' selects tests; BLESS=1 writes their goldens again; LONG=1 adds the tests that
 # take longest, so that `make check` stays short.
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long)
-test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval $(smith_programs)
+test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
+    $(smith_programs)
 
 check-local: $(test_programs)
 	@$(run_tests) $(if $(TESTS),$(TESTS),$(check_PROGRAMS))
@@ -22,9 +23,10 @@ check-all: $(test_programs)
 	@$(SHELL) $(top_srcdir)/tests/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
-bench_programs = tests/bench/bench_frontend
+bench_programs = tests/bench/bench_frontend tests/bench/evaluated
 EXTRA_PROGRAMS += $(bench_programs)
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
+tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
 bench: dolc $(bench_programs)
 	@for script in $(top_srcdir)/tests/bench/*.sh; do \

@@ -41,6 +41,7 @@ dol_Context *dol_context_new(const dol_Allocator *allocator)
     inner->memory = memory;
     inner->last_change = inner->last_edit = SIZE_MAX;
     inner->region = &inner->temporary;
+    dol_forget_all_finds(inner);
     ctx->inner = inner;
     ctx->serial = ctx->floor = DOL_FIRST_SERIAL;
     ctx->depth_limit = DOL_CALLS_DEEP;

@@ -236,12 +236,13 @@ typedef struct Find {
     uint64_t way;
 } Find;
 typedef struct FindList {
-    uint32_t count, next; /* entries; the one that is replaced next */
+    const void *data; /* of the list, or NULL */
+    Find *end;        /* of the entries */
+    Find *next;       /* the one that is replaced next */
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    const void *lists[FIND_LISTS]; /* the data of each list, or NULL */
-    uint32_t count, next;          /* lists; the one that is replaced next */
+    FindList *end, *next; /* the same for the lists */
     FindList of[FIND_LISTS];
     /* The latest result of dol_tree_difference while laws are checked, because several of them
        often ask for it. `root` is NULL if there is none. */
@@ -324,8 +325,8 @@ struct dol_System {
     dol_Heap heap;           /* where the stored state lies */
     const dol_Type *type;
     void *state;             /* the state after the latest call; its address never changes */
-    Place *places;           /* where the state's own struct has references */
-    uint32_t place_count;
+    Place *places;           /* where the state's own struct has references; the last one has no
+                                type and an `inner` of 1 */
     void *working;           /* the working copy of the running call, or NULL */
     const dol_Inner *inner;  /* of the context that runs the call, if there is one */
     Results results;
@@ -599,12 +600,25 @@ static inline char *dol_walk(dol_Run *run, dol_List list, uint64_t index, size_t
         *run = dol_run(list, index, size);
     return dol_at(run->items, index - run->from, size);
 }
-/* Clears the cached positions of the list at `data`, because its items were added, removed or
-   replaced. */
-void dol_forget_finds(dol_Context *ctx, const void *data);
+/* Returns the cached positions of the list at `data`, or NULL. */
+static inline FindList *dol_finds_of(const dol_Context *ctx, const void *data)
+{
+    Finds *f = &ctx->inner->finds;
+    for (FindList *list = f->of; list != f->end; list++)
+        if (list->data == data)
+            return list;
+    return NULL;
+}
+/* Clears them, because the items of the list were added, removed or replaced. */
+static inline void dol_forget_finds(const dol_Context *ctx, const void *data)
+{
+    FindList *known = dol_finds_of(ctx, data);
+    if (known)
+        known->data = NULL;
+}
 static inline void dol_forget_all_finds(dol_Inner *inner)
 {
-    inner->finds.count = inner->finds.next = 0;
+    inner->finds.end = inner->finds.next = inner->finds.of;
     inner->finds.changed.root = NULL;
 }
 /* Keeps the cached positions of a tree whose items stay in their places, although other nodes hold

@@ -138,42 +138,14 @@ static inline bool dol_fits_leaf(uint64_t count, size_t step)
 /* Allocates a block for a flat list in the memory of the running system. */
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
 void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list);
-void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
+/* Does the same as dol_tree_touch with copies of the nodes that are stored. */
+void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size);
 void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
 void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
 /* Copies the nodes of `list` that could be changed through another list. `type` is its type. */
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
 
 /* ---- keys (search.c) ---- */
-
-/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
-   of each function. */
-static inline uint64_t dol_four_bytes(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    return (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
-}
-static inline uint64_t dol_eight_bytes(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
-           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
-           (uint64_t)b[6] << 8 | b[7];
-}
-/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
-static inline uint64_t dol_start_of_text(dol_String text)
-{
-    const unsigned char *b = (const unsigned char *)text.data;
-    size_t n = text.len;
-    if (n >= 8)
-        return dol_eight_bytes(text.data);
-    if (n >= 4)
-        return dol_four_bytes(text.data) << 32 | dol_four_bytes(text.data + n - 4) << (64 - 8 * n);
-    if (n == 0)
-        return 0;
-    return ((uint64_t)b[0] << 56 | (uint64_t)b[n / 2] << 48 | (uint64_t)b[n - 1] << 40) &
-           ~(UINT64_MAX >> 8 * n);
-}
 
 void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
 /* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address
@@ -192,13 +164,14 @@ static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
     const dol_System *s = dol_running(ctx);
     return s && dol_is_stored(h) && h->system == s && h->edited == s->calls;
 }
+/* Returns the address of an item for changing it, in place if that is possible. */
+void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
 /* These do the same as the functions of tree.c without copying nodes. They return NULL or false if
    that is not possible, and have then changed nothing. `list` gets its new length. */
-void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t size);
 void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
 bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
-/* Records the items from `at` on, before they change, in a leaf that is edited. */
-void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
+/* Records the items from `at` on, before they change, in a leaf that is edited. Returns `at`. */
+void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
 /* Must be called when a copy has replaced the leaf. If the leaf was edited, it gets back the items
    that it had when the call began, so that only the copy refers to what the call has made. */
 void dol_leave_leaf(dol_Context *ctx, Head *leaf);

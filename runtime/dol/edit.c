@@ -6,7 +6,7 @@
    call has changed.
 
    Nodes are never split or merged in place. If that is necessary, or if others share a node, the
-   functions here return NULL or false, and tree.c works on copies of nodes. */
+   functions here leave the change to tree.c, which works on copies of nodes. */
 #include "dol_tree.h"
 
 enum {
@@ -99,7 +99,15 @@ static bool covers(const ItemsChange *r, const char *from, size_t size)
            from + size <= r->change.at + r->change.size;
 }
 
-void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size)
+static DOL_APART void *save_anew(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size,
+                                bool all)
+{
+    record(ctx, root, leaf, all ? dol_items(leaf) : at,
+           all ? leaf->count * dol_step(leaf->type) : size);
+    return at;
+}
+
+void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size)
 {
     uint32_t n = 0;
     for (size_t o = leaf->edits; o != SIZE_MAX; n++) {
@@ -109,14 +117,10 @@ void dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t s
             break;
         }
         if (covers(r, at, size))
-            return;
+            return at;
         o = r->older;
     }
-    if (n >= MANY) {
-        at = dol_items(leaf);
-        size = leaf->count * dol_step(leaf->type);
-    }
-    record(ctx, root, leaf, at, size);
+    return save_anew(ctx, root, leaf, at, size, n >= MANY);
 }
 
 void dol_leave_leaf(dol_Context *ctx, Head *leaf)
@@ -133,17 +137,14 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     }
 }
 
-void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t size)
+/* Edits an item in a leaf that the call has not edited yet, or that the root does not remember. */
+static DOL_APART void *edit_first(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
-    Head *root = dol_head(dol_list_load(list).data), *leaf = (Head *)(uintptr_t)root->leaf;
-    if (!dol_is_stored(root) || root->system != dol_running(ctx))
-        return NULL;
-    if (!leaf || index - root->leaf_from >= leaf->count || leaf->edited != root->system->calls) {
-        leaf = leaf_to_edit(ctx, list, index, size, false);
-        if (!leaf)
-            return NULL;
-        note_way(root);
-    }
+    Head *root = dol_head(dol_list_load(list).data);
+    Head *leaf = leaf_to_edit(ctx, list, index, size, false);
+    if (!leaf)
+        return dol_touch_copy(ctx, list, index, size);
+    note_way(root);
     void *item = dol_at(dol_items(leaf), index - root->leaf_from, size);
     root->edits++;
     if (leaf->edits == SIZE_MAX)
@@ -151,6 +152,18 @@ void *dol_edit_item(dol_Context *ctx, const void *list, uint64_t index, size_t s
     else
         dol_save_items(ctx, root, leaf, item, size);
     return item;
+}
+
+void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
+{
+    Head *root = dol_head(dol_list_load(list).data), *leaf = (Head *)(uintptr_t)root->leaf;
+    if (!dol_is_stored(root) || root->system != dol_running(ctx))
+        return dol_touch_copy(ctx, list, index, size);
+    if (!leaf || index - root->leaf_from >= leaf->count || leaf->edited != root->system->calls)
+        return edit_first(ctx, list, index, size);
+    void *item = dol_at(dol_items(leaf), index - root->leaf_from, size);
+    root->edits++;
+    return dol_save_items(ctx, root, leaf, item, size);
 }
 
 /* Updates the branches above an item that the record inserts or removes, or takes that back. */

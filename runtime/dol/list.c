@@ -65,11 +65,9 @@ static uint64_t at_least_two(uint64_t cap)
     return cap > DOL_TREE ? cap : DOL_TREE + 1;
 }
 
-void *dol_list_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
+static DOL_APART void *touch_block(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     dol_List l = dol_list_load(list);
-    if (l.cap == DOL_TREE)
-        return dol_tree_touch(ctx, list, index, size);
     if (l.cap == 0 || is_stored(&l)) {
         move_to_new_block(ctx, &l, at_least_two(l.len), size);
         dol_list_store(list, l);
@@ -77,6 +75,13 @@ void *dol_list_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
         dol_log(ctx, CHANGE_BYTES, dol_at(l.data, index, size), size, 0);
     }
     return dol_at(l.data, index, size);
+}
+
+void *dol_list_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
+{
+    if (dol_list_load(list).cap == DOL_TREE)
+        return dol_tree_touch(ctx, list, index, size);
+    return touch_block(ctx, list, index, size);
 }
 
 static void grow(dol_Context *ctx, dol_List *l, uint64_t more, size_t size)

@@ -22,42 +22,29 @@ static bool is_ours(const dol_Context *ctx, dol_List l)
                   : dol_running(ctx) && dol_head(l.data)->system == dol_running(ctx);
 }
 
-/* Returns what is known of a list, or NULL. */
-static inline FindList *finds_of(Finds *f, const void *data)
-{
-    for (uint32_t i = 0; i < f->count; i++)
-        if (f->lists[i] == data)
-            return &f->of[i];
-    return NULL;
-}
-
-void dol_forget_finds(dol_Context *ctx, const void *data)
-{
-    Finds *f = &ctx->inner->finds;
-    const FindList *known = finds_of(f, data);
-    if (known)
-        f->lists[known - f->of] = NULL;
-}
-
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to)
 {
-    Finds *f = &ctx->inner->finds;
-    FindList *known = finds_of(f, from);
+    FindList *known = dol_finds_of(ctx, from);
     if (!known)
         return;
-    f->lists[known - f->of] = to;
-    for (uint32_t i = 0; i < known->count; i++)
-        known->at[i].leaf = NULL;
+    known->data = to;
+    for (Find *at = known->at; at != known->end; at++)
+        at->leaf = NULL;
 }
 
 static FindList *add_list(Finds *f, const void *data)
 {
-    uint32_t i = f->next;
-    f->next = (i + 1) % FIND_LISTS;
-    f->count += f->count < FIND_LISTS;
-    f->lists[i] = data;
-    f->of[i].count = f->of[i].next = 0;
-    return &f->of[i];
+    FindList *list = f->next++;
+    f->end = f->end < f->next ? f->next : f->end;
+    f->next = f->next == f->of + FIND_LISTS ? f->of : f->next;
+    list->data = data;
+    list->end = list->next = list->at;
+    return list;
+}
+
+static inline const dol_Type *key_of(const dol_Type *type)
+{
+    return type->kind == DOL_KIND_MAP ? type->key : type->elem;
 }
 
 /* Whether a key is that of an entry, if the entry holds it (see keep_key). */
@@ -72,7 +59,7 @@ static inline bool is_held(const Sought *s, const char *key)
         if (text.len != s->text.len)
             return false;
         if (text.len < 8)
-            return dol_start_of_text(text) == s->number;
+            return dol_same_bytes(text.data, (const char *)&s->number, text.len);
         return dol_word_at(text.data + text.len - 8) == s->last &&
                dol_word_at(text.data) == s->number;
     }
@@ -83,8 +70,10 @@ static inline bool is_held(const Sought *s, const char *key)
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
-static bool is_right(const dol_Type *key, dol_List l, size_t step, const void *wanted, int64_t i)
+static bool is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
 {
+    const dol_Type *key = key_of(type);
+    size_t step = dol_step(type);
     uint64_t at = i < 0 ? (uint64_t)(-1 - i) : (uint64_t)i;
     if (i >= 0)
         return dol_compare(key, dol_get(l, at, step), wanted) == 0;
@@ -113,17 +102,21 @@ static void keep_key(Find *f, const char *found)
     } else if (s->kind == SOUGHT_TEXT && s->text.len >= 8) {
         s->number = dol_word_at(s->text.data);
         s->last = dol_word_at(s->text.data + s->text.len - 8);
+    } else if (s->kind == SOUGHT_TEXT && s->text.len) {
+        dol_move_bytes((char *)&s->number, s->text.data, s->text.len);
     }
 }
 
 /* Searches a list and adds the result to the cache. */
-static int64_t search_anew(FindList *known, const dol_Type *key, dol_List l, size_t step,
-                           const void *wanted)
+static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_List l,
+                                  const void *wanted)
 {
-    Find *at = &known->at[known->next];
+    Find *at = known->next++;
     const void *item = NULL;
-    dol_seek(key, wanted, &at->key);
-    at->index = dol_search(&at->key, l, step, &item);
+    known->end = known->end < known->next ? known->next : known->end;
+    known->next = known->next == known->at + FINDS ? known->at : known->next;
+    dol_seek(key_of(type), wanted, &at->key);
+    at->index = dol_search(&at->key, l, dol_step(type), &item);
     keep_key(at, item);
     at->leaf = NULL;
     if (l.cap == DOL_TREE) {
@@ -132,65 +125,69 @@ static int64_t search_anew(FindList *known, const dol_Type *key, dol_List l, siz
         at->way = root->way;
         at->leaf_from = root->leaf_from;
     }
-    known->next = (known->next + 1) % FINDS;
-    known->count += known->count < FINDS;
     return at->index;
 }
 
-/* The same as look_up for a key that no entry holds. `known` is what is known of the list, or
-   NULL. */
-static DOL_APART int64_t look_closely(dol_Context *ctx, FindList *known, const dol_Type *key,
-                                      const void *list, size_t step, const void *wanted)
-{
-    dol_List l = dol_list_load(list);
-    const void *item;
-    if (!known && !is_ours(ctx, l))
-        return dol_search_for(key, wanted, l, step, &item);
-    if (!known)
-        known = add_list(&ctx->inner->finds, l.data);
-    for (Find *at = known->at, *end = at + known->count; at != end; at++) {
-        if (at->key.kind != SOUGHT_VALUE || dol_compare(key, wanted, at->key.whole) != 0)
-            continue;
-        dol_verify(is_right(key, l, step, wanted, at->index),
-                   "a key that was found before is now elsewhere");
-        return use(at, l);
-    }
-    return search_anew(known, key, l, step, wanted);
-}
-
-/* Returns the index of a key. If it is missing, returns -1 - i, where i is the index at which to
-   insert it. */
-static inline int64_t look_up(dol_Context *ctx, const dol_Type *key, const void *list, size_t step,
-                              const void *wanted)
+/* The same as look_up for a key that no entry holds. */
+static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
+                                      const void *wanted, int64_t least)
 {
     enum { FEW = 8 }; /* up to this length, a search is as fast as the cache */
     dol_List l = dol_list_load(list);
+    const dol_Type *key = key_of(type);
     const void *item;
+    int64_t i;
+    if ((l.cap != DOL_TREE && (l.len <= FEW || key->size == sizeof(uint64_t))) || !is_ours(ctx, l)) {
+        i = dol_search_for(key, wanted, l, dol_step(type), &item);
+        return i < least ? least : i;
+    }
+    FindList *known = dol_finds_of(ctx, l.data);
+    if (!known)
+        known = add_list(&ctx->inner->finds, l.data);
+    for (const Find *at = known->at; at != known->end; at++) {
+        if (at->key.kind != SOUGHT_VALUE || dol_compare(key, wanted, at->key.whole) != 0)
+            continue;
+        dol_verify(is_right(type, l, wanted, at->index),
+                   "a key that was found before is now elsewhere");
+        return use(at, l);
+    }
+    i = search_anew(known, type, l, wanted);
+    return i < least ? least : i;
+}
+
+/* Returns the index of a key in a map or set. If it is missing, returns -1 - i, where i is the index
+   at which to insert it, but not less than `least`. */
+static inline int64_t look_up(dol_Context *ctx, const dol_Type *type, const void *list,
+                              const void *wanted, int64_t least)
+{
+    dol_List l = dol_list_load(list);
     if (l.len == 0)
         return -1;
-    if (l.cap != DOL_TREE && (l.len <= FEW || key->size == sizeof(uint64_t)))
-        return dol_search_for(key, wanted, l, step, &item);
-    FindList *known = l.cap ? finds_of(&ctx->inner->finds, l.data) : NULL;
+    const FindList *known = l.cap ? dol_finds_of(ctx, l.data) : NULL;
     if (known)
-        for (const Find *at = known->at, *end = at + known->count; at != end; at++)
+        for (const Find *at = known->at; at != known->end; at++)
             if (is_held(&at->key, wanted)) {
-                dol_verify(is_right(key, l, step, wanted, at->index),
+                dol_verify(is_right(type, l, wanted, at->index),
                            "a key that was found is looked for at the wrong place");
-                return use(at, l);
+                return use(at, l) < least ? least : at->index;
             }
-    return look_closely(ctx, known, key, list, step, wanted);
+    return look_closely(ctx, type, list, wanted, least);
 }
 
 int64_t dol_map_find(dol_Context *ctx, const dol_Type *map, const void *m, const void *key)
 {
-    int64_t i = look_up(ctx, map->key, m, map->entry, key);
-    return i < 0 ? -1 : i;
+    return look_up(ctx, map, m, key, -1);
+}
+
+static int64_t place_of(dol_Context *ctx, const dol_Type *type, const void *list, const void *key)
+{
+    return look_up(ctx, type, list, key, INT64_MIN);
 }
 
 bool dol_map_insert(dol_Context *ctx, const dol_Type *map, void *m, const void *key,
                     const void *value, void *old)
 {
-    int64_t i = look_up(ctx, map->key, m, map->entry, key);
+    int64_t i = place_of(ctx, map, m, key);
     size_t size = map->elem->size;
     if (i >= 0) {
         char *entry = dol_list_change(ctx, m, (uint64_t)i, map->entry);
@@ -207,7 +204,7 @@ bool dol_map_insert(dol_Context *ctx, const dol_Type *map, void *m, const void *
 
 bool dol_map_remove(dol_Context *ctx, const dol_Type *map, void *m, const void *key, void *old)
 {
-    int64_t i = look_up(ctx, map->key, m, map->entry, key);
+    int64_t i = place_of(ctx, map, m, key);
     if (i < 0)
         return false;
     char *entry = dol_alloc(ctx, map->entry);
@@ -228,14 +225,13 @@ void dol_map_of(dol_Context *ctx, const dol_Type *map, void *m, const void *entr
 
 int64_t dol_set_find(dol_Context *ctx, const dol_Type *set, const void *s, const void *item)
 {
-    int64_t i = look_up(ctx, set->elem, s, set->elem->size, item);
-    return i < 0 ? -1 : i;
+    return dol_map_find(ctx, set, s, item);
 }
 
 bool dol_set_insert(dol_Context *ctx, const dol_Type *set, void *s, const void *item)
 {
     size_t size = set->elem->size;
-    int64_t i = look_up(ctx, set->elem, s, size, item);
+    int64_t i = place_of(ctx, set, s, item);
     if (i < 0)
         memcpy(dol_list_open(ctx, s, (uint64_t)(-1 - i), size), item, size);
     return i < 0;
@@ -244,7 +240,7 @@ bool dol_set_insert(dol_Context *ctx, const dol_Type *set, void *s, const void *
 bool dol_set_remove(dol_Context *ctx, const dol_Type *set, void *s, const void *item)
 {
     size_t size = set->elem->size;
-    int64_t i = look_up(ctx, set->elem, s, size, item);
+    int64_t i = place_of(ctx, set, s, item);
     if (i >= 0)
         dol_list_close(ctx, s, (uint64_t)i, dol_alloc(ctx, size), size);
     return i >= 0;

@@ -6,6 +6,37 @@
 #define SIGN (UINT64_C(1) << 63)
 #define NARROW_SIGN (UINT64_C(1) << 31)
 
+/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
+   of each function. */
+static inline uint64_t four_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint32_t)b[0] << 24 | (uint32_t)b[1] << 16 | (uint32_t)b[2] << 8 | b[3];
+}
+
+static inline uint64_t eight_bytes(const char *s)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    return (uint64_t)b[0] << 56 | (uint64_t)b[1] << 48 | (uint64_t)b[2] << 40 |
+           (uint64_t)b[3] << 32 | (uint64_t)b[4] << 24 | (uint64_t)b[5] << 16 |
+           (uint64_t)b[6] << 8 | b[7];
+}
+
+/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
+static inline uint64_t start_of_text(dol_String text)
+{
+    const unsigned char *b = (const unsigned char *)text.data;
+    size_t n = text.len;
+    if (n >= 8)
+        return eight_bytes(text.data);
+    if (n >= 4)
+        return four_bytes(text.data) << 32 | four_bytes(text.data + n - 4) << (64 - 8 * n);
+    if (n == 0)
+        return 0;
+    return ((uint64_t)b[0] << 56 | (uint64_t)b[n / 2] << 48 | (uint64_t)b[n - 1] << 40) &
+           ~(UINT64_MAX >> 8 * n);
+}
+
 void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
 {
     const char *value = wanted;
@@ -38,8 +69,8 @@ void dol_seek(const dol_Type *t, const void *wanted, Sought *s)
     if (t->kind == DOL_KIND_STRING) {
         s->kind = SOUGHT_TEXT;
         memcpy(&s->text, value, sizeof s->text);
-        s->number = dol_start_of_text(s->text);
-        s->last = s->text.len >= 8 ? dol_eight_bytes(s->text.data + s->text.len - 8) : 0;
+        s->number = start_of_text(s->text);
+        s->last = s->text.len >= 8 ? eight_bytes(s->text.data + s->text.len - 8) : 0;
     } else if (t->kind == DOL_KIND_U64 || t->kind == DOL_KIND_I64) {
         s->kind = SOUGHT_NUMBER;
         s->flip = t->kind == DOL_KIND_I64 ? SIGN : 0;
@@ -63,13 +94,13 @@ static inline int order_of_numbers(uint64_t a, uint64_t b)
 
 static inline int order_of_text(dol_String text, const Sought *wanted)
 {
-    uint64_t first = dol_start_of_text(text);
+    uint64_t first = start_of_text(text);
     if (first != wanted->number)
         return first < wanted->number ? -1 : 1;
     if (text.len <= 8 || wanted->text.len <= 8)
         return order_of_numbers(text.len, wanted->text.len);
     if (text.len == wanted->text.len && text.len <= 16)
-        return order_of_numbers(dol_eight_bytes(text.data + text.len - 8), wanted->last);
+        return order_of_numbers(eight_bytes(text.data + text.len - 8), wanted->last);
     return dol_string_compare(text, wanted->text);
 }
 
@@ -115,8 +146,8 @@ enum { LAST_TAG = 254, TEXT_BYTES = 14 };
 static inline Prefix prefix_of_text(dol_String text)
 {
     size_t n = text.len < 16 ? text.len : 16;
-    uint64_t first = dol_start_of_text(text);
-    uint64_t next = n > 8 ? dol_eight_bytes(text.data + n - 8) << 8 * (16 - n) : 0;
+    uint64_t first = start_of_text(text);
+    uint64_t next = n > 8 ? eight_bytes(text.data + n - 8) << 8 * (16 - n) : 0;
     return (Prefix){first >> 8,
                     first << 56 | next >> 16 << 8 | (n > TEXT_BYTES ? TEXT_BYTES + 1 : n)};
 }
@@ -186,6 +217,12 @@ static bool belongs_below(const Head *h, uint32_t k, const Sought *wanted)
            (k + 1 == h->count || dol_compare(wanted->key, first_key(c[k + 1]), wanted->whole) > 0);
 }
 
+static inline const Prefix *step_over(const Prefix *at, uint32_t n, Prefix p)
+{
+    bool later = at[n].high < p.high + (at[n].low <= p.low); /* p.high + 1 fits: see LAST_TAG */
+    return (const Prefix *)(const void *)((const char *)at + (n * sizeof p & -(size_t)later));
+}
+
 /* Returns the last child whose first key does not come after the wanted key, or the first child. */
 static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 {
@@ -193,9 +230,12 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
     if (b->unread)
         read_prefixes(h, wanted->key);
     const Prefix *at = b->prefix;
-    DOL_UNROLL(8)
-    for (uint32_t half = FAN / 2; half; half /= 2) /* p.high + 1 fits, because of LAST_TAG */
-        at += half & -(size_t)(at[half].high < p.high + (at[half].low <= p.low));
+    if (h->count > 4) { /* roots often have fewer children */
+        DOL_UNROLL(8)
+        for (uint32_t half = FAN / 2; half > 2; half /= 2)
+            at = step_over(at, half, p);
+    }
+    at = step_over(step_over(at, 2, p), 1, p);
     uint32_t k = (uint32_t)(at - b->prefix);
     if (at->low == p.low && at->high == p.high && !is_whole(wanted))
         k = break_tie(b, k, wanted);

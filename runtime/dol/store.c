@@ -529,23 +529,36 @@ uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places)
     return 1 + n;
 }
 
+static inline uintptr_t address_at(const char *bytes)
+{
+    uintptr_t word;
+    memcpy(&word, bytes, sizeof word);
+    return word;
+}
+
+/* Returns the first place from p on that is no reference, or one that has changed. The address and
+   the length come first in all references. */
+static inline const Place *skip_same(const Place *p, const char *was, const char *is)
+{
+    for (; !p->inner; p++) {
+        const char *a = was + p->offset, *b = is + p->offset;
+        if (address_at(a) != address_at(b) ||
+            address_at(a + sizeof(uintptr_t)) != address_at(b + sizeof(uintptr_t)))
+            break;
+    }
+    return p;
+}
+
 /* Finds the places in the state's own struct that may have changed. */
 static void compare_states(Store *s, const char *was, const char *is)
 {
-    const Place *p = s->system->places;
-    for (const Place *end = p + s->system->place_count; p != end; p++) {
+    for (const Place *p = s->system->places; (p = skip_same(p, was, is))->type; p++) {
         const char *a = was + p->offset, *b = is + p->offset;
-        const Place *changed = p;
-        if (DOL_LIKELY(!p->inner)) { /* the address and the length come first in all references */
-            if (DOL_LIKELY(memcmp(a, b, sizeof(dol_String)) == 0))
-                continue;
-        } else if (p->type->kind == DOL_KIND_OPTION && *a == *b) {
-            p += *a ? 0 : p->inner - 1;
-            continue;
-        } else {
-            p += p->inner - 1;
-        }
-        dol_buffer_add(s->ctx, &s->ctx->inner->places, &changed, sizeof changed);
+        if (p->type->kind != DOL_KIND_OPTION || *a != *b)
+            dol_buffer_add(s->ctx, &s->ctx->inner->places, &p, sizeof p);
+        else if (*a)
+            continue; /* both hold a value, whose places follow */
+        p += p->inner ? p->inner - 1 : 0;
     }
 }
 

@@ -261,11 +261,9 @@ static DOL_APART void *copy_way(dol_Context *ctx, void *list, uint64_t index, si
     return dol_at(dol_items(h), index, size);
 }
 
-void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
+void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
-    void *item = dol_edit_item(ctx, list, index, size);
-    if (!item)
-        item = touch_again(ctx, dol_head(dol_list_load(list).data), index, size);
+    void *item = touch_again(ctx, dol_head(dol_list_load(list).data), index, size);
     return item ? item : copy_way(ctx, list, index, size);
 }
 

@@ -1,7 +1,8 @@
-/* Replaces dol_main in a generated main.c. It makes the calls of the command line with an allocator
-   whose n-th allocation fails, for n = 0, 1, … until none fails. Each call must give the same
-   result as with enough memory, or end with out_of_memory. It must not affect the calls after it,
-   and all memory must be freed.
+/* Replaces dol_main in a generated main.c. It makes each call of the command line with an allocator
+   whose n-th allocation fails, for n = 0, 1, … until none fails. The call must give the same result
+   as with enough memory, or end with out_of_memory. It must work when it is repeated, and all
+   memory must be freed. The time grows with the square of the allocations, so of a call that makes
+   more than about a thousand, only evenly spaced ones fail.
 
    With -DDOL_CHUNK=0, the runtime allocates every block separately. */
 #include <dol/dol.h>
@@ -11,6 +12,7 @@
 
 typedef struct Failing {
     unsigned long left; /* allocations before the one that fails; all after it succeed */
+    unsigned long made;
     size_t held;        /* bytes that are allocated now */
     bool failed;
 } Failing;
@@ -32,6 +34,7 @@ static void *take(void *user, size_t size)
         f->failed = true;
         return NULL;
     }
+    f->made++;
     f->held += size;
     return malloc(size);
 }
@@ -89,32 +92,33 @@ static bool one(const Calls *c, int i, dol_Context *ctx, const Failing *f, unsig
     return true;
 }
 
-static bool run(const Calls *c, Failing *f, unsigned long n)
+/* Makes call i, and makes it again if an allocation has failed. */
+static bool run(const Calls *c, int i, Failing *f, unsigned long n)
 {
     dol_Allocator memory = {take, give, f};
     dol_Context *ctx = dol_context_new(&memory);
-    bool good = ctx || f->failed;
-    for (int i = 0; ctx && good && i < c->count; i++)
-        good = one(c, i, ctx, f, n);
+    bool good = ctx ? one(c, i, ctx, f, n) && (!f->failed || one(c, i, ctx, f, n)) : f->failed;
     dol_context_free(ctx);
-    return good && (f->held == 0 || fail(c, 0, n, "memory is lost"));
+    return good && (f->held == 0 || fail(c, i, n, "memory is lost"));
 }
 
 int failing_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count)
 {
     Calls c = {argv + 1, (argc - 1) / 2, modules, count, NULL};
     c.wanted = calloc((size_t)c.count + 1, sizeof *c.wanted);
-    Failing none = {~0ul, 0, false};
-    bool good = c.wanted && run(&c, &none, 0), failed = true;
-    unsigned long n = 0;
-    for (; good && failed; n++) {
-        Failing f = {n, 0, false};
-        good = run(&c, &f, n);
-        failed = f.failed;
+    bool good = c.wanted != NULL;
+    unsigned long all = 0, failed = 0;
+    for (int i = 0; good && i < c.count; i++) {
+        Failing none = {.left = ~0ul};
+        good = run(&c, i, &none, 0);
+        unsigned long step = 1 + (none.made / 1000) * (none.made / 1000);
+        for (unsigned long n = (step - 1) / 2; good && n < none.made; n += step, failed++)
+            good = run(&c, i, &(Failing){.left = n}, n);
+        all += none.made;
     }
     for (int i = 0; c.wanted && i < c.count; i++)
         free(c.wanted[i]);
     free(c.wanted);
-    printf("%lu allocations\n", n - 1);
+    printf("%lu of %lu allocations\n", failed, all);
     return good ? 0 : 1;
 }

@@ -31,6 +31,7 @@ LONG = 900  # seconds of real time after which a program counts as hanging, even
 HANGS = 40  # the same for one executor with one batch, which normally takes some seconds
 # The programs that are run, and their object files besides those of the compiler.
 PROGRAMS = {"dolc": ["compiler/driver/main.o"],
+            "tests/bench/evaluated": ["tests/bench/growth/evaluated.o"],
             "tests/smith/evaluate": ["tests/smith/evaluate.o", "tests/smith/coverage.o"]}
 GROUPS = {  # name: (share of the mutants, files…)
     "lowering": (4, "compiler/hir/lower*.c"),
@@ -215,7 +216,8 @@ class Copy:
         if not run(["make", "-s", path.with_suffix(".lo")], self.build, 600)[0]:
             return False
         main = self.build / PROGRAMS["dolc"][0]
-        objects = [o for o in sorted((self.build / "compiler").rglob("*.o")) if o != main]
+        objects = [o for folder in ("compiler", "runtime/dol")
+                   for o in sorted((self.build / folder).rglob("*.o")) if o != main]
         return all(run(["cc", "-o", program, *own, *objects, "-lm"], self.build, 600)[0]
                    for program, own in PROGRAMS.items())
 
@@ -291,7 +293,8 @@ def stages(copy, group):
     quick = BACK_ENDS.get(group, ["lowered", "handles", "blocks", "tcc"])
     if group == "state":
         yield smith("states", 14, 0, 40, *quick, more=["--states"])
-        yield tests("run/kept.dol", "run/laws.dol")
+        yield tests("run/kept.dol", "run/laws.dol", "run/scaling.sh")
+        yield tests("emit_c/in_place.sh", "emit_c/edits.sh")
     yield smith("few", 11, 0, 100, *quick)
     if group in ("lowering", "passes"):
         yield tests("hir/goldens.sh")
