@@ -56,6 +56,19 @@ typedef struct Parts {
     uint64_t n, numbers[MOST_NUMBERS];
 } Parts;
 
+/* An initialiser would also clear the rest, which takes longer than many sums do. */
+static inline void begin(Parts *p, dol_Context *ctx, const void *given, const dol_Type *type,
+                         How how, dol_PartValue *value)
+{
+    p->ctx = ctx;
+    p->given = given;
+    p->type = type;
+    p->how = how;
+    p->value = value;
+    p->test = NULL;
+    p->failed = false;
+}
+
 /* Returns false if the list is not a tree. */
 static inline bool find_tree(Parts *p)
 {
@@ -487,7 +500,8 @@ static Result whole(const Parts *p)
 
 uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartValue *part)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = SUM, .value = part};
+    Parts p;
+    begin(&p, ctx, given, type, SUM, part);
     if (find_tree(&p)) {
         Total sum = total_of_all(&p);
         dol_verify(sum.high || whole(&p).total.low == sum.low, "a sum that was kept is wrong");
@@ -500,7 +514,8 @@ uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type, dol_
 int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type,
                        dol_PartValue *part)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = SIGNED_SUM, .value = part};
+    Parts p;
+    begin(&p, ctx, given, type, SIGNED_SUM, part);
     if (find_tree(&p)) {
         Result r = of_all(&p);
         dol_verify(p.failed || whole(&p).span.sum == r.span.sum, "a sum that was kept is wrong");
@@ -517,47 +532,50 @@ static bool is_extreme(const Parts *p, const Result *r)
     return dol_compare(p->option, r, &all) == 0;
 }
 
-static void *extreme(Parts *p, void *result)
+static void *extreme(Parts *p, const dol_Type *option, void *result)
 {
+    p->option = option;
     Result r = find_tree(p) ? of_all(p) : whole(p);
     dol_verify(is_extreme(p, &r), "an extreme that was kept is wrong");
-    return memcpy(result, &r, p->option->size);
+    return memcpy(result, &r, option->size);
 }
 
 void *dol_least(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartValue *part,
                 const dol_Type *option, void *result)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = LEAST, .value = part,
-               .option = option};
-    return extreme(&p, result);
+    Parts p;
+    begin(&p, ctx, given, type, LEAST, part);
+    return extreme(&p, option, result);
 }
 
 void *dol_most(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartValue *part,
                const dol_Type *option, void *result)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = MOST, .value = part,
-               .option = option};
-    return extreme(&p, result);
+    Parts p;
+    begin(&p, ctx, given, type, MOST, part);
+    return extreme(&p, option, result);
 }
 
-static bool test(Parts *p)
+static bool test(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part,
+                 bool expected)
 {
-    if (!find_tree(p))
-        return p->test(p->ctx, p->given);
-    bool good = (total_of_all(p).low == 0) == p->expected;
-    dol_verify(good == p->test(p->ctx, p->given), "an answer that was kept is wrong");
+    Parts p;
+    begin(&p, ctx, given, type, TEST, NULL);
+    p.test = part;
+    p.expected = expected;
+    if (!find_tree(&p))
+        return part(ctx, given);
+    bool good = (total_of_all(&p).low == 0) == expected;
+    dol_verify(good == part(ctx, given), "an answer that was kept is wrong");
     return good;
 }
 
 bool dol_all(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = TEST, .test = part,
-               .expected = true};
-    return test(&p);
+    return test(ctx, given, type, part, true);
 }
 
 bool dol_any(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part)
 {
-    Parts p = {.ctx = ctx, .given = given, .type = type, .how = TEST, .test = part};
-    return test(&p);
+    return test(ctx, given, type, part, false);
 }

@@ -577,16 +577,14 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     Store s = {.ctx = ctx, .system = system, .first = first};
     dol_Inner *inner = ctx->inner;
     char *was = system->state;
-    bool same = memcmp(was, state, system->type->size) == 0;
-    if (same && inner->last_edit == SIZE_MAX) {
+    if (inner->last_edit == SIZE_MAX && memcmp(was, state, system->type->size) == 0) {
         sort_fresh(system);
         return;
     }
     inner->pairs.len = inner->counted.len = inner->shared.len = inner->places.len = 0;
     note_edits(&s);
     each_edited(&s, keep);
-    if (!same)
-        compare_states(&s, was, state);
+    compare_states(&s, was, state);
     each_changed(&s, state, was, keep);
     /* From here on nothing can fail. */
     for (size_t i = 0; i < inner->counted.len; i += sizeof(Head *))
