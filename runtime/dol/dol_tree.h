@@ -103,8 +103,9 @@ static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, ui
    items. */
 void dol_find_leaf(Head *root, uint64_t index, size_t size);
 
-/* Trees with fewer items than this are probably in the processor's cache. */
-enum { LARGE_TREE = 1 << 12 };
+/* Trees with fewer items than this are probably in the processor's cache. Larger ones would fit
+   as well, but a process may have a thousand systems. */
+enum { LARGE_TREE = 1 << 9 };
 /* Starts to load memory that will be read soon, so that several cache misses overlap. `size` is at
    least 1. */
 static inline void dol_load_early(const void *from, size_t size)

@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/resource.h>
+#include <time.h>
 
 static const char usage[] =
     "usage: enr sim [OPTION]...\n"
@@ -37,7 +38,7 @@ static const char usage[] =
     "Exit status: 0, 1 if credits were made or lost or a node had a fault, 2 for a wrong\n"
     "command line.\n";
 
-enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS };
+enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS, HOUR = 3600 /* seconds */ };
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
@@ -75,6 +76,7 @@ typedef struct Show {
     Death *deaths;
     uint32_t death_count;
     uint64_t faults;
+    double first_hour, last_hour; /* seconds of processor time that these whole hours took */
 } Show;
 
 /* ---- the command line ---- */
@@ -290,13 +292,30 @@ static bool report(Show *show)
     return good && !counts->faults;
 }
 
+static double processor_time(void)
+{
+    return (double)clock() / CLOCKS_PER_SEC;
+}
+
+/* Must be called at the end of each hour. *began is the processor time when it began. */
+static void time_hour(Show *show, double *began)
+{
+    show->last_hour = processor_time() - *began;
+    *began += show->last_hour;
+    if (sim_now(show->world) == (sim_Time)HOUR * SIM_SECOND)
+        show->first_hour = show->last_hour;
+}
+
 static void live(Show *show, uint32_t *nodes)
 {
     Options *o = &show->options;
+    double began = processor_time();
     sim_Random random = {o->seed ^ UINT64_C(0x6661756c7473)};
     for (sim_Time now = 0, end = o->seconds * SIM_SECOND; now < end;) {
         now += LOOK;
         sim_run(show->world, now < end ? now : end);
+        if (now % ((sim_Time)HOUR * SIM_SECOND) == 0)
+            time_hour(show, &began);
         for (uint32_t i = 0; i < o->fault_count; i++) {
             enr_Fault *fault = &o->faults[i];
             if (!fault->number && fault->at <= now)
@@ -311,15 +330,19 @@ static void live(Show *show, uint32_t *nodes)
 }
 
 /* `before` is what the program had used before there was a network. */
-static void tell_cost(const Options *o, const struct rusage *before)
+static void tell_cost(const Show *show, const struct rusage *before, double began)
 {
-    struct rusage used;
-    if (getrusage(RUSAGE_SELF, &used) != 0)
-        return;
-    double seconds = (double)used.ru_utime.tv_sec + (double)used.ru_utime.tv_usec * 1e-6;
+    const Options *o = &show->options;
+    struct rusage used = {0};
+    (void)getrusage(RUSAGE_SELF, &used);
+    double seconds = processor_time() - began;
     double memory = (double)(used.ru_maxrss - before->ru_maxrss);
-    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node\n",
-            (double)o->seconds / seconds, seconds, memory / (double)o->nodes);
+    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node", (double)o->seconds / seconds,
+            seconds, memory / (double)o->nodes);
+    if (o->seconds >= 2 * HOUR)
+        fprintf(stderr, "; first hour %.0f times, last hour %.0f times", HOUR / show->first_hour,
+                HOUR / show->last_hour);
+    fputc('\n', stderr);
 }
 
 int enr_sim(int argc, char **argv)
@@ -353,9 +376,10 @@ int enr_sim(int argc, char **argv)
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
                    o->regions, sim_keeper(world), o->seed);
+        double began = processor_time();
         live(&show, nodes);
         if (o->cost)
-            tell_cost(o, &before);
+            tell_cost(&show, &before, began);
         code = report(&show) ? ENR_FINE : ENR_BROKEN;
     } else {
         code = enr_error("the network could not begin: %s", why ? why : "out of memory");

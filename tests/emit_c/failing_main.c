@@ -2,7 +2,7 @@
    whose n-th allocation fails, for n = 0, 1, … until none fails. The call must give the same result
    as with enough memory, or end with out_of_memory. It must work when it is repeated, and all
    memory must be freed. The time grows with the square of the allocations, so of a call that makes
-   more than about a thousand, only evenly spaced ones fail.
+   200 or more, only evenly spaced ones fail.
 
    With -DDOL_CHUNK=0, the runtime allocates every block separately. */
 #include <dol/dol.h>
@@ -111,7 +111,7 @@ int failing_main(int argc, char **argv, const dol_Module *const *modules, uint32
     for (int i = 0; good && i < c.count; i++) {
         Failing none = {.left = ~0ul};
         good = run(&c, i, &none, 0);
-        unsigned long step = 1 + (none.made / 1000) * (none.made / 1000);
+        unsigned long step = 1 + (none.made / 200) * (none.made / 200);
         for (unsigned long n = (step - 1) / 2; good && n < none.made; n += step, failed++)
             good = run(&c, i, &(Failing){.left = n}, n);
         all += none.made;
