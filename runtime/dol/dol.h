@@ -313,7 +313,8 @@ typedef struct dol_Allocator {
 DOL_API dol_Context *dol_context_new(const dol_Allocator *allocator);
 DOL_API void dol_context_free(dol_Context *ctx); /* NULL is fine; free its systems first */
 /* Frees everything that ordinary calls have allocated. Call it when their results are not needed
-   any more, for example after each request: otherwise the memory of all calls is kept. */
+   any more, for example after each request: otherwise the memory of all calls is kept. Up to 16 KiB
+   stay with the context for the next call. */
 DOL_API void dol_context_reset(dol_Context *ctx);
 /* Lets all systems of the context share the memory for results of calls. This saves memory where
    there are many systems. A result is then valid until the second next call on any system, not only

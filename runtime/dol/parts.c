@@ -85,6 +85,7 @@ static inline bool find_tree(Parts *p)
     assert(p->n <= MOST_NUMBERS);
     for (uint32_t i = 0; i < p->n; i++) {
         const dol_Field *f = &p->type->fields[i + 1];
+        p->numbers[i] = 0; /* it may be narrower, and is compared as a whole */
         memcpy(&p->numbers[i], (const char *)p->given + f->offset, f->type->size);
     }
     return true;
@@ -131,7 +132,7 @@ static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct
         h->kept = k;
     }
     if (p->n) {
-        k->known &= has_numbers(p, k);
+        k->known = is_known(p, k);
         memcpy(k->numbers, p->numbers, p->n * sizeof *k->numbers);
     }
     return k;

@@ -343,7 +343,8 @@ static int read_options(int argc, char **argv, up_Network *up, bool *keep)
         default: return ENR_USAGE;
         }
         if (!good)
-            return enr_error("'%s' is out of range; 'enr up --help' tells more", optarg);
+            return enr_error("'%s' is no whole number, or out of range; 'enr up --help' tells more",
+                             optarg);
     }
     if (up->regions > up->count)
         return enr_error("there cannot be more regions than nodes");

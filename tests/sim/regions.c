@@ -113,6 +113,21 @@ static void test_division(void **state)
     }
 }
 
+/* Nodes buy so often that many reservations are open while their region is divided. These move with
+   the wallets. */
+static void test_busy_division(void **state)
+{
+    (void)state;
+    sim_Time odd[NODES] = {0};
+    sim_World *world = begin(68, 1, 1, 10000, 500 * SIM_MS);
+    while (sim_now(world) < 30 * SIM_SECOND) {
+        sim_run(world, sim_now(world) + SIM_SECOND);
+        audit(world, odd);
+    }
+    assert_int_equal(check_order(world, 10 * SIM_SECOND), 2);
+    sim_free(world);
+}
+
 /* Most nodes of a region die, one after the other. After an hour, the others join another region.
    Those that return find their credits there. */
 static void test_join(void **state)
@@ -153,6 +168,7 @@ static void test_join(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_division),
+                                       cmocka_unit_test(test_busy_division),
                                        cmocka_unit_test(test_join)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -111,6 +111,35 @@ static void test_refused(void **state)
     refused(&dol_Char_type, "\x80\xb0\x03", 3, "byte 3: half a character");
 }
 
+static bool is_even(dol_Context *ctx, const void *value)
+{
+    (void)ctx;
+    return *(const uint64_t *)value % 2 == 0;
+}
+
+/* Of four records inside each other, each one in turn has a constraint. */
+static void test_wrappers(void **state)
+{
+    enum { DEEP = 4 };
+    const dol_Constraint even = {.name = "even", .holds = is_even};
+    dol_Context *ctx = dol_context_new(NULL);
+    (void)state;
+    for (int strict = 0; strict < DEEP; strict++) {
+        dol_Type types[DEEP];
+        dol_Field fields[DEEP];
+        for (int i = 0; i < DEEP; i++) {
+            fields[i] = (dol_Field){.name = "value", .type = i ? &types[i - 1] : &dol_UInt64_type};
+            types[i] = (dol_Type){.name = "Wrapper", .kind = DOL_KIND_RECORD, .size = 8, .count = 1,
+                                  .flags = i >= strict ? DOL_VALIDATED : 0, .fields = &fields[i],
+                                  .constraints = &even, .constraint_count = i == strict};
+        }
+        same(&types[DEEP - 1], &(uint64_t){2}, "\x02", 1);
+        assert_false(dol_call(ctx, NULL, read_value, &(Case){&types[DEEP - 1], NULL, {"\x03", 1}}));
+        assert_int_equal(dol_error(ctx)->violations.len, 1);
+    }
+    dol_context_free(ctx);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -118,6 +147,7 @@ int main(void)
         cmocka_unit_test(test_texts),
         cmocka_unit_test(test_bytes),
         cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_wrappers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -16,6 +16,22 @@ typedef struct Kind {
     void (*make)(dol_Context *ctx, uint32_t i, void *key); /* key i comes before key i + 1 */
 } Kind;
 
+/* Searches short arrays, which have ways of their own. `some` has every second of the keys. */
+static void search_short(const dol_Type *type, const char *keys, dol_List some)
+{
+    size_t step = type->size;
+    for (uint32_t from = 0, n = 1; from + n < some.len; from += 997, n = n % 9 + 1) {
+        dol_List part = {dol_at(some.data, from, step), n, 0};
+        for (uint32_t i = 0; i <= 2 * n; i++) {
+            const void *item = NULL;
+            int64_t at = i / 2;
+            assert_int_equal(dol_search_for(type, keys + (2 * from + i) * step, part, step, &item),
+                             i % 2 ? at : -1 - at);
+            assert_true(i % 2 == 0 || item == dol_at(part.data, (uint64_t)at, step));
+        }
+    }
+}
+
 static void search_all(dol_Context *ctx, void *data)
 {
     const Kind *kind = data;
@@ -27,6 +43,7 @@ static void search_all(dol_Context *ctx, void *data)
         if (i % 2)
             memcpy(dol_list_add(ctx, &some, step), keys + i * step, step);
     }
+    search_short(kind->type, keys, some);
     dol_tree_build(ctx, false, some, step, &tree);
     assert_true(dol_head(tree.data)->height > 1);
     for (uint64_t n = 0; n < 2 * KEYS; n++) { /* first in order, then all over the tree */
@@ -135,6 +152,22 @@ static void test_pairs(void **state)
              make_pair);
 }
 
+static void make_numbers(dol_Context *ctx, uint32_t i, void *key)
+{
+    (void)ctx;
+    memcpy(key, (uint64_t[]){i / 7, i % 7}, 2 * sizeof(uint64_t));
+}
+
+static void test_pairs_of_numbers(void **state)
+{
+    const dol_Field fields[] = {{.type = &dol_UInt64_type},
+                                {.type = &dol_UInt64_type, .offset = sizeof(uint64_t)}};
+    (void)state;
+    try_kind(&(dol_Type){.kind = DOL_KIND_TUPLE, .size = 2 * sizeof(uint64_t), .count = 2,
+                         .fields = fields},
+             make_numbers);
+}
+
 /* Cases with an even number have a text, and the others a number. */
 typedef struct Variant {
     uint32_t tag;
@@ -166,6 +199,6 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_numbers), cmocka_unit_test(test_texts), cmocka_unit_test(test_pairs),
-        cmocka_unit_test(test_cases)};
+        cmocka_unit_test(test_pairs_of_numbers), cmocka_unit_test(test_cases)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
