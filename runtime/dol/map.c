@@ -132,12 +132,13 @@ static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_Lis
 static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
                                       const void *wanted, int64_t least)
 {
-    enum { FEW = 8 }; /* up to this length, a search is as fast as the cache */
+    enum { FEW = 8 }; /* up to this length, or for numbers, a search is as fast as the cache */
     dol_List l = dol_list_load(list);
     const dol_Type *key = key_of(type);
     const void *item;
     int64_t i;
-    if ((l.cap != DOL_TREE && (l.len <= FEW || key->size == sizeof(uint64_t))) || !is_ours(ctx, l)) {
+    bool quick = l.cap != DOL_TREE && (l.len <= FEW || key->size == sizeof(uint64_t));
+    if (quick || !is_ours(ctx, l)) {
         i = dol_search_for(key, wanted, l, dol_step(type), &item);
         return i < least ? least : i;
     }
@@ -155,8 +156,8 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, co
     return i < least ? least : i;
 }
 
-/* Returns the index of a key in a map or set. If it is missing, returns -1 - i, where i is the index
-   at which to insert it, but not less than `least`. */
+/* Returns the index of a key in a map or set. If it is missing, returns -1 - i, where i is the
+   index at which to insert it, but not less than `least`. */
 static inline int64_t look_up(dol_Context *ctx, const dol_Type *type, const void *list,
                               const void *wanted, int64_t least)
 {

@@ -1,8 +1,8 @@
 /* Measures programs that are compared with each other. On a shared machine, the speed of the
    processor changes from one second to the next. So the programs run by turns, and the best turn of
    each one counts. A turn has thousands of calls, so it includes rare work, such as splitting a
-   node. The best turns of two programs may be seconds apart, so their ratio is less steady than that
-   of turns that follow each other. */
+   node. The best turns of two programs may be seconds apart, so their ratio is less steady than
+   that of turns that follow each other. */
 #ifndef TURNS_H
 #define TURNS_H
 
