@@ -164,6 +164,10 @@ static void test_memory(dol_Context *ctx, dol_System *system, Meter *meter)
     boxes_Shop_move_many_call(ctx, system, MILLION, &is);
     expect("many atomic calls", is, 1);
     expect("their memory", meter->most < before + 2 * MILLION, true);
+    dol_Result_UInt64_UInt64 first = {0};
+    boxes_Shop_shuffle_call(ctx, system, COUNT, &first);
+    expect("many changes in one atomic call", first.as.value, COUNT - 1);
+    expect("the memory of that call", meter->most < before + 2 * MILLION, true);
     boxes_Shop_collect_call(ctx, system, MILLION, &is);
     expect("a call that needs much memory", is, MILLION);
     meter->most = 0;

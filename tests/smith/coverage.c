@@ -102,7 +102,7 @@ static void statements(void *user, HBlock *b)
     }
 }
 
-void coverage_of(Coverage *c, HProgram *p)
+void count_kinds(Coverage *c, HProgram *p)
 {
     Visit body = {c, NODE_COUNT};
     for (uint32_t i = 0; i < p->funcs.len; i++)

@@ -16,7 +16,7 @@ typedef struct Coverage {
 } Coverage;
 
 /* Adds the counts of p. */
-void coverage_of(Coverage *c, HProgram *p);
+void count_kinds(Coverage *c, HProgram *p);
 /* Whether hir_verify lets a program have this pair. */
 bool coverage_allowed(uint32_t parent, uint32_t child);
 /* Writes a line for each count: "node NAME n", "pair PARENT CHILD n", "prim NAME n", "type NAME n".

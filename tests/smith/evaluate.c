@@ -165,11 +165,15 @@ static bool read_args(Run *r, const HFunc *f, char *text, EvalValue *args, Out *
     uint32_t state = f->kind == HF_SYSTEM;
     JsonError bad;
     const JsonValue *json = json_parse(r->hir->session->arena, text, strlen(text), 1000, &bad);
-    bool good = json && json->kind == JSON_ARRAY && json->len + state == f->nparams;
+    /* Damaged input may be {}, which leaves out all arguments. That is allowed for Options. */
+    bool none = json && json->kind == JSON_OBJECT && json->len == 0;
+    bool good = none || (json && json->kind == JSON_ARRAY && json->len + state == f->nparams);
+    const JsonValue null = {.kind = JSON_NULL};
     for (uint32_t i = state; good && i < f->nparams; i++) {
         EvalJsonErrors errors = {0};
         HType *t = f->locals.data[i]->type;
-        good = eval_json_convert(r->eval, t, &json->items[i - state], text, &args[i], &errors);
+        const JsonValue *one = none ? &null : &json->items[i - state];
+        good = eval_json_convert(r->eval, t, one, text, &args[i], &errors);
     }
     if (!good)
         out_str(o, "refused");
@@ -335,13 +339,13 @@ static bool evaluate(Session *s, Options *p)
     Out o = {0};
     if (!report(s) || !hir)
         return false;
-    coverage_of(&seen, hir);
+    count_kinds(&seen, hir);
     run_calls(hir, p->calls, (EvalOptions){0}, &o, NULL);
     write_out(p, "lowered", &o);
     hir_run_passes(hir, NULL);
     if (!report(s))
         return false;
-    coverage_of(&seen, hir);
+    count_kinds(&seen, hir);
     Out broken = {0};
     run_calls(hir, p->calls, (EvalOptions){0}, &o, &broken);
     write_out(p, "evaluated", &o);

@@ -4,7 +4,7 @@ whether the tests notice them.
 
 Each mutant is one change of one file: an operator is replaced, a check removed, a bound moved, or
 an order swapped. It is built in a copy of the tree, where only what depends on it is compiled
-again. Then the stages below run, for at most a minute of processor time in total. A mutant is
+again. Then the stages below run, for at most two minutes of processor time. A mutant is
 killed by the first stage that fails, crashes or hangs. A change that does not compile does not
 count as a mutant. Neither does one that cannot be observed; the file `equivalent` explains why for
 each of them.
@@ -26,7 +26,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 TREE = Path(__file__).resolve().parent.parent.parent
-MINUTE = 60
+LIMIT = 120  # seconds of processor time for a mutant
 LONG = 900  # seconds of real time after which a program counts as hanging, even on a busy machine
 HANGS = 40  # the same for one executor with one batch, which normally takes some seconds
 # The programs that are run, and their object files besides those of the compiler.
@@ -218,8 +218,9 @@ class Copy:
         main = self.build / PROGRAMS["dolc"][0]
         objects = [o for folder in ("compiler", "runtime/dol")
                    for o in sorted((self.build / folder).rglob("*.o")) if o != main]
-        return all(run(["cc", "-o", program, *own, *objects, "-lm"], self.build, 600)[0]
-                   for program, own in PROGRAMS.items())
+        for program, own in PROGRAMS.items():  # if this fails, it is no fault of the mutant
+            self.demand(["cc", "-o", program, *own, *objects, "-lm"], self.build)
+        return True
 
     @contextmanager
     def changed(self, path, text):
@@ -261,8 +262,8 @@ class Copy:
 
     def tests(self, names, seconds):
         """Runs tests and reports the first that fails."""
-        good, out = run(["sh", self.tree / "tests/run.sh", "--jobs", "1", *names], self.build,
-                        seconds)
+        good, out = run(["sh", self.tree / "tests/run.sh", "--long", "--jobs", "1", *names],
+                        self.build, seconds)
         if out == "took too long":
             return "hangs"
         failed = re.search(r"^FAILED ([^\s:]+)", out, re.M)
@@ -294,7 +295,7 @@ def stages(copy, group):
     if group == "state":
         yield smith("states", 14, 0, 40, *quick, more=["--states"])
         yield tests("run/kept.dol", "run/laws.dol", "run/scaling.sh")
-        yield tests("emit_c/in_place.sh", "emit_c/edits.sh")
+        yield tests("emit_c/in_place.sh", "emit_c/edits.sh", "emit_c/state_failure.sh")
     yield smith("few", 11, 0, 100, *quick)
     if group in ("lowering", "passes"):
         yield tests("hir/goldens.sh")
@@ -310,11 +311,11 @@ def verdict(copy, group):
     """Returns the stage that killed the mutant and the reason, or None, and the processor time."""
     start = spent()
     for stage, _, look in stages(copy, group):
-        left = MINUTE - (spent() - start)
+        left = LIMIT - (spent() - start)
         if left < 1:
             break
         why = look(LONG)
-        if why and spent() - start <= MINUTE:
+        if why and spent() - start <= LIMIT:
             return (stage, why), spent() - start
     return None, spent() - start
 
