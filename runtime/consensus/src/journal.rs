@@ -161,7 +161,13 @@ pub fn image(out: &mut Vec<u8>, store: &Store, group: u64, id: u64, write: u64) 
     end(out);
 }
 
-pub fn addition(out: &mut Vec<u8>, hard: &HardState, entries: &[Entry], write: u64, confirmed: u64) {
+pub fn addition(
+    out: &mut Vec<u8>,
+    hard: &HardState,
+    entries: &[Entry],
+    write: u64,
+    confirmed: u64,
+) {
     begin(out, ENTRIES, write, confirmed, hard);
     put_number(out, entries.first().map_or(0, |entry| entry.index));
     put_entries(out, entries);

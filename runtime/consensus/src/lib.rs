@@ -317,10 +317,12 @@ pub unsafe extern "C" fn consensus_work(member: *mut Consensus) -> *const CWork 
         return null();
     }
     this.messages.clear();
-    this.messages.extend(work.messages.iter().map(|(to, place)| CMessage {
-        to: *to,
-        bytes: CBytes::of(&work.encoded[place.clone()]),
-    }));
+    this.messages.extend(
+        work.messages.iter().map(|(to, place)| CMessage {
+            to: *to,
+            bytes: CBytes::of(&work.encoded[place.clone()]),
+        }),
+    );
     this.committed.clear();
     this.committed.extend(work.committed.iter().map(|entry| CCommand {
         place: CPlace { index: entry.index, term: entry.term },

@@ -83,11 +83,11 @@ pub struct Member {
     // --- time: while the group sleeps, the engine's clock is slower by options.idle_factor
     pub now: u64,
     asleep: bool,
-    passed: u64, // ticks since the last tick of the engine
+    passed: u64,        // ticks since the last tick of the engine
     resting: bool,      // all members have the whole log, and messages tell them to sleep
     sleepers: Vec<u64>, // the members that have answered that they sleep
     woken: u64,
-    heard: BTreeMap<u64, u64>,            // when each member was last heard, in this term
+    heard: BTreeMap<u64, u64>, // when each member was last heard, in this term
     snapshots: BTreeMap<u64, (u64, u32)>, // when each member was last sent one, and how often
     elections: u64,
     was: (u64, StateRole),
