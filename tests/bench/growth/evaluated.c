@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { ROWS = 8 };
+enum { ROWS = 9 };
 
 typedef struct Job {
     int argc;
