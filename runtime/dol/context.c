@@ -87,7 +87,9 @@ void dol_context_free(dol_Context *ctx)
 void dol_context_reset(dol_Context *ctx)
 {
     dol_Inner *inner = ctx->inner;
-    if (inner->call || !inner->temporary.chunks)
+    const dol_Chunk *latest = inner->temporary.chunks;
+    if (inner->call || !latest ||
+        (ctx->next == (const char *)(latest + 1) && inner->temporary.used <= CHUNK))
         return;
     /* One small chunk stays, because hosts often reset after every call. */
     dol_region_empty(&inner->memory, &inner->temporary);

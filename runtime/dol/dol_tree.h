@@ -138,7 +138,12 @@ static inline bool dol_fits_leaf(uint64_t count, size_t step)
 }
 /* Allocates a block for a flat list in the memory of the running system. */
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
-void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list);
+/* A full node must be split when an item is inserted. Maps and sets get new items anywhere, but
+   lists mostly at their ends, and full nodes need less memory. */
+typedef enum Fill { ROOMY, FULL } Fill;
+/* Makes `list` a tree of the items of `from`. */
+void dol_tree_build(dol_Context *ctx, bool in_heap, Fill fill, dol_List from, size_t size,
+                    void *list);
 /* Does the same as dol_tree_touch with copies of the nodes that are stored. */
 void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size);
 void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size);

@@ -88,7 +88,8 @@ static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void
                        leaf->edits, inner->last_edit, leaf->system->epoch, leaf->count, root->way};
     inner->last_change = inner->last_edit = leaf->edits = start;
     inner->copied += size;
-    memcpy(c + 1, at, size);
+    if (size) /* for a few bytes, memcpy may also wait for the next line of the cache */
+        dol_move_bytes((char *)(c + 1), at, size);
     return c;
 }
 

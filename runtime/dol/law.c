@@ -19,16 +19,21 @@ static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws)
     return f;
 }
 
-/* Whether the checks need the state before the call. Laws without parameters that refer to only one
-   state do not. With `lists`: whether they also need its lists as they were. */
-static bool needs_before(const dol_Laws *laws, bool lists)
+/* What the checks need of the state before the call. Laws without parameters that refer to only one
+   state need nothing. */
+typedef enum Need { NOTHING, ALL_BUT_ITEMS, EVERYTHING } Need;
+
+static Need need_of(const dol_Laws *laws)
 {
-    for (uint32_t i = 0; i < laws->count; i++) {
-        const dol_Law *l = &laws->laws[i];
-        if ((l->two_state || l->count) && !(lists && l->no_old_lists))
-            return true;
+    Need need = NOTHING;
+    for (const dol_Law *l = laws->laws, *end = l + laws->count; l != end; l++) {
+        if (!l->two_state && !l->count)
+            continue;
+        if (!l->no_old_lists)
+            return EVERYTHING;
+        need = ALL_BUT_ITEMS;
     }
-    return false;
+    return need;
 }
 
 static dol_Region *enter(dol_Context *ctx)
@@ -38,15 +43,14 @@ static dol_Region *enter(dol_Context *ctx)
     return before;
 }
 
-/* Returns to the region `before`. The outermost frame also frees the memory of all checks. A law
-   may itself make a system or change one, whose laws are then checked in the same memory. */
-static void leave(dol_Context *ctx, dol_Region *before)
+/* After a check, the outermost frame frees the memory of all checks. A law may itself make a system
+   or change one, whose laws are then checked in the same memory. */
+static inline void free_checks(dol_Inner *inner)
 {
-    dol_region_enter(ctx, before);
-    if (ctx->inner->law_frames || before == &ctx->inner->law_memory)
+    if (inner->law_frames || inner->region == &inner->law_memory)
         return;
-    dol_region_empty(&ctx->inner->memory, &ctx->inner->law_memory);
-    dol_forget_all_finds(ctx->inner); /* cached positions may point into that memory */
+    dol_region_empty(&inner->memory, &inner->law_memory);
+    dol_forget_all_finds(inner); /* cached positions may point into that memory */
 }
 
 void dol_instead(dol_Context *ctx)
@@ -95,11 +99,11 @@ static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *val
 static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const void *state)
 {
     size_t offset = 0;
-    if (needs_before(laws, true) || !offset_of(ctx->inner, laws->state, state, &offset))
+    if (!offset_of(ctx->inner, laws->state, state, &offset))
         return NULL;
     char *stored = (char *)dol_running(ctx)->state + offset;
-    bool same = memcmp(stored, state, laws->state->size) == 0;
-    return same && !has_edits(ctx, laws->state, state) ? stored : NULL;
+    bool edited = ctx->inner->last_edit != SIZE_MAX && has_edits(ctx, laws->state, state);
+    return !edited && memcmp(stored, state, laws->state->size) == 0 ? stored : NULL;
 }
 
 void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
@@ -118,10 +122,10 @@ void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
     frame->before = NULL;
     frame->outer = inner->law_frames;
     inner->law_frames = frame;
-    if (!needs_before(laws, false))
-        return;
-    frame->before = stored_before(ctx, laws, state);
-    if (frame->before)
+    Need need = need_of(laws);
+    if (need == ALL_BUT_ITEMS)
+        frame->before = stored_before(ctx, laws, state);
+    if (need == NOTHING || frame->before)
         return;
     dol_Region *region = enter(ctx);
     frame->before = dol_alloc(ctx, laws->state->size);
@@ -343,7 +347,7 @@ void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state)
         return;
     check_laws(ctx, frame->laws, frame->before, state);
     ctx->inner->law_frames = frame->outer;
-    leave(ctx, ctx->inner->region);
+    free_checks(ctx->inner);
 }
 
 void dol_laws_of_parts(dol_Context *ctx, const dol_Type *type, const void *value)
@@ -369,5 +373,5 @@ void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state)
     if (ctx->inner->no_laws || active(ctx->inner, laws))
         return;
     check_laws(ctx, laws, NULL, state);
-    leave(ctx, ctx->inner->region);
+    free_checks(ctx->inner);
 }

@@ -109,7 +109,7 @@ static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size
 static void make_tree(dol_Context *ctx, void *list, size_t size)
 {
     dol_List l = dol_list_load(list);
-    dol_tree_build(ctx, is_in_heap(&l) && dol_running(ctx), l, size, list);
+    dol_tree_build(ctx, is_in_heap(&l) && dol_running(ctx), ROOMY, l, size, list);
 }
 
 void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size)

@@ -247,7 +247,7 @@ static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
 {
     size_t step = dol_step(t);
     if (l.cap == DOL_TREE || !dol_fits_leaf(l.len, step)) {
-        dol_tree_build(s->ctx, true, l, step, place);
+        dol_tree_build(s->ctx, true, t->kind == DOL_KIND_LIST ? FULL : ROOMY, l, step, place);
     } else {
         Head *h = dol_block_in_heap(s->ctx, l.len > DOL_TREE ? l.len : DOL_TREE + 1, step);
         h->count = l.len;

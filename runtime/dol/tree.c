@@ -435,22 +435,21 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 
 /* ---- whole trees ---- */
 
-/* How many of `total` items or nodes go below each node of a new tree. If they need several nodes,
-   some room stays free, because a node must be split when an item is inserted into a full one. */
-static uint32_t filled(const Head *h, uint64_t total)
+/* How many of `total` items or nodes go below each node of a new tree. */
+static uint32_t filled(const Head *h, uint64_t total, Fill fill)
 {
-    return total <= h->room ? (uint32_t)total : h->room - h->room / 8;
+    return total <= h->room ? (uint32_t)total : fill == FULL ? h->room : h->room - h->room / 8;
 }
 
-/* Makes `list` a tree of the items of `from`. */
-void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, void *list)
+void dol_tree_build(dol_Context *ctx, bool in_heap, Fill fill, dol_List from, size_t size,
+                    void *list)
 {
     Head *row = NULL, *last = NULL; /* nodes of one level, linked by `origin` */
     uint32_t nodes = 0;
     dol_Run run = {NULL, 0, 0};
     for (uint64_t i = 0; i < from.len;) {
         Head *leaf = new_node(ctx, in_heap, 0, size);
-        uint32_t most = filled(leaf, from.len);
+        uint32_t most = filled(leaf, from.len, fill);
         while (leaf->count < most && i < from.len) {
             if (i >= run.end)
                 run = dol_run(from, i, size);
@@ -472,7 +471,7 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, dol_List from, size_t size, 
         nodes = 0;
         while (below) {
             Head *h = new_node(ctx, in_heap, height, size), *next;
-            for (; below && h->count < filled(h, total); below = next) {
+            for (; below && h->count < filled(h, total, fill); below = next) {
                 next = below->origin;
                 below->origin = NULL;
                 set_child(h, h->count++, below);
