@@ -21,7 +21,7 @@ typedef struct Buffer {
 typedef struct Write {
     uint64_t number;
     bool replace;
-    size_t len;
+    Buffer bytes;
 } Write;
 
 /* A log on a node's disk that belongs to a region which the node has left. */
@@ -49,7 +49,6 @@ typedef struct Seat {
     uint32_t old_count, old_cap;
     Write *writes;
     uint32_t write_count, write_cap;
-    Buffer written; /* the bytes of these writes */
 } Seat;
 
 static Seat *seat_of(const sim_World *world, const sim_Node *node)
@@ -92,8 +91,9 @@ static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
 static void store(sim_World *world, const sim_Node *node, Seat *seat, const ConsensusWork *work)
 {
     seat->writes = grow(seat->writes, seat->write_count, &seat->write_cap, sizeof *seat->writes);
-    seat->writes[seat->write_count++] = (Write){work->write, work->replace, work->log.size};
-    append(&seat->written, work->log.data, work->log.size);
+    Write *write = &seat->writes[seat->write_count++];
+    *write = (Write){.number = work->write, .replace = work->replace};
+    append(&write->bytes, work->log.data, work->log.size);
     sim_add(&world->events, (sim_Event){.at = world->now + SYNC, .kind = SIM_STORED,
                                         .node = node->index, .life = node->lives});
 }
@@ -104,15 +104,13 @@ static uint64_t finish_write(Seat *seat, size_t bytes)
     Write write = seat->writes[0];
     seat->write_count--;
     memmove(seat->writes, seat->writes + 1, seat->write_count * sizeof write);
-    if (write.replace && bytes == write.len)
-        seat->log.len = 0;
-    if (!write.replace || bytes == write.len)
-        append(&seat->log, seat->written.data, bytes);
-    seat->written.len -= write.len;
-    if (seat->written.len)
-        memmove(seat->written.data, seat->written.data + write.len, seat->written.len);
-    else if (write.replace)
-        drop(&seat->written); /* it is large */
+    if (!write.replace)
+        append(&seat->log, write.bytes.data, bytes);
+    else if (bytes == write.bytes.len) {
+        drop(&seat->log);
+        append(&seat->log, write.bytes.data, bytes);
+    }
+    drop(&write.bytes);
     return write.number;
 }
 
@@ -121,11 +119,11 @@ static uint64_t finish_write(Seat *seat, size_t bytes)
 static void lose_writes(sim_World *world, Seat *seat)
 {
     while (seat->write_count && sim_below(&world->disks, 2))
-        finish_write(seat, seat->writes[0].len);
+        finish_write(seat, seat->writes[0].bytes.len);
     if (seat->write_count)
-        finish_write(seat, sim_below(&world->disks, seat->writes[0].len + 1));
-    seat->write_count = 0;
-    drop(&seat->written);
+        finish_write(seat, sim_below(&world->disks, seat->writes[0].bytes.len + 1));
+    while (seat->write_count)
+        drop(&seat->writes[--seat->write_count].bytes);
 }
 
 static uint64_t hash_of(const Buffer *log)
@@ -430,7 +428,7 @@ static void happen(sim_World *world, const sim_Event *event)
             sim_add(&world->events, again);
             break;
         }
-        consensus_stored(seat->voter.member, finish_write(seat, seat->writes[0].len));
+        consensus_stored(seat->voter.member, finish_write(seat, seat->writes[0].bytes.len));
         break;
     case SIM_TICK:
         if (seat->due <= world->now) /* the events of a slow machine may come late */
