@@ -330,12 +330,13 @@ static void live(Show *show, uint32_t *nodes)
 }
 
 /* `before` is what the program had used before there was a network. */
-static void tell_cost(const Show *show, const struct rusage *before, double began)
+static void tell_cost(const Show *show, const struct rusage *before)
 {
     const Options *o = &show->options;
-    struct rusage used = {0};
-    (void)getrusage(RUSAGE_SELF, &used);
-    double seconds = processor_time() - began;
+    struct rusage used;
+    if (getrusage(RUSAGE_SELF, &used) != 0)
+        return;
+    double seconds = (double)used.ru_utime.tv_sec + (double)used.ru_utime.tv_usec * 1e-6;
     double memory = (double)(used.ru_maxrss - before->ru_maxrss);
     fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node", (double)o->seconds / seconds,
             seconds, memory / (double)o->nodes);
@@ -376,10 +377,9 @@ int enr_sim(int argc, char **argv)
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
                    o->regions, sim_keeper(world), o->seed);
-        double began = processor_time();
         live(&show, nodes);
         if (o->cost)
-            tell_cost(&show, &before, began);
+            tell_cost(&show, &before);
         code = report(&show) ? ENR_FINE : ENR_BROKEN;
     } else {
         code = enr_error("the network could not begin: %s", why ? why : "out of memory");

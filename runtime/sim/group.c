@@ -128,7 +128,7 @@ static void lose_writes(sim_World *world, Seat *seat)
 
 static uint64_t hash_of(const Buffer *log)
 {
-    return sim_checksum((dol_String){(char *)log->data, log->len});
+    return log->len ? dol_hash(&dol_String_type, &(dol_String){(char *)log->data, log->len}) : 0;
 }
 
 static bool flip_bit(sim_World *world, const sim_Node *node)

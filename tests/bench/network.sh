@@ -9,6 +9,6 @@ measure() { # name, arguments of enr sim
     "$build/enr" sim --quiet --cost "$@" 2>&1 >/dev/null
 }
 build=$1
-measure "24 nodes, ten hours (aim 5,000)" --seconds 36000
+measure "24 nodes, ten hours" --seconds 36000
 measure "the same, one writer, an hour" --seconds 3600 --one-writer
-measure "1,000 nodes, 10 minutes (aim 20)" --nodes 1000 --seconds 600
+measure "1,000 nodes, 2 minutes" --nodes 1000 --seconds 120

@@ -1,6 +1,6 @@
 # RUN
 # SLOW
-# Lets the allocations of every run test fail, one at a time: see failing_main.c.
+# Lets every allocation of every run test fail once: see failing_main.c.
 set -u
 . "$srcdir/tests/targets.sh"
 tab=$(printf '\t')

@@ -1,8 +1,7 @@
 /* Replaces dol_main in a generated main.c. It makes each call of the command line with an allocator
    whose n-th allocation fails, for n = 0, 1, … until none fails. The call must give the same result
    as with enough memory, or end with out_of_memory. It must work when it is repeated, and all
-   memory must be freed. The time grows with the square of the allocations, so of a call that makes
-   200 or more, only evenly spaced ones fail.
+   memory must be freed.
 
    With -DDOL_CHUNK=0, the runtime allocates every block separately. */
 #include <dol/dol.h>
@@ -107,18 +106,17 @@ int failing_main(int argc, char **argv, const dol_Module *const *modules, uint32
     Calls c = {argv + 1, (argc - 1) / 2, modules, count, NULL};
     c.wanted = calloc((size_t)c.count + 1, sizeof *c.wanted);
     bool good = c.wanted != NULL;
-    unsigned long all = 0, failed = 0;
+    unsigned long all = 0;
     for (int i = 0; good && i < c.count; i++) {
         Failing none = {.left = ~0ul};
         good = run(&c, i, &none, 0);
-        unsigned long step = 1 + (none.made / 200) * (none.made / 200);
-        for (unsigned long n = (step - 1) / 2; good && n < none.made; n += step, failed++)
+        for (unsigned long n = 0; good && n < none.made; n++)
             good = run(&c, i, &(Failing){.left = n}, n);
         all += none.made;
     }
     for (int i = 0; c.wanted && i < c.count; i++)
         free(c.wanted[i]);
     free(c.wanted);
-    printf("%lu of %lu allocations\n", failed, all);
+    printf("%lu allocations\n", all);
     return good ? 0 : 1;
 }

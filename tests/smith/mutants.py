@@ -4,7 +4,7 @@ whether the tests notice them.
 
 Each mutant is one change of one file: an operator is replaced, a check removed, a bound moved, or
 an order swapped. It is built in a copy of the tree, where only what depends on it is compiled
-again. Then the stages below run, for at most two minutes of processor time. A mutant is
+again. Then the stages below run, for at most a minute of processor time in total. A mutant is
 killed by the first stage that fails, crashes or hangs. A change that does not compile does not
 count as a mutant. Neither does one that cannot be observed; the file `equivalent` explains why for
 each of them.
@@ -26,7 +26,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 TREE = Path(__file__).resolve().parent.parent.parent
-LIMIT = 120  # seconds of processor time for a mutant
+MINUTE = 60
 LONG = 900  # seconds of real time after which a program counts as hanging, even on a busy machine
 HANGS = 40  # the same for one executor with one batch, which normally takes some seconds
 # The programs that are run, and their object files besides those of the compiler.
@@ -311,11 +311,11 @@ def verdict(copy, group):
     """Returns the stage that killed the mutant and the reason, or None, and the processor time."""
     start = spent()
     for stage, _, look in stages(copy, group):
-        left = LIMIT - (spent() - start)
+        left = MINUTE - (spent() - start)
         if left < 1:
             break
         why = look(LONG)
-        if why and spent() - start <= LIMIT:
+        if why and spent() - start <= MINUTE:
             return (stage, why), spent() - start
     return None, spent() - start
 

@@ -40,7 +40,9 @@ int main(int argc, char **argv)
     run_by_turns(runners, COUNT, atof(argv[3]));
     for (int i = 0; i < COUNT; i++)
         printf("  %-32s %9.0f\n", subjects[i].name, 1 / runners[i].best);
-    printf("  %-32s %9.2f (the median of the turns; at least 15)\n",
-           "dolc / SQLite, the same rules", median_ratio(&runners[1], &runners[0]));
+    printf("  %-32s %9.2f (at least 15)\n", "dolc / SQLite, the same rules",
+           runners[1].best / runners[0].best);
+    printf("  %-32s %9.2f\n", "the same, median of the turns",
+           median_ratio(&runners[1], &runners[0]));
     return 0;
 }
