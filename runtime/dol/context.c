@@ -88,8 +88,9 @@ void dol_context_reset(dol_Context *ctx)
 {
     dol_Inner *inner = ctx->inner;
     const dol_Chunk *latest = inner->temporary.chunks;
-    if (inner->call || !latest ||
-        (ctx->next == (const char *)(latest + 1) && inner->temporary.used <= CHUNK))
+    bool unused = !latest || (ctx->next == (const char *)(latest + 1) && latest->size <= CHUNK &&
+                              !latest->older);
+    if (inner->call || unused)
         return;
     /* One small chunk stays, because hosts often reset after every call. */
     dol_region_empty(&inner->memory, &inner->temporary);

@@ -565,7 +565,7 @@ static inline bool dol_same_bytes(const char *a, const char *b, size_t size)
     return dol_word_at(a + size - 8) == dol_word_at(b + size - 8);
 }
 /* Does the same as memcpy for at least one byte. It is quicker for short texts. */
-static inline char *dol_move_bytes(char *to, const char *from, size_t size)
+static inline char *dol_copy_bytes(char *to, const char *from, size_t size)
 {
     if (size > 16) {
         memcpy(to, from, size);

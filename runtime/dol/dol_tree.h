@@ -131,7 +131,8 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 
 /* ---- changes of trees (tree.c) ---- */
 
-/* Whether so many items fit in a leaf. In a stored state, such lists are not trees. */
+/* Whether so many items fit in a leaf (leaf_room in tree.c, without its division). In a stored
+   state, such lists are not trees. */
 static inline bool dol_fits_leaf(uint64_t count, size_t step)
 {
     return count <= LEAST_ITEMS || count * (step ? step : 1) <= LEAF_BYTES;

@@ -22,11 +22,6 @@ static void add(Domain *d, const void *value)
     memcpy(dol_list_add(d->ctx, &d->values, d->type->size), value, d->type->size);
 }
 
-static bool is_list(const dol_Type *t)
-{
-    return t->kind == DOL_KIND_LIST || t->kind == DOL_KIND_SET || t->kind == DOL_KIND_MAP;
-}
-
 /* ---- all values ---- */
 
 /* Whether the value lies in the stored state, and not in the one on which the call works. */
@@ -67,7 +62,7 @@ bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const
     if (same_type(t, wanted) && !visit(user, value))
         return false;
     bool good = true;
-    if (is_list(t)) {
+    if (dol_has_items(t)) {
         dol_List l = dol_list_load(value);
         dol_Run run = {NULL, 0, 0};
         if (l.cap == DOL_TREE && is_old(ctx, value))
@@ -241,12 +236,12 @@ static void differ(Domain *d, const dol_Type *t, const char *was, const char *is
     bool same = dol_same_bytes(was, is, t->size); /* but items of its lists may differ */
     if (same && !(t->flags & DOL_POINTS && d->ctx->inner->last_edit != SIZE_MAX))
         return;
-    if (is_list(t) && !same_type(t, d->type)) {
+    if (dol_has_items(t) && !same_type(t, d->type)) {
         differ_in_parts(d, t, part_of_list(dol_list_load(was)), part_of_list(dol_list_load(is)));
         return;
     }
     bool tagged = t->kind >= DOL_KIND_ENUM && t->kind <= DOL_KIND_RESULT;
-    if (is_list(t) || (tagged && dol_tag_of(t, was) != dol_tag_of(t, is))) {
+    if (dol_has_items(t) || (tagged && dol_tag_of(t, was) != dol_tag_of(t, is))) {
         gather(d, t, was);
         gather(d, t, is);
         return;

@@ -89,7 +89,7 @@ static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void
     inner->last_change = inner->last_edit = leaf->edits = start;
     inner->copied += size;
     if (size) /* for a few bytes, memcpy may also wait for the next line of the cache */
-        dol_move_bytes((char *)(c + 1), at, size);
+        dol_copy_bytes((char *)(c + 1), at, size);
     return c;
 }
 

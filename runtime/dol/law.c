@@ -82,7 +82,7 @@ static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *val
 {
     if (!(t->flags & DOL_POINTS) || ctx->inner->last_edit == SIZE_MAX)
         return false;
-    if (t->kind >= DOL_KIND_LIST && t->kind <= DOL_KIND_MAP) {
+    if (dol_has_items(t)) {
         dol_List l = dol_list_load(value);
         return l.cap == DOL_TREE && dol_has_edits(ctx, dol_head(l.data));
     }
@@ -102,8 +102,8 @@ static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const v
     if (!offset_of(ctx->inner, laws->state, state, &offset))
         return NULL;
     char *stored = (char *)dol_running(ctx)->state + offset;
-    bool edited = ctx->inner->last_edit != SIZE_MAX && has_edits(ctx, laws->state, state);
-    return !edited && memcmp(stored, state, laws->state->size) == 0 ? stored : NULL;
+    bool same = memcmp(stored, state, laws->state->size) == 0;
+    return same && !has_edits(ctx, laws->state, state) ? stored : NULL;
 }
 
 void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,

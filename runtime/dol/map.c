@@ -103,7 +103,7 @@ static void keep_key(Find *f, const char *found)
         s->number = dol_word_at(s->text.data);
         s->last = dol_word_at(s->text.data + s->text.len - 8);
     } else if (s->kind == SOUGHT_TEXT && s->text.len) {
-        dol_move_bytes((char *)&s->number, s->text.data, s->text.len);
+        dol_copy_bytes((char *)&s->number, s->text.data, s->text.len);
     }
 }
 

@@ -73,7 +73,7 @@ static inline char *pack_float(char *at, const dol_Type *type, const void *value
 static inline char *pack_string(Text *t, char *at, const dol_String *s)
 {
     at = pack_u64(at, s->len);
-    return s->len ? dol_move_bytes(make_room(t, at, s->len), s->data, s->len) + s->len : at;
+    return s->len ? dol_copy_bytes(make_room(t, at, s->len), s->data, s->len) + s->len : at;
 }
 
 static char *pack(Text *t, char *at, const dol_Field *f, uint32_t count, const char *value);
@@ -278,7 +278,7 @@ static inline const char *unpack_string(const Bytes *b, const char *at, dol_Stri
     size_t len = (size_t)n.value, low = count_low_bytes(n.end, len);
     if (low < len)
         check_text(b, n.end + low, n.end + len);
-    *out = (dol_String){len ? dol_move_bytes(dol_alloc(b->ctx, len), n.end, len) : "", len};
+    *out = (dol_String){len ? dol_copy_bytes(dol_alloc(b->ctx, len), n.end, len) : "", len};
     return n.end + len;
 }
 

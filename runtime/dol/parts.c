@@ -75,7 +75,7 @@ static inline bool find_tree(Parts *p)
     bool tuple = p->type->kind == DOL_KIND_TUPLE;
     const dol_Type *type = tuple ? p->type->fields->type : p->type;
     dol_List list = dol_list_load((const char *)p->given + (tuple ? p->type->fields->offset : 0));
-    assert(type->kind >= DOL_KIND_LIST && type->kind <= DOL_KIND_MAP);
+    assert(dol_has_items(type));
     if (list.cap != DOL_TREE)
         return false;
     p->key = p->value ? (const void *)(uintptr_t)p->value : (const void *)(uintptr_t)p->test;

@@ -224,7 +224,7 @@ bool dol_parse(const dol_Type *type, dol_String text, void *out)
     }
     if (type->kind == DOL_KIND_CHAR)
         return text.len && dol_utf8_decode(text.data, text.len, out) == text.len;
-    if (dol_is_record(type) && type->count == 1)
+    if (dol_is_wrapper(type))
         return dol_parse(type->fields->type, text, (char *)out + type->fields->offset);
     return dol_read_scalar(type, text, out);
 }

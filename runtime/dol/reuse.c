@@ -156,8 +156,7 @@ static void search_value(Reuse *r, const dol_Type *type, char *at)
         memcpy(&s, at, sizeof s);
         if (s.len)
             mark(r, at, s.data, s.len);
-    } else if (type->kind == DOL_KIND_LIST || type->kind == DOL_KIND_SET ||
-               type->kind == DOL_KIND_MAP) {
+    } else if (dol_has_items(type)) {
         search_list(r, type, at);
     } else if (type->kind == DOL_KIND_FUN) {
         dol_Fun f;

@@ -41,7 +41,7 @@ static void *add_blob(Store *s, const void *bytes, size_t size)
         dol_trap(s->ctx, DOL_TRAP_MEMORY, "");
     *b = (Blob){{s->system->fresh_blobs}, sizeof *b + size};
     s->system->fresh_blobs = b;
-    return dol_move_bytes((char *)(b + 1), bytes, size);
+    return dol_copy_bytes((char *)(b + 1), bytes, size);
 }
 
 static Blob *blob_of(const void *bytes)

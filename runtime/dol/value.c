@@ -3,11 +3,6 @@
 
 #define READ(T, p) (*(const T *)(p))
 
-static const void *field_at(const void *value, const dol_Field *f)
-{
-    return (const char *)value + f->offset;
-}
-
 /* ---- order and equality ---- */
 
 static int compare_u64(uint64_t a, uint64_t b)
@@ -49,8 +44,6 @@ static DOL_APART int order_of_lists(const dol_Type *t, const void *a, const void
     dol_Run in_x = {NULL, 0, 0}, in_y = {NULL, 0, 0};
     for (uint32_t i = 0; i < x.len && i < y.len; i++) {
         const char *one = dol_walk(&in_x, x, i, step), *other = dol_walk(&in_y, y, i, step);
-        if (t->elem->kind == DOL_KIND_U64 && p.count == 1 && dol_word_at(one) == dol_word_at(other))
-            continue;
         int order = one == other && !equal ? 0 : order_of(f, p.count, one, other, equal);
         if (order)
             return order;
@@ -188,7 +181,7 @@ static void own(dol_Context *ctx, const dol_Field *f, uint32_t count, char *valu
         if (t->kind == DOL_KIND_STRING) {
             dol_String *s = (dol_String *)(void *)part;
             if (s->len)
-                s->data = dol_move_bytes(dol_alloc(ctx, s->len), s->data, s->len);
+                s->data = dol_copy_bytes(dol_alloc(ctx, s->len), s->data, s->len);
         } else if (dol_has_items(t)) {
             if (dol_list_load(part).len)
                 own_list(ctx, t, part);
@@ -292,7 +285,7 @@ static uint64_t hash_value(uint64_t h, const dol_Type *t, const void *v)
     dol_Parts p;
     const dol_Field *f = dol_parts(t, v, &p);
     for (uint32_t i = 0; i < p.count; i++)
-        h = hash_value(h, f[i].type, field_at(v, &f[i]));
+        h = hash_value(h, f[i].type, (const char *)v + f[i].offset);
     return h;
 }
 

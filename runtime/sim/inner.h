@@ -143,8 +143,6 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
-/* Tells different bytes apart. It depends on the byte order of the machine. */
-uint64_t sim_checksum(dol_String bytes);
 /* A node has read an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
 /* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */

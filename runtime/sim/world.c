@@ -99,23 +99,10 @@ static void see_to_region(sim_World *world, sim_Node *node)
     world->records[node->index].region.value = id;
 }
 
-uint64_t sim_checksum(dol_String bytes)
-{
-    uint64_t sum = bytes.len, word = 0;
-    size_t i = 0;
-    for (; bytes.len - i >= sizeof word; i += sizeof word) {
-        memcpy(&word, bytes.data + i, sizeof word);
-        sum = (sum ^ sum >> 29 ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-    }
-    for (; i < bytes.len; i++)
-        sum = (sum ^ (unsigned char)bytes.data[i]) * UINT64_C(0x9e3779b97f4a7c15);
-    return sum;
-}
-
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry)
 {
     sim_Log *log = &world->logs[region];
-    uint64_t hash = sim_checksum(entry) | 1; /* 0 means unread */
+    uint64_t hash = dol_hash(&dol_String_type, &entry) | 1; /* 0 means unread */
     if (index >= log->len) {
         uint64_t len = index * 2 + 64;
         uint64_t *hashes = sim_alloc(len, sizeof *hashes);
@@ -474,10 +461,7 @@ sim_Node *sim_find(sim_World *world, dol_String name)
     if (index >= world->count)
         return NULL;
     sim_Node *node = &world->nodes[index];
-    bool same = name.len < sizeof node->name && !node->name[name.len];
-    for (size_t i = 0; i < name.len && same; i++)
-        same = node->name[i] == name.data[i];
-    return same ? node : NULL;
+    return strlen(node->name) == name.len && !memcmp(node->name, name.data, name.len) ? node : NULL;
 }
 
 uint32_t sim_regions(const sim_World *world) { return world->region_count; }

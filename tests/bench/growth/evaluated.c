@@ -13,8 +13,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { ROWS = 9 };
-
 typedef struct Job {
     int argc;
     char **argv;
@@ -37,7 +35,7 @@ static HProgram *load(Session *s, const char *srcdir)
     for (int i = 0; i < 3; i++) {
         const char *path = arena_printf(s->arena, "%s/tests/bench/%s.dol", srcdir, names[i]);
         SourceFile *file = session_load(s, path, (Span){0, 0});
-        need(file, path);
+        need(file, arena_printf(s->arena, "cannot read %s", path));
         units[i] = parse_file(s, file);
     }
     HProgram *p = lower_program(sema_check(s, units, 3, search, false));
@@ -67,14 +65,32 @@ static void measure(HProgram *p, uint64_t row, uint64_t size, uint64_t calls)
     eval_free(ev);
 }
 
+static uint64_t count_rows(HProgram *p)
+{
+    Eval *ev = eval_new(p, &(EvalOptions){0});
+    EvalValue names;
+    need(eval_call(ev, eval_find(p, "bench.rows.names"), NULL, 0, &names), "names() traps");
+    uint64_t rows = seq_of(names.words[0])->len;
+    eval_free(ev);
+    return rows;
+}
+
+static uint64_t count_in(const char *text)
+{
+    char *end;
+    uint64_t n = strtoull(text, &end, 10);
+    need(n > 1 && !*end, "CALLS and SIZE are whole numbers from 2 on");
+    return n;
+}
+
 static void run(void *data)
 {
     const Job *job = data;
     Session *s = session_new();
     HProgram *p = load(s, job->argv[1]);
-    for (uint64_t row = 0; row < ROWS; row++)
+    for (uint64_t row = 0, rows = count_rows(p); row < rows; row++)
         for (int i = 3; i < job->argc; i++)
-            measure(p, row, strtoull(job->argv[i], NULL, 10), strtoull(job->argv[2], NULL, 10));
+            measure(p, row, count_in(job->argv[i]), count_in(job->argv[2]));
     session_free(s);
 }
 
