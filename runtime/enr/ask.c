@@ -188,7 +188,7 @@ int enr_request(enr_Request *request, const char *method, const char *path)
         return enr_error("%s: %s", file, strerror(errno));
     arena_free(request->arena);
     request->arena = arena_new(0, NULL, NULL);
-    int status = enr_http(&request->config.http, method, path, (char *)token.data, 60, &body);
+    int status = enr_http(&request->config.http, method, path, (char *)token.data, "", 60, &body);
     const char *text = status > 0 ? arena_strndup(request->arena, (char *)body.data, body.len) : "";
     const JsonValue *answer = json_parse(request->arena, text, strlen(text), 100, &error);
     request->text = text;

@@ -21,18 +21,20 @@ enum {
     BANDWIDTH = 30000,        /* bytes a second of a saturated line */
     QUEUE = BANDWIDTH / 2,    /* bytes that wait before it; the next are lost */
     MESSAGE = 500,            /* usual bytes of a message */
-    EMPTY = 60,               /* a wallet with so many credits counts as empty */
-    PAYMENTS = 20             /* most payments with which a wallet is emptied */
+    EMPTY = 60                /* a wallet with so many credits counts as empty */
 };
 
-/* Returns the first machine that the action has not hit, or the one after `node` if it has hit all.
+/* Returns the first live machine that the action has not hit, or else the one after `node`.
    effect->nodes is sorted. */
 static uint32_t spared(const Real *real, const real_Effect *effect, uint32_t node)
 {
-    uint32_t first = 0;
-    for (uint32_t i = 0; i < effect->count; i++)
-        first += effect->nodes[i] == first;
-    return first < real->up.count ? first : (node + 1) % (uint32_t)real->up.count;
+    for (uint32_t k = 0, i = 0; k < real->up.count; k++) {
+        if (i < effect->count && effect->nodes[i] == k)
+            i++;
+        else if (real->machines[k].alive)
+            return k;
+    }
+    return (node + 1) % (uint32_t)real->up.count;
 }
 
 /* ---- nodes that lie ---- */
@@ -395,41 +397,43 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- credits ---- */
 
-/* Returns what a node has according to the leader, or 0 if nobody leads. */
-static uint64_t credits_of(const Real *real, const up_Process *owner)
+/* Finds out what a node has according to the leader. Returns false if nobody leads. */
+static bool find_credits(const Real *real, const up_Process *owner, uint64_t *credits)
 {
     char key[60];
-    uint64_t credits = 0;
+    const char *found = NULL;
     snprintf(key, sizeof key, "\"%s\":{\"amount\":", owner->name);
-    for (uint32_t i = 0; i < real->up.count; i++) {
+    for (uint32_t i = 0; i < real->up.count && !found; i++) {
         const real_Machine *machine = &real->machines[i];
         node_Bytes body;
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
-        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, 2, &body) == 200 &&
-            strstr((char *)body.data, "\"leads\": true")) {
-            const char *found = strstr((char *)body.data, key);
-            credits = found ? strtoull(found + strlen(key), NULL, 10) : 0;
-        }
+        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200 &&
+            strstr((char *)body.data, "\"leads\": true"))
+            found = strstr((char *)body.data, key);
+        if (found)
+            *credits = strtoull(found + strlen(key), NULL, 10);
         node_drop(&body);
     }
-    return credits;
+    return found != NULL;
 }
 
-/* Lets a node pay all that it has to one that keeps its credits. */
+/* Lets a node give its credits to one that keeps its own, except for those that the scenario leaves
+   it. Returns false if the books cannot be read or written now. */
 static bool drain(Real *real, const real_Effect *effect, uint32_t node)
 {
-    up_Process *payer = real->machines[node].node;
+    const real_Machine *payer = &real->machines[node];
     const up_Process *payee = &real->up.nodes[spared(real, effect, node)];
-    uint64_t credits = credits_of(real, payer);
-    /* A part is left for the surcharge and the tax. */
-    for (int i = 0; i < PAYMENTS && credits > EMPTY; i++) {
-        if (real_enter(real, &real->machines[node]))
-            up_pay(payer, payee, (unsigned)(credits * 8 / 10), UP_PATIENCE);
-        credits = credits_of(real, payer);
+    bool empty = false, paid = true;
+    for (uint64_t credits = 0; paid && find_credits(real, payer->node, &credits);) {
+        uint64_t more = credits > effect->strength ? credits - effect->strength : 0;
+        empty = more <= EMPTY;
+        /* A part is left for the tax, and for what the node is buying. */
+        paid = !empty && !payer->paused && real_enter(real, payer) &&
+               up_give(payer->node, payee, more / 10 * 8) == UP_PAID;
     }
     real_enter(real, NULL);
-    return credits && credits <= EMPTY;
+    return empty;
 }
 
 /* ---- all kinds ---- */
@@ -438,7 +442,8 @@ typedef struct Harm {
     const char *begun, *ended; /* the rest of a sentence that begins with the name of a node */
     /* Returns whether it has had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
-    /* Returns how many more effects it has had. NULL: it does not end. */
+    /* Returns how many more effects it has had. NULL: it is no state that ends, but one deed,
+       which is tried until it succeeds. */
     uint64_t (*end)(Real *real, const real_Effect *effect, uint32_t node);
     bool hinders; /* whether purchases of such a machine may fail */
 } Harm;
@@ -516,6 +521,23 @@ void real_strike(Real *real, const mesh_watch_Strike *what)
     for (uint32_t i = 0; i < effect->count; i++) {
         real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->begun);
         atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, harm->hinders);
-        effect->done += harm->begin(real, effect, effect->nodes[i]);
+        bool done = harm->begin(real, effect, effect->nodes[i]);
+        effect->done += done;
+        effect->pending[i] = !done && !harm->end;
+        if (effect->pending[i])
+            real_tell(real, "that is not possible now, and is tried again every second");
     }
+}
+
+void real_try_again(Real *real)
+{
+    for (real_Effect *effect = real->effects; effect < real->effects + real->action_count; effect++)
+        for (uint32_t i = 0; i < effect->count; i++) {
+            const Harm *harm = &harms[effect->kind];
+            if (!effect->pending[i] || !harm->begin(real, effect, effect->nodes[i]))
+                continue;
+            effect->pending[i] = false;
+            effect->done++;
+            real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->begun);
+        }
 }

@@ -32,7 +32,7 @@ static bool receive_all(int socket, node_Bytes *answer)
 }
 
 int enr_http(const struct sockaddr_in6 *address, const char *method, const char *path,
-             const char *token, unsigned seconds, node_Bytes *body)
+             const char *token, const char *content, unsigned seconds, node_Bytes *body)
 {
     char host[80], request[1000];
     struct timeval wait = {.tv_sec = seconds};
@@ -41,9 +41,10 @@ int enr_http(const struct sockaddr_in6 *address, const char *method, const char 
     *body = (node_Bytes){0};
     node_show_address(address, host, sizeof host);
     int len = snprintf(request, sizeof request,
-                       "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: 0\r\n"
-                       "%s%s%s\r\n", method, path, host, token ? "Authorization: Bearer " : "",
-                       token ? token : "", token ? "\r\n" : "");
+                       "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: %zu\r\n"
+                       "%s%s%s\r\n%s", method, path, host, strlen(content),
+                       token ? "Authorization: Bearer " : "", token ? token : "",
+                       token ? "\r\n" : "", content);
     int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || len < 0 || (size_t)len >= sizeof request)
         return 0;

@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 enum {
-    BEGIN = 20,       /* s that the nodes may take to find a leader */
+    BEGIN = 32,       /* s for finding a leader, and for two reviews of who should lead */
     PAY_EVERY = 2000, /* ms, on average, between the purchases of a node */
     MOST_CREDITS = 20, /* greatest amount of a purchase */
     IN_TIME = 1500,   /* ms; a buyer who is refused so soon counts as served */
@@ -171,7 +171,7 @@ static void ask_nodes(Real *real, Look *look)
         node_Bytes body;
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
-        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, 2, &body) == 200)
+        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200)
             look->statuses[i] = (char *)body.data;
         else
             node_drop(&body);
@@ -271,6 +271,7 @@ static bool step(Real *real)
 {
     Look look = {.real = real};
     revive(real);
+    real_try_again(real);
     ask_nodes(real, &look);
     look.truth.at.ms = real_now(real);
     look.truth.epoch.ms = real->epoch;
@@ -290,24 +291,42 @@ static bool step(Real *real)
 
 /* ---- the run ---- */
 
-/* Waits until all nodes follow a leader. */
-static bool find_leader(Real *real)
+/* Finds the nexus that all nodes follow. Returns false if they do not agree on one. */
+static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
 {
-    uint32_t following = 0;
-    for (int second = 0; second < BEGIN && following < real->up.count; second++) {
-        Look look = {.real = real};
+    static const char key[] = "\"nexus\":\"";
+    Look look = {.real = real};
+    bool agreed = true;
+    ask_nodes(real, &look);
+    for (uint32_t i = 0; i < real->up.count; i++) {
+        const char *found = look.statuses[i] ? strstr(look.statuses[i], key) : NULL;
+        if (found && i == 0)
+            snprintf(nexus, NODE_NAME + 1, "%s", found + strlen(key));
+        agreed = agreed && found && !strncmp(nexus, found + strlen(key), NODE_NAME);
+        free(look.statuses[i]);
+    }
+    return agreed;
+}
+
+/* Waits until all nodes follow a nexus that stays. Any voter may win the first election. At its
+   first review, it hands the office to the node that the election rule prefers, and a fault that is
+   meant for the nexus would then be with a leaf. */
+static bool await_nexus(Real *real)
+{
+    char nexus[NODE_NAME + 1] = "", before[NODE_NAME + 1] = "";
+    uint64_t seconds = 0; /* for which it has been the same */
+    for (int second = 0; second < BEGIN; second++) {
         if (up_interrupted)
             return false;
         sleep(1);
-        ask_nodes(real, &look);
-        following = 0;
-        for (uint32_t i = 0; i < real->up.count; i++) {
-            following += look.statuses[i] && strstr(look.statuses[i], "\"nexus\":\"");
-            free(look.statuses[i]);
-        }
+        if (!find_nexus(real, nexus))
+            memset(nexus, 0, sizeof nexus);
+        seconds = *nexus && !memcmp(nexus, before, sizeof nexus) ? seconds + 1 : 0;
+        memcpy(before, nexus, sizeof nexus);
+        if (seconds * 1000 > mesh_node_REVIEW)
+            return true;
     }
-    return following == real->up.count ||
-           enr_error("the nodes found no leader in time") == ENR_FINE;
+    return enr_error("the nodes found no lasting leader in time") == ENR_FINE;
 }
 
 /* Prints how much memory the nodes use. */
@@ -402,7 +421,7 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
                  real->up.folder, i + 1, DISK, real->up.folder, i + 1))
             return enr_error("a small disk cannot be mounted") == ENR_FINE;
     if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
-        !find_leader(real))
+        !await_nexus(real))
         return false;
     clock_gettime(CLOCK_MONOTONIC, &real->start);
     clock_gettime(CLOCK_REALTIME, &now);

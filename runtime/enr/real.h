@@ -36,6 +36,7 @@ enum { REAL_PERIOD = 200 /* ms */ };
 typedef struct real_Effect {
     enr_chaos_ChaosAction_action_type kind;
     uint32_t nodes[UP_NODES], count;
+    bool pending[UP_NODES]; /* for each of `nodes`: see real_try_again */
     uint64_t strength, variance;
     uint64_t done;
 } real_Effect;
@@ -87,6 +88,9 @@ bool real_fake_clocks(Real *real);
 bool real_start(Real *real, real_Machine *machine);
 /* Carries out what the judge wants now. */
 void real_strike(Real *real, const mesh_watch_Strike *what);
+/* Repeats the faults that need the network's help and have not got it yet. For example, no wallet
+   can be emptied during an election. */
+void real_try_again(Real *real);
 void real_heal(Real *real, real_Effect *effect);
 /* Stops and continues the processes of slow machines. Runs in a thread until the run is over. */
 void real_slow_down(void *real);

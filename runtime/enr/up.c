@@ -184,7 +184,7 @@ const JsonValue *up_status(const up_Process *node, Arena *arena)
     node_Bytes body;
     JsonError error;
     const JsonValue *status = NULL;
-    if (enr_http(&node->http, "GET", "/v1/status", NULL, 2, &body) == 200) {
+    if (enr_http(&node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200) {
         const char *text = arena_strndup(arena, (char *)body.data, body.len);
         status = json_parse(arena, text, body.len - 1, 100, &error);
     }
@@ -237,14 +237,13 @@ static void read_token(up_Process *node)
     }
 }
 
-up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
+static up_Payment ask_to_pay(up_Process *payer, const char *path, const char *content,
+                             unsigned seconds)
 {
-    char path[100];
     node_Bytes body;
     if (!*payer->token)
         read_token(payer);
-    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
-    int status = enr_http(&payer->http, "POST", path, payer->token, seconds, &body);
+    int status = enr_http(&payer->http, "POST", path, payer->token, content, seconds, &body);
     const char *text = status == 200 ? (char *)body.data : "";
     /* If the node has not got the request, or answers with an error, it has not tried to pay. */
     bool tried = status == 200 || status < 0;
@@ -253,6 +252,20 @@ up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, u
                                                              : UP_UNKNOWN;
     node_drop(&body);
     return end;
+}
+
+up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
+{
+    char path[100];
+    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
+    return ask_to_pay(payer, path, "", seconds);
+}
+
+up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount)
+{
+    char line[100];
+    snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
+    return ask_to_pay(payer, "/v1/payments", line, UP_PATIENCE);
 }
 
 static void pay_somebody(up_Network *up)

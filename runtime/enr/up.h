@@ -51,6 +51,8 @@ const JsonValue *up_status(const up_Process *node, Arena *arena);
 typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
 /* Pays, and waits for the answer for at most `seconds`. */
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);
+/* Pays without a purchase, so that neither prices nor the payee's health matter. */
+up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount);
 enum { UP_PATIENCE = 10 }; /* seconds in which a node always answers */
 
 /* Kills nodes while they pay, and compares the books with the confirmed payments. */
