@@ -53,7 +53,7 @@ typedef enum ConsensusAnswer {
     CONSENSUS_NO_LEADER,    /* as far as this member knows, there is no leader now */
     CONSENSUS_NOT_LEADER,   /* another member leads: ConsensusStatus.leader */
     CONSENSUS_HANDING_OVER, /* this leader is handing over leadership; try again in some ticks */
-    CONSENSUS_BUSY,         /* too many commands are not committed yet; try again in some ticks */
+    CONSENSUS_BUSY,         /* the log is too far ahead of others; try again in some ticks */
     CONSENSUS_UNDER_WAY,    /* the change of members is not complete; call again in some ticks */
     CONSENSUS_BAD_ARGUMENT, /* too large, an id of 0 or given twice, no voters, no such index */
     CONSENSUS_BAD_MESSAGE,  /* bytes that no honest member sends; nothing has changed */
@@ -239,7 +239,9 @@ ConsensusAnswer consensus_members(Consensus *member, const uint64_t *voters, siz
 
 /* Starts to hand leadership over to another voter. No command can be proposed until that voter
    leads, or until election_ticks have passed. ConsensusStatus.leader shows whether it has
-   succeeded. */
+   succeeded. The answer is CONSENSUS_BUSY if that voter is more than a heartbeat behind.
+
+   A leader whose disk has confirmed nothing for twice election_ticks hands over by itself. */
 ConsensusAnswer consensus_hand_over(Consensus *member, uint64_t voter);
 
 typedef enum ConsensusRole {

@@ -108,7 +108,7 @@ enr.gen/node/page.h: runtime/node/page.html runtime/node/openapi.json
 CLEANFILES += enr.gen/node/page.h
 
 if CONSENSUS
-unit_programs += tests/sim/partition tests/sim/regions
+unit_programs += tests/sim/partition tests/sim/regions tests/sim/disks
 tests_sim_partition_SOURCES = tests/sim/partition.c
 tests_sim_partition_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_partition_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
@@ -117,6 +117,10 @@ tests_sim_regions_SOURCES = tests/sim/regions.c
 tests_sim_regions_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_regions_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 $(tests_sim_regions_OBJECTS): enr.gen/mesh/node.h
+tests_sim_disks_SOURCES = tests/sim/disks.c
+tests_sim_disks_CPPFLAGS = $(libsim_la_CPPFLAGS)
+tests_sim_disks_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+$(tests_sim_disks_OBJECTS): enr.gen/mesh/node.h
 endif
 unit_programs += tests/sim/network tests/sim/news
 tests_sim_network_SOURCES = tests/sim/network.c

@@ -107,7 +107,7 @@ static void look(dol_Context *ctx, void *data)
                                             .served = since_start(node->served)};
         if (!sim_lives(node))
             continue;
-        trial->pictures[seen++] = mesh_picture_picture_of(ctx, mesh_state(node->mesh));
+        trial->pictures[seen++] = mesh_picture_outline_of(ctx, mesh_state(node->mesh));
     }
     dol_List_mesh_picture_Picture pictures = {trial->pictures, seen, 0};
     mesh_watch_Trial *state = dol_state(ctx);

@@ -235,14 +235,16 @@ static void tell_leader(mesh_Voter *voter, uint64_t now, const ConsensusStatus *
 }
 
 /* Replaces old entries of the log by a snapshot of the books, if there are many or large ones.
-   Returns whether it has done so. */
+   Returns whether it has done so. The whole log is written again then, so at least half of it must
+   go. Otherwise a voter that is far behind would write it again and again while it catches up. */
 static bool compact(mesh_Voter *voter, mesh_Node *node, const ConsensusStatus *status)
 {
     const mesh_VoterDriver *driver = voter->driver;
-    bool many = status->entries >= driver->most_entries + driver->kept_entries;
-    if (!voter->added || (!many && voter->added < driver->most_bytes))
+    bool many = status->entries >= driver->most_entries + driver->kept_entries &&
+                voter->commands >= status->entries / 2;
+    if (!many && voter->added < driver->most_bytes)
         return false;
-    voter->added = 0;
+    voter->added = voter->commands = 0;
     dol_String books = mesh_books(node);
     return books.len && consensus_compact(voter->member, status->applied, bytes_of(books),
                                           driver->kept_entries) == CONSENSUS_OK;
@@ -258,6 +260,7 @@ bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now)
     while (!voter->left && (work = consensus_work(voter->member)) != NULL) {
         for (size_t i = 0; i < work->committed_count; i++)
             voter->added += work->committed[i].bytes.size;
+        voter->commands += work->committed_count;
         voter->left = !voter->driver->work(voter->user, work);
     }
     if (voter->left)

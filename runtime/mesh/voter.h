@@ -46,7 +46,7 @@ typedef struct mesh_Voter {
     void *user;
     uint64_t ticked; /* the time up to which the member has received ticks */
     uint64_t heard;  /* the time of the latest message from the group */
-    uint64_t added;  /* bytes of the entries since the latest snapshot */
+    uint64_t commands, added; /* applied since the latest snapshot: their number, and bytes */
     uint64_t leader, term, voters;   /* what the node was last told; `voters` is a hash */
     uint64_t shunned, shunned_until; /* a member whose messages are ignored */
     uint64_t objecting, objected;    /* when it first and last objected to an entry */

@@ -22,7 +22,7 @@ static void look(dol_Context *ctx, void *data)
     for (uint32_t i = 0; i < world->count; i++)
         if (world->nodes[i].mesh)
             world->auditor->pictures[seen++] =
-                mesh_picture_picture_of(ctx, mesh_state(world->nodes[i].mesh));
+                mesh_picture_outline_of(ctx, mesh_state(world->nodes[i].mesh));
     mesh_audit_Auditor *auditor = dol_state(ctx);
     mesh_audit_Auditor_see(ctx, auditor,
                            (dol_List_mesh_picture_Picture){world->auditor->pictures, seen, 0});

@@ -35,9 +35,31 @@ impl Member {
         if !has(&self.group().voters, voter) {
             return Answer::BadArgument;
         }
+        if !self.keeps_up(voter) {
+            return Answer::Busy;
+        }
         self.wake();
         self.node.transfer_leader(voter);
         Answer::Ok
+    }
+
+    /// Hands over to another voter that keeps up, if there is one.
+    pub fn resign(&mut self) {
+        let able = |id: &u64| *id != self.options.id && self.keeps_up(*id);
+        let others: Vec<u64> = self.group().voters.iter().copied().filter(able).collect();
+        if self.must_lead().is_ok() {
+            self.hand_over_to_best(&others);
+        }
+    }
+
+    fn matched(&self, id: u64) -> u64 {
+        self.raft().prs().get(id).map_or(0, |progress| progress.matched)
+    }
+
+    /// Tells whether a voter has stored what was committed more than a heartbeat ago. Nothing can
+    /// be proposed during a handover, so none begins that would probably fail.
+    fn keeps_up(&self, id: u64) -> bool {
+        self.matched(id) >= self.beats[0]
     }
 
     /// Does the next step towards these voters and learners. Both lists are in ascending order.
@@ -113,17 +135,15 @@ impl Member {
 
     /// Hands over to the voter with the longest log, if any voter answers.
     fn hand_over_to_best(&mut self, voters: &[u64]) {
-        let matched = |id: u64| self.raft().prs().get(id).map_or(0, |progress| progress.matched);
-        let candidates = voters.iter().filter(|id| self.answers(**id));
-        if let Some(best) = candidates.copied().max_by_key(|id| (matched(*id), u64::MAX - id)) {
+        let candidates = voters.iter().copied().filter(|id| self.answers(*id));
+        if let Some(best) = candidates.max_by_key(|id| (self.matched(*id), u64::MAX - id)) {
             self.wake();
             self.node.transfer_leader(best);
         }
     }
 
     fn has_caught_up(&self, id: u64) -> bool {
-        let committed = self.raft().raft_log.committed;
-        let matched = self.raft().prs().get(id).map_or(0, |progress| progress.matched);
+        let (committed, matched) = (self.raft().raft_log.committed, self.matched(id));
         self.answers(id) && matched > 0 && matched + CLOSE >= committed
     }
 

@@ -79,6 +79,8 @@ pub struct Member {
     pub members: VecDeque<(u64, Members)>,
     /// Last index whose command the driver has received.
     pub applied: u64,
+    /// What was committed at the last two heartbeats of this leader, the earlier one first.
+    pub beats: [u64; 2],
 
     // --- time: while the group sleeps, the engine's clock is slower by options.idle_factor
     pub now: u64,
@@ -96,6 +98,7 @@ pub struct Member {
     // --- the disk
     write: u64,                             // number of the latest write
     confirmed: u64,                         // number of the latest confirmed write
+    awaited: u64,                           // since when the next confirmation is due
     round: u64,                             // the engine's number of its latest round of work
     waiting: VecDeque<(u64, Vec<Message>)>, // messages to send after each write
     free: Vec<Message>,
@@ -165,6 +168,7 @@ impl Member {
             node,
             members: [(applied, members)].into(),
             applied,
+            beats: [0; 2],
             doubted: None,
             now: 0,
             asleep: false,
@@ -177,6 +181,7 @@ impl Member {
             elections: 0,
             write: 0,
             confirmed: 0,
+            awaited: 0,
             round: 0,
             waiting: VecDeque::new(),
             free: Vec::new(),
@@ -294,9 +299,19 @@ impl Member {
         if self.leads() && self.raft().heartbeat_elapsed() == 0 {
             self.resting = self.all_done();
             self.asleep = self.resting && self.others_sleep();
+            self.beats = [self.beats[1], self.raft().raft_log.committed];
             self.retry_snapshots();
             self.go_on_changing();
+            if self.is_disk_stuck() {
+                self.resign();
+            }
         }
+    }
+
+    /// Tells whether the disk has confirmed nothing for long. A leader applies only what it has
+    /// stored, so it then answers nobody, although its heartbeats prevent an election.
+    fn is_disk_stuck(&self) -> bool {
+        self.confirmed < self.write && self.now - self.awaited >= 2 * self.options.election
     }
 
     /// Returns the ticks until `tick_engine` has something to do.
@@ -604,6 +619,9 @@ impl Member {
     }
 
     fn store_round(&mut self, work: &mut Work, entries: &[Entry]) {
+        if self.confirmed == self.write {
+            self.awaited = self.now;
+        }
         self.write = self.round;
         work.write = self.write;
         work.replace = std::mem::take(&mut self.rewrite);
@@ -679,7 +697,7 @@ impl Member {
         if write <= self.confirmed || write > self.write {
             return;
         }
-        self.confirmed = write;
+        (self.confirmed, self.awaited) = (write, self.now);
         // Rounds after the last write had nothing to store, so they are confirmed with it.
         self.node.on_persist_ready(if write == self.write { self.round } else { write });
         while self.waiting.front().is_some_and(|(until, _)| *until <= write) {
