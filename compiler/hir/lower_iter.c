@@ -646,7 +646,8 @@ Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at)
     s->index = fn_let(fn, "index", hir_type(fn->hp, HT_U64), lw_value(fn, index), at);
     HExpr *inside = hx_binary(fn, HB_LT, hx_local(fn, s->index, at), source_length(fn, s), at);
     fn_trap_unless(fn, inside, HTRAP_INDEX, NULL, at);
-    return element(fn, s);
+    /* If the element were read only in `m.remove(m.keys()[0])` itself, m would need a copy. */
+    return settle(fn, element(fn, s), NULL);
 }
 
 void seq_run(Fn *fn, Seq *s, const char *name, SeqBody *body, void *data, Span at)

@@ -389,8 +389,10 @@ DOL_FLAT bool dol_call(dol_Context *ctx, dol_System *system,
     dol_Inner *inner = ctx->inner;
     if (inner->call) /* a host function needs a context of its own */
         dol_trap_text(ctx, DOL_TRAP_HOST, "", dol_str("a context runs one call at a time"));
-    dol_region_free(&inner->memory, &inner->failure);
-    memset(&inner->error, 0, sizeof inner->error);
+    if (inner->error.name) {
+        dol_region_free(&inner->memory, &inner->failure);
+        memset(&inner->error, 0, sizeof inner->error);
+    }
     return dol_protect(ctx, system, body, data);
 }
 

@@ -636,8 +636,10 @@ static inline bool dol_items_point(const dol_Type *t)
 {
     return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
 }
+/* How items are found: in maps and sets, or in lists. The shape of a tree depends on it. */
+typedef enum Access { BY_KEY, BY_INDEX } Access;
 /* Makes room for a new item at `index` and returns its address. */
-void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
+void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
 /* Sorts a list of elements of `step` bytes, which begin with their keys, by key. Of elements with
    equal keys it keeps only the first. Returns the old index of the first element that it has
    dropped, or UINT32_MAX if there was none. */

@@ -15,10 +15,13 @@
 
 /* ---- nodes ---- */
 
+/* The leaves of maps and sets are searched, so they are small. A list of LONG_LIST bytes does not
+   fit in the processor's cache. It gets larger leaves, so that at least its branches stay there. */
 #ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
-enum { LEAF_BYTES = 0, LEAST_ITEMS = 2, FAN_BITS = 2 };
+enum { LEAF_BYTES = 0, LEAST_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
 #else
 enum { LEAF_BYTES = 1024, LEAST_ITEMS = 4, FAN_BITS = 5 };
+enum { LONG_LIST = 1 << 20, WIDE_BYTES = 8192 - sizeof(Head) };
 #endif
 enum { FAN = 1 << FAN_BITS }; /* the greatest number of children */
 DOL_STATIC_ASSERT(FAN <= 32, "Head.changed and dol_count_below have room for each child");
@@ -131,23 +134,21 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 
 /* ---- changes of trees (tree.c) ---- */
 
-/* Whether so many items fit in a leaf (leaf_room in tree.c, without its division). In a stored
-   state, such lists are not trees. */
-static inline bool dol_fits_leaf(uint64_t count, size_t step)
+/* How many items a leaf of `bytes` has room for. A stored list that fits in one of LEAF_BYTES is
+   not a tree. */
+static inline uint32_t dol_leaf_room(uint32_t bytes, size_t step)
 {
-    return count <= LEAST_ITEMS || count * (step ? step : 1) <= LEAF_BYTES;
+    uint32_t n = bytes / (step ? (uint32_t)step : 1); /* sizes have 32 bits */
+    return n < LEAST_ITEMS ? LEAST_ITEMS : n;
 }
 /* Allocates a block for a flat list in the memory of the running system. */
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
-/* A full node must be split when an item is inserted. Maps and sets get new items anywhere, but
-   lists mostly at their ends, and full nodes need less memory. */
-typedef enum Fill { ROOMY, FULL } Fill;
 /* Makes `list` a tree of the items of `from`. */
-void dol_tree_build(dol_Context *ctx, bool in_heap, Fill fill, dol_List from, size_t size,
+void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from, size_t size,
                     void *list);
 /* Does the same as dol_tree_touch with copies of the nodes that are stored. */
 void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size);
-void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
+void *dol_tree_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
 void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
 /* Copies the nodes of `list` that could be changed through another list. `type` is its type. */
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
@@ -187,6 +188,19 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf);
 static inline bool dol_is_same_node(const dol_Context *ctx, const Head *a, const Head *b)
 {
     return a == b && (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a));
+}
+/* Returns the next record that is the first one of a leaf of this tree, or NULL. The search begins
+   at the offset `from` in the log, which is dol_Inner.last_edit or the `previous` of a record. */
+static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const Head *root,
+                                                 size_t from)
+{
+    while (from != SIZE_MAX) {
+        const ItemsChange *r = (const ItemsChange *)(const void *)(ctx->inner->log.data + from);
+        if (r->root == root && r->older == SIZE_MAX)
+            return r;
+        from = r->previous;
+    }
+    return NULL;
 }
 /* Whether the call has changed items of the tree in place. */
 bool dol_has_edits(const dol_Context *ctx, const Head *root);

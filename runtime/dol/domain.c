@@ -199,16 +199,21 @@ static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, 
             gather_part(d, t, part_of_node(a[k]), true);
 }
 
-/* Compares the beginning of the call with the present of a node that was edited in place. */
+/* Compares the beginning of the call with the present of a leaf that was edited in place. */
+static void differ_in_leaf(Domain *d, const dol_Type *t, const Head *leaf)
+{
+    Difference i = dol_leaf_difference(d->ctx, leaf, dol_step(t));
+    differ_in_items(d, t, (Part){i.was, i.gone, 0, NULL}, (Part){i.is, i.come, 0, NULL});
+}
+
+/* The same for any node. */
 static void differ_in_place(Domain *d, const dol_Type *t, const Head *h)
 {
+    if (!h->height)
+        differ_in_leaf(d, t, h);
     for (uint32_t i = 0; h->height && (i = dol_next_change(h, i)) < h->count; i++)
         if (dol_is_edited(d->ctx, dol_children(h)[i]))
             differ_in_place(d, t, dol_children(h)[i]);
-    if (h->height)
-        return;
-    Difference i = dol_leaf_difference(d->ctx, h, dol_step(t));
-    differ_in_items(d, t, (Part){i.was, i.gone, 0, NULL}, (Part){i.is, i.come, 0, NULL});
 }
 
 static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is)
@@ -231,13 +236,26 @@ static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is)
     }
 }
 
+static void differ_in_lists(Domain *d, const dol_Type *t, dol_List was, dol_List is)
+{
+    if (is.cap != DOL_TREE || is.data != was.data) {
+        differ_in_parts(d, t, part_of_list(was), part_of_list(is));
+        return;
+    }
+    /* The root is the same, so the log names all leaves that have changed. */
+    const Head *root = dol_head(is.data);
+    size_t from = dol_is_edited(d->ctx, root) ? d->ctx->inner->last_edit : SIZE_MAX;
+    for (const ItemsChange *r; (r = dol_edited_leaf(d->ctx, root, from)); from = r->previous)
+        differ_in_leaf(d, t, r->leaf);
+}
+
 static void differ(Domain *d, const dol_Type *t, const char *was, const char *is)
 {
     bool same = dol_same_bytes(was, is, t->size); /* but items of its lists may differ */
     if (same && !(t->flags & DOL_POINTS && d->ctx->inner->last_edit != SIZE_MAX))
         return;
     if (dol_has_items(t) && !same_type(t, d->type)) {
-        differ_in_parts(d, t, part_of_list(dol_list_load(was)), part_of_list(dol_list_load(is)));
+        differ_in_lists(d, t, dol_list_load(was), dol_list_load(is));
         return;
     }
     bool tagged = t->kind >= DOL_KIND_ENUM && t->kind <= DOL_KIND_RESULT;

@@ -349,10 +349,7 @@ void dol_show_before(const dol_System *system, bool before)
 
 bool dol_has_edits(const dol_Context *ctx, const Head *root)
 {
-    size_t o = dol_is_edited(ctx, root) ? ctx->inner->last_edit : SIZE_MAX;
-    while (o != SIZE_MAX && record_at(ctx->inner, o)->root != root)
-        o = record_at(ctx->inner, o)->previous;
-    return o != SIZE_MAX;
+    return dol_is_edited(ctx, root) && dol_edited_leaf(ctx, root, ctx->inner->last_edit);
 }
 
 char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t *count)
@@ -429,12 +426,10 @@ const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t
     if (inner->finds.changed.root == root && inner->finds.changed.edits == root->edits)
         return all;
     all->gone = all->come = 0;
-    for (size_t o = inner->last_edit; o != SIZE_MAX; o = record_at(inner, o)->previous) {
-        const ItemsChange *r = record_at(inner, o);
-        if (r->root != root || r->older != SIZE_MAX) /* each leaf once */
-            continue;
-        Difference d =
-            r->leaf->edits == o ? of_record(r, step) : dol_leaf_difference(ctx, r->leaf, step);
+    for (const ItemsChange *r = dol_edited_leaf(ctx, root, inner->last_edit); r;
+         r = dol_edited_leaf(ctx, root, r->previous)) {
+        Difference d = r == record_at(inner, r->leaf->edits)
+                           ? of_record(r, step) : dol_leaf_difference(ctx, r->leaf, step);
         add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
         add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }

@@ -102,8 +102,8 @@ static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const v
     if (!offset_of(ctx->inner, laws->state, state, &offset))
         return NULL;
     char *stored = (char *)dol_running(ctx)->state + offset;
-    bool same = memcmp(stored, state, laws->state->size) == 0;
-    return same && !has_edits(ctx, laws->state, state) ? stored : NULL;
+    bool edited = ctx->inner->last_edit != SIZE_MAX && has_edits(ctx, laws->state, state);
+    return !edited && memcmp(stored, state, laws->state->size) == 0 ? stored : NULL;
 }
 
 void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
@@ -294,8 +294,8 @@ static const void **try_law(Trial *t)
     return good ? NULL : in_order(t);
 }
 
-static void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *law,
-                      const void *before, const void *after)
+static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *law,
+                                const void *before, const void *after)
 {
     size_t offset = 0;
     bool in_place = law->reads && offset_of(ctx->inner, state, after, &offset);
@@ -318,8 +318,8 @@ static void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *la
         learn(ctx, law, offset);
 }
 
-static void check_laws(dol_Context *ctx, const dol_Laws *laws, const void *before,
-                       const void *after)
+static inline void check_laws(dol_Context *ctx, const dol_Laws *laws, const void *before,
+                              const void *after)
 {
     const void *const states[] = {before, after};
     dol_Region *region = enter(ctx);

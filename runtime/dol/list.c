@@ -103,16 +103,19 @@ static void grow(dol_Context *ctx, dol_List *l, uint64_t more, size_t size)
    list in a state no longer fits in one block. */
 static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size)
 {
-    return l->len && (is_in_heap(l) ? !dol_fits_leaf(len, size) : tail > MOVED_AT_MOST);
+    if (!l->len)
+        return false;
+    return is_in_heap(l) ? len > dol_leaf_room(LEAF_BYTES, size) : tail > MOVED_AT_MOST;
 }
 
+/* Its nodes get room to spare, as those of a map do, because the list is being changed. */
 static void make_tree(dol_Context *ctx, void *list, size_t size)
 {
     dol_List l = dol_list_load(list);
-    dol_tree_build(ctx, is_in_heap(&l) && dol_running(ctx), ROOMY, l, size, list);
+    dol_tree_build(ctx, is_in_heap(&l) && dol_running(ctx), BY_KEY, l, size, list);
 }
 
-void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
+void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size)
 {
     dol_List l = dol_list_load(list);
     size_t tail = (size_t)(l.len - index) * size;
@@ -121,7 +124,7 @@ void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
         l = dol_list_load(list);
     }
     if (l.cap == DOL_TREE)
-        return dol_tree_open(ctx, list, index, size);
+        return dol_tree_open(ctx, access, list, index, size);
     grow(ctx, &l, 1, size);
     dol_forget_finds(ctx, l.data);
     char *slot = dol_at(l.data, index, size);
@@ -139,7 +142,7 @@ void *dol_list_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
 
 void *dol_list_add_slow(dol_Context *ctx, void *list, size_t size)
 {
-    return dol_list_open(ctx, list, dol_list_load(list).len, size);
+    return dol_list_open(ctx, BY_INDEX, list, dol_list_load(list).len, size);
 }
 
 void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size)
@@ -203,7 +206,7 @@ void dol_list_insert(dol_Context *ctx, void *list, uint64_t index, const void *i
     uint32_t len = dol_list_load(list).len;
     if (index > len)
         dol_trap_index(ctx, index, len, at);
-    memcpy(dol_list_open(ctx, list, index, size), item, size);
+    memcpy(dol_list_open(ctx, BY_INDEX, list, index, size), item, size);
 }
 
 void dol_list_remove(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size,

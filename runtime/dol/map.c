@@ -196,7 +196,7 @@ bool dol_map_insert(dol_Context *ctx, const dol_Type *map, void *m, const void *
         memcpy(entry + map->offset, value, size);
         return true;
     }
-    char *entry = dol_list_open(ctx, m, (uint64_t)(-1 - i), map->entry);
+    char *entry = dol_list_open(ctx, BY_KEY, m, (uint64_t)(-1 - i), map->entry);
     memset(entry, 0, map->entry);
     memcpy(entry, key, map->key->size);
     memcpy(entry + map->offset, value, size);
@@ -234,7 +234,7 @@ bool dol_set_insert(dol_Context *ctx, const dol_Type *set, void *s, const void *
     size_t size = set->elem->size;
     int64_t i = place_of(ctx, set, s, item);
     if (i < 0)
-        memcpy(dol_list_open(ctx, s, (uint64_t)(-1 - i), size), item, size);
+        memcpy(dol_list_open(ctx, BY_KEY, s, (uint64_t)(-1 - i), size), item, size);
     return i < 0;
 }
 

@@ -246,8 +246,8 @@ static void keep_node(Store *s, const dol_Type *t, Head *h)
 static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
 {
     size_t step = dol_step(t);
-    if (l.cap == DOL_TREE || !dol_fits_leaf(l.len, step)) {
-        dol_tree_build(s->ctx, true, t->kind == DOL_KIND_LIST ? FULL : ROOMY, l, step, place);
+    if (l.cap == DOL_TREE || l.len > dol_leaf_room(LEAF_BYTES, step)) {
+        dol_tree_build(s->ctx, true, t->kind == DOL_KIND_LIST ? BY_INDEX : BY_KEY, l, step, place);
     } else {
         Head *h = dol_block_in_heap(s->ctx, l.len > DOL_TREE ? l.len : DOL_TREE + 1, step);
         h->count = l.len;
@@ -472,7 +472,7 @@ static inline void each_edited(Store *s, Visit *visit)
     }
 }
 
-static void settle_edits(const Store *s)
+static inline void settle_edits(const Store *s)
 {
     const ItemsChange *r;
     for (size_t o = s->ctx->inner->last_edit; o != SIZE_MAX; o = r->previous) {
@@ -489,7 +489,7 @@ static void settle_edits(const Store *s)
 
 /* Separates the stored blocks from the others that the call has made. Those may still be part of a
    result, so they are not freed yet, but added to the dead blocks. */
-static void sort_fresh(dol_System *s)
+static inline void sort_fresh(dol_System *s)
 {
     while (s->fresh) {
         Head *h = s->fresh;
@@ -572,6 +572,27 @@ static inline void each_changed(Store *s, char *ours, const char *theirs, Visit 
     }
 }
 
+/* Stores the targets of the references that have changed, and releases the old ones. */
+static DOL_APART void store_references(Store *s, char *was, char *is)
+{
+    dol_Inner *inner = s->ctx->inner;
+    inner->pairs.len = inner->counted.len = inner->shared.len = 0;
+    each_edited(s, keep);
+    each_changed(s, is, was, keep);
+    /* From here on nothing can fail. */
+    for (size_t i = 0; i < inner->counted.len; i += sizeof(Head *))
+        (*(Head **)(void *)(inner->counted.data + i))->refs++;
+    sort_fresh(s->system);
+    for (size_t i = 0; i < inner->shared.len; i += sizeof(Blob *))
+        (*(Blob **)(void *)(inner->shared.data + i))->refs++;
+    settle_edits(s);
+    each_changed(s, was, is, let_go);
+    each_edited(s, let_go);
+    for (size_t i = 0; i < inner->pairs.len; i += sizeof(Pair))
+        settle_pair(s, (Pair *)(void *)(inner->pairs.data + i));
+    inner->pairs.len = 0;
+}
+
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first)
 {
     Store s = {.ctx = ctx, .system = system, .first = first};
@@ -581,23 +602,15 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
         sort_fresh(system);
         return;
     }
-    inner->pairs.len = inner->counted.len = inner->shared.len = inner->places.len = 0;
+    inner->places.len = 0;
     note_edits(&s);
-    each_edited(&s, keep);
     compare_states(&s, was, state);
-    each_changed(&s, state, was, keep);
-    /* From here on nothing can fail. */
-    for (size_t i = 0; i < inner->counted.len; i += sizeof(Head *))
-        (*(Head **)(void *)(inner->counted.data + i))->refs++;
-    sort_fresh(system);
-    for (size_t i = 0; i < inner->shared.len; i += sizeof(Blob *))
-        (*(Blob **)(void *)(inner->shared.data + i))->refs++;
-    settle_edits(&s);
-    each_changed(&s, was, state, let_go);
-    each_edited(&s, let_go);
-    for (size_t i = 0; i < inner->pairs.len; i += sizeof(Pair))
-        settle_pair(&s, (Pair *)(void *)(inner->pairs.data + i));
-    inner->pairs.len = 0;
+    if (inner->differences.len || inner->places.len) {
+        store_references(&s, was, state);
+    } else {
+        sort_fresh(system);
+        settle_edits(&s);
+    }
     memcpy(was, state, system->type->size);
 }
 

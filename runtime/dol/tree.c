@@ -9,10 +9,11 @@
 
 #include <assert.h>
 
-static uint32_t leaf_room(size_t step)
+/* The room of new leaves in a tree of `len` items. Leaves of both sizes may be neighbours. */
+static uint32_t leaf_room(Access access, uint64_t len, size_t step)
 {
-    size_t n = step ? LEAF_BYTES / step : LEAF_BYTES;
-    return n < LEAST_ITEMS ? LEAST_ITEMS : (uint32_t)n;
+    bool is_long = access == BY_INDEX && len * step >= LONG_LIST;
+    return dol_leaf_room(is_long ? WIDE_BYTES : LEAF_BYTES, step);
 }
 
 static uint32_t total_of(const Head *h)
@@ -120,9 +121,9 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
     return h;
 }
 
-static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, size_t step)
+/* `room` is FAN for a branch. */
+static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, uint32_t room, size_t step)
 {
-    uint32_t room = height ? FAN : leaf_room(step);
     size_t size = height ? sizeof(Branch) : room * step;
     Head *h;
     assert(height <= MOST_LEVELS);
@@ -190,7 +191,7 @@ static Head *changeable(dol_Context *ctx, Head *h, size_t step)
     if (h->serial >= ctx->floor)
         return h;
     if (dol_is_stored(h)) {
-        Head *copy = new_node(ctx, ctx->inner->call->system != NULL, h->height, step);
+        Head *copy = new_node(ctx, ctx->inner->call->system != NULL, h->height, h->room, step);
         copy->before = copy->behind = (uint16_t)h->count;
         copy->origin = h->system == dol_running(ctx) ? h : NULL;
         if (dol_is_edited(ctx, h)) {
@@ -272,7 +273,9 @@ void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size)
 typedef struct Gap {
     dol_Context *ctx;
     size_t step;
-    bool last; /* the item is appended, so nodes are not split in half */
+    bool last;     /* the item is appended, so nodes are not split in half */
+    Access access;
+    uint32_t len;  /* of the list */
     void *item;
 } Gap;
 
@@ -287,7 +290,8 @@ static void open_gap(Head *h, uint32_t index, size_t step)
 /* Moves the upper half of a full node to a new one. */
 static Head *split(Gap *g, Head *h)
 {
-    Head *right = new_node(g->ctx, dol_is_in_heap(h), h->height, g->step);
+    uint32_t room = g->last && !h->height ? leaf_room(g->access, g->len, g->step) : h->room;
+    Head *right = new_node(g->ctx, dol_is_in_heap(h), h->height, room, g->step);
     uint32_t keep = g->last ? h->count : h->count / 2;
     if (h->height && keep == h->count)
         keep--; /* a branch has at least one child */
@@ -344,7 +348,7 @@ static Head *open_below(Gap *g, Head **slot, uint64_t index)
     return more ? add_child(g, h, k, more) : NULL;
 }
 
-void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
+void *dol_tree_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size)
 {
     dol_List l = dol_list_load(list);
     if (l.len == UINT32_MAX)
@@ -353,10 +357,10 @@ void *dol_tree_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
     void *slot = dol_edit_open(ctx, list, index, size);
     if (slot)
         return slot;
-    Gap g = {ctx, size, index == l.len, NULL};
+    Gap g = {ctx, size, index == l.len, access, l.len, NULL};
     Head *root = dol_head(l.data), *more = open_below(&g, &root, index);
     if (more) {
-        Head *top = new_node(ctx, dol_is_in_heap(root), root->height + 1, size);
+        Head *top = new_node(ctx, dol_is_in_heap(root), root->height + 1, FAN, size);
         set_child(top, 0, root);
         set_child(top, 1, more);
         set_count(top, 2);
@@ -435,21 +439,23 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 
 /* ---- whole trees ---- */
 
-/* How many of `total` items or nodes go below each node of a new tree. */
-static uint32_t filled(const Head *h, uint64_t total, Fill fill)
+/* How many of `total` items or nodes go below each node of a new tree. A full node must be split
+   when an item is inserted. Maps and sets get new items anywhere, but lists mostly at their ends,
+   and full nodes need less memory. */
+static uint32_t filled(const Head *h, uint64_t total, Access access)
 {
-    return total <= h->room ? (uint32_t)total : fill == FULL ? h->room : h->room - h->room / 8;
+    return total <= h->room ? (uint32_t)total : h->room - (access == BY_KEY ? h->room / 8 : 0);
 }
 
-void dol_tree_build(dol_Context *ctx, bool in_heap, Fill fill, dol_List from, size_t size,
+void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from, size_t size,
                     void *list)
 {
     Head *row = NULL, *last = NULL; /* nodes of one level, linked by `origin` */
     uint32_t nodes = 0;
     dol_Run run = {NULL, 0, 0};
     for (uint64_t i = 0; i < from.len;) {
-        Head *leaf = new_node(ctx, in_heap, 0, size);
-        uint32_t most = filled(leaf, from.len, fill);
+        Head *leaf = new_node(ctx, in_heap, 0, leaf_room(access, from.len, size), size);
+        uint32_t most = filled(leaf, from.len, access);
         while (leaf->count < most && i < from.len) {
             if (i >= run.end)
                 run = dol_run(from, i, size);
@@ -470,8 +476,8 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, Fill fill, dol_List from, si
         row = last = NULL;
         nodes = 0;
         while (below) {
-            Head *h = new_node(ctx, in_heap, height, size), *next;
-            for (; below && h->count < filled(h, total, fill); below = next) {
+            Head *h = new_node(ctx, in_heap, height, FAN, size), *next;
+            for (; below && h->count < filled(h, total, access); below = next) {
                 next = below->origin;
                 below->origin = NULL;
                 set_child(h, h->count++, below);
@@ -492,7 +498,7 @@ static Head *copy_below(dol_Context *ctx, Head *h, const dol_Type *type, size_t 
         system->lent = system->calls;
         return h;
     }
-    Head *copy = new_node(ctx, dol_is_in_heap(h) && dol_running(ctx), h->height, step);
+    Head *copy = new_node(ctx, dol_is_in_heap(h) && dol_running(ctx), h->height, h->room, step);
     copy->origin = dol_is_stored(h) ? NULL : h->origin;
     copy->before = h->height ? 0 : UNTOLD;
     copy->changed = UINT64_MAX;

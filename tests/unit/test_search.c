@@ -44,7 +44,7 @@ static void search_all(dol_Context *ctx, void *data)
             memcpy(dol_list_add(ctx, &some, step), keys + i * step, step);
     }
     search_short(kind->type, keys, some);
-    dol_tree_build(ctx, false, ROOMY, some, step, &tree);
+    dol_tree_build(ctx, false, BY_KEY, some, step, &tree);
     assert_true(dol_head(tree.data)->height > 1);
     for (uint64_t n = 0; n < 2 * KEYS; n++) { /* first in order, then all over the tree */
         uint64_t i = n < KEYS ? n : n * 7919 % KEYS;
