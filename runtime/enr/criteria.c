@@ -47,7 +47,7 @@ static const Criterion criteria[] = {
     {"functionality", "A nexus is elected", ELECTION, false, 120, "s", NULL, NULL},
     {"functionality", "Gradients are aggregated again", AGGREGATION, false, 10, "s", NULL, NULL},
     {"functionality", "The revival pool redistributes", RELIEF, false, 3600, "s", NULL,
-     "it refills empty wallets; the hourly distribution by shares is not built yet"},
+     "measured for empty wallets; the round for all nodes comes up to 5 s after the hour"},
     {"functionality", "Gates isolate failed nodes", ISOLATION, false, 30, "s", NULL, NULL},
     {"resilience", "The 6 chaos scenarios pass", SCENARIOS, true, 6, "passed", NULL, NULL},
     {"resilience", "The network survives the failure of 30 % of its nodes", MASS_FAILURE, false, 0,

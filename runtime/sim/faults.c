@@ -67,6 +67,13 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     measure(world, node);
 }
 
+static void forget_traffic(sim_World *world)
+{
+    memset(world->traffic, 0, sizeof world->traffic);
+    for (uint32_t i = 0; i < world->count; i++)
+        world->nodes[i].traffic = (sim_Traffic){0};
+}
+
 uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
                     uint64_t strength, uint64_t variance, sim_Time until)
 {
@@ -83,7 +90,7 @@ uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
     }
     uint32_t number = world->fault_count++;
     if (kind == KIND(PartitionNetwork))
-        memset(world->traffic, 0, sizeof world->traffic);
+        forget_traffic(world);
     world->faults[number] = (sim_Fault){.kind = kind, .strength = strength, .variance = variance};
     for (uint32_t i = 0; i < count; i++)
         hit(world, number, &world->nodes[nodes[i]], until);

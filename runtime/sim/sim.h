@@ -56,6 +56,14 @@ typedef struct sim_Bid {
     bool open; /* the node has not answered yet */
 } sim_Bid;
 
+/* Purchases since the network was last partitioned: in the main part, in the part that was cut off,
+   or by one node. */
+typedef struct sim_Traffic {
+    uint64_t inside_done, inside_failed, without_books, outside_refused;
+    uint64_t with_rights; /* paid with credits in the books of other regions */
+    sim_Time slowest;     /* the longest wait of one `without_books`, unless for lower prices */
+} sim_Traffic;
+
 typedef struct sim_Node {
     sim_World *world;
     mesh_Node *mesh; /* NULL if the node does not run */
@@ -75,6 +83,7 @@ typedef struct sim_Node {
     uint64_t spent, earned, maybe_spent, maybe_earned;
     uint64_t surcharges; /* the part of `spent` that went to the pool, which may return it */
     sim_Bid bid;
+    sim_Traffic traffic;
     bool has_led; /* in an earlier life */
     bool touched; /* a fault has emptied its wallet */
     sim_Time died;
@@ -90,15 +99,7 @@ typedef struct sim_Counts {
     uint64_t abandoned;          /* purchases whose buyer died */
     uint64_t overcharged;        /* purchases that cost more than the buyer's limit */
     uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
-    sim_Time slowest_refusal;    /* longest time until a buyer learned that it had not bought */
 } sim_Counts;
-
-/* Purchases since the network was last partitioned, either in the main part or in the part that was
-   cut off. */
-typedef struct sim_Traffic {
-    uint64_t inside_done, inside_failed, without_books, outside_refused;
-    uint64_t with_rights; /* paid with credits in the books of other regions */
-} sim_Traffic;
 
 /* Functions that are called when a region has a new leader (node) in a term, and when a node
    fails. */

@@ -98,20 +98,33 @@ void sim_buy(sim_World *world, sim_Node *node)
 }
 
 /* Counts a purchase. A refusal counts as a failure only if no fault can explain it. */
-static void count_traffic(sim_World *world, const sim_Deal *deal, mesh_wire_Ending end)
+static void count_traffic(sim_World *world, const sim_Deal *deal, mesh_wire_Ending end,
+                          sim_Traffic *traffic)
 {
     const sim_Node *buyer = &world->nodes[deal->buyer], *seller = &world->nodes[deal->seller];
-    sim_Traffic *traffic = &world->traffic[buyer->side != 0];
+    sim_Time waited = deal->most >= DEAREST ? world->now - deal->at : 0;
     if (!deal->inside || !sim_reaches(buyer, seller))
         traffic->outside_refused += end.tag != mesh_wire_Ending_Paid;
     else if (end.tag == mesh_wire_Ending_Paid && !world->keeper->writes(world, buyer))
         traffic->with_rights++;
     else if (end.tag == mesh_wire_Ending_Paid)
         traffic->inside_done++;
-    else if (!world->keeper->writes(world, buyer))
+    else if (!world->keeper->writes(world, buyer)) {
         traffic->without_books++;
-    else if (sim_lives(seller) && seller->paused_until <= world->now)
+        traffic->slowest = waited > traffic->slowest ? waited : traffic->slowest;
+    } else if (sim_lives(seller) && seller->paused_until <= world->now)
         traffic->inside_failed++;
+}
+
+/* Whether a purchase may have been paid although it has not ended so. Within a region, a buyer who
+   gets no answer has at most reserved credits. Between regions he may have sent a voucher, and
+   after a division he may be wrong about the region of the seller. */
+static bool may_be_paid(const sim_World *world, const sim_Deal *deal, mesh_wire_Ending end)
+{
+    if (end.tag != mesh_wire_Ending_Unavailable)
+        return end.tag != mesh_wire_Ending_Refused;
+    return world->nodes[deal->buyer].region != world->nodes[deal->seller].region ||
+           world->region_count != world->plan.nexuses;
 }
 
 void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Ending end)
@@ -122,7 +135,8 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_En
     assert(deal->open && deal->serial == request >> 32 && deal->buyer == buyer->index);
     sim_Node *seller = &world->nodes[deal->seller];
     world->counts.ended[end.tag]++;
-    count_traffic(world, deal, end);
+    count_traffic(world, deal, end, &world->traffic[buyer->side != 0]);
+    count_traffic(world, deal, end, &buyer->traffic);
     if (end.tag == mesh_wire_Ending_Paid) {
         uint64_t price = end.as.Paid.amount;
         buyer->served = seller->served = world->now;
@@ -133,17 +147,13 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_En
             seller->earned += deal->amount;
         else
             seller->maybe_earned += deal->amount; /* the transfer is not complete */
-    } else if (end.tag != mesh_wire_Ending_Refused) {
+    } else if (may_be_paid(world, deal, end)) {
         leave_open(world, deal);
     }
-    if (end.tag == mesh_wire_Ending_Refused || end.tag == mesh_wire_Ending_Unavailable) {
-        sim_Time waited = world->now - deal->at;
-        if (waited > world->counts.slowest_refusal && deal->most >= DEAREST)
-            world->counts.slowest_refusal = waited;
-        /* While the books cannot be written, a quick refusal is the best possible service. */
-        if (waited <= IN_TIME && !world->keeper->writes(world, buyer))
-            buyer->served = world->now;
-    }
+    /* While the books cannot be written, a quick refusal is the best possible service. */
+    if ((end.tag == mesh_wire_Ending_Refused || end.tag == mesh_wire_Ending_Unavailable) &&
+        world->now - deal->at <= IN_TIME && !world->keeper->writes(world, buyer))
+        buyer->served = world->now;
     close_deal(world, deal);
 }
 

@@ -1,5 +1,6 @@
 /* Payments while the network is cut in two, and while voters lose their logs. The simulator records
-   who has bought what, and compares that with the books. SEEDS=1000 runs more networks. */
+   who has bought what, and compares that with the books. SEEDS=1000 runs more networks, FIRST=1001
+   others, and an argument chooses tests: SEEDS=10000 partition test_halves. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,29 +9,40 @@
 
 #include <cmocka.h>
 
-#include "sim/sim.h"
+#include "sim/inner.h"
 
 #define CUT enr_chaos_ChaosAction_action_type_PartitionNetwork
 #define KILL enr_chaos_ChaosAction_action_type_KillNode
-enum { NODES = 24, SAVING = 80 * SIM_SECOND, SEEDS = 4 };
+enum { NODES = 24, SAVING = 40 * SIM_SECOND, SEEDS = 4 };
+/* The limits. A node counts in whole milliseconds of its own clock, which drifts. */
+enum { REFUSAL = SIM_SECOND + 2 * SIM_MS, AGREEMENT = 5 * SIM_SECOND };
+
+static uint64_t setting(const char *name, uint64_t usual)
+{
+    return getenv(name) ? strtoull(getenv(name), NULL, 10) : usual;
+}
 
 static uint64_t seeds(void)
 {
-    const char *wanted = getenv("SEEDS");
-    return wanted ? strtoull(wanted, NULL, 10) : SEEDS;
+    return setting("SEEDS", SEEDS);
 }
 
-static sim_World *begin(uint64_t seed)
+static sim_World *begin_with(uint64_t seed, uint64_t balance, sim_Time pay_every)
 {
     const sim_Plan plan = {
-        .leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed, .balance = 1000, .reserve = 1000,
-        .pay_every = 5 * SIM_SECOND,
+        .leaves = 20, .nexuses = 3, .pillars = 1, .seed = setting("FIRST", 1) + seed - 1,
+        .balance = balance, .reserve = 1000, .pay_every = pay_every,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
         .skew = 200, .drift = 50};
     char *why;
     sim_World *world = sim_new(&plan, NULL, &why);
     assert_non_null(world);
     return world;
+}
+
+static sim_World *begin(uint64_t seed)
+{
+    return begin_with(seed, 1000, 5 * SIM_SECOND);
 }
 
 /* Checks that no credit was made, lost or spent twice. */
@@ -53,76 +65,154 @@ static void run_and_audit(sim_World *world, sim_Time time)
     }
 }
 
-/* Cuts 8 random nodes off. If the log of a payer's region can be written in his part, he can
-   buy. */
-static void test_halves(void **state)
-{
-    (void)state;
-    uint64_t done = 0, failed = 0;
-    for (uint64_t seed = 1; seed <= seeds(); seed++) {
-        sim_World *world = begin(seed);
-        sim_Random random = {seed};
-        uint32_t cut[8];
-        run_and_audit(world, 30 * SIM_SECOND);
-        for (uint32_t i = 0; i < 8; i++)
-            cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
-        uint32_t fault = sim_strike(world, CUT, cut, 8, 0, 0, SIM_NEVER);
-        run_and_audit(world, 60 * SIM_SECOND);
-        for (int side = 0; side < 2; side++) {
-            done += sim_traffic(world, side)->inside_done;
-            failed += sim_traffic(world, side)->inside_failed;
-        }
-        sim_heal(world, fault);
-        run_and_audit(world, 30 * SIM_SECOND);
-        sim_free(world);
-    }
-    assert_true(done > 100 * seeds());
-    assert_true(failed * 200 <= done + failed); /* at least 99.5 % succeed */
-}
-
-/* Two nodes lose the way to most of their region. They spend what they have put aside in the books
-   of the other regions: nearly all of it, and never more. */
-static void test_rights(void **state)
-{
-    (void)state;
-    enum { REGION = 2, PUT_ASIDE = 200 };
-    uint64_t paid = 0, refused = 0;
-    for (uint64_t seed = 1; seed <= seeds(); seed++) {
-        sim_World *world = begin(seed);
-        uint32_t cut[NODES], count = 0, left[2], left_count = 0;
-        run_and_audit(world, SAVING);
-        for (uint32_t i = 0; i < NODES; i++)
-            if (sim_node(world, i)->region == REGION && left_count < 2)
-                left[left_count++] = i;
-            else if (sim_node(world, i)->region == REGION)
-                cut[count++] = i;
-        uint64_t before[2] = {sim_node(world, left[0])->spent, sim_node(world, left[1])->spent};
-        uint32_t fault = sim_strike(world, CUT, cut, count, 0, 0, SIM_NEVER);
-        run_and_audit(world, 60 * SIM_SECOND);
-        paid += sim_traffic(world, false)->with_rights;
-        refused += sim_traffic(world, false)->without_books;
-        /* A node has spent nothing if all sellers that it chose were out of reach. */
-        for (uint32_t i = 0; i < 2; i++)
-            assert_in_range(sim_node(world, left[i])->spent - before[i], 0,
-                            PUT_ASIDE + sim_node(world, left[i])->maybe_earned +
-                                sim_node(world, left[i])->earned);
-        sim_heal(world, fault);
-        run_and_audit(world, 60 * SIM_SECOND);
-        sim_free(world);
-    }
-    print_message("%lu paid with rights, %lu refused\n", (unsigned long)paid,
-                  (unsigned long)refused);
-    assert_true(paid > 2 * refused);
-}
-
-/* ---- cuts in one direction ---- */
-
 /* Returns the index of the latest entry in the books of a node, or 0 if it keeps none. */
 static uint64_t applied(const sim_Node *node)
 {
     const mesh_node_Node *state = mesh_state(node->mesh);
     return state->books.some ? state->books.value.applied : 0;
 }
+
+/* Heals the network, and returns how long it takes until all books have what was written before. */
+static sim_Time heal(sim_World *world, uint32_t fault)
+{
+    uint64_t written[3] = {0};
+    sim_Time begin = sim_now(world);
+    for (uint32_t i = 0; i < NODES; i++) {
+        const sim_Node *node = sim_node(world, i);
+        if (applied(node) > written[node->region])
+            written[node->region] = applied(node);
+    }
+    sim_heal(world, fault);
+    for (uint32_t i = 0; i < NODES; i++) {
+        const sim_Node *node = sim_node(world, i);
+        while (mesh_state(node->mesh)->books.some && applied(node) < written[node->region] &&
+               sim_now(world) < begin + 60 * SIM_SECOND)
+            sim_run(world, sim_now(world) + 100 * SIM_MS);
+    }
+    return sim_now(world) - begin;
+}
+
+static sim_Time longer(sim_Time a, sim_Time b)
+{
+    return a > b ? a : b;
+}
+
+/* Cuts 8 random nodes off for 10 to 70 s; after 30 s, lost voters are replaced. If the log of a
+   payer's region can be written in his part, he can buy. Otherwise he learns within a second that
+   he cannot. */
+static void test_halves(void **state)
+{
+    (void)state;
+    uint64_t done = 0, failed = 0, refused = 0, seconds = 0;
+    sim_Time refusal = 0, agreement = 0;
+    for (uint64_t seed = 1; seed <= seeds(); seed++) {
+        sim_World *world = begin(seed);
+        sim_Random random = {sim_plan(world)->seed};
+        uint32_t cut[8];
+        run_and_audit(world, 30 * SIM_SECOND);
+        for (uint32_t i = 0; i < 8; i++)
+            cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
+        uint32_t fault = sim_strike(world, CUT, cut, 8, 0, 0, SIM_NEVER);
+        uint64_t lasts = 10 + sim_below(&random, 61);
+        run_and_audit(world, lasts * SIM_SECOND);
+        seconds += lasts;
+        sim_Time slowest = 0;
+        for (int side = 0; side < 2; side++) {
+            done += sim_traffic(world, side)->inside_done;
+            failed += sim_traffic(world, side)->inside_failed;
+            refused += sim_traffic(world, side)->without_books;
+            slowest = longer(slowest, sim_traffic(world, side)->slowest);
+        }
+        sim_Time healing = heal(world, fault);
+        if (slowest > REFUSAL || healing > AGREEMENT)
+            print_message("too slow with FIRST=%lu: a refusal %lu ms, agreement %lu ms\n",
+                          (unsigned long)sim_plan(world)->seed, (unsigned long)(slowest / SIM_MS),
+                          (unsigned long)(healing / SIM_MS));
+        refusal = longer(refusal, slowest);
+        agreement = longer(agreement, healing);
+        run_and_audit(world, 10 * SIM_SECOND);
+        sim_free(world);
+    }
+    print_message("%lu paid, %lu failed; %lu refused, each within %lu ms; the books agreed within "
+                  "%lu ms\n", (unsigned long)done, (unsigned long)failed, (unsigned long)refused,
+                  (unsigned long)(refusal / SIM_MS), (unsigned long)(agreement / SIM_MS));
+    assert_true(done * 60 > 100 * seconds && refused > 0);
+    assert_true(failed * 200 <= done + failed); /* at least 99.5 % succeed */
+    assert_true(refusal <= REFUSAL && agreement <= AGREEMENT);
+}
+
+/* A node that lives on its rights. */
+typedef struct Saver {
+    sim_Node *node;
+    bool short_of_rights;    /* it has used 90 % of them */
+    sim_Traffic first, last; /* when it knew that it is cut off, and before it was short */
+} Saver;
+
+/* Cuts all nodes of a region off, except for two. Returns the number of the fault. */
+static uint32_t leave_two(sim_World *world, uint32_t region, Saver savers[2])
+{
+    uint32_t cut[NODES], count = 0, left = 0;
+    for (uint32_t i = 0; i < NODES; i++) {
+        if (sim_node(world, i)->region != region)
+            continue;
+        if (left < 2)
+            savers[left++] = (Saver){.node = sim_node(world, i)};
+        else
+            cut[count++] = i;
+    }
+    return sim_strike(world, CUT, cut, count, 0, 0, SIM_NEVER);
+}
+
+/* Lets the nodes buy four times a second until `end`. */
+static void live_on_rights(sim_World *world, Saver savers[2], uint64_t rights, sim_Time end)
+{
+    sim_Time noticed = sim_now(world) + 10 * SIM_SECOND;
+    for (; sim_now(world) < end; sim_run(world, sim_now(world) + 250 * SIM_MS))
+        for (Saver *saver = savers; saver < savers + 2; saver++) {
+            const sim_Node *node = saver->node;
+            uint64_t cost = node->spent + node->spent / 50; /* with the tax */
+            assert_true(cost <= rights + node->earned + node->maybe_earned);
+            saver->short_of_rights |= cost > rights * 9 / 10 + node->earned;
+            if (sim_now(world) <= noticed)
+                saver->first = node->traffic;
+            if (!saver->short_of_rights)
+                saver->last = node->traffic;
+            sim_buy(world, saver->node);
+        }
+}
+
+/* Two nodes lose the way to the rest of their region, and only they buy. They spend what they have
+   put aside in the books of the other regions, and what they earn there, but never more. Until
+   90 % of it is used, 99.5 % of their purchases succeed. */
+static void test_rights(void **state)
+{
+    (void)state;
+    enum { BALANCE = 5000, PUT_ASIDE = BALANCE / 5 };
+    uint64_t paid = 0, refused = 0, exhausted = 0;
+    for (uint64_t seed = 1; seed <= seeds(); seed++) {
+        sim_World *world = begin_with(seed, BALANCE, SIM_NEVER / 4);
+        Saver savers[2];
+        run_and_audit(world, SAVING);
+        uint32_t fault = leave_two(world, 2, savers);
+        live_on_rights(world, savers, PUT_ASIDE, SAVING + 280 * SIM_SECOND);
+        for (const Saver *saver = savers; saver < savers + 2; saver++) {
+            paid += saver->last.with_rights - saver->first.with_rights;
+            refused += saver->last.without_books - saver->first.without_books;
+            exhausted += saver->short_of_rights;
+        }
+        audit(world);
+        sim_heal(world, fault);
+        run_and_audit(world, 30 * SIM_SECOND);
+        sim_free(world);
+    }
+    print_message("%lu paid with rights, %lu refused; %lu of %lu nodes used more than 90 %%\n",
+                  (unsigned long)paid, (unsigned long)refused, (unsigned long)exhausted,
+                  (unsigned long)(2 * seeds()));
+    assert_true(exhausted >= seeds()); /* a node may earn much from the other one */
+    assert_true(refused * 200 <= paid + refused);
+}
+
+/* ---- cuts in one direction ---- */
 
 static uint32_t nexus_of(sim_World *world, uint32_t region)
 {
@@ -253,11 +343,13 @@ static void test_too_much_damage(void **state)
     sim_free(world);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_halves),     cmocka_unit_test(test_rights),
         cmocka_unit_test(test_directions), cmocka_unit_test(test_one_way),
         cmocka_unit_test(test_damage),     cmocka_unit_test(test_too_much_damage)};
+    if (argc > 1)
+        cmocka_set_test_filter(argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -114,18 +114,20 @@ static void test_division(void **state)
 }
 
 /* Nodes buy so often that many reservations are open while their region is divided. These move with
-   the wallets. */
+   the wallets. So many vouchers follow them that the books refuse some at first. */
 static void test_busy_division(void **state)
 {
     (void)state;
-    sim_Time odd[NODES] = {0};
-    sim_World *world = begin(68, 1, 1, 10000, 500 * SIM_MS);
-    while (sim_now(world) < 30 * SIM_SECOND) {
-        sim_run(world, sim_now(world) + SIM_SECOND);
-        audit(world, odd);
+    for (uint64_t seed = 1; seed <= seeds(); seed++) {
+        sim_Time odd[NODES] = {0};
+        sim_World *world = begin(68, 1, seed, 10000, 500 * SIM_MS);
+        while (sim_now(world) < 30 * SIM_SECOND) {
+            sim_run(world, sim_now(world) + SIM_SECOND);
+            audit(world, odd);
+        }
+        assert_int_equal(check_order(world, 10 * SIM_SECOND), 2);
+        sim_free(world);
     }
-    assert_int_equal(check_order(world, 10 * SIM_SECOND), 2);
-    sim_free(world);
 }
 
 /* Most nodes of a region die, one after the other. After an hour, the others join another region.
@@ -165,10 +167,12 @@ static void test_join(void **state)
     sim_free(world);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_division),
                                        cmocka_unit_test(test_busy_division),
                                        cmocka_unit_test(test_join)};
+    if (argc > 1)
+        cmocka_set_test_filter(argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
