@@ -101,10 +101,10 @@ typedef struct ConsensusOptions {
        not committed unless a majority accepts it. It is not asked about commands that the leader
        reports as committed, because all members must have the same log.
 
-       `ticks` is the time since the first objection to this command, and 0 before it. A leader
-       cannot remove a command from its log. If other voters are dead, the group commits nothing
-       until this member accepts the command. So an objection has to end, unless no honest leader
-       can have written the command. */
+       `ticks` is the time since the first objection to a command that is not committed yet, and 0
+       if there was none. A leader cannot remove a command from its log. If other voters are dead,
+       the group commits nothing until this member accepts the command. So an objection has to end,
+       unless no honest leader can have written the command. */
     bool (*accepts)(void *user, ConsensusBytes command, uint64_t ticks);
     void *user;
 } ConsensusOptions;

@@ -282,11 +282,11 @@ static bool is_fine(void *user, ConsensusBytes command, uint64_t ticks)
     return !strict;
 }
 
-/* Objects to the second command for a minute. */
+/* Objects to the second and the third command for a minute. */
 static bool is_fine_at_last(void *user, ConsensusBytes command, uint64_t ticks)
 {
     (void)user;
-    return command.data[0] != 2 || ticks >= 600;
+    return (command.data[0] != 2 && command.data[0] != 3) || ticks >= 600;
 }
 
 /* The third voter objects to every command. */

@@ -113,7 +113,7 @@ static void test_halves(void **state)
         for (uint32_t i = 0; i < 8; i++)
             cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
         uint32_t fault = sim_strike(world, CUT, cut, 8, 0, 0, SIM_NEVER);
-        uint64_t lasts = 10 + sim_below(&random, 61);
+        uint64_t lasts = 10 + sim_plan(world)->seed * 19 % 61;
         run_and_audit(world, lasts * SIM_SECOND);
         seconds += lasts;
         sim_Time slowest = 0;
@@ -210,6 +210,38 @@ static void test_rights(void **state)
                   (unsigned long)(2 * seeds()));
     assert_true(exhausted >= seeds()); /* a node may earn much from the other one */
     assert_true(refused * 200 <= paid + refused);
+}
+
+/* Each node is alone for so long that all others seem lost. Then three voters of a region meet. They
+   elect a nexus before they have heard of each other's return. It must not conclude that it is the
+   only voter left, and it must soon know better. */
+static void test_all_alone(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= seeds(); seed++) {
+        sim_World *world = begin(seed);
+        uint32_t faults[NODES];
+        run_and_audit(world, 10 * SIM_SECOND);
+        for (uint32_t i = 0; i < NODES; i++)
+            faults[i] = sim_strike(world, CUT, &i, 1, 0, 0, SIM_NEVER);
+        run_and_audit(world, 70 * SIM_SECOND);
+        for (uint32_t i = 0, met = 0; i < NODES && met < 3; i++)
+            if (sim_node(world, i)->region == 1 && applied(sim_node(world, i))) {
+                sim_heal(world, faults[i]);
+                met++;
+            }
+        run_and_audit(world, 15 * SIM_SECOND);
+        const sim_Node *nexus = sim_leader(world, 1);
+        assert_non_null(nexus);
+        assert_true(mesh_state(nexus->mesh)->office.voters.len >= 3);
+        for (uint32_t i = 0; i < NODES; i++) {
+            const sim_Node *node = sim_node(world, i);
+            mesh_wire_Standing standing;
+            assert_true(mesh_standing(nexus->mesh, dol_str(node->name), &standing));
+            assert_true(node->side || standing == mesh_wire_Standing_Alive);
+        }
+        sim_free(world);
+    }
 }
 
 /* ---- cuts in one direction ---- */
@@ -347,6 +379,7 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_halves),     cmocka_unit_test(test_rights),
+        cmocka_unit_test(test_all_alone),
         cmocka_unit_test(test_directions), cmocka_unit_test(test_one_way),
         cmocka_unit_test(test_damage),     cmocka_unit_test(test_too_much_damage)};
     if (argc > 1)

@@ -93,7 +93,7 @@ pub struct Member {
     snapshots: BTreeMap<u64, (u64, u32)>, // when each member was last sent one, and how often
     elections: u64,
     was: (u64, StateRole),
-    doubted: Option<((u64, u64), u64)>, // index and term of a refused command, and since when
+    doubted: Option<(u64, u64)>, // index of the first refused command, and since when
 
     // --- the disk
     write: u64,                             // number of the latest write
@@ -410,11 +410,13 @@ impl Member {
         if message.term < self.raft().term {
             return true;
         }
+        // The time counts for all commands until the log has gone on. If each had its own, two of
+        // them in one message would never be accepted at once.
+        self.doubted = self.doubted.filter(|(index, _)| *index > log.committed);
         for entry in message.entries.iter().filter(is_new) {
-            let place = (entry.index, entry.term);
-            let since = self.doubted.filter(|it| it.0 == place).map_or(self.now, |it| it.1);
+            let (index, since) = self.doubted.unwrap_or((entry.index, self.now));
             if !accepts(&entry.data, self.now - since) {
-                self.doubted = Some((place, since));
+                self.doubted = Some((index, since));
                 return false;
             }
         }
