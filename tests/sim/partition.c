@@ -113,7 +113,7 @@ static void test_halves(void **state)
         for (uint32_t i = 0; i < 8; i++)
             cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
         uint32_t fault = sim_strike(world, CUT, cut, 8, 0, 0, SIM_NEVER);
-        uint64_t lasts = 10 + sim_plan(world)->seed * 19 % 61;
+        uint64_t lasts = 70 - (sim_plan(world)->seed - 1) * 19 % 61;
         run_and_audit(world, lasts * SIM_SECOND);
         seconds += lasts;
         sim_Time slowest = 0;
