@@ -143,16 +143,16 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, co
         return i < least ? least : i;
     }
     FindList *known = dol_finds_of(ctx, l.data);
-    if (!known)
-        known = add_list(&ctx->inner->finds, l.data);
-    for (const Find *at = known->at; at != known->end; at++) {
+    for (const Find *at = known ? known->at : NULL; known && at != known->end; at++) {
         if (at->key.kind != SOUGHT_VALUE || dol_compare(key, wanted, at->key.whole) != 0)
             continue;
         dol_verify(is_right(type, l, wanted, at->index),
                    "a key that was found before is now elsewhere");
         return use(at, l);
     }
-    i = search_anew(known, type, l, wanted);
+    if (least == INT64_MIN) /* an insertion or removal follows, which would discard the entry */
+        return dol_search_for(key, wanted, l, dol_step(type), &item);
+    i = search_anew(known ? known : add_list(&ctx->inner->finds, l.data), type, l, wanted);
     return i < least ? least : i;
 }
 

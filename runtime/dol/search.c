@@ -263,12 +263,40 @@ static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char 
     return found == number ? (int64_t)at : -1 - (int64_t)(at + (found < number));
 }
 
+/* Whether a text is at most the wanted one. Texts of the same length and of 8 to 16 bytes, such as
+   most names, are compared without a jump. */
+static inline bool is_at_most(dol_String text, const Sought *wanted)
+{
+    if (text.len != wanted->text.len || text.len - 8 > 8)
+        return order_of_text(text, wanted) <= 0;
+    uint64_t first = eight_bytes(text.data), last = eight_bytes(text.data + text.len - 8);
+    return (first < wanted->number) | ((first == wanted->number) & (last <= wanted->last));
+}
+
+/* The same as search_numbers for keys that are only a text. */
+static inline int64_t search_texts(const Sought *wanted, const char *key, uint32_t count,
+                                   size_t step)
+{
+    size_t at = 0;
+    for (size_t left = count; left > 1; left -= left / 2) {
+        size_t half = left / 2;
+        const char *middle = key + half * step;
+        size_t later = -(size_t)is_at_most(*(const dol_String *)(const void *)middle, wanted);
+        key += half * step & later;
+        at += half & later;
+    }
+    int order = order_of_text(*(const dol_String *)(const void *)key, wanted);
+    return order == 0 ? (int64_t)at : -1 - (int64_t)(at + (order < 0));
+}
+
 /* Returns the same as dol_search for an array of at least one item. */
 static inline int64_t search_items(const Sought *wanted, const char *items, uint32_t count,
                                    size_t step)
 {
     if (wanted->kind == SOUGHT_NUMBER && wanted->tag_at == UINT32_MAX && !wanted->more)
         return search_numbers(wanted->number, wanted->flip, items + wanted->at, count, step);
+    if (wanted->kind == SOUGHT_TEXT && wanted->tag_at == UINT32_MAX && !wanted->more)
+        return search_texts(wanted, items + wanted->at, count, step);
     uint32_t lo = 0, hi = count;
     while (lo < hi) {
         uint32_t mid = lo + (hi - lo) / 2;
@@ -290,6 +318,7 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
+    DOL_UNROLL(4)
     for (uint32_t left = leaf->count; left; left--, key += step) {
         memcpy(&text, key + offsetof(dol_String, data), sizeof text);
         dol_load_early(text, 1);
