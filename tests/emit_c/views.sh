@@ -35,3 +35,13 @@ copies() {
 [ "$(copies)" = 0 ] && echo "ok readers copy nothing" || echo "not ok readers copy nothing"
 echo 'fun all(shelf: Shelf) -> List<Book> { shelf.books.values() }' >>"$scratch/shelf.dol"
 [ "$(copies)" = 1 ] && echo "ok results are copies" || echo "not ok results are copies"
+cat >>"$scratch/shelf.dol" <<'DOL'
+fun thin_out(mut counts: Map<UInt64, UInt64>, mut seen: Set<UInt64>) {
+    counts.remove(counts.keys()[0])
+    counts.remove(counts.entries()[0].0)
+    counts.insert(counts.keys()[0] + 1, counts.values()[1])
+    seen.remove(seen.to_list()[0])
+}
+DOL
+name="a map is not copied for one of its entries"
+[ "$(copies)" = 1 ] && echo "ok $name" || echo "not ok $name"
