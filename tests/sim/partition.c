@@ -212,9 +212,9 @@ static void test_rights(void **state)
     assert_true(refused * 200 <= paid + refused);
 }
 
-/* Each node is alone for so long that all others seem lost. Then three voters of a region meet. They
-   elect a nexus before they have heard of each other's return. It must not conclude that it is the
-   only voter left, and it must soon know better. */
+/* Each node is alone for so long that all others seem lost. Then three voters of a region meet.
+   They elect a nexus before they have heard of each other's return. It must not conclude that it is
+   the only voter left, and it must soon know better. */
 static void test_all_alone(void **state)
 {
     (void)state;
