@@ -240,6 +240,35 @@ static void test_small_map(dol_Context *ctx)
     dol_system_free(large);
 }
 
+static void make_row(dol_Context *ctx, void *state)
+{
+    *(boxes_Row *)state = boxes_Row_make(ctx, 256); /* two blocks */
+}
+
+/* A list of more than a megabyte gets larger blocks. A short one is a single block again. */
+static void test_blocks(dol_Context *ctx)
+{
+    enum { LONG = 200000 };
+    boxes_Row state;
+    uint64_t sum = 0;
+    dol_call(ctx, NULL, make_row, &state);
+    dol_System *row = dol_system_new(ctx, &boxes_Row_type, &state);
+    dol_System *other = dol_system_new(ctx, &boxes_Row_type, &state);
+    const dol_List_UInt64 *items = &((const boxes_Row *)dol_system_state(row))->items;
+    boxes_Row_trim_call(ctx, row, 118, &sum);
+    expect("the middle of two blocks", sum, sum_below(138) - sum_below(118));
+    expect("the two are merged", items->cap != DOL_TREE, true);
+    items = &((const boxes_Row *)dol_system_state(other))->items;
+    boxes_Row_extend_call(ctx, other, LONG - 256);
+    dol_Run first = dol_run(dol_list_load(items), 0, 8);
+    dol_Run late = dol_run(dol_list_load(items), LONG - 5000, 8);
+    expect("later blocks are larger", late.end - late.from > 4 * (first.end - first.from), true);
+    boxes_Row_trim_call(ctx, other, 5000, &sum);
+    expect("blocks of both sizes", sum, sum_below(LONG - 5000) - sum_below(5000));
+    dol_system_free(row);
+    dol_system_free(other);
+}
+
 int main(void)
 {
     Meter meter = {0, 0};
@@ -259,6 +288,7 @@ int main(void)
     test_copies(ctx, boxes_Desk_shrink_between_call, "a map that is small between two changes");
     test_sum(ctx);
     test_small_map(ctx);
+    test_blocks(ctx);
     dol_system_free(system);
     dol_context_free(ctx);
     dol_context_free(own);
