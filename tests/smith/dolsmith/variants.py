@@ -7,8 +7,9 @@ import re
 from .executors import Batch, Broken, Rejected, command, without_hash
 
 # Generated names consist of a letter and a number. Renaming replaces only the letter, so that texts
-# keep their lengths and source positions stay the same.
-LETTERS = dict(zip("vfGgEcKST", "whHkFdLRU"))
+# keep their lengths and source positions stay the same. G and g get the same letter, because a
+# program may change the case of a text with the name of a field.
+LETTERS = dict(zip("vfGgEcKST", "whJjFdLRU"))
 BACK = {new: old for old, new in LETTERS.items()}
 
 
