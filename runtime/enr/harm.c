@@ -428,7 +428,7 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
     for (uint64_t credits = 0; paid && find_credits(real, payer->node, &credits);) {
         uint64_t more = credits > effect->strength ? credits - effect->strength : 0;
         empty = more <= EMPTY;
-        /* A part is left for the tax, and for what the node is buying. */
+        /* The node keeps a fifth, so that it can pay the tax and its open purchases. */
         paid = !empty && !payer->paused && real_enter(real, payer) &&
                up_give(payer->node, payee, more / 10 * 8) == UP_PAID;
     }
@@ -442,8 +442,8 @@ typedef struct Harm {
     const char *begun, *ended; /* the rest of a sentence that begins with the name of a node */
     /* Returns whether it has had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
-    /* Returns how many more effects it has had. NULL: it is no state that ends, but one deed,
-       which is tried until it succeeds. */
+    /* Returns how many more effects it has had. If this is NULL, the fault is a single action,
+       and `begin` is called again until it succeeds. */
     uint64_t (*end)(Real *real, const real_Effect *effect, uint32_t node);
     bool hinders; /* whether purchases of such a machine may fail */
 } Harm;

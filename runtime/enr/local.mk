@@ -109,11 +109,11 @@ CLEANFILES += enr.gen/node/page.h
 
 if CONSENSUS
 unit_programs += tests/sim/partition tests/sim/regions tests/sim/disks tests/sim/storms
-tests_sim_partition_SOURCES = tests/sim/partition.c
+tests_sim_partition_SOURCES = tests/sim/partition.c tests/sim/settings.h
 tests_sim_partition_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_partition_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 $(tests_sim_partition_OBJECTS): enr.gen/mesh/node.h
-tests_sim_regions_SOURCES = tests/sim/regions.c
+tests_sim_regions_SOURCES = tests/sim/regions.c tests/sim/settings.h
 tests_sim_regions_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_regions_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 $(tests_sim_regions_OBJECTS): enr.gen/mesh/node.h
@@ -121,13 +121,13 @@ tests_sim_disks_SOURCES = tests/sim/disks.c
 tests_sim_disks_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_disks_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 $(tests_sim_disks_OBJECTS): enr.gen/mesh/node.h
-tests_sim_storms_SOURCES = tests/sim/storms.c
+tests_sim_storms_SOURCES = tests/sim/storms.c tests/sim/settings.h
 tests_sim_storms_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_storms_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 $(tests_sim_storms_OBJECTS): enr.gen/mesh/node.h
 endif
 unit_programs += tests/sim/network tests/sim/news
-tests_sim_network_SOURCES = tests/sim/network.c
+tests_sim_network_SOURCES = tests/sim/network.c tests/sim/settings.h
 tests_sim_network_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_network_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
 tests_sim_news_SOURCES = tests/sim/news.c

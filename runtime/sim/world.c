@@ -99,26 +99,10 @@ static void see_to_region(sim_World *world, sim_Node *node)
     world->records[node->index].region.value = id;
 }
 
-/* It takes eight bytes at a time, because every voter reads every entry. It is never 0. */
-static uint64_t hash_of(dol_String entry)
-{
-    uint64_t hash = entry.len, word = 0;
-    size_t rest = entry.len % sizeof word;
-    for (size_t i = 0; i < rest; i++)
-        word = word << 8 | (unsigned char)entry.data[i];
-    for (size_t i = rest;; i += sizeof word) {
-        hash = (hash ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-        hash ^= hash >> 32;
-        if (i == entry.len)
-            return hash | 1;
-        memcpy(&word, entry.data + i, sizeof word);
-    }
-}
-
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry)
 {
     sim_Log *log = &world->logs[region];
-    uint64_t hash = hash_of(entry); /* 0 means unread */
+    uint64_t hash = dol_hash(&dol_String_type, &entry) | 1; /* 0 means unread */
     if (index >= log->len) {
         uint64_t len = index * 2 + 64;
         uint64_t *hashes = sim_alloc(len, sizeof *hashes);

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "settings.h"
 #include "sim/sim.h"
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
@@ -22,8 +23,7 @@ static const sim_Plan plan_of_24 = {
 /* SEEDS=1000 runs more networks. */
 static uint64_t seeds(void)
 {
-    const char *wanted = getenv("SEEDS");
-    return wanted ? strtoull(wanted, NULL, 10) : SEEDS;
+    return setting("SEEDS", SEEDS);
 }
 
 /* The nodes that have led each region, by term. */

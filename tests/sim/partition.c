@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "settings.h"
 #include "sim/inner.h"
 
 #define CUT enr_chaos_ChaosAction_action_type_PartitionNetwork
@@ -16,11 +17,6 @@
 enum { NODES = 24, SAVING = 40 * SIM_SECOND, SEEDS = 4 };
 /* The limits. A node counts in whole milliseconds of its own clock, which drifts. */
 enum { REFUSAL = SIM_SECOND + 2 * SIM_MS, AGREEMENT = 5 * SIM_SECOND };
-
-static uint64_t setting(const char *name, uint64_t usual)
-{
-    return getenv(name) ? strtoull(getenv(name), NULL, 10) : usual;
-}
 
 static uint64_t seeds(void)
 {
@@ -130,7 +126,7 @@ static void test_halves(void **state)
                           (unsigned long)(healing / SIM_MS));
         refusal = longer(refusal, slowest);
         agreement = longer(agreement, healing);
-        run_and_audit(world, 10 * SIM_SECOND);
+        run_and_audit(world, 30 * SIM_SECOND);
         sim_free(world);
     }
     print_message("%lu paid, %lu failed; %lu refused, each within %lu ms; the books agreed within "
@@ -167,7 +163,9 @@ static uint32_t leave_two(sim_World *world, uint32_t region, Saver savers[2])
 static void live_on_rights(sim_World *world, Saver savers[2], uint64_t rights, sim_Time end)
 {
     sim_Time noticed = sim_now(world) + 10 * SIM_SECOND;
-    for (; sim_now(world) < end; sim_run(world, sim_now(world) + 250 * SIM_MS))
+    for (; sim_now(world) < end; sim_run(world, sim_now(world) + 250 * SIM_MS)) {
+        if (sim_now(world) % SIM_SECOND == 0)
+            audit(world);
         for (Saver *saver = savers; saver < savers + 2; saver++) {
             const sim_Node *node = saver->node;
             uint64_t cost = node->spent + node->spent / 50; /* with the tax */
@@ -179,6 +177,7 @@ static void live_on_rights(sim_World *world, Saver savers[2], uint64_t rights, s
                 saver->last = node->traffic;
             sim_buy(world, saver->node);
         }
+    }
 }
 
 /* Two nodes lose the way to the rest of their region, and only they buy. They spend what they have
@@ -202,7 +201,7 @@ static void test_rights(void **state)
         }
         audit(world);
         sim_heal(world, fault);
-        run_and_audit(world, 30 * SIM_SECOND);
+        run_and_audit(world, 60 * SIM_SECOND);
         sim_free(world);
     }
     print_message("%lu paid with rights, %lu refused; %lu of %lu nodes used more than 90 %%\n",
@@ -383,6 +382,6 @@ int main(int argc, char **argv)
         cmocka_unit_test(test_directions), cmocka_unit_test(test_one_way),
         cmocka_unit_test(test_damage),     cmocka_unit_test(test_too_much_damage)};
     if (argc > 1)
-        cmocka_set_test_filter(argv[1]);
+        choose_test(tests, DOL_COUNT(tests), argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

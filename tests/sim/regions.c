@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "settings.h"
 #include "sim/sim.h"
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
@@ -18,8 +19,7 @@ enum { SEEDS = 8, MOST_LEAVES = 50, MOST_REGIONS = 8, NODES = 80,
 /* SEEDS=1000 runs more networks. */
 static uint64_t seeds(void)
 {
-    const char *wanted = getenv("SEEDS");
-    return wanted ? strtoull(wanted, NULL, 10) : SEEDS;
+    return setting("SEEDS", SEEDS);
 }
 
 static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32_t loss,
@@ -173,6 +173,6 @@ int main(int argc, char **argv)
                                        cmocka_unit_test(test_busy_division),
                                        cmocka_unit_test(test_join)};
     if (argc > 1)
-        cmocka_set_test_filter(argv[1]);
+        choose_test(tests, DOL_COUNT(tests), argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

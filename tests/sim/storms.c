@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "settings.h"
 #include "sim/sim.h"
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
@@ -24,11 +25,6 @@ typedef struct Front {
     uint32_t fault;  /* or 0 */
     uint64_t until;
 } Front;
-
-static uint64_t setting(const char *name, uint64_t usual)
-{
-    return getenv(name) ? strtoull(getenv(name), NULL, 10) : usual;
-}
 
 /* The first shape is a region that will be divided, and the last has regions with three voters. */
 static sim_World *begin(uint64_t seed, sim_Random *random)
