@@ -59,7 +59,7 @@ typedef enum ConsensusAnswer {
     CONSENSUS_BAD_MESSAGE,  /* bytes that no honest member sends; nothing has changed */
     CONSENSUS_DAMAGED,      /* the stored log is damaged, see consensus_open */
     CONSENSUS_BROKEN,       /* an error in this library: free the member and open it again */
-    CONSENSUS_OBJECTION,    /* ConsensusOptions.accepts was false; nothing has changed */
+    CONSENSUS_OBJECTION,    /* ConsensusOptions.accepts was false for a command of a message */
 } ConsensusAnswer;
 
 /* Returns the sentence for a message to people, such as "no member leads the group now". */
@@ -97,9 +97,10 @@ typedef struct ConsensusOptions {
     uint32_t message_bytes;
 
     /* Decides whether a command that the leader wants to write may be written. It is NULL or must
-       not call the member. If it returns false, this member ignores the message, so the command is
-       not committed unless a majority accepts it. It is not asked about commands that the leader
-       reports as committed, because all members must have the same log.
+       not call the member. If it returns false, this member ignores this command and those
+       after it, so it is not committed unless a majority accepts it. For four times election_ticks
+       the member then votes only for candidates that do not have the command. It is not asked about
+       commands that the leader reports as committed, because all members must have the same log.
 
        `ticks` is the time since the first objection to a command that is not committed yet, and 0
        if there was none. A leader cannot remove a command from its log. If other voters are dead,

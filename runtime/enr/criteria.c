@@ -26,8 +26,8 @@ enum { NODES = 24, DRAWS = 1000, CALLS = 100000 };
 
 /* The criteria that can be measured. The numbers of all others are left out. */
 typedef enum Measure {
-    NOTHING, ACCURACY, ELECTION, AGGREGATION, RELIEF, ISOLATION, SCENARIOS, MASS_FAILURE, PARTITION,
-    CASCADE, CALCULATION, THROUGHPUT, GOSSIP, MEASURES
+    NOTHING, ACCURACY, ELECTION, AGGREGATION, REDISTRIBUTION, ISOLATION, SCENARIOS, MASS_FAILURE,
+    PARTITION, CASCADE, CALCULATION, THROUGHPUT, GOSSIP, MEASURES
 } Measure;
 
 typedef struct Criterion {
@@ -46,8 +46,8 @@ static const Criterion criteria[] = {
      "tests/enr/vectors.sh", NULL},
     {"functionality", "A nexus is elected", ELECTION, false, 120, "s", NULL, NULL},
     {"functionality", "Gradients are aggregated again", AGGREGATION, false, 10, "s", NULL, NULL},
-    {"functionality", "The revival pool redistributes", RELIEF, false, 3600, "s", NULL,
-     "measured for empty wallets; the round for all nodes comes up to 5 s after the hour"},
+    {"functionality", "The revival pool redistributes", REDISTRIBUTION, false, 3600, "s", NULL,
+     NULL},
     {"functionality", "Gates isolate failed nodes", ISOLATION, false, 30, "s", NULL, NULL},
     {"resilience", "The 6 chaos scenarios pass", SCENARIOS, true, 6, "passed", NULL, NULL},
     {"resilience", "The network survives the failure of 30 % of its nodes", MASS_FAILURE, false, 0,
@@ -200,7 +200,32 @@ static void watch_relief(sim_World *world, double *measured)
     sim_strike(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0, SIM_NEVER);
     while (!was_relieved(world, sim_node(world, leaf)) && sim_now(world) <= most)
         sim_run(world, sim_now(world) + SIM_SECOND);
-    measured[RELIEF] = (double)(sim_now(world) - begin) / SIM_SECOND;
+    measured[REDISTRIBUTION] = (double)(sim_now(world) - begin) / SIM_SECOND;
+}
+
+/* Returns when the pool of region 0 was last shared out, in ms on the clock of its log. Before the
+   first round, this is the time of the first entry. */
+static uint64_t latest_round(sim_World *world)
+{
+    const sim_Node *nexus = sim_leader(world, 0);
+    const mesh_node_Node *state = nexus ? mesh_state(nexus->mesh) : NULL;
+    return state && state->books.some ? state->books.value.ledger.ledger.shared_out.ms : 0;
+}
+
+/* Waits for the hourly round. It counts if it takes longer than the relief for an empty wallet. */
+static bool measure_round(uint64_t seed, double *measured)
+{
+    sim_World *world = begin(seed, 60 * SIM_SECOND, 1000, NULL);
+    if (!world)
+        return false;
+    sim_run(world, 60 * SIM_SECOND);
+    uint64_t first = latest_round(world);
+    sim_run(world, 3700 * (sim_Time)SIM_SECOND);
+    uint64_t next = latest_round(world);
+    double waited = first && next > first ? (double)(next - first) / 1000 : INFINITY;
+    measured[REDISTRIBUTION] = fmax(measured[REDISTRIBUTION], waited);
+    sim_free(world);
+    return true;
 }
 
 typedef struct Election {
@@ -304,7 +329,7 @@ static const char *verdict(const Criterion *c, const double *measured)
     if (is_missed(c, measured))
         return "missed";
     if (c->lacks)
-        return c->measure ? "in part" : "not built";
+        return "not built";
     return c->measure ? "met" : "shown";
 }
 
@@ -382,7 +407,8 @@ int enr_criteria(int argc, char **argv)
     for (int i = 0; i < MEASURES; i++)
         measured[i] = NAN; /* NaN is outside every bound */
     if (!measure_formula(seed, measured) || !measure_network(seed, measured) ||
-        !measure_throughput(seed, measured) || !measure_scenarios(seed, measured))
+        !measure_round(seed, measured) || !measure_throughput(seed, measured) ||
+        !measure_scenarios(seed, measured))
         return enr_error("the criteria could not be measured");
     if (json)
         print_json(seed, measured);

@@ -323,7 +323,7 @@ static bool await_nexus(Real *real)
             memset(nexus, 0, sizeof nexus);
         seconds = *nexus && !memcmp(nexus, before, sizeof nexus) ? seconds + 1 : 0;
         memcpy(before, nexus, sizeof nexus);
-        if (seconds * 1000 > mesh_node_REVIEW)
+        if (seconds * 1000 > mesh_nexus_REVIEW)
             return true;
     }
     return enr_error("the nodes found no lasting leader in time") == ENR_FINE;

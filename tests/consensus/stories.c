@@ -313,6 +313,51 @@ static void objections(World *w)
     world_end(w);
 }
 
+/* A voter returns when the leader needs it for a command to which it objects. */
+static void objection_after_a_cut(World *w)
+{
+    static const uint64_t voters[3] = {1, 2, 3};
+    world_begin(w, 8);
+    world_found(w, 1, voters, 3), world_found(w, 2, voters, 3);
+    w->options.accepts = is_fine_at_last;
+    world_found(w, 3, voters, 3);
+    world_run(w, w->now + 5000);
+    w->machines[3].deaf = true;
+    write_some(w, 1);
+    world_run(w, w->now + 100);
+    world_crash(w, 2);
+    write_some(w, 1);
+    w->machines[3].deaf = false;
+    world_run(w, w->now + 5000);
+    check(w->confirmed == 1 && w->commands == 2 && w->machines[3].books.count == 1,
+          "a voter that objects to a command still takes the committed ones before it");
+    world_end(w);
+}
+
+/* Three of five voters object to a command. The leader dies, and another voter has the command. */
+static void objectors_elect(World *w)
+{
+    static const uint64_t voters[5] = {1, 2, 3, 4, 5};
+    bool good = true;
+    for (uint64_t seed = 1; seed <= 20; seed++) {
+        world_begin(w, seed);
+        for (unsigned place = 1; place <= 5; place++) {
+            w->options.accepts = place > 2 ? is_fine_at_last : NULL;
+            world_found(w, place, voters, 5);
+        }
+        world_run(w, w->now + 5000);
+        write_some(w, 1);
+        world_run(w, w->now + 100);
+        write_some(w, 1);
+        world_run(w, w->now + 100);
+        world_crash(w, 1);
+        world_run(w, w->now + 5000);
+        good = good && w->commands == 2 && w->confirmed == 1 && world_leader(w) > 2;
+        world_end(w);
+    }
+    check(good, "voters that object to a command elect a leader that does not have it");
+}
+
 /* One of three voters is dead, and another one objects to what the leader has written. The leader
    cannot take that back, and nobody else can lead. */
 static void objection_ends(World *w)
@@ -445,7 +490,8 @@ unsigned stories(void)
     if (!w)
         abort();
     alone(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
-    change_asleep(w), objections(w), objection_ends(w), members(w), one_vote(w);
+    change_asleep(w), objections(w), objection_after_a_cut(w), objectors_elect(w);
+    objection_ends(w), members(w), one_vote(w);
     independence(w), damage(w);
     free(w);
     return failures;

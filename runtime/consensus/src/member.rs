@@ -71,6 +71,19 @@ impl Work {
 pub const MAX_UNCOMMITTED: u64 = 16 << 20;
 const MAX_UNDER_WAY: usize = 64; // unanswered messages with entries to one follower
 
+/// The first command that this member has refused and that is not committed yet.
+#[derive(Clone, Copy)]
+struct Doubt {
+    term: u64,
+    index: u64,
+    since: u64,  // when it was refused first
+    latest: u64, // when a command was refused last
+}
+
+/// For so many election timeouts after an objection, a member votes only for those who do not have
+/// the command. That is enough for a few attempts to elect one of them.
+const BOYCOTT: u64 = 4;
+
 pub struct Member {
     pub options: Options,
     pub node: RawNode<Store>,
@@ -93,7 +106,7 @@ pub struct Member {
     snapshots: BTreeMap<u64, (u64, u32)>, // when each member was last sent one, and how often
     elections: u64,
     was: (u64, StateRole),
-    doubted: Option<(u64, u64)>, // index of the first refused command, and since when
+    doubt: Option<Doubt>,
 
     // --- the disk
     write: u64,                             // number of the latest write
@@ -169,7 +182,7 @@ impl Member {
             members: [(applied, members)].into(),
             applied,
             beats: [0; 2],
-            doubted: None,
+            doubt: None,
             now: 0,
             asleep: false,
             passed: 0,
@@ -396,31 +409,40 @@ impl Member {
         }
     }
 
-    /// Tells whether the driver accepts all commands that a leader adds to the log. What is already
-    /// committed is not up to this member.
-    fn acceptable(&mut self, message: &Message) -> bool {
-        let Some(accepts) = &self.options.accepts else { return true };
+    /// Removes the first command that the driver does not accept from a message, and all that follow
+    /// it. Returns whether there was one. What is already committed is not up to this member.
+    fn censor(&mut self, message: &mut Message) -> bool {
+        let Some(accepts) = &self.options.accepts else { return false };
         let log = &self.node.raft.raft_log;
-        let is_new = |entry: &&Entry| {
+        let is_new = |entry: &Entry| {
             entry.entry_type == EntryType::EntryNormal
                 && !entry.data.is_empty()
                 && entry.index > message.commit
                 && !log.match_term(entry.index, entry.term)
         };
         if message.term < self.raft().term {
-            return true;
+            return false;
         }
         // The time counts for all commands until the log has gone on. If each had its own, two of
         // them in one message would never be accepted at once.
-        self.doubted = self.doubted.filter(|(index, _)| *index > log.committed);
-        for entry in message.entries.iter().filter(is_new) {
-            let (index, since) = self.doubted.unwrap_or((entry.index, self.now));
-            if !accepts(&entry.data, self.now - since) {
-                self.doubted = Some((index, since));
-                return false;
-            }
-        }
+        self.doubt = self.doubt.filter(|doubt| doubt.index > log.committed);
+        let (now, since) = (self.now, self.doubt.map_or(self.now, |doubt| doubt.since));
+        let is_refused = |entry: &Entry| is_new(entry) && !accepts(&entry.data, now - since);
+        let Some(at) = message.entries.iter().position(is_refused) else { return false };
+        let Entry { term, index, .. } = message.entries[at];
+        self.doubt.get_or_insert(Doubt { term, index, since, latest: now }).latest = now;
+        message.entries.truncate(at);
         true
+    }
+
+    /// Tells whether a candidate may have a command that this member has just refused. It would
+    /// write the command again, whereas another leader replaces it.
+    fn is_boycotted(&self, request: &Message) -> bool {
+        self.doubt.is_some_and(|doubt| {
+            (request.log_term, request.index) >= (doubt.term, doubt.index)
+                && self.raft().raft_log.last_index() < doubt.index
+                && self.now - doubt.latest < BOYCOTT * self.options.election
+        })
     }
 
     pub fn step(&mut self, from: u64, bytes: &[u8]) -> Answer {
@@ -431,21 +453,33 @@ impl Member {
         if from == 0 || from == self.options.id || !self.believable(&message) {
             return Answer::BadMessage;
         }
-        if !self.acceptable(&message) {
-            return Answer::Objection;
+        let objects = self.censor(&mut message);
+        if !objects || !message.entries.is_empty() {
+            self.take(message, idle);
         }
-        let raft = self.raft();
+        if objects {
+            Answer::Objection
+        } else {
+            Answer::Ok
+        }
+    }
+
+    fn take(&mut self, mut message: Message, idle: bool) {
+        let from = message.from;
         if message.msg_type == MessageType::MsgTimeoutNow
-            && (raft.leader_id != from || self.unsaved())
+            && (self.raft().leader_id != from || self.unsaved())
         {
-            return Answer::Ok; // too late, or the leader does not know that our disk is slow
+            return; // too late, or the leader does not know that our disk is slow
         }
         let vote = matches!(
             message.msg_type,
             MessageType::MsgRequestVote | MessageType::MsgRequestPreVote
         );
         if vote && self.group().voters.is_empty() {
-            return Answer::Ok; // this member does not belong to the group yet, so it has no vote
+            return; // this member does not belong to the group yet, so it has no vote
+        }
+        if vote && self.is_boycotted(&message) {
+            return;
         }
         if message.msg_type == MessageType::MsgSnapshot {
             self.join(message.mut_snapshot().mut_metadata());
@@ -473,7 +507,6 @@ impl Member {
         if self.asleep && self.leads() && !self.all_done() {
             self.wake();
         }
-        Answer::Ok
     }
 
     /// Adds this member as a learner to a snapshot that was made before it joined, because the
