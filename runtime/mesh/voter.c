@@ -210,13 +210,18 @@ mesh_Heard mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
     return MESH_OPPOSED;
 }
 
-/* Finds all whose votes count, and returns their number. During a change, the group still needs the
-   old voters, so their nodes must not learn yet that they have left. */
-static uint32_t all_voters(const ConsensusStatus *status, uint64_t ids[CONSENSUS_MAX_MEMBERS])
+/* Returns all whose votes count, and stores their number. During a change, the group still needs
+   the old voters, so their nodes must not learn yet that they have left. `ids` is room for them. */
+static const uint64_t *all_voters(const ConsensusStatus *status,
+                                  uint64_t ids[CONSENSUS_MAX_MEMBERS], uint32_t *number)
 {
     const uint64_t *new = status->voters, *old = status->old_voters;
     size_t news = status->voter_count, olds = status->old_voter_count;
     uint32_t count = 0;
+    if (!olds && news <= CONSENSUS_MAX_MEMBERS) {
+        *number = (uint32_t)news;
+        return new;
+    }
     while ((news || olds) && count < CONSENSUS_MAX_MEMBERS) {
         uint64_t id = ids[count++] = !olds || (news && *new < *old) ? *new : *old;
         if (news && *new == id)
@@ -224,7 +229,8 @@ static uint32_t all_voters(const ConsensusStatus *status, uint64_t ids[CONSENSUS
         if (olds && *old == id)
             old++, olds--;
     }
-    return count;
+    *number = count;
+    return ids;
 }
 
 /* Tells the node if the leader, the term or the voters have changed. */
@@ -233,8 +239,9 @@ static void tell_leader(mesh_Voter *voter, uint64_t now, const ConsensusStatus *
     const mesh_VoterDriver *driver = voter->driver;
     /* A node that hears nothing may no longer belong to the group. */
     bool forgotten = status->role != CONSENSUS_LEADER && now - voter->heard > FORGOTTEN;
-    uint64_t leader = forgotten ? 0 : status->leader, hash = 0, ids[CONSENSUS_MAX_MEMBERS];
-    uint32_t count = all_voters(status, ids);
+    uint64_t leader = forgotten ? 0 : status->leader, hash = 0, room[CONSENSUS_MAX_MEMBERS];
+    uint32_t count;
+    const uint64_t *ids = all_voters(status, room, &count);
     for (uint32_t i = 0; i < count; i++)
         hash = (hash + ids[i]) * UINT64_C(0x9e3779b97f4a7c15);
     if (leader == voter->leader && status->term == voter->term && hash == voter->voters)

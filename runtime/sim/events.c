@@ -6,6 +6,7 @@
 
 enum {
     SLOT_BITS = 24,
+    SOON = 50 * SIM_MS,
     USUAL = 384 /* bytes of nearly all frames */
 };
 #define SLOTS ((size_t)1 << SLOT_BITS)
@@ -22,6 +23,39 @@ static inline bool before(sim_Ticket a, sim_Ticket b)
     return a.at - (a.number < b.number) < b.at;
 }
 
+/* Puts a ticket into the gap at `i`, or further up. */
+static inline void rise(sim_Ticket *heap, size_t i, sim_Ticket ticket)
+{
+    for (; i && before(ticket, heap[(i - 1) / 2]); i = (i - 1) / 2)
+        heap[i] = heap[(i - 1) / 2];
+    heap[i] = ticket;
+}
+
+static void remove_first(sim_Heap *from)
+{
+    sim_Ticket *heap = from->tickets;
+    size_t len = --from->len, i = 0;
+    /* The last ticket belongs near the bottom, so the gap moves all the way down first. */
+    for (size_t child; (child = 2 * i + 1) < len; i = child) {
+        child += (child + 1 < len) & before(heap[child + 1], heap[child]);
+        heap[i] = heap[child];
+    }
+    rise(heap, i, heap[len]);
+}
+
+/* Returns the heap with the earliest ticket. It is empty if both are. */
+static sim_Heap *earlier_heap(sim_Events *events)
+{
+    sim_Heap *soon = &events->soon, *later = &events->later;
+    return !later->len || (soon->len && before(*soon->tickets, *later->tickets)) ? soon : later;
+}
+
+/* The top of the stack `unused` is at this index. */
+static size_t count_events(const sim_Events *events)
+{
+    return events->soon.len + events->later.len;
+}
+
 static void grow(sim_Events *events)
 {
     size_t cap = events->cap ? events->cap * 2 : 64;
@@ -29,43 +63,36 @@ static void grow(sim_Events *events)
         fputs("enr: too many frames are on their way\n", stderr);
         exit(2);
     }
-    events->heap = sim_resize(events->heap, cap * sizeof *events->heap);
+    events->soon.tickets = sim_resize(events->soon.tickets, cap * sizeof(sim_Ticket));
+    events->later.tickets = sim_resize(events->later.tickets, cap * sizeof(sim_Ticket));
     events->slots = sim_resize(events->slots, cap * sizeof *events->slots);
+    events->unused = sim_resize(events->unused, cap * sizeof *events->unused);
     for (; events->cap < cap; events->cap++)
-        events->heap[events->cap].number = events->cap;
+        events->unused[events->cap] = (uint32_t)events->cap;
 }
 
 void sim_add(sim_Events *events, sim_Event event)
 {
-    if (events->len == events->cap)
+    if (count_events(events) == events->cap)
         grow(events);
-    sim_Ticket *heap = events->heap;
-    size_t i = events->len++, slot = heap[i].number % SLOTS;
-    /* Times begin with 1 in the heap, so that `before` can subtract. */
-    sim_Ticket ticket = {event.at + (event.at != SIM_NEVER), events->added++ << SLOT_BITS | slot};
+    uint32_t slot = events->unused[count_events(events)];
+    sim_Heap *heap = event.at < events->latest + SOON ? &events->soon : &events->later;
     events->slots[slot] = event;
-    for (; i && before(ticket, heap[(i - 1) / 2]); i = (i - 1) / 2)
-        heap[i] = heap[(i - 1) / 2];
-    heap[i] = ticket;
+    /* Times begin with 1 in the heap, so that `before` can subtract. */
+    rise(heap->tickets, heap->len++,
+         (sim_Ticket){event.at + (event.at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
 }
 
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event)
 {
-    sim_Ticket *heap = events->heap;
-    if (!events->len || heap->at - 1 > until)
+    sim_Heap *heap = earlier_heap(events);
+    if (!heap->len || heap->tickets->at - 1 > until)
         return false;
-    size_t len = --events->len, i = 0;
-    sim_Ticket first = heap[0], last = heap[len];
-    *event = events->slots[first.number % SLOTS];
-    /* The last ticket belongs near the bottom, so the gap moves all the way down first. */
-    for (size_t child; (child = 2 * i + 1) < len; i = child) {
-        child += (child + 1 < len) & before(heap[child + 1], heap[child]);
-        heap[i] = heap[child];
-    }
-    for (; i && before(last, heap[(i - 1) / 2]); i = (i - 1) / 2)
-        heap[i] = heap[(i - 1) / 2];
-    heap[i] = last;
-    heap[len] = first;
+    uint32_t slot = heap->tickets->number % SLOTS;
+    *event = events->slots[slot];
+    events->latest = event->at;
+    remove_first(heap);
+    events->unused[count_events(events)] = slot;
     return true;
 }
 
@@ -91,14 +118,16 @@ void sim_drop_bytes(sim_Events *events, const sim_Event *event)
 
 void sim_events_free(sim_Events *events)
 {
-    for (size_t i = 0; i < events->len; i++)
-        free(events->slots[events->heap[i].number % SLOTS].data);
+    for (sim_Event event; sim_take(events, SIM_NEVER, &event);)
+        free(event.data);
     while (events->spare) {
         void *block = events->spare;
         memcpy(&events->spare, block, sizeof events->spare);
         free(block);
     }
-    free(events->heap);
+    free(events->soon.tickets);
+    free(events->later.tickets);
+    free(events->unused);
     free(events->slots);
 }
 
@@ -110,6 +139,23 @@ uint64_t sim_draw(sim_Random *random)
     z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
     z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
     return z ^ (z >> 31);
+}
+
+uint64_t sim_digest(const void *bytes, size_t len)
+{
+    sim_Random mixer = {len};
+    const char *at = bytes;
+    uint64_t word;
+    if (!len)
+        return 0;
+    for (; len > sizeof word; len -= sizeof word, at += sizeof word) {
+        memcpy(&word, at, sizeof word);
+        mixer.state = sim_draw(&mixer) ^ word;
+    }
+    word = 0;
+    memcpy(&word, at, len);
+    mixer.state = sim_draw(&mixer) ^ word;
+    return sim_draw(&mixer) | 1;
 }
 
 uint64_t sim_below(sim_Random *random, uint64_t n)

@@ -126,11 +126,6 @@ static void lose_writes(sim_World *world, Seat *seat)
         drop(&seat->writes[--seat->write_count].bytes);
 }
 
-static uint64_t hash_of(const Buffer *log)
-{
-    return log->len ? dol_hash(&dol_String_type, &(dol_String){(char *)log->data, log->len}) : 0;
-}
-
 static bool flip_bit(sim_World *world, const sim_Node *node)
 {
     Buffer *log = &seat_of(world, node)->log;
@@ -384,7 +379,7 @@ static bool begin(sim_World *world)
 static void start(sim_World *world, sim_Node *node)
 {
     Seat *seat = seat_of(world, node);
-    if (hash_of(&seat->log) != seat->mark) {
+    if (sim_digest(seat->log.data, seat->log.len) != seat->mark) {
         /* The node no longer knows what it has confirmed, so it has to join as a new member. */
         drop_logs(seat);
         seat->losses++;
@@ -398,7 +393,7 @@ static void stop(sim_World *world, sim_Node *node)
 {
     Seat *seat = seat_of(world, node);
     stand_up(world, seat);
-    seat->mark = hash_of(&seat->log);
+    seat->mark = sim_digest(seat->log.data, seat->log.len);
 }
 
 static void happen(sim_World *world, const sim_Event *event)

@@ -31,12 +31,22 @@ typedef struct sim_Event {
     size_t len;
 } sim_Event;
 
+/* A binary heap of tickets, the earliest one first. */
+typedef struct sim_Heap {
+    struct sim_Ticket *tickets;
+    size_t len;
+} sim_Heap;
+
 /* The events that have not happened yet. Those of one time happen in the order in which they were
    added. All zeros is an empty queue. */
 typedef struct sim_Events {
-    struct sim_Ticket *heap; /* behind the first `len`, the tickets of free slots */
+    /* Most events are frames, which arrive soon. Most of those that wait are timers. With a heap
+       for each, the frames need not pass the timers. */
+    sim_Heap soon, later;
+    sim_Time latest; /* of the event that was taken last */
     sim_Event *slots;
-    size_t len, cap;
+    uint32_t *unused; /* a stack of the slots that hold no event */
+    size_t cap;       /* of each of these arrays */
     uint64_t added;
     void *spare; /* a list of free blocks for bytes */
 } sim_Events;
@@ -143,6 +153,9 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
+/* A quick hash, to find out whether bytes are still the same. It is 0 if there are none. It depends
+   on the machine's order of bytes, so it must not influence a run otherwise. */
+uint64_t sim_digest(const void *bytes, size_t len);
 /* A node has read an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
 /* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */

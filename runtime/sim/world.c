@@ -102,7 +102,7 @@ static void see_to_region(sim_World *world, sim_Node *node)
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry)
 {
     sim_Log *log = &world->logs[region];
-    uint64_t hash = dol_hash(&dol_String_type, &entry) | 1; /* 0 means unread */
+    uint64_t hash = sim_digest(entry.data, entry.len); /* 0 means unread */
     if (index >= log->len) {
         uint64_t len = index * 2 + 64;
         uint64_t *hashes = sim_alloc(len, sizeof *hashes);
