@@ -118,9 +118,13 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
     } else if (!was_sound(buyer, began) || !was_sound(seller, began)) {
         return; /* the fault may be the reason */
     }
-    if (!reaches(buyer, seller))
+    if (!reaches(buyer, seller)) {
+        bool known = side != atomic_load(&seller->side) &&
+                     began > atomic_load(&real->whole_at) + mesh_membership_FAILURE_TIMEOUT;
         atomic_fetch_add(&real->outside_refused[side], end != UP_PAID);
-    else if (end == UP_PAID)
+        atomic_fetch_add(&real->outside_broken[side],
+                         known && (end == UP_PAID || now - began > IN_TIME));
+    } else if (end == UP_PAID)
         atomic_fetch_add(&real->done[side], 1);
     else if (!atomic_load(&real->writes[side]) || atomic_load(&real->writes_since[side]) > began) {
         atomic_fetch_add(&real->without_books[side], 1);
@@ -250,7 +254,8 @@ static void look_at(dol_Context *ctx, void *data)
             .partition = side, .inside_done = atomic_load(&real->done[side]),
             .inside_failed = atomic_load(&real->failed[side]),
             .without_books = atomic_load(&real->without_books[side]),
-            .outside_refused = atomic_load(&real->outside_refused[side])};
+            .outside_refused = atomic_load(&real->outside_refused[side]),
+            .outside_broken = atomic_load(&real->outside_broken[side])};
     }
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
@@ -260,6 +265,8 @@ static void look_at(dol_Context *ctx, void *data)
                                      .side = side, .cut_off = !atomic_load(&real->writes[side]),
                                      .served = {atomic_load(&machine->served)}};
     }
+    if (!cut_off)
+        atomic_store(&real->whole_at, real_now(real));
     look->truth.lives = (dol_List_mesh_watch_Life){lives, (uint32_t)real->up.count, 0};
     look->truth.traffic = (dol_List_enr_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
     look->truth.contradictions = real->contradictions;

@@ -56,6 +56,8 @@ typedef struct Real {
     uv_mutex_t signals; /* held while a process gets SIGSTOP or SIGCONT */
     atomic_bool over;
     atomic_uint_least64_t done[2], failed[2], without_books[2], outside_refused[2];
+    atomic_uint_least64_t outside_broken[2];
+    atomic_uint_least64_t whole_at; /* ms since the start when no machine was cut off last */
     atomic_bool writes[2]; /* whether each side has a majority of the voters */
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;

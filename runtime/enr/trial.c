@@ -24,7 +24,6 @@ typedef struct Trial {
     uint64_t surprises;
     bool stuck; /* the log of a region could not be written, though no node was cut off */
     uint32_t count;
-    mesh_picture_Picture *pictures;
     mesh_watch_Life *lives;
     uint32_t *hit;
     bool *quiet; /* for each node, whether it was reported to buy and sell nothing */
@@ -64,7 +63,8 @@ static enr_observation_Traffic traffic_of(const Trial *trial, bool cut_off)
     return (enr_observation_Traffic){.partition = cut_off, .inside_done = traffic->inside_done,
                                      .inside_failed = traffic->inside_failed,
                                      .without_books = traffic->without_books,
-                                     .outside_refused = traffic->outside_refused};
+                                     .outside_refused = traffic->outside_refused,
+                                     .outside_broken = traffic->outside_broken};
 }
 
 /* Counts the nodes whose balance is not explained by their purchases. When a node dies that has
@@ -97,7 +97,6 @@ static void look(dol_Context *ctx, void *data)
 {
     Look *l = data;
     Trial *trial = l->trial;
-    uint32_t seen = 0;
     for (uint32_t i = 0; i < trial->count; i++) {
         const sim_Node *node = sim_node(trial->world, i);
         trial->lives[i] = (mesh_watch_Life){.id = {dol_str(node->name)},
@@ -105,13 +104,9 @@ static void look(dol_Context *ctx, void *data)
                                             .alive = sim_lives(node), .side = node->side != 0,
                                             .cut_off = !sim_can_write(trial->world, node),
                                             .served = since_start(node->served)};
-        if (!sim_lives(node))
-            continue;
-        trial->pictures[seen++] = mesh_picture_outline_of(ctx, mesh_state(node->mesh));
     }
-    dol_List_mesh_picture_Picture pictures = {trial->pictures, seen, 0};
     mesh_watch_Trial *state = dol_state(ctx);
-    l->strikes = trial->judge->step(ctx, state, &l->truth, pictures);
+    l->strikes = trial->judge->step(ctx, state, &l->truth, sim_pictures(trial->world, ctx));
     trial->surprises += count_surprises(ctx, trial, &state->auditor); /* for the next step */
 }
 
@@ -317,12 +312,11 @@ static bool prepare(Trial *trial, const trial_Scenario *scenario, uint64_t seed,
     const mesh_watch_Trial *state = dol_system_state(trial->system);
     trial->action_count = state->scenario.chaos_actions.len;
     trial->count = sim_count(world);
-    trial->pictures = calloc(trial->count, sizeof *trial->pictures);
     trial->lives = calloc(trial->count, sizeof *trial->lives);
     trial->hit = calloc(trial->count, sizeof *trial->hit);
     trial->quiet = calloc(trial->count, sizeof *trial->quiet);
     trial->odd = calloc(trial->count, sizeof *trial->odd);
-    if (!trial->pictures || !trial->lives || !trial->hit || !trial->quiet || !trial->odd) {
+    if (!trial->lives || !trial->hit || !trial->quiet || !trial->odd) {
         enr_error("out of memory");
         return false;
     }
@@ -354,7 +348,6 @@ bool trial_run(const trial_Scenario *scenario, uint64_t seed, const trial_Option
         dol_system_free(trial.system);
     if (trial.ctx)
         dol_context_free(trial.ctx);
-    free(trial.pictures);
     free(trial.lives);
     free(trial.hit);
     free(trial.quiet);

@@ -6,7 +6,6 @@
 struct sim_Auditor {
     dol_Context *ctx;
     dol_System *system; /* a system of the type mesh.audit.Auditor */
-    mesh_picture_Picture *pictures;
 };
 
 typedef struct Look {
@@ -14,18 +13,39 @@ typedef struct Look {
     enr_core_Credits found;
 } Look;
 
+/* Whether a node has books, and has read further than those in the pictures of its region. */
+static bool is_ahead(const mesh_node_Node *state, dol_List_mesh_picture_Picture others)
+{
+    const mesh_books_Books *books = state->books.some ? &state->books.value : NULL;
+    for (uint32_t i = 0; books && i < others.len; i++) {
+        const mesh_picture_Picture *other = &others.data[i];
+        if (other->credits.some && other->applied >= books->applied &&
+            other->region.value == books->ledger.ledger.terms.region.value)
+            return false;
+    }
+    return books != NULL;
+}
+
+dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *ctx)
+{
+    dol_List_mesh_picture_Picture pictures = {
+        dol_alloc(ctx, world->count * sizeof *pictures.data), 0, 0};
+    for (uint32_t i = 0; i < world->count; i++) {
+        if (!world->nodes[i].mesh)
+            continue;
+        const mesh_node_Node *state = mesh_state(world->nodes[i].mesh);
+        pictures.data[pictures.len] =
+            mesh_picture_outline_of(ctx, state, is_ahead(state, pictures));
+        pictures.len++;
+    }
+    return pictures;
+}
+
 static void look(dol_Context *ctx, void *data)
 {
     Look *l = data;
-    sim_World *world = l->world;
-    uint32_t seen = 0;
-    for (uint32_t i = 0; i < world->count; i++)
-        if (world->nodes[i].mesh)
-            world->auditor->pictures[seen++] =
-                mesh_picture_outline_of(ctx, mesh_state(world->nodes[i].mesh));
     mesh_audit_Auditor *auditor = dol_state(ctx);
-    mesh_audit_Auditor_see(ctx, auditor,
-                           (dol_List_mesh_picture_Picture){world->auditor->pictures, seen, 0});
+    mesh_audit_Auditor_see(ctx, auditor, sim_pictures(l->world, ctx));
     l->found = mesh_audit_Auditor_circulating(ctx, auditor);
 }
 
@@ -34,11 +54,10 @@ static void begin(dol_Context *ctx, void *data)
     *(mesh_audit_Auditor *)data = mesh_audit_Auditor_new(ctx);
 }
 
-static sim_Auditor *auditor_new(const sim_World *world)
+static sim_Auditor *auditor_new(void)
 {
     sim_Auditor *auditor = sim_alloc(1, sizeof *auditor);
     mesh_audit_Auditor state;
-    auditor->pictures = sim_alloc(world->count, sizeof *auditor->pictures);
     auditor->ctx = dol_context_new(NULL);
     if (auditor->ctx && dol_call(auditor->ctx, NULL, begin, &state))
         auditor->system = dol_system_new(auditor->ctx, &mesh_audit_Auditor_type, &state);
@@ -52,7 +71,6 @@ void sim_auditor_free(sim_Auditor *auditor)
     if (auditor->system)
         dol_system_free(auditor->system);
     dol_context_free(auditor->ctx);
-    free(auditor->pictures);
     free(auditor);
 }
 
@@ -60,7 +78,7 @@ uint64_t sim_circulating(sim_World *world)
 {
     Look l = {world, {0}};
     if (!world->auditor)
-        world->auditor = auditor_new(world);
+        world->auditor = auditor_new();
     bool good = world->auditor->system &&
                 dol_call(world->auditor->ctx, world->auditor->system, look, &l);
     return good ? l.found.amount : UINT64_MAX;

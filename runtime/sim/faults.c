@@ -69,6 +69,7 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
 
 static void forget_traffic(sim_World *world)
 {
+    world->cut_at = world->now;
     memset(world->traffic, 0, sizeof world->traffic);
     for (uint32_t i = 0; i < world->count; i++)
         world->nodes[i].traffic = (sim_Traffic){0};

@@ -130,6 +130,7 @@ struct sim_World {
     uint32_t region_count;
     uint64_t contradictions;
     sim_Traffic traffic[2];
+    sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
     uint64_t drains;
     mesh_wire_Fact rumours[SIM_RUMOURS]; /* see sim_spread */

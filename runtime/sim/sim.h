@@ -60,6 +60,7 @@ typedef struct sim_Bid {
    or by one node. */
 typedef struct sim_Traffic {
     uint64_t inside_done, inside_failed, without_books, outside_refused;
+    uint64_t outside_broken; /* see Traffic in specs/enr/observation.dol */
     uint64_t with_rights; /* paid with credits in the books of other regions */
     sim_Time slowest;     /* the longest wait of one `without_books`, unless for lower prices */
 } sim_Traffic;
@@ -134,6 +135,10 @@ uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
 void sim_heal(sim_World *world, uint32_t fault);
 /* Returns how often a fault has had an effect: a frame lost, a node killed, a write refused. */
 uint64_t sim_effects(const sim_World *world, uint32_t fault);
+
+/* Returns a picture of each running node, in the memory of the running call of `ctx`. Of the voters
+   of a region, only one that has read furthest is sure to show the wallets. */
+dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *ctx);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */

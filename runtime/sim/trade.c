@@ -95,6 +95,9 @@ void sim_buy(sim_World *world, sim_Node *node)
     frame.message.as.Buy.most = deal->most;
     dol_String bytes = mesh_pack(world->core, &mesh_wire_Frame_type, &frame);
     sim_after(world, node, mesh_frame(node->mesh, sim_clock(world, node), bytes));
+    if (!deal->inside && deal->open &&
+        world->now > world->cut_at + mesh_membership_FAILURE_TIMEOUT * SIM_MS)
+        world->traffic[node->side != 0].outside_broken++;
 }
 
 /* Counts a purchase. A refusal counts as a failure only if no fault can explain it. */
