@@ -313,6 +313,31 @@ static void objections(World *w)
     world_end(w);
 }
 
+/* The leader of a sleeping group hears nobody, and is suspected at any moment between its
+   heartbeats. */
+static void deaf_leader(World *w)
+{
+    bool good = true;
+    for (uint64_t delay = 0; delay < 3000; delay += 100) {
+        world_begin(w, 1 + delay);
+        w->options.idle_factor = 10;
+        found(w, 3);
+        world_run(w, w->now + 10000);
+        unsigned leader = world_leader(w);
+        good = good && status_of(w, leader).idle;
+        w->machines[leader].deaf = true;
+        world_run(w, w->now + delay);
+        for (unsigned place = 1; place <= 3; place++) {
+            consensus_suspect(world_member(w, place), leader);
+            world_serve(w, place);
+        }
+        world_run(w, w->now + 4000);
+        good = good && world_leader(w) && world_leader(w) != leader;
+        world_end(w);
+    }
+    check(good, "the heartbeats of a suspected leader that sleeps do not prevent an election");
+}
+
 /* A voter returns when the leader needs it for a command to which it objects. */
 static void objection_after_a_cut(World *w)
 {
@@ -491,7 +516,7 @@ unsigned stories(void)
         abort();
     alone(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
     change_asleep(w), objections(w), objection_after_a_cut(w), objectors_elect(w);
-    objection_ends(w), members(w), one_vote(w);
+    deaf_leader(w), objection_ends(w), members(w), one_vote(w);
     independence(w), damage(w);
     free(w);
     return failures;

@@ -107,6 +107,7 @@ pub struct Member {
     elections: u64,
     was: (u64, StateRole),
     doubt: Option<Doubt>,
+    suspicion: (u64, u64), // a leader whose sleep does not prevent an election, and until when
 
     // --- the disk
     write: u64,                             // number of the latest write
@@ -183,6 +184,7 @@ impl Member {
             applied,
             beats: [0; 2],
             doubt: None,
+            suspicion: (0, 0),
             now: 0,
             asleep: false,
             passed: 0,
@@ -385,6 +387,7 @@ impl Member {
     pub fn suspect(&mut self, id: u64) {
         if id != self.options.id && self.raft().leader_id == id {
             self.wake();
+            self.suspicion = (id, self.now + 2 * self.options.election);
             let elapsed = self.raft().election_elapsed.max(self.raft().election_timeout());
             self.node.raft.election_elapsed = elapsed; // this also lets it vote for others
         }
@@ -480,6 +483,14 @@ impl Member {
         }
         if vote && self.is_boycotted(&message) {
             return;
+        }
+        // A leader that hears nobody still sends heartbeats, and while it sleeps, it takes long to
+        // notice that they are not answered. One that hears is woken by the election.
+        if from == self.suspicion.0 && self.now < self.suspicion.1 {
+            if idle && message.msg_type == MessageType::MsgHeartbeat {
+                return;
+            }
+            self.suspicion = (0, 0);
         }
         if message.msg_type == MessageType::MsgSnapshot {
             self.join(message.mut_snapshot().mut_metadata());
