@@ -367,6 +367,33 @@ static sim_Node *follower_in(sim_World *world, uint32_t region)
     return sim_node(world, i);
 }
 
+/* A nexus is told again and again that a living voter is lost, as it is after a partition. */
+static void test_false_loss(void **state)
+{
+    (void)state;
+    sim_World *world = begin(1, 0);
+    sim_run(world, 30 * SIM_SECOND);
+    const sim_Node *nexus = nexus_of(world, 1);
+    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
+    const sim_Node *voter = sim_find(world, voters->data[0].value);
+    voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
+    mesh_wire_Fact rumour = {.record = mesh_state(voter->mesh)->record,
+                             .standing = mesh_wire_Standing_Lost};
+    rumour.record.id.value = dol_str(voter->name);
+    mesh_wire_Message news = {.tag = mesh_wire_Message_News};
+    news.as.News.facts = (dol_List_mesh_wire_Fact){&rumour, 1, 0};
+    while (sim_now(world) < 45 * SIM_SECOND) {
+        rumour.incarnation = mesh_state(voter->mesh)->members.me.incarnation;
+        forge(world, 0, nexus, news);
+        sim_run(world, sim_now(world) + 2 * SIM_MS);
+        bool votes = false;
+        for (uint32_t i = 0; i < voters->len; i++)
+            votes |= sim_find(world, voters->data[i].value) == voter;
+        assert_true(votes);
+    }
+    sim_free(world);
+}
+
 /* A node denies that it leads its region, and all follow their nexus again. */
 static void test_forged_claim(void **state)
 {
@@ -623,7 +650,7 @@ int main(void)
         cmocka_unit_test(test_pause),       cmocka_unit_test(test_return),
         cmocka_unit_test(test_forged_claim), cmocka_unit_test(test_insistence),
         cmocka_unit_test(test_forged_voucher), cmocka_unit_test(test_forged_region),
-        cmocka_unit_test(test_weather),
+        cmocka_unit_test(test_weather),     cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_invented_claim),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
