@@ -13,7 +13,8 @@ enr_SOURCES = runtime/enr/chaos.c runtime/enr/criteria.c runtime/enr/enr.h \
     runtime/enr/faults.c runtime/enr/main.c runtime/enr/page.c runtime/enr/report.c \
     runtime/enr/route.c runtime/gateway/rule.h \
     runtime/enr/sim.c runtime/enr/trial.c runtime/enr/trial.h runtime/enr/user.c
-enr_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_XOPEN_SOURCE=700 -DENR_VERSION='"$(PACKAGE_VERSION)"' \
+enr_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_XOPEN_SOURCE=700 -D_DEFAULT_SOURCE \
+    -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
 enr_LDADD = libsim.la
 # The compiled scenarios of a user call the functions of libdol in this program.

@@ -6,8 +6,12 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <time.h>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 static const char usage[] =
     "usage: enr sim [OPTION]...\n"
@@ -329,6 +333,27 @@ static void live(Show *show, uint32_t *nodes)
     }
 }
 
+/* A large network touches another node's memory with each event, and spends a tenth of its time on
+   translating addresses. Huge pages avoid that. malloc does not ask for them, so this does it for a
+   block that malloc then uses again. If any step fails, the run is only slower. */
+static void prefer_huge_pages(uint64_t nodes)
+{
+#if defined __GLIBC__ && defined MADV_HUGEPAGE
+    enum { LARGE = 200, NODE_BYTES = 256 << 10, HUGE_PAGE = 2 << 20 };
+    if (nodes < LARGE || nodes > SIZE_MAX / NODE_BYTES)
+        return;
+    size_t size = (size_t)nodes * NODE_BYTES;
+    void *block;
+    if (mallopt(M_MMAP_MAX, 0) && mallopt(M_TRIM_THRESHOLD, -1) &&
+        posix_memalign(&block, HUGE_PAGE, size) == 0) {
+        (void)madvise(block, size, MADV_HUGEPAGE);
+        free(block);
+    }
+#else
+    (void)nodes;
+#endif
+}
+
 /* `before` is what the program had used before there was a network. */
 static void tell_cost(const Show *show, const struct rusage *before)
 {
@@ -369,6 +394,7 @@ int enr_sim(int argc, char **argv)
     struct rusage before = {0};
     char *why;
     (void)getrusage(RUSAGE_SELF, &before);
+    prefer_huge_pages(o->nodes);
     sim_World *world = sim_new(&plan, &listener, &why);
     uint32_t *nodes = calloc(o->nodes, sizeof *nodes);
     show.deaths = calloc(o->nodes * o->fault_count + 1, sizeof *show.deaths);
