@@ -97,9 +97,9 @@ typedef struct ConsensusOptions {
     uint32_t message_bytes;
 
     /* Decides whether a command that the leader wants to write may be written. It is NULL or must
-       not call the member. If it returns false, this member ignores this command and those
-       after it, so it is not committed unless a majority accepts it. For four times election_ticks
-       the member then votes only for candidates that do not have the command. It is not asked about
+       not call the member. If it returns false, this member ignores this command and those after
+       it, so it is not committed unless a majority accepts it. For four times election_ticks the
+       member then votes only for candidates that do not have the command. It is not asked about
        commands that the leader reports as committed, because all members must have the same log.
 
        `ticks` is the time since the first objection to a command that is not committed yet, and 0

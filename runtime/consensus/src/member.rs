@@ -412,8 +412,8 @@ impl Member {
         }
     }
 
-    /// Removes the first command that the driver does not accept from a message, and all that follow
-    /// it. Returns whether there was one. What is already committed is not up to this member.
+    /// Removes the first command that the driver does not accept from a message, and all later
+    /// ones. Returns whether there was one. What is already committed is not up to this member.
     fn censor(&mut self, message: &mut Message) -> bool {
         let Some(accepts) = &self.options.accepts else { return false };
         let log = &self.node.raft.raft_log;
