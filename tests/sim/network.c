@@ -601,6 +601,49 @@ static void test_failed_answers(void **state)
     mesh_core_free(core);
 }
 
+static void count_frame(void *user, dol_String to, dol_String frame)
+{
+    (void)to, (void)frame;
+    ++*(unsigned *)user;
+}
+
+/* A nexus confirms a voucher only if its books have accepted it, because the other region then
+   forgets the credits. These books refuse more than that region can have. */
+static void test_refused_voucher(void **state)
+{
+    (void)state;
+    const mesh_Effects effects = {.send = count_frame};
+    mesh_Core *core = mesh_core_new(&effects, NULL);
+    const enr_types_NodeId ada = {dol_str("ada")}, bo = {dol_str("bo")};
+    enr_types_NodeRecord records[2] = {
+        {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
+        {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}}};
+    const mesh_node_Genesis genesis = {
+        .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
+    unsigned sent = 0;
+    mesh_Node *node = mesh_node_new(core, &genesis, 1000, &sent);
+    assert_non_null(node);
+    assert_true(mesh_leader(node, 1000, ada.value, 1, &ada.value, 1));
+    mesh_wire_Fact leads = {.record = records[1], .incarnation = 2, .term = 1};
+    mesh_wire_Frame news = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_News}};
+    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&leads, 1, 0};
+    assert_true(mesh_frame(node, 1000, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+    for (uint64_t index = 1; index <= 2; index++) {
+        bool backed = index == 2;
+        mesh_wire_Order order = {.by = ada, .authority = {.tag = enr_accounts_Authority_Writer},
+                                 .command = {.tag = enr_accounts_LedgerCommand_Accept}};
+        order.command.as.Accept = (enr_accounts_Voucher){
+            .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
+        const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
+        dol_String entry = mesh_pack(core, &mesh_wire_Batch_type, &batch);
+        sent = 0;
+        assert_true(mesh_committed(node, 1000, index, entry));
+        assert_int_equal(sent, backed);
+    }
+    mesh_node_free(node);
+    mesh_core_free(core);
+}
+
 /* ---- signatures ---- */
 
 /* In this test, a proof begins with the first letter of its signer. */
@@ -651,6 +694,7 @@ int main(void)
         cmocka_unit_test(test_forged_claim), cmocka_unit_test(test_insistence),
         cmocka_unit_test(test_forged_voucher), cmocka_unit_test(test_forged_region),
         cmocka_unit_test(test_weather),     cmocka_unit_test(test_false_loss),
+        cmocka_unit_test(test_refused_voucher),
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_invented_claim),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
