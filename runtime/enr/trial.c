@@ -106,7 +106,9 @@ static void look(dol_Context *ctx, void *data)
                                             .served = since_start(node->served)};
     }
     mesh_watch_Trial *state = dol_state(ctx);
-    l->strikes = trial->judge->step(ctx, state, &l->truth, sim_pictures(trial->world, ctx));
+    dol_List_mesh_picture_Picture pictures = sim_pictures(trial->world, ctx);
+    sim_show_remains(trial->world, ctx, &state->auditor, pictures);
+    l->strikes = trial->judge->step(ctx, state, &l->truth, pictures);
     trial->surprises += count_surprises(ctx, trial, &state->auditor); /* for the next step */
 }
 

@@ -32,6 +32,7 @@ typedef struct Input {
     const void *value;
     uint32_t count;
     void *out;
+    void (*body)(dol_Context *, void *);
 } Input;
 
 /* ---- effects ---- */
@@ -133,6 +134,13 @@ static void give_birth(dol_Context *ctx, void *data)
     birth->state = mesh_node_Node_starting(ctx, birth->genesis);
 }
 
+/* Fails as late as possible, so that all changes have to be undone. */
+static void starve(dol_Context *ctx, void *data)
+{
+    ((Input *)data)->body(ctx, data);
+    dol_trap(ctx, DOL_TRAP_MEMORY, "");
+}
+
 /* Runs `body` as one call on the node. */
 static bool call(mesh_Node *node, uint64_t now, void (*body)(dol_Context *, void *), Input *input)
 {
@@ -140,9 +148,14 @@ static bool call(mesh_Node *node, uint64_t now, void (*body)(dol_Context *, void
     assert(!core->current && "effects must not call the core");
     input->node = node;
     input->now = now;
+    input->body = body;
+    bool starves = core->effects.starves && core->effects.starves(node->user);
+    uint64_t wake = node->wake;
     core->current = node;
-    bool good = dol_call(core->ctx, node->system, body, input);
+    bool good = dol_call(core->ctx, node->system, starves ? starve : body, input);
     core->current = NULL;
+    if (!good)
+        node->wake = wake; /* the timers are those of the old state again */
     return good;
 }
 
@@ -547,11 +560,6 @@ dol_String mesh_pack(mesh_Core *core, const dol_Type *type, const void *value)
     if (!dol_call(core->ctx, NULL, pack, &packing))
         packing.bytes.len = 0;
     return packing.bytes;
-}
-
-void *mesh_running(const mesh_Core *core)
-{
-    return core->current ? core->current->user : NULL;
 }
 
 bool mesh_starved(const mesh_Core *core)

@@ -46,6 +46,9 @@ typedef struct mesh_Effects {
     /* Whether the node `by` has signed an order, a report or a claim. The result must depend on
        the arguments only, so that all voters have the same books. NULL if everybody is trusted. */
     bool (*verify)(void *user, dol_String by, dol_String text, const uint8_t proof[MESH_PROOF]);
+    /* Whether the next call on the node shall fail for lack of memory, or NULL. A simulator cannot
+       refuse real allocations, because their number depends on addresses and on the compiler. */
+    bool (*starves)(void *user);
 } mesh_Effects;
 
 /* Returns NULL when there is no memory. If `allocator` is NULL, malloc and free are used. */
@@ -119,9 +122,6 @@ dol_String mesh_error(mesh_Core *core);
    result is valid until the next call on the core. It is empty after an error: see mesh_error. */
 dol_String mesh_pack(mesh_Core *core, const dol_Type *type, const void *value);
 
-/* During a call on a node, returns the `user` of that node, otherwise NULL. Allocators can use
-   this. */
-void *mesh_running(const mesh_Core *core);
 /* Whether the latest failure was a lack of memory, after which the same call may succeed. */
 bool mesh_starved(const mesh_Core *core);
 

@@ -586,7 +586,7 @@ static bool start_core(node_Node *node)
 {
     bool lies = node->companion && node->companion->tamper;
     const mesh_Effects effects = {on_send, on_propose, on_ended, lies ? on_tamper : NULL, on_sign,
-                                  on_verify};
+                                  on_verify, NULL};
     size_t count = node->network.count;
     enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
     for (size_t i = 0; i < count; i++) {

@@ -41,11 +41,26 @@ dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *
     return pictures;
 }
 
+void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
+                      dol_List_mesh_picture_Picture pictures)
+{
+    for (uint32_t i = 0; i < world->count; i++) {
+        const mesh_Node *remains = world->nodes[i].remains;
+        if (!remains || !is_ahead(mesh_state(remains), pictures))
+            continue;
+        mesh_picture_Picture *last = dol_alloc(ctx, sizeof *last);
+        *last = mesh_picture_outline_of(ctx, mesh_state(remains), true);
+        mesh_audit_Auditor_see(ctx, auditor, (dol_List_mesh_picture_Picture){last, 1, 0});
+    }
+}
+
 static void look(dol_Context *ctx, void *data)
 {
     Look *l = data;
     mesh_audit_Auditor *auditor = dol_state(ctx);
-    mesh_audit_Auditor_see(ctx, auditor, sim_pictures(l->world, ctx));
+    dol_List_mesh_picture_Picture pictures = sim_pictures(l->world, ctx);
+    sim_show_remains(l->world, ctx, auditor, pictures);
+    mesh_audit_Auditor_see(ctx, auditor, pictures);
     l->found = mesh_audit_Auditor_circulating(ctx, auditor);
 }
 

@@ -10,7 +10,7 @@
 enum {
     SLOW = 200 * SIM_MS,  /* the greatest delay of an event on a slow machine */
     BUSY = 50 * SIM_MS,   /* the same on a machine whose processor is busy with other work */
-    SCARCE = 2,           /* when memory is scarce, one in this many allocations fails */
+    SCARCE = 100,         /* when memory is scarce, one in this many calls on a node fails */
     DRAINS = 10           /* attempts to empty a wallet, a second apart */
 };
 
@@ -138,17 +138,14 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node)
     return delay;
 }
 
-void *sim_scarce_memory(void *user, size_t size)
+bool sim_starves(sim_World *world, const sim_Node *node)
 {
-    sim_World *world = user;
-    const sim_Node *node = world->core ? mesh_running(world->core) : NULL;
-    sim_Fault *scarce = node ? fault_at(world, node, KIND(ExhaustMemory)) : NULL;
-    /* Nodes ask for memory so seldom that chance alone might spare them: the first gets none. */
-    if (scarce && (!scarce->effects || !sim_below(&world->disks, SCARCE))) {
-        scarce->effects++;
-        return NULL;
-    }
-    return malloc(size);
+    sim_Fault *scarce = fault_at(world, node, KIND(ExhaustMemory));
+    /* Chance alone might spare a node, so the first call always fails. */
+    if (!scarce || (scarce->effects && sim_below(&world->disks, SCARCE)))
+        return false;
+    scarce->effects++;
+    return true;
 }
 
 bool sim_disk_is_full(sim_World *world, const sim_Node *node)

@@ -147,7 +147,7 @@ static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind,
     return &world->faults[a->faults[kind] ? a->faults[kind] : b->faults[kind]];
 }
 void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message);
-void *sim_scarce_memory(void *world, size_t size);
+bool sim_starves(sim_World *world, const sim_Node *node); /* see mesh_Effects */
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
 /* The time in ms that the machine's clock shows, which may have jumped ahead of the node's. */
 uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);

@@ -68,6 +68,7 @@ typedef struct sim_Traffic {
 typedef struct sim_Node {
     sim_World *world;
     mesh_Node *mesh; /* NULL if the node does not run */
+    mesh_Node *remains; /* the state in which it stopped with the latest books, or NULL */
     char name[16];
     uint32_t region; /* regions are counted in the order in which they began */
     uint32_t index;
@@ -139,6 +140,10 @@ uint64_t sim_effects(const sim_World *world, uint32_t fault);
 /* Returns a picture of each running node, in the memory of the running call of `ctx`. Of the voters
    of a region, only one that has read furthest is sure to show the wallets. */
 dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *ctx);
+/* Shows an auditor the books of stopped nodes that had read further than those in `pictures`. A
+   nexus may have confirmed credits to another region just before it stopped. */
+void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
+                      dol_List_mesh_picture_Picture pictures);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */

@@ -64,11 +64,10 @@ static void on_tamper(void *user, mesh_wire_Message *message)
     sim_tamper(node->world, node, message);
 }
 
-static void release(void *user, void *block, size_t size)
+static bool starves(void *user)
 {
-    (void)user;
-    (void)size;
-    free(block);
+    const sim_Node *node = user;
+    return sim_starves(node->world, node);
 }
 
 /* Returns the index of the region with this number in the specifications. It may be a new one. */
@@ -257,6 +256,15 @@ static bool begin(sim_World *world, sim_Node *node)
     return true;
 }
 
+/* Whether a node has books, and had not read further in them when it stopped before. */
+static bool has_later_books(const sim_Node *node)
+{
+    const mesh_node_Node *is = mesh_state(node->mesh);
+    const mesh_node_Node *was = node->remains ? mesh_state(node->remains) : NULL;
+    return is->books.some && (!was || was->record.region.value != is->record.region.value ||
+                              was->books.value.applied < is->books.value.applied);
+}
+
 void sim_kill(sim_World *world, sim_Node *node)
 {
     if (!node->mesh)
@@ -264,7 +272,12 @@ void sim_kill(sim_World *world, sim_Node *node)
     world->keeper->stop(world, node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
-    mesh_node_free(node->mesh);
+    if (has_later_books(node)) {
+        mesh_node_free(node->remains);
+        node->remains = node->mesh;
+    } else {
+        mesh_node_free(node->mesh);
+    }
     node->mesh = NULL;
     node->reboots = false;
     node->died = world->now;
@@ -352,10 +365,10 @@ void *sim_resize(void *block, size_t size)
 static bool fill(sim_World *world)
 {
     const sim_Plan *plan = &world->plan;
-    static const mesh_Effects effects = {on_send, on_propose, on_ended, on_tamper, NULL, NULL};
-    const dol_Allocator memory = {sim_scarce_memory, release, world};
+    static const mesh_Effects effects = {.send = on_send, .propose = on_propose, .ended = on_ended,
+                                         .tamper = on_tamper, .starves = starves};
     world->count = plan->leaves + plan->nexuses + plan->pillars;
-    world->core = mesh_core_new(&effects, &memory);
+    world->core = mesh_core_new(&effects, NULL);
     world->logs = sim_alloc(plan->nexuses, sizeof *world->logs);
     world->region_count = plan->nexuses;
     for (uint32_t i = 0; i < plan->nexuses; i++)
@@ -420,8 +433,10 @@ void sim_free(sim_World *world)
     for (uint32_t i = 0; i < world->region_count; i++)
         free(world->logs[i].hashes);
     free(world->logs);
-    for (uint32_t i = 0; world->nodes && i < world->count; i++)
+    for (uint32_t i = 0; world->nodes && i < world->count; i++) {
         mesh_node_free(world->nodes[i].mesh);
+        mesh_node_free(world->nodes[i].remains);
+    }
     world->keeper->end(world);
     sim_auditor_free(world->auditor);
     free(world->nodes);

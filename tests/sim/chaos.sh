@@ -13,6 +13,14 @@ else
     cat "$scratch/table"
     echo "not ok every scenario passes with one writer for each region"
 fi
+# This scenario has the most kinds of faults. Its second run must not depend on the first.
+state=$(enr chaos 8 --seed 2 | sed -n '$s/.*state //p')
+enr chaos 8 --seeds 2 --jobs 1 --json "$scratch/both" >/dev/null
+if [ -n "$state" ] && grep -q "\"$state\"" "$scratch/both"; then
+    echo "ok a run is repeated from its seed"
+else
+    echo "not ok a run is repeated from its seed"
+fi
 command -v python3 >/dev/null || exit 0
 if python3 - "$scratch/json" "$scratch/xml" <<'END'
 import json, sys, xml.etree.ElementTree as tree

@@ -316,7 +316,6 @@ static void test_one_way(void **state)
 /* Restarts a voter with a flipped bit in its log. */
 static void damage(sim_World *world, uint32_t voter)
 {
-    sim_circulating(world); /* it may have read more than all others */
     uint32_t fault = sim_strike(world, KILL, &voter, 1, 1, 0, SIM_NEVER);
     assert_int_equal(sim_effects(world, fault), 1);
     sim_heal(world, fault);

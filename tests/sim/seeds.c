@@ -1,5 +1,6 @@
 /* Prints the final state of a short run for each seed, and fails if a second run in the same
-   process ends in another state. In each run a nexus dies and the network is cut.
+   process ends in another state. In each run a nexus dies, the network is cut, and two nodes lack
+   memory.
 
    usage: seeds COUNT */
 #include "sim/sim.h"
@@ -27,6 +28,7 @@ static uint64_t run(uint64_t seed)
         sim_strike(world, KIND(KillNode), &nexus->index, 1, 0, 0, SIM_NEVER);
     uint32_t fault =
         sim_strike(world, KIND(PartitionNetwork), cut, DOL_COUNT(cut), 0, 0, SIM_NEVER);
+    sim_strike(world, KIND(ExhaustMemory), (const uint32_t[]){8, 9}, 2, 0, 0, SIM_NEVER);
     sim_run(world, 10 * SIM_SECOND);
     sim_heal(world, fault);
     sim_run(world, 16 * SIM_SECOND);
