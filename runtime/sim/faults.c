@@ -166,8 +166,9 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
 
 void sim_reboot(sim_World *world, sim_Node *node)
 {
+    /* A slow machine does not delay this, or the node would go on with books that are wrong. */
     sim_add(&world->events, (sim_Event){.at = world->now, .kind = SIM_REBOOT, .node = node->index,
-                                        .life = node->lives});
+                                        .life = node->lives, .late = true});
 }
 
 /* ---- credits ---- */
