@@ -289,14 +289,20 @@ static bool is_fine_at_last(void *user, ConsensusBytes command, uint64_t ticks)
     return (command.data[0] != 2 && command.data[0] != 3) || ticks >= 600;
 }
 
-/* The third voter objects to every command. */
-static void objections(World *w)
+/* Starts a world with three voters. Only the third one asks `accepts` about commands. */
+static void found_with_objector(World *w, bool (*accepts)(void *, ConsensusBytes, uint64_t))
 {
     static const uint64_t voters[3] = {1, 2, 3};
     world_begin(w, 8);
     world_found(w, 1, voters, 3), world_found(w, 2, voters, 3);
-    w->options.accepts = is_fine;
+    w->options.accepts = accepts;
     world_found(w, 3, voters, 3);
+}
+
+/* The third voter objects to every command. */
+static void objections(World *w)
+{
+    found_with_objector(w, is_fine);
     strict = true;
     world_run(w, w->now + 5000);
     write_some(w, 5);
@@ -341,11 +347,7 @@ static void deaf_leader(World *w)
 /* A voter returns when the leader needs it for a command to which it objects. */
 static void objection_after_a_cut(World *w)
 {
-    static const uint64_t voters[3] = {1, 2, 3};
-    world_begin(w, 8);
-    world_found(w, 1, voters, 3), world_found(w, 2, voters, 3);
-    w->options.accepts = is_fine_at_last;
-    world_found(w, 3, voters, 3);
+    found_with_objector(w, is_fine_at_last);
     world_run(w, w->now + 5000);
     w->machines[3].deaf = true;
     write_some(w, 1);
@@ -387,11 +389,7 @@ static void objectors_elect(World *w)
    cannot take that back, and nobody else can lead. */
 static void objection_ends(World *w)
 {
-    static const uint64_t voters[3] = {1, 2, 3};
-    world_begin(w, 8);
-    world_found(w, 1, voters, 3), world_found(w, 2, voters, 3);
-    w->options.accepts = is_fine_at_last;
-    world_found(w, 3, voters, 3);
+    found_with_objector(w, is_fine_at_last);
     world_run(w, w->now + 5000);
     write_some(w, 1);
     world_crash(w, world_leader(w) == 1 ? 2 : 1);

@@ -367,7 +367,8 @@ static sim_Node *follower_in(sim_World *world, uint32_t region)
     return sim_node(world, i);
 }
 
-/* A nexus is told again and again that a living voter is lost, as it is after a partition. */
+/* After a partition, rumours say that living voters are lost. This test repeats such a rumour, and
+   the nexus must keep the voter. */
 static void test_false_loss(void **state)
 {
     (void)state;

@@ -1,5 +1,5 @@
-/* How the tests of the simulator are told what to run. A mistake ends the program, because a test
-   that runs nothing would pass. Include this file after cmocka.h. */
+/* These functions read the settings and arguments of the simulator's tests. An invalid one ends the
+   program, because a test that runs nothing would pass. Include this file after cmocka.h. */
 #ifndef TESTS_SIM_SETTINGS_H
 #define TESTS_SIM_SETTINGS_H
 
