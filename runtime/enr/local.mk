@@ -1,7 +1,8 @@
 # enr: the network of specs/mesh in the simulator. The new dolc compiles the node from DOL to C.
 bin_PROGRAMS += enr
 noinst_LTLIBRARIES += libsim.la
-libsim_la_SOURCES = runtime/mesh/mesh.c runtime/mesh/mesh.h \
+libsim_la_SOURCES = runtime/mesh/entries.c runtime/mesh/entries.h \
+    runtime/mesh/mesh.c runtime/mesh/mesh.h \
     runtime/sim/audit.c runtime/sim/events.c runtime/sim/faults.c runtime/sim/inner.h \
     runtime/sim/market.c \
     runtime/sim/network.c runtime/sim/sim.h runtime/sim/trade.c runtime/sim/world.c \

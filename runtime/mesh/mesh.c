@@ -1,6 +1,8 @@
 /* Implements mesh.h on top of the compiled node: each event is one call on the node's system. */
 #include "mesh/mesh.h"
 
+#include "mesh/entries.h"
+
 #include <assert.h>
 #include <stdlib.h>
 
@@ -10,6 +12,7 @@ enum { PAUSE_FIRST = 100, PAUSE_MOST = 60000 };
 
 struct mesh_Core {
     dol_Context *ctx;
+    mesh_Entries *entries;
     mesh_Effects effects;
     mesh_node_host host;
     mesh_Node *current; /* the node whose call is running, or NULL */
@@ -102,16 +105,14 @@ mesh_Core *mesh_core_new(const mesh_Effects *effects, const dol_Allocator *alloc
     core->effects = *effects;
     core->host = (mesh_node_host){core, on_send, on_propose};
     core->ctx = dol_context_new(allocator);
-    if (!core->ctx || !dol_context_set_host(core->ctx, mesh_node_host_key, &core->host)) {
+    core->entries = mesh_entries_new(allocator);
+    if (!core->ctx || !core->entries ||
+        !dol_context_set_host(core->ctx, mesh_node_host_key, &core->host)) {
         mesh_core_free(core);
         return NULL;
     }
-    return core;
-}
-
-void mesh_core_share(mesh_Core *core)
-{
     dol_context_share_results(core->ctx);
+    return core;
 }
 
 void mesh_core_free(mesh_Core *core)
@@ -120,6 +121,7 @@ void mesh_core_free(mesh_Core *core)
         return;
     if (core->ctx)
         dol_context_free(core->ctx);
+    mesh_entries_free(core->entries);
     free(core);
 }
 
@@ -276,19 +278,22 @@ static bool is_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_O
     return !order->number || has_signed(ctx, node, order->by.value, message);
 }
 
+static const mesh_wire_Batch *batch_of(dol_Context *ctx, const Input *in)
+{
+    return mesh_entries_read(in->node->core->entries, ctx, in->bytes);
+}
+
 static void verify_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_wire_Batch batch;
-    uint32_t good = 0;
-    dol_unpack(ctx, &mesh_wire_Batch_type, in->bytes, &batch);
-    for (uint32_t i = 0; i < batch.orders.len; i++)
-        if (is_signed(ctx, in->node, &batch.orders.data[i]))
-            batch.orders.data[good++] = batch.orders.data[i];
-    if (good == batch.orders.len)
-        return;
-    batch.orders.len = good;
-    in->bytes = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+    const mesh_wire_Batch *batch = batch_of(ctx, in);
+    mesh_wire_Order *orders = dol_alloc(ctx, (batch->orders.len + 1) * sizeof *orders);
+    mesh_wire_Batch good = {batch->at, {orders, 0, 0}};
+    for (uint32_t i = 0; i < batch->orders.len; i++)
+        if (is_signed(ctx, in->node, &batch->orders.data[i]))
+            orders[good.orders.len++] = batch->orders.data[i];
+    if (good.orders.len < batch->orders.len)
+        in->bytes = dol_pack(ctx, &mesh_wire_Batch_type, &good);
 }
 
 bool mesh_verify(mesh_Node *node, dol_String *entry)
@@ -331,13 +336,23 @@ static void check_evidence(dol_Context *ctx, const mesh_Node *node, mesh_wire_Or
     order->evidence.len = good;
 }
 
+static bool has_evidence(const mesh_wire_Batch *batch)
+{
+    for (uint32_t i = 0; i < batch->orders.len; i++)
+        if (batch->orders.data[i].evidence.len)
+            return true;
+    return false;
+}
+
 static void judge_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_wire_Batch batch;
-    dol_unpack(ctx, &mesh_wire_Batch_type, in->bytes, &batch);
-    for (uint32_t i = 0; i < batch.orders.len; i++)
-        check_evidence(ctx, in->node, &batch.orders.data[i]);
+    mesh_wire_Batch batch = *batch_of(ctx, in);
+    if (has_evidence(&batch)) {
+        dol_copy(ctx, &mesh_wire_Batch_type, &batch, &batch);
+        for (uint32_t i = 0; i < batch.orders.len; i++)
+            check_evidence(ctx, in->node, &batch.orders.data[i]);
+    }
     in->number = !mesh_scrutiny_is_credible(ctx, dol_system_state(in->node->system), in->now,
                                             in->number, &batch);
 }
@@ -349,35 +364,39 @@ bool mesh_objects(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String en
     return dol_call(node->core->ctx, NULL, judge_entry, &input) && input.number;
 }
 
-/* An entry of the log between the two calls that it takes. It refers to results of the first. */
-typedef struct Applied {
-    mesh_wire_Batch batch;
-    dol_List_mesh_books_Reply replies;
-} Applied;
-
-static void take_entry(dol_Context *ctx, void *data)
+/* Stores the replies to the orders in *in->out. */
+static void apply_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    Applied *entry = in->out;
-    dol_unpack(ctx, &mesh_wire_Batch_type, in->bytes, &entry->batch);
-    entry->replies = mesh_node_Node_committed(ctx, dol_state(ctx), in->number, &entry->batch);
+    in->value = batch_of(ctx, in);
+    *(dol_List_mesh_books_Reply *)in->out =
+        mesh_node_Node_committed(ctx, dol_state(ctx), in->number, in->value);
 }
 
 static void follow_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    const Applied *entry = in->out;
-    mesh_node_Node_follow(ctx, dol_state(ctx), &entry->batch, entry->replies);
+    mesh_node_Node_follow(ctx, dol_state(ctx), in->value, *(dol_List_mesh_books_Reply *)in->out);
     tell_wake(ctx, in->node);
+}
+
+static void take_entry(dol_Context *ctx, void *data)
+{
+    apply_entry(ctx, data);
+    follow_entry(ctx, data);
 }
 
 bool mesh_committed(mesh_Node *node, uint64_t now, uint64_t index, dol_String entry)
 {
-    Applied applied;
-    Input input = {.number = index, .bytes = entry, .out = &applied};
+    dol_List_mesh_books_Reply replies;
+    Input input = {.number = index, .bytes = entry, .out = &replies};
+    if (call(node, now, take_entry, &input))
+        return true;
     /* What a node does after it has applied an entry depends on what others have told it. If that
-       fails, its books must still be the same as those of all other voters. */
-    return call(node, now, take_entry, &input) && call(node, now, follow_entry, &input);
+       fails, its books must still be the same as those of all other voters. So it takes the two
+       steps again, as calls of their own. */
+    return !mesh_starved(node->core) && call(node, now, apply_entry, &input) &&
+           call(node, now, follow_entry, &input);
 }
 
 static void take_leader(dol_Context *ctx, void *data)

@@ -53,9 +53,6 @@ typedef struct mesh_Effects {
 
 /* Returns NULL when there is no memory. If `allocator` is NULL, malloc and free are used. */
 mesh_Core *mesh_core_new(const mesh_Effects *effects, const dol_Allocator *allocator);
-/* Lets the nodes share the memory in which they work. This saves up to 32 KiB for each, but then a
-   lack of memory seldom affects a single node. To be called before any node is made. */
-void mesh_core_share(mesh_Core *core);
 void mesh_core_free(mesh_Core *core); /* NULL is fine; free its nodes first */
 
 /* Makes a node that starts at the time `now`. `user` is passed to its effects. If it fails, returns

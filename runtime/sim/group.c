@@ -21,7 +21,7 @@ typedef struct Buffer {
 typedef struct Write {
     uint64_t number;
     bool replace;
-    Buffer bytes;
+    Buffer bytes; /* its memory is used again for later writes */
 } Write;
 
 /* A log on a node's disk that belongs to a region which the node has left. */
@@ -92,7 +92,9 @@ static void store(sim_World *world, const sim_Node *node, Seat *seat, const Cons
 {
     seat->writes = grow(seat->writes, seat->write_count, &seat->write_cap, sizeof *seat->writes);
     Write *write = &seat->writes[seat->write_count++];
-    *write = (Write){.number = work->write, .replace = work->replace};
+    write->number = work->write;
+    write->replace = work->replace;
+    write->bytes.len = 0;
     append(&write->bytes, work->log.data, work->log.size);
     sim_add(&world->events, (sim_Event){.at = world->now + SYNC, .kind = SIM_STORED,
                                         .node = node->index, .life = node->lives});
@@ -104,13 +106,13 @@ static uint64_t finish_write(Seat *seat, size_t bytes)
     Write write = seat->writes[0];
     seat->write_count--;
     memmove(seat->writes, seat->writes + 1, seat->write_count * sizeof write);
-    if (!write.replace)
-        append(&seat->log, write.bytes.data, bytes);
-    else if (bytes == write.bytes.len) {
-        drop(&seat->log);
+    if (!write.replace || bytes == write.bytes.len) {
+        seat->log.len = write.replace ? 0 : seat->log.len;
         append(&seat->log, write.bytes.data, bytes);
     }
-    drop(&write.bytes);
+    if (write.replace)
+        drop(&write.bytes); /* it is large */
+    seat->writes[seat->write_count] = write;
     return write.number;
 }
 
@@ -122,8 +124,9 @@ static void lose_writes(sim_World *world, Seat *seat)
         finish_write(seat, seat->writes[0].bytes.len);
     if (seat->write_count)
         finish_write(seat, sim_below(&world->disks, seat->writes[0].bytes.len + 1));
-    while (seat->write_count)
-        drop(&seat->writes[--seat->write_count].bytes);
+    seat->write_count = 0;
+    for (uint32_t i = 0; i < seat->write_cap; i++)
+        drop(&seat->writes[i].bytes);
 }
 
 static bool flip_bit(sim_World *world, const sim_Node *node)

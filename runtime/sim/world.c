@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum { MANY = 200 }; /* so many nodes share memory */
 #define PAUSE enr_chaos_ChaosAction_action_type_PauseNode
 
 /* Returns what the clock of a node shows `ms` milliseconds after the beginning. */
@@ -377,8 +376,6 @@ static bool fill(sim_World *world)
     world->records = sim_alloc(world->count, sizeof *world->records);
     if (!world->core)
         return false;
-    if (world->count >= MANY)
-        mesh_core_share(world->core);
     name_nodes(world);
     for (uint32_t i = 0; i < world->count; i++)
         if (!begin(world, &world->nodes[i]))

@@ -214,7 +214,7 @@ pub fn change_in(entry: &Entry) -> ConfChangeV2 {
     ConfChangeV2::parse_from_bytes(&entry.data).unwrap_or_default()
 }
 
-pub fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
+fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
     put_number(out, entry.term);
     if entry.entry_type == EntryType::EntryNormal {
         out.push(0);
@@ -237,9 +237,9 @@ pub fn get_entry(from: &mut Reader, index: u64) -> Read<Entry> {
 }
 
 /// Writes entries with consecutive indexes. Their terms never decrease.
-pub fn put_entries(out: &mut Vec<u8>, entries: &[Entry]) {
+pub fn put_entries<'a>(out: &mut Vec<u8>, entries: impl ExactSizeIterator<Item = &'a Entry>) {
     put_number(out, entries.len() as u64);
-    entries.iter().for_each(|entry| put_entry(out, entry));
+    entries.for_each(|entry| put_entry(out, entry));
 }
 
 pub fn get_entries(from: &mut Reader, index: u64, mut term: u64) -> Read<Vec<Entry>> {
@@ -322,7 +322,7 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
         put_number(out, number);
     }
     match message.msg_type {
-        MessageType::MsgAppend => put_entries(out, &message.entries),
+        MessageType::MsgAppend => put_entries(out, message.entries.iter()),
         MessageType::MsgSnapshot => put_snapshot(out, message.get_snapshot()),
         _ => (),
     }

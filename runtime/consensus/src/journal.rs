@@ -6,7 +6,7 @@
 //! member would forget what it has promised. A single wrong bit in a record is corrected.
 use crate::codec::*;
 use crate::store::Store;
-use raft::eraftpb::{Entry, HardState};
+use raft::eraftpb::HardState;
 use std::borrow::Cow;
 
 const HEADER: usize = 8; // length and checksum, four bytes each
@@ -23,40 +23,18 @@ impl From<Refused> for Damaged {
     }
 }
 
-// --- checksums: CRC-32 as in zlib, eight bytes at a time
-
-/// TABLES[n][byte] is the effect of a byte on the checksum if n bytes follow it.
-const TABLES: [[u32; 256]; 8] = {
-    let mut tables = [[0; 256]; 8];
-    let mut i = 0;
-    while i < 8 * 256 {
-        let byte = i % 256;
-        let mut value = if i < 256 { byte as u32 } else { tables[i / 256 - 1][byte] };
-        let mut bit = 0;
-        while bit < 8 {
-            value = (value >> 1) ^ (0xedb8_8320 * (value & 1));
-            bit += 1;
-        }
-        tables[i / 256][byte] = value;
-        i += 1;
-    }
-    tables
-};
-
-fn shift(crc: u32, byte: u8) -> u32 {
-    TABLES[0][(crc as u8 ^ byte) as usize] ^ (crc >> 8)
-}
+// --- checksums: CRC-32 as in zlib
 
 fn checksum(payload: &[u8]) -> u32 {
-    let length = (payload.len() as u32).to_le_bytes();
-    let mut crc = length.iter().fold(!0, |crc, byte| shift(crc, *byte));
-    let eights = payload.chunks_exact(8);
-    let rest = eights.remainder();
-    for eight in eights {
-        let bytes = u64::from_le_bytes(eight.try_into().expect("eight bytes")) ^ u64::from(crc);
-        crc = (0..8).fold(0, |crc, i| crc ^ TABLES[7 - i][(bytes >> (8 * i)) as u8 as usize]);
-    }
-    !rest.iter().fold(crc, |crc, byte| shift(crc, *byte))
+    let mut crc = crc32fast::Hasher::new();
+    crc.update(&(payload.len() as u32).to_le_bytes());
+    crc.update(payload);
+    crc.finalize()
+}
+
+/// Returns what becomes of a difference in the checksum when one more byte follows.
+fn shift(error: u32) -> u32 {
+    (0..8).fold(error, |error, _| (error >> 1) ^ (0xedb8_8320 * (error & 1)))
 }
 
 /// Finds the single wrong bit that explains a difference of `error` in the checksum, and corrects
@@ -66,14 +44,14 @@ fn mend(payload: &[u8], error: u32) -> Option<Cow<'_, [u8]>> {
         return Some(payload.into()); // the wrong bit is in the checksum itself
     }
     // At first, the effect of each bit of the last byte.
-    let mut errors: [u32; 8] = std::array::from_fn(|bit| TABLES[0][1 << bit]);
+    let mut errors: [u32; 8] = std::array::from_fn(|bit| shift(1 << bit));
     for at in (0..payload.len()).rev() {
         if let Some(bit) = errors.iter().position(|one| *one == error) {
             let mut payload = payload.to_vec();
             payload[at] ^= 1 << bit;
             return Some(payload.into());
         }
-        errors = errors.map(|one| shift(one, 0));
+        errors = errors.map(shift);
     }
     None
 }
@@ -156,20 +134,15 @@ pub fn image(out: &mut Vec<u8>, store: &Store, group: u64, id: u64, write: u64) 
         put_number(out, number);
     }
     put_snapshot(out, store.snapshot());
-    put_number(out, store.entries().len() as u64);
-    store.entries().iter().for_each(|entry| put_entry(out, entry));
+    put_entries(out, store.entries().iter());
     end(out);
 }
 
-pub fn addition(
-    out: &mut Vec<u8>,
-    hard: &HardState,
-    entries: &[Entry],
-    write: u64,
-    confirmed: u64,
-) {
-    begin(out, ENTRIES, write, confirmed, hard);
-    put_number(out, entries.first().map_or(0, |entry| entry.index));
+/// Writes the last `added` entries of the store.
+pub fn addition(out: &mut Vec<u8>, store: &Store, added: usize, write: u64, confirmed: u64) {
+    let entries = store.entries().range(store.entries().len() - added..);
+    begin(out, ENTRIES, write, confirmed, &store.hard);
+    put_number(out, entries.clone().next().map_or(0, |entry| entry.index));
     put_entries(out, entries);
     end(out);
 }
@@ -208,7 +181,7 @@ fn add(store: &mut Store, payload: &[u8]) -> Result<u64, Damaged> {
     if kind != ENTRIES || !entries.is_empty() && !follows {
         return Err(Damaged);
     }
-    store.append(&entries);
+    store.append(entries);
     store.hard = hard;
     Ok(write)
 }

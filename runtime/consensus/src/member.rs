@@ -600,7 +600,7 @@ impl Member {
 
     /// Adds messages to those that may be sent now.
     fn release(&mut self, mut messages: Vec<Message>) {
-        if self.free.is_empty() {
+        if self.free.is_empty() && !messages.is_empty() {
             self.free = messages; // they are large, so this saves much copying
         } else {
             self.free.append(&mut messages);
@@ -619,8 +619,8 @@ impl Member {
             self.rewrite = true;
             self.restore = true;
         }
-        let entries = ready.take_entries();
-        store.append(&entries);
+        let added = ready.entries().len();
+        store.append(ready.take_entries());
         let change = self.change_committed();
         let must_store = ready.must_sync() || self.rewrite || change;
         work.committed = ready.take_committed_entries();
@@ -629,7 +629,7 @@ impl Member {
         self.node.mut_store().hard = hard;
 
         if must_store {
-            self.store_round(work, &entries);
+            self.store_round(work, added);
             self.change = if change { self.write } else { self.change };
         } else if self.confirmed == self.write {
             self.node.on_persist_ready(self.round);
@@ -664,7 +664,8 @@ impl Member {
         change
     }
 
-    fn store_round(&mut self, work: &mut Work, entries: &[Entry]) {
+    /// `added` is the number of new entries at the end of the log.
+    fn store_round(&mut self, work: &mut Work, added: usize) {
         if self.confirmed == self.write {
             self.awaited = self.now;
         }
@@ -675,7 +676,7 @@ impl Member {
         if work.replace {
             journal::image(&mut work.log, store, options.group, options.id, self.write);
         } else {
-            journal::addition(&mut work.log, &store.hard, entries, self.write, self.confirmed);
+            journal::addition(&mut work.log, store, added, self.write, self.confirmed);
         }
     }
 
@@ -693,7 +694,11 @@ impl Member {
             work.messages.push((message.to, from..work.encoded.len()));
         }
         work.messages.sort_by_key(|message| message.0);
-        self.free = Vec::new();
+        self.free.clear();
+        // The engine has given its vector away, and would allocate a new one for its next message.
+        if self.node.raft.msgs.capacity() == 0 {
+            self.node.raft.msgs = std::mem::take(&mut self.free);
+        }
     }
 
     fn apply(&mut self, committed: &[Entry]) {

@@ -50,11 +50,11 @@ impl Store {
     }
 
     /// Appends entries. The first one replaces the entry at its index and all after it.
-    pub fn append(&mut self, entries: &[Entry]) {
+    pub fn append(&mut self, entries: Vec<Entry>) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
             self.entries.truncate((first.index - self.before.0 - 1) as usize);
-            self.entries.extend(entries.iter().cloned());
+            self.entries.extend(entries);
         }
     }
 
@@ -65,7 +65,6 @@ impl Store {
         if first > self.before.0 {
             let term = self.term(first).expect("compaction is bounded by what is applied");
             self.entries.drain(..(first - self.before.0) as usize);
-            self.entries.shrink_to_fit();
             self.before = (first, term);
         }
         self.snapshot = snapshot;
