@@ -162,11 +162,15 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
     }
 }
 
+/* Operands get statements only if they are critical. If these change nothing, earlier operands that
+   only read need no copy. */
 static uint32_t effects_since(const HBlock *b, uint32_t mark)
 {
-    uint32_t all = 0;
-    for (uint32_t i = mark; i < b->stmts.len; i++)
-        all |= CRITICAL; /* operands get statements only if they are critical */
+    uint32_t all = HE_TRAP;
+    for (uint32_t i = mark; i < b->stmts.len; i++) {
+        const HStmt *st = b->stmts.data[i];
+        all |= st->kind == HS_LET && st->let.init ? hir_effects_of(st->let.init) : CRITICAL;
+    }
     return all;
 }
 

@@ -77,9 +77,8 @@ HLocal *hir_true_root(const HExpr *place, HExpr *const *alias_of)
 bool hir_argument_changes(const HExpr *arg, HExpr *const *args, uint32_t n, const bool *refs,
                           HExpr *const *alias_of)
 {
-    const HLocal *root = hir_is_place(arg) ? hir_true_root(arg, alias_of) : NULL;
-    for (uint32_t i = 0; root && i < n; i++)
-        if (refs[i] && hir_true_root(args[i], alias_of) == root)
+    for (uint32_t i = 0; hir_is_place(arg) && i < n; i++)
+        if (refs[i] && hir_overlap(arg, args[i], alias_of))
             return true;
     return false;
 }

@@ -256,7 +256,10 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
 {
     dol_Inner *inner = ctx->inner;
     Results *results = system && !inner->share_results ? &system->results : &inner->results;
-    memset(call, 0, offsetof(Call, jump));
+    call->state = NULL; /* memset would take longer than many calls do */
+    call->made = NULL;
+    call->stored = call->unchecked = call->again = false;
+    call->sent = 0;
     call->system = inner->system = system;
     call->outer = inner->region;
     call->region = system ? &results->latest : &inner->temporary;

@@ -431,7 +431,10 @@ static void happen(sim_World *world, const sim_Event *event)
     case SIM_TICK:
         if (seat->due <= world->now) /* the events of a slow machine may come late */
             seat->due = SIM_NEVER;
-        break;
+        if (mesh_voter_due(&seat->voter) * SIM_MS <= world->now)
+            break;
+        see_to_tick(world, node, seat); /* messages have put it off */
+        return;
     default: assert(false && "an event of a single writer"); break;
     }
     world->counts.steps++;

@@ -292,6 +292,22 @@ const char *c_num(const HType *t); /* "u64", "f32": suffix of runtime functions 
 const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other);
 void c_emit_op(Cg *g, CUnit *u, CText *o, const COp *op);
 
+/* ---- parts.c ---- */
+/* Whether a type is a record, or an enumeration with payloads. Both are structs in C. */
+bool c_has_parts(const Cg *g, const HType *t);
+/* The member of an enumeration that holds a field of a case: "value", "as.Paid.amount". */
+const char *c_payload(Cg *g, const HType *t, uint32_t case_, uint32_t index);
+/* Records that the unit needs COP_COPY or COP_EQUAL for the parts of such a type. */
+void c_need_parts(Cg *g, CUnit *u, COpKind kind, const HType *t);
+/* These write the bodies of the functions that copy *value, compare *a with *b, and check the
+   payloads of the enumeration *value. */
+void c_copy_parts(Cg *g, CUnit *u, CText *o, const HType *t);
+void c_equal_parts(Cg *g, CUnit *u, CText *o, const HType *t);
+void c_valid_cases(Cg *g, CUnit *u, CText *o, const HType *t);
+/* Begins the statement that returns whether the record *value is valid, with a term for each field
+   that has constraints. Returns the number of terms. Without any, it writes nothing. */
+uint32_t c_valid_fields(Cg *g, CUnit *u, CText *o, const HType *t);
+
 /* ---- consts.c ---- */
 void c_declare_const(Cg *g, CUnit *u, CText *o, HConst *c);
 void c_define_const(Cg *g, CUnit *u, CText *o, HConst *c);

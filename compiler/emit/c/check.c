@@ -55,19 +55,6 @@ void c_declare_checkers(Cg *g, CUnit *u, CText *o)
     }
 }
 
-/* Writes the condition that a part is valid, for the fast check of the whole. */
-static void part(Cg *g, CUnit *u, CText *o, HType *t, const char *place)
-{
-    const CType *c = c_info(g, t);
-    if (c->unit != NO_UNIT && (t->kind == HT_RECORD || t->kind == HT_VARIANT)) {
-        if (c->unit != u->id)
-            u->includes[c->unit] = true;
-        c_printf(o, "%s(ctx, &%s)", c_derived(g, c->name, "valid"), place);
-    } else {
-        c_printf(o, "dol_valid(ctx, &%s, &%s)", c_desc(g, u, t), place);
-    }
-}
-
 /* Returns the number of conditions of a constraint. A constraint without conjuncts has one: its own
    function. */
 static uint32_t conditions(const HConstraint *c)
@@ -91,14 +78,7 @@ static void and(CText *o, bool *first)
 
 static void valid_record(Cg *g, CUnit *u, CText *o, HType *t)
 {
-    bool first = true;
-    for (uint32_t i = 0; i < t->fields.len; i++) {
-        if (!t->fields.data[i].type->validated)
-            continue;
-        and(o, &first);
-        part(g, u, o, t->fields.data[i].type,
-             arena_printf(g->arena, "value->%s", c_word(g, t->fields.data[i].name)));
-    }
+    bool first = c_valid_fields(g, u, o, t) == 0;
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         for (uint32_t j = 0; j < conditions(c); j++) {
@@ -121,6 +101,8 @@ void c_emit_checkers(Cg *g, CUnit *u, CText *o)
         prototype(g, o, name, "valid", "\n{\n");
         if (t->kind == HT_RECORD)
             valid_record(g, u, o, t);
+        else if (!t->constraints.len)
+            c_valid_cases(g, u, o, t);
         else
             c_printf(o, "    return dol_valid(ctx, &%s, value);\n", c_desc(g, u, t));
         c_code(o, "}\n\ndol_List_Violation ");

@@ -141,21 +141,6 @@ static void slot(Fn *fn, const HExpr *e)
     c_code(fn->o, ")->value");
 }
 
-static void payload_member(Fn *fn, const HExpr *e)
-{
-    const HType *t = e->payload.base->type;
-    const HCase *c = &t->cases.data[e->payload.case_];
-    if (t->variant_origin == HV_OPTION) {
-        c_code(fn->o, "value");
-    } else if (t->variant_origin == HV_RESULT) {
-        c_code(fn->o, e->payload.case_ ? "as.error" : "as.value");
-    } else {
-        c_printf(fn->o, "as.%s", c_word(fn->g, c->name));
-        if (!(c->is_tuple && c->fields.len == 1))
-            c_printf(fn->o, ".%s", c_payload_field(fn->g, c, e->payload.index));
-    }
-}
-
 /* Writes a pointer to a place if a variable, a call or an item of a run is such a pointer. Returns
    false if there is none, and the place itself must be written. */
 static bool existing_pointer(Fn *fn, const HExpr *e, bool change)
@@ -204,7 +189,7 @@ void c_object(Fn *fn, const HExpr *e, bool change)
         return;
     case HX_PAYLOAD:
         c_member(fn, e->payload.base, change);
-        payload_member(fn, e);
+        c_put(fn->o, c_payload(fn->g, e->payload.base->type, e->payload.case_, e->payload.index));
         return;
     case HX_ELEM: case HX_SLOT:
         if (is_starred(e, change)) {
@@ -569,8 +554,11 @@ static void generic_compare(Fn *fn, const HExpr *e, int level)
         c_code(fn->o, "!");
     if (parens)
         c_code(fn->o, "(");
-    c_printf(fn->o, "dol_%s(&%s, ", equal ? "equal" : "compare",
-             c_desc(fn->g, fn->u, e->binary.left->type));
+    HType *t = e->binary.left->type;
+    if (equal && c_has_parts(fn->g, t))
+        c_printf(fn->o, "%s(", c_op(fn->g, fn->u, COP_EQUAL, t, NULL));
+    else
+        c_printf(fn->o, "dol_%s(&%s, ", equal ? "equal" : "compare", c_desc(fn->g, fn->u, t));
     c_pointer(fn, e->binary.left);
     c_code(fn->o, ", ");
     c_pointer(fn, e->binary.right);

@@ -26,6 +26,11 @@ static bool is_checker(COpKind k)
     return k == COP_CHK_ADD || k == COP_CHK_SUB || k == COP_CHK_MUL || k == COP_CHK_DIV;
 }
 
+static bool is_by_parts(const Cg *g, const COp *op)
+{
+    return (op->kind == COP_COPY || op->kind == COP_EQUAL) && c_has_parts(g, op->type);
+}
+
 const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
 {
     /* In the other operations, the second type follows from the first. */
@@ -37,6 +42,8 @@ const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
         if (u->ops.data[i].kind == kind && u->ops.data[i].type == type &&
             (kind != COP_LIST_SORT_KEYS || u->ops.data[i].other == other))
             return name;
+    if (is_by_parts(g, &op)) /* their functions are defined before this one */
+        c_need_parts(g, u, kind, type);
     vec_push(g->arena, &u->ops, op);
     c_need_type(g, u, type);
     if (op.other)
@@ -194,12 +201,24 @@ static void write_check(const Writer *w)
     HType *t = w->op->type;
     const char *desc = c_desc(w->g, w->u, t);
     open_op(w, "void ", "dol_Context *ctx, const %T *value, const char *at");
-    if (c_info(w->g, t)->unit != NO_UNIT && t->kind == HT_RECORD) {
+    if (c_info(w->g, t)->unit != NO_UNIT && c_has_parts(w->g, t)) {
         c_printf(w->o, "    if (!%s(ctx, value))\n", c_derived(w->g, w->type, "valid"));
     } else {
         c_printf(w->o, "    if (!dol_valid(ctx, &%s, value))\n", desc);
     }
     c_printf(w->o, "        dol_trap_invalid(ctx, &%s, value, at);\n}\n", desc);
+}
+
+static void write_by_parts(const Writer *w)
+{
+    if (w->op->kind == COP_COPY) {
+        open_op(w, "%T ", "dol_Context *ctx, const %T *value");
+        c_copy_parts(w->g, w->u, w->o, w->op->type);
+    } else {
+        open_op(w, "bool ", "const %T *a, const %T *b");
+        c_equal_parts(w->g, w->u, w->o, w->op->type);
+    }
+    c_code(w->o, "}\n");
 }
 
 /* Writes the types of the parameters of a function value, and names a0, a1 … if `named` is set. */
@@ -245,6 +264,8 @@ void c_emit_op(Cg *g, CUnit *u, CText *o, const COp *op)
         write_parse(&w);
     } else if (op->kind == COP_CHECK) {
         write_check(&w);
+    } else if (is_by_parts(g, op)) {
+        write_by_parts(&w);
     } else if (is_checker(op->kind)) {
         write_checked(&w);
     } else {

@@ -99,6 +99,7 @@ pub struct Member {
     pub now: u64,
     asleep: bool,
     passed: u64,        // ticks since the last tick of the engine
+    delay: u64,         // ticks by which a leader puts off the next tick of the engine
     resting: bool,      // all members have the whole log, and messages tell them to sleep
     sleepers: Vec<u64>, // the members that have answered that they sleep
     woken: u64,
@@ -188,6 +189,7 @@ impl Member {
             now: 0,
             asleep: false,
             passed: 0,
+            delay: 0,
             resting: false,
             sleepers: Vec::new(),
             woken: 0,
@@ -235,6 +237,7 @@ impl Member {
         if self.was != is {
             self.was = is;
             self.wake();
+            (self.passed, self.delay) = (0, 0);
             self.woken = self.now;
             self.heard.clear();
             self.snapshots.clear();
@@ -285,7 +288,7 @@ impl Member {
                 self.passed = passed % self.factor();
                 return;
             }
-            let due = self.factor() - self.passed;
+            let due = self.factor() + self.delay - self.passed;
             if ticks < due {
                 self.passed += ticks;
                 self.now += ticks;
@@ -293,7 +296,7 @@ impl Member {
             }
             ticks -= due;
             self.now += due;
-            self.passed = 0;
+            (self.passed, self.delay) = (0, 0);
             self.tick_engine();
         }
     }
@@ -341,7 +344,7 @@ impl Member {
         } else {
             return u64::MAX;
         };
-        ticks * self.factor() - self.passed
+        ticks * self.factor() + self.delay - self.passed
     }
 
     /// Tells whether every member that answers has the whole log. The next heartbeat tells them
@@ -561,8 +564,19 @@ impl Member {
         }
         self.must_lead()?;
         self.rise(); // the others get the command at once, so they need no heartbeat
+        self.put_off_heartbeat();
         self.node.propose(Vec::new(), bytes.to_vec()).map_err(|_| Answer::Busy)?;
         Ok((self.raft().raft_log.last_index(), self.raft().term))
+    }
+
+    /// Lets a whole period pass before the next heartbeat if all members have the whole log. Then
+    /// each of them gets the new command, which does all that a heartbeat would.
+    fn put_off_heartbeat(&mut self) {
+        let raft = self.raft();
+        let last = raft.raft_log.last_index();
+        if self.all_done() && raft.prs().iter().all(|(_, progress)| progress.matched == last) {
+            (self.passed, self.delay) = (0, raft.heartbeat_elapsed() as u64);
+        }
     }
 
     /// Checks that this member leads and may change the log.
