@@ -310,13 +310,17 @@ typedef struct Known {
 /* A part of a struct that refers to other memory, or an enumeration that may do so. */
 typedef struct Place {
     const dol_Type *type;
+    const struct Place *option; /* the Option in whose payload it lies, or NULL */
     uint32_t offset;
-    uint32_t inner; /* 0 for a reference. Otherwise 1, plus the number of places that follow for
-                       the payload of an Option. */
+    bool is_reference;
 } Place;
-/* Stores the places of a value of this type, which lies at `offset`, and returns their number. If
-   `places` is NULL, it only counts them. */
-uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
+/* Some bytes of a struct, and the places that begin in them. Only an Option may end behind them. */
+typedef struct Span {
+    uint32_t offset, size;
+    const Place *places, *end;
+} Span;
+/* Allocates the spans of the system's state. Returns false if there is no memory. */
+bool dol_find_spans(dol_System *system);
 
 /* Results of a call may be arguments of the next call. Therefore, if a call has allocated memory
    outside the state, or removed memory from the state, this is freed only when the call after the
@@ -325,8 +329,7 @@ struct dol_System {
     dol_Heap heap;           /* where the stored state lies */
     const dol_Type *type;
     void *state;             /* the state after the latest call; its address never changes */
-    Place *places;           /* where the state's own struct has references; the last one has no
-                                type and an `inner` of 1 */
+    const Span *spans;       /* of the state's own struct; the last one is empty */
     void *working;           /* the working copy of the running call, or NULL */
     const dol_Inner *inner;  /* of the context that runs the call, if there is one */
     Results results;
@@ -348,6 +351,12 @@ static inline dol_System *dol_running(const dol_Context *ctx)
 
 /* ---- changes in place (edit.c); dol_tree.h has the rest ---- */
 
+/* Whether a value of this call or of the previous one may share nodes of the state. `calls` rises
+   twice in each call. */
+static inline bool dol_has_lent(const dol_System *system)
+{
+    return system->lent + 4 > system->calls;
+}
 void dol_undo_edit(dol_Inner *inner, const ItemsChange *record);
 /* Must be called when the outermost atomic function has ended, which began when the log had the
    length `from`. Removes the records that only a rollback to this point would need. */

@@ -25,7 +25,7 @@ static inline bool may_edit(const dol_Context *ctx, const void *list, const Head
 {
     const dol_Inner *inner = ctx->inner;
     const dol_System *s = dol_running(ctx);
-    return s && dol_is_stored(root) && root->system == s && s->working && s->lent + 4 <= s->calls &&
+    return s && dol_is_stored(root) && root->system == s && s->working && !dol_has_lent(s) &&
            (uintptr_t)list - (uintptr_t)s->working < s->type->size && inner->log.len < MOST_LOG;
 }
 

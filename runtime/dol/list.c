@@ -158,6 +158,10 @@ void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
         return;
     }
     memcpy(item, dol_at(l.data, index, size), size);
+    if (l.len == 1 && is_stored(&l)) { /* nothing is left to copy */
+        dol_list_store(list, (dol_List){NULL, 0, 0});
+        return;
+    }
     if (l.cap == 0 || is_stored(&l))
         move_to_new_block(ctx, &l, at_least_two(l.len), size);
     dol_forget_finds(ctx, l.data);

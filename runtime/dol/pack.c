@@ -24,6 +24,13 @@ static inline size_t count_low_bytes(const char *bytes, size_t n)
     return i;
 }
 
+/* Returns the fields of a record if nothing is left to do after them, or else the whole value. */
+static inline const dol_Field *first_parts(const dol_Type *type, const void *value, dol_Parts *p)
+{
+    bool fields = dol_is_record(type) && type->count > 1 && !type->constraint_count;
+    return fields ? dol_parts(type, value, p) : dol_whole(type, p);
+}
+
 /* ---- packing ----
 
    These functions write at `at` and return the address behind what they have written. The length
@@ -98,6 +105,9 @@ static DOL_APART char *pack_items(Text *t, char *at, const dol_Type *type, dol_L
         size_t n = (size_t)(run.end - run.from);
         if (p.count == 1 && f->type->kind == DOL_KIND_U8)
             at = pack_bytes(t, at, run.items, n);
+        else if (p.count == 1 && f->type->kind == DOL_KIND_U64)
+            for (const uint64_t *v = run.items, *end = v + n; v != end; v++)
+                at = pack_u64(make_room(t, at, LARGEST_NUMBER), *v);
         else
             for (size_t k = 0; k < n; k++)
                 at = pack(t, at, f, p.count, dol_at(run.items, k, step));
@@ -153,8 +163,7 @@ dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     Text t = {ctx, dol_alloc(ctx, USUAL), 0, USUAL};
     dol_Parts p;
-    bool fields = dol_is_record(type) && type->count;
-    const dol_Field *f = fields ? dol_parts(type, value, &p) : dol_whole(type, &p);
+    const dol_Field *f = first_parts(type, value, &p);
     const char *end = pack(&t, t.data, f, p.count, value);
     return (dol_String){t.data, (size_t)(end - t.data)};
 }
@@ -313,8 +322,15 @@ static DOL_APART const char *unpack_items(Bytes *b, const char *at, const dol_Ty
     uint64_t room = count * step < RESERVED ? count : RESERVED / step;
     room += room <= DOL_TREE ? 2 : 0;
     dol_List l = {dol_block(b->ctx, room, step), 0, (uint32_t)room};
+    bool numbers = type->kind == DOL_KIND_LIST && type->elem->kind == DOL_KIND_U64;
     for (uint64_t i = 0; i < count; i++) {
         char *item = dol_list_add(b->ctx, &l, step);
+        if (numbers) {
+            Number n = unpack_u64(b, at, UINT64_MAX);
+            memcpy(item, &n.value, sizeof n.value);
+            at = n.end;
+            continue;
+        }
         at = unpack(b, at, f, p.count, memset(item, 0, step));
         if (key && i && dol_compare(key, item - step, item) >= 0)
             fail(b, at, "keys that are not in order");
@@ -391,7 +407,9 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
 {
     Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
     dol_Parts p;
-    const char *end = unpack(&b, b.start, dol_whole(type, &p), 1, memset(out, 0, type->size));
+    const dol_Field *f = first_parts(type, out, &p);
+    b.depth = f != p.made;
+    const char *end = unpack(&b, b.start, f, p.count, memset(out, 0, type->size));
     if (end != b.end)
         fail(&b, end, "more bytes than the value has");
     if (!b.valid)

@@ -38,16 +38,12 @@ static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
     s->heap.memory = *m;
     s->type = type;
     s->calls = 4; /* nothing has been lent lately (edit.c) */
-    uint32_t places = dol_find_places(type, 0, NULL);
-    size_t size = (type->size + sizeof(Place) - 1) / sizeof(Place) * sizeof(Place);
-    s->state = dol_heap_take(&s->heap, size + (places + 1) * sizeof(Place));
-    if (!s->state) {
+    s->state = dol_heap_take(&s->heap, type->size);
+    if (!s->state || !dol_find_spans(s)) {
         dol_system_free(s);
         return NULL;
     }
     memset(s->state, 0, type->size);
-    s->places = (Place *)(void *)((char *)s->state + size);
-    s->places[dol_find_places(type, 0, s->places)] = (Place){NULL, 0, 1};
     return s;
 }
 

@@ -434,6 +434,8 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
     remove_below(ctx, &root, index, item, size);
     while (root->height && root->count == 1)
         root = dol_children(root)[0];
+    if (!root->height && dol_is_stored(root) && root->system == dol_running(ctx))
+        root->system->lent = root->system->calls; /* a rollback makes it a leaf again */
     set_root(list, root, l.len - 1);
 }
 

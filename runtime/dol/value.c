@@ -33,12 +33,19 @@ int dol_string_compare(dol_String a, dol_String b)
    NaN differs from everything. */
 static int order_of(const dol_Field *f, uint32_t count, const char *a, const char *b, bool equal);
 
+static bool has_integers(const dol_Type *list)
+{
+    return list->kind != DOL_KIND_MAP && dol_key_is_integer(list->elem);
+}
+
 static DOL_APART int order_of_lists(const dol_Type *t, const void *a, const void *b, bool equal)
 {
     dol_List x = dol_list_load(a), y = dol_list_load(b);
     if (equal && x.len != y.len)
         return 1;
     size_t step = dol_step(t);
+    if (equal && x.len && x.cap != DOL_TREE && y.cap != DOL_TREE && has_integers(t))
+        return memcmp(x.data, y.data, x.len * step) != 0;
     dol_Parts p;
     const dol_Field *f = dol_item_parts(t, &p);
     dol_Run in_x = {NULL, 0, 0}, in_y = {NULL, 0, 0};
@@ -142,12 +149,23 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
+/* Whether an edit in place could change a list that is shared. Only trees are edited, and a block
+   can be a leaf of one only if it has several owners, or while others are lent (dol_tree_close). */
+static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
+{
+    const dol_Type *item = dol_unwrap(t->elem);
+    bool plain = t->kind != DOL_KIND_MAP &&
+                 (item->kind == DOL_KIND_STRING || !(item->flags & DOL_POINTS));
+    return !plain || l->cap == DOL_TREE || dol_head(l->data)->refs > 1 || dol_has_lent(system);
+}
+
 static DOL_APART void own_list(dol_Context *ctx, const dol_Type *t, void *value)
 {
     dol_List from = dol_list_load(value), to;
     size_t step = dol_step(t);
     if (may_be_shared(ctx, &from)) {
-        dol_running(ctx)->lent = dol_running(ctx)->calls;
+        if (may_be_edited(dol_running(ctx), t, &from))
+            dol_running(ctx)->lent = dol_running(ctx)->calls;
         return;
     }
     if (from.cap == DOL_TREE) {

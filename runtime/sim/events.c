@@ -150,7 +150,7 @@ uint64_t sim_digest(const void *bytes, size_t len)
         return 0;
     for (; len > sizeof word; len -= sizeof word, at += sizeof word) {
         memcpy(&word, at, sizeof word);
-        mixer.state = sim_draw(&mixer) ^ word;
+        mixer.state = (mixer.state << 29 | mixer.state >> 35) * UINT64_C(0x9e3779b97f4a7c15) ^ word;
     }
     word = 0;
     memcpy(&word, at, len);

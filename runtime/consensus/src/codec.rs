@@ -54,7 +54,18 @@ impl Reader<'_> {
         Ok(*first)
     }
 
+    #[inline]
     pub fn number(&mut self) -> Read<u64> {
+        match self.0 {
+            [byte @ 0..=0x7f, rest @ ..] => {
+                self.0 = rest;
+                Ok(u64::from(*byte))
+            }
+            _ => self.long_number(),
+        }
+    }
+
+    fn long_number(&mut self) -> Read<u64> {
         let mut number = 0;
         for shift in (0..64).step_by(7) {
             let byte = self.byte()?;
