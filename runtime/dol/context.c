@@ -314,14 +314,21 @@ static void close_call(dol_Context *ctx, const Call *call)
     dol_region_enter(ctx, call->outer);
 }
 
-/* Runs the body of a call. On a system, it works on a copy of the struct of the state. */
+/* Makes the struct on which the call has worked that of the state again. */
+static void stop_working(dol_System *system)
+{
+    system->state = system->working;
+    system->working = NULL;
+}
+
+/* Runs the body of a call. On a system, it first makes a backup of the struct of the state. */
 static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *), void *data)
 {
     dol_System *system = call->system;
     if (system) {
-        call->state = dol_alloc(ctx, system->type->size);
-        memcpy(call->state, system->state, system->type->size);
-        system->working = call->state;
+        void *backup = dol_alloc(ctx, system->type->size);
+        call->state = system->working = system->state;
+        system->state = memcpy(backup, call->state, system->type->size);
         system->inner = ctx->inner;
         dol_verify_begin(call);
     }
@@ -329,9 +336,7 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
     if (system) {
         dol_verify_state(ctx, system, call->state);
         dol_store(ctx, system, call->state, call->first);
-        dol_verify(dol_hash(system->type, call->state) == dol_hash(system->type, system->state),
-                   "the stored state differs from what the call left");
-        system->working = NULL;
+        stop_working(system);
         system->calls++; /* from here on, no node is being edited */
         if (call->unchecked)
             dol_forget_known(system, NULL);
@@ -422,10 +427,12 @@ void dol_unwind(dol_Context *ctx)
     if (!call->stored) {
         dol_undo(ctx, 0);
         if (call->system) {
-            if (call->system->working)
+            if (call->system->working) {
                 dol_verify_trap(call);
+                memcpy(call->state, call->system->state, call->system->type->size);
+                stop_working(call->system);
+            }
             dol_forget(ctx, call->system);
-            call->system->working = NULL;
             call->system->calls++;
         }
         drop_memory(ctx, call);

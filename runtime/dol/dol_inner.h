@@ -193,7 +193,7 @@ typedef struct Buffer { /* grows as needed; its memory is reused by later calls 
 /* The running outermost call. */
 typedef struct Call {
     dol_System *system;
-    void *state;      /* the call's working copy of the system's state */
+    void *state;      /* the system's state, which the call changes */
     uint64_t first;   /* the least serial of blocks that the call has made */
     dol_System *made, *outer_system; /* set while it makes another system */
     bool stored;      /* it has succeeded, and its changes are permanent */
@@ -310,17 +310,13 @@ typedef struct Known {
 /* A part of a struct that refers to other memory, or an enumeration that may do so. */
 typedef struct Place {
     const dol_Type *type;
-    const struct Place *option; /* the Option in whose payload it lies, or NULL */
     uint32_t offset;
-    bool is_reference;
+    uint32_t inner; /* 0 for a reference. Otherwise 1, plus the number of places that follow for
+                       the payload of an Option. */
 } Place;
-/* Some bytes of a struct, and the places that begin in them. Only an Option may end behind them. */
-typedef struct Span {
-    uint32_t offset, size;
-    const Place *places, *end;
-} Span;
-/* Allocates the spans of the system's state. Returns false if there is no memory. */
-bool dol_find_spans(dol_System *system);
+/* Stores the places of a value of this type, which lies at `offset`, and returns their number. If
+   `places` is NULL, it only counts them. */
+uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
 
 /* Results of a call may be arguments of the next call. Therefore, if a call has allocated memory
    outside the state, or removed memory from the state, this is freed only when the call after the
@@ -328,9 +324,10 @@ bool dol_find_spans(dol_System *system);
 struct dol_System {
     dol_Heap heap;           /* where the stored state lies */
     const dol_Type *type;
-    void *state;             /* the state after the latest call; its address never changes */
-    const Span *spans;       /* of the state's own struct; the last one is empty */
-    void *working;           /* the working copy of the running call, or NULL */
+    void *state;             /* the state after the latest call; during a call, a copy of it */
+    Place *places;           /* where the state's own struct has references; the last one has no
+                                type and an `inner` of 1 */
+    void *working;           /* during a call, what `state` was before: the call changes it */
     const dol_Inner *inner;  /* of the context that runs the call, if there is one */
     Results results;
     Head *fresh;             /* blocks that the running call has made */
@@ -431,7 +428,8 @@ void dol_instead(dol_Context *ctx); /* must be called at the beginning of every 
 
 /* ---- storing the state after a call (store.c) ---- */
 
-/* Makes `state`, the working copy of the call, the stored state. Traps when there is no memory.
+/* Stores what `state` refers to, and releases what only system->state does. Afterwards `state` has
+   to take its place. Traps when there is no memory.
    `first` is the least serial of blocks that the call has made in the memory of this system. */
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first);
 /* After a trap, frees the blocks that the call has allocated in the memory of the system. */

@@ -1,7 +1,7 @@
 /* Stores what a call has changed in the state of a system.
 
-   The stored state is a graph of blocks with reference counts. A call works on a copy of the
-   state's own struct. It changes items of trees in place (edit.c), or works on copies of the blocks
+   The stored state is a graph of blocks with reference counts. A call begins with a backup of
+   the state's own struct. It changes items of trees in place (edit.c), or works on copies of the blocks
    on the path to each change (tree.c, list.c). When the call has succeeded, this file compares the
    old and the new state from the top and visits only the differences. It copies new values into the
    system's memory and releases the blocks that are no longer needed. So the cost of a call depends
@@ -510,9 +510,7 @@ static inline void sort_fresh(dol_System *s)
     }
 }
 
-/* Stores the places of a value that lies at `offset`, and returns their number. If `places` is
-   NULL, it only counts them. */
-static uint32_t find_places(const dol_Type *type, size_t offset, const Place *option, Place *places)
+uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places)
 {
     uint32_t n = 0;
     if (!(type->flags & DOL_POINTS))
@@ -520,38 +518,15 @@ static uint32_t find_places(const dol_Type *type, size_t offset, const Place *op
     type = dol_unwrap(type);
     if (dol_is_record(type)) {
         for (uint32_t i = 0; i < type->count; i++)
-            n += find_places(type->fields[i].type, offset + type->fields[i].offset, option,
-                             places ? places + n : NULL);
+            n += dol_find_places(type->fields[i].type, offset + type->fields[i].offset,
+                                 places ? places + n : NULL);
         return n;
     }
     if (type->kind == DOL_KIND_OPTION)
-        n = find_places(type->elem, offset + type->offset, places, places ? places + 1 : NULL);
+        n = dol_find_places(type->elem, offset + type->offset, places ? places + 1 : NULL);
     if (places)
-        *places = (Place){type, option, (uint32_t)offset, is_reference(type)};
+        *places = (Place){type, (uint32_t)offset, is_reference(type) ? 0 : 1 + n};
     return 1 + n;
-}
-
-bool dol_find_spans(dol_System *system)
-{
-    enum { SPAN = 192 }; /* so many bytes are compared in the time that three places take */
-    uint32_t count = find_places(system->type, 0, NULL, NULL), size = system->type->size;
-    uint32_t most = (size / SPAN < count ? size / SPAN : count) + 2;
-    Span *span = dol_heap_take(&system->heap, most * sizeof(Span) + count * sizeof(Place));
-    if (!span)
-        return false;
-    Place *places = (Place *)(void *)(span + most), *end = places + count;
-    find_places(system->type, 0, NULL, places);
-    system->spans = span;
-    *span = (Span){0, size, places, end};
-    for (const Place *p = places; p != end; p++) {
-        if (p->offset - span->offset < SPAN)
-            continue;
-        span->size = p->offset - span->offset;
-        span->end = p;
-        *++span = (Span){p->offset, size - p->offset, p, end};
-    }
-    span[1] = (Span){size, 0, end, end};
-    return true;
 }
 
 static inline uintptr_t address_at(const char *bytes)
@@ -561,53 +536,30 @@ static inline uintptr_t address_at(const char *bytes)
     return word;
 }
 
-/* The address and the length come first in all references. */
-static inline bool may_differ(const Place *p, const char *was, const char *is)
+/* Returns the first place from p on that is no reference, or one that has changed. The address and
+   the length come first in all references. */
+static inline const Place *skip_same(const Place *p, const char *was, const char *is)
 {
-    const char *a = was + p->offset, *b = is + p->offset;
-    if (!p->is_reference)
-        return p->type->kind != DOL_KIND_OPTION || *a != *b;
-    return address_at(a) != address_at(b) ||
-           address_at(a + sizeof(uintptr_t)) != address_at(b + sizeof(uintptr_t));
-}
-
-/* Whether the Options around a place hold a value in both states. */
-static bool is_in_both(const Place *p, const char *was, const char *is)
-{
-    while ((p = p->option) != NULL)
-        if (!was[p->offset] || !is[p->offset])
-            return false;
-    return true;
-}
-
-/* The bytes of the state's own struct that have to be stored. */
-typedef struct Range {
-    size_t from, to;
-} Range;
-
-static void extend(Range *r, size_t offset, size_t size)
-{
-    r->from = offset < r->from ? offset : r->from;
-    r->to = offset + size > r->to ? offset + size : r->to;
+    for (; !p->inner; p++) {
+        const char *a = was + p->offset, *b = is + p->offset;
+        if (address_at(a) != address_at(b) ||
+            address_at(a + sizeof(uintptr_t)) != address_at(b + sizeof(uintptr_t)))
+            break;
+    }
+    return p;
 }
 
 /* Finds the places in the state's own struct that may have changed. */
-static Range compare_states(Store *s, const char *was, const char *is)
+static void compare_states(Store *s, const char *was, const char *is)
 {
-    Range changed = {SIZE_MAX, 0};
-    for (const Span *span = s->system->spans; span->size; span++) {
-        if (memcmp(was + span->offset, is + span->offset, span->size) == 0)
-            continue;
-        extend(&changed, span->offset, span->size);
-        for (const Place *p = span->places; p != span->end; p++) {
-            if (!may_differ(p, was, is) || !is_in_both(p, was, is))
-                continue;
-            const Place *found = p;
-            dol_buffer_add(s->ctx, &s->ctx->inner->places, &found, sizeof found);
-            extend(&changed, p->offset, p->type->size);
-        }
+    for (const Place *p = s->system->places; (p = skip_same(p, was, is))->type; p++) {
+        const char *a = was + p->offset, *b = is + p->offset;
+        if (p->type->kind != DOL_KIND_OPTION || *a != *b)
+            dol_buffer_add(s->ctx, &s->ctx->inner->places, &p, sizeof p);
+        else if (*a)
+            continue; /* both hold a value, whose places follow */
+        p += p->inner ? p->inner - 1 : 0;
     }
-    return changed;
 }
 
 /* Visits the references that the state `ours` has at these places and `theirs` does not. */
@@ -648,15 +600,13 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     char *was = system->state;
     inner->places.len = 0;
     note_edits(&s);
-    Range changed = compare_states(&s, was, state);
+    compare_states(&s, was, state);
     if (inner->differences.len || inner->places.len) {
         store_references(&s, was, state);
     } else {
         sort_fresh(system);
         settle_edits(&s);
     }
-    if (changed.to)
-        memcpy(was + changed.from, (char *)state + changed.from, changed.to - changed.from);
 }
 
 void dol_forget(dol_Context *ctx, dol_System *system)

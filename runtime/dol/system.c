@@ -24,6 +24,7 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     call->made = call->system = ctx->inner->system = made;
     ctx->serial += 2; /* blocks of the outer system are older than those of this one */
     dol_store(ctx, made, copy, ctx->serial);
+    memcpy(made->state, copy, made->type->size);
     call->system = ctx->inner->system = outer;
     call->made = NULL;
 }
@@ -38,12 +39,16 @@ static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
     s->heap.memory = *m;
     s->type = type;
     s->calls = 4; /* nothing has been lent lately (edit.c) */
-    s->state = dol_heap_take(&s->heap, type->size);
-    if (!s->state || !dol_find_spans(s)) {
+    uint32_t places = dol_find_places(type, 0, NULL);
+    size_t size = (type->size + sizeof(Place) - 1) / sizeof(Place) * sizeof(Place);
+    s->state = dol_heap_take(&s->heap, size + (places + 1) * sizeof(Place));
+    if (!s->state) {
         dol_system_free(s);
         return NULL;
     }
     memset(s->state, 0, type->size);
+    s->places = (Place *)(void *)((char *)s->state + size);
+    s->places[dol_find_places(type, 0, s->places)] = (Place){NULL, 0, 1};
     return s;
 }
 

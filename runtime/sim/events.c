@@ -1,7 +1,6 @@
-/* The queue of future events, ordered by time, and random numbers. */
+/* The queue of future events, ordered by time, and a hash of their bytes. */
 #include "sim/inner.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 enum {
@@ -131,15 +130,7 @@ void sim_events_free(sim_Events *events)
     free(events->slots);
 }
 
-/* ---- random numbers ---- */
-
-uint64_t sim_draw(sim_Random *random)
-{
-    uint64_t z = (random->state += UINT64_C(0x9e3779b97f4a7c15));
-    z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
-    z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
-    return z ^ (z >> 31);
-}
+/* ---- hashes ---- */
 
 uint64_t sim_digest(const void *bytes, size_t len)
 {
@@ -156,13 +147,4 @@ uint64_t sim_digest(const void *bytes, size_t len)
     memcpy(&word, at, len);
     mixer.state = sim_draw(&mixer) ^ word;
     return sim_draw(&mixer) | 1;
-}
-
-uint64_t sim_below(sim_Random *random, uint64_t n)
-{
-    assert(n > 0);
-    uint64_t drawn = sim_draw(random);
-    while (drawn < n && drawn < (UINT64_MAX - n + 1) % n) /* makes the range a multiple of n */
-        drawn = sim_draw(random);
-    return drawn % n;
 }

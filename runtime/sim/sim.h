@@ -7,6 +7,7 @@
 
 #include "mesh/mesh.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 typedef uint64_t sim_Time; /* microseconds since the beginning of the run */
@@ -192,7 +193,23 @@ bool sim_spread(dol_List_mesh_wire_Fact *facts, const mesh_wire_Fact *rumour,
                 mesh_wire_Fact room[SIM_RUMOURS]);
 
 /* ---- random numbers: SplitMix64 ---- */
-uint64_t sim_draw(sim_Random *random);
-uint64_t sim_below(sim_Random *random, uint64_t n); /* n > 0 */
+
+static inline uint64_t sim_draw(sim_Random *random)
+{
+    uint64_t z = (random->state += UINT64_C(0x9e3779b97f4a7c15));
+    z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
+    z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
+    return z ^ (z >> 31);
+}
+
+/* It is inline because a division by a constant is much quicker. */
+static inline uint64_t sim_below(sim_Random *random, uint64_t n)
+{
+    assert(n > 0);
+    uint64_t drawn = sim_draw(random);
+    while (drawn < n && drawn < (UINT64_MAX - n + 1) % n) /* makes the range a multiple of n */
+        drawn = sim_draw(random);
+    return drawn % n;
+}
 
 #endif

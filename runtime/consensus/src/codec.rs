@@ -1,6 +1,6 @@
 //! Encodes and decodes members, entries, snapshots and messages. All input from outside is checked
 //! here, because the engine panics if it is invalid.
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 use protobuf::Message as _;
 use raft::eraftpb::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, Entry,
@@ -85,12 +85,12 @@ impl Reader<'_> {
         Ok(number)
     }
 
-    pub fn bytes(&mut self, limit: usize) -> Read<Bytes> {
+    fn bytes(&mut self, limit: usize) -> Read<&[u8]> {
         let size = self.number()?;
         require(size <= limit as u64 && size <= self.0.len() as u64)?;
         let (first, rest) = self.0.split_at(size as usize);
         self.0 = rest;
-        Ok(Bytes::copy_from_slice(first))
+        Ok(first)
     }
 
     pub fn end(&self) -> Read<()> {
@@ -179,6 +179,21 @@ impl Members {
 
 // --- entries of the log
 
+/// Memory for commands. Most are short and are dropped together, so several share a block.
+#[derive(Default)]
+pub struct Pool(BytesMut);
+
+impl Pool {
+    fn keep(&mut self, command: &[u8]) -> Bytes {
+        const BLOCK: usize = 1 << 11;
+        if self.0.capacity() < command.len() {
+            self.0 = BytesMut::with_capacity(command.len().max(BLOCK));
+        }
+        self.0.extend_from_slice(command);
+        self.0.split().freeze()
+    }
+}
+
 fn put_change(out: &mut Vec<u8>, change: &ConfChangeV2) {
     put_number(out, change.changes.len() as u64);
     for one in &change.changes {
@@ -236,10 +251,10 @@ fn put_entry(out: &mut Vec<u8>, entry: &Entry) {
     }
 }
 
-pub fn get_entry(from: &mut Reader, index: u64) -> Read<Entry> {
+fn get_entry(from: &mut Reader, pool: &mut Pool, index: u64) -> Read<Entry> {
     let mut entry = Entry { index, term: from.ordinal()?, ..Default::default() };
     if from.byte()? == 0 {
-        entry.data = from.bytes(MAX_COMMAND)?;
+        entry.data = pool.keep(from.bytes(MAX_COMMAND)?);
     } else {
         entry.entry_type = EntryType::EntryConfChangeV2;
         entry.data = get_change(from)?.write_to_bytes().map_err(|_| Refused)?.into();
@@ -253,12 +268,12 @@ pub fn put_entries<'a>(out: &mut Vec<u8>, entries: impl ExactSizeIterator<Item =
     entries.for_each(|entry| put_entry(out, entry));
 }
 
-pub fn get_entries(from: &mut Reader, index: u64, mut term: u64) -> Read<Vec<Entry>> {
+pub fn get_entries(from: &mut Reader, pool: &mut Pool, index: u64, mut term: u64) -> Read<Vec<Entry>> {
     let count = from.number()?;
     require(count <= from.0.len() as u64)?; // each entry takes at least a byte
     let mut entries = Vec::with_capacity(count as usize);
     for i in 0..count {
-        let entry = get_entry(from, index + i)?;
+        let entry = get_entry(from, pool, index + i)?;
         require(entry.term >= term && entry.term > 0)?;
         term = entry.term;
         entries.push(entry);
@@ -288,7 +303,7 @@ pub fn get_snapshot(from: &mut Reader) -> Read<Snapshot> {
         about.term = from.ordinal()?;
         require(about.term > 0)?;
         about.set_conf_state(Members::get(from)?.to_engine());
-        snapshot.data = from.bytes(MAX_BOOKS)?;
+        snapshot.data = Bytes::copy_from_slice(from.bytes(MAX_BOOKS)?);
     }
     Ok(snapshot)
 }
@@ -339,7 +354,7 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     }
 }
 
-pub fn get_message(bytes: &[u8], group: u64, from: u64, to: u64) -> Read<(Message, bool)> {
+pub fn get_message(bytes: &[u8], pool: &mut Pool, group: u64, from: u64, to: u64) -> Read<(Message, bool)> {
     let mut reader = Reader(bytes);
     require(reader.byte()? == VERSION)?;
     let kind = *KINDS.get(reader.byte()? as usize).ok_or(Refused)?;
@@ -365,7 +380,7 @@ pub fn get_message(bytes: &[u8], group: u64, from: u64, to: u64) -> Read<(Messag
     }
     if kind == MessageType::MsgAppend {
         require((message.index == 0) == (message.log_term == 0))?;
-        let entries = get_entries(&mut reader, message.index + 1, message.log_term)?;
+        let entries = get_entries(&mut reader, pool, message.index + 1, message.log_term)?;
         require(entries.last().map_or(true, |last| last.term <= message.term))?;
         message.set_entries(entries.into());
     } else if kind == MessageType::MsgSnapshot {

@@ -164,18 +164,18 @@ fn get_image(payload: &[u8], group: u64, id: u64) -> Result<(Store, u64), Damage
     }
     let before = (from.number()?, from.number()?);
     let snapshot = get_snapshot(&mut from)?;
-    let entries = get_entries(&mut from, before.0 + 1, before.1)?;
+    let entries = get_entries(&mut from, &mut Pool::default(), before.0 + 1, before.1)?;
     from.end()?;
     Ok((Store::new(snapshot, before, entries, hard), write))
 }
 
 /// Applies a record of entries, and returns the number of its write.
-fn add(store: &mut Store, payload: &[u8]) -> Result<u64, Damaged> {
+fn add(store: &mut Store, pool: &mut Pool, payload: &[u8]) -> Result<u64, Damaged> {
     let mut from = Reader(payload);
     let (kind, write, _, hard) =
         (from.byte()?, from.number()?, from.number()?, get_hard(&mut from)?);
     let first = from.number()?;
-    let entries = get_entries(&mut from, first, 0)?;
+    let entries = get_entries(&mut from, pool, first, 0)?;
     from.end()?;
     let follows = first > store.before().0 && first <= store.last() + 1;
     if kind != ENTRIES || !entries.is_empty() && !follows {
@@ -190,6 +190,7 @@ pub fn read(log: &[u8], group: u64, id: u64) -> Result<Store, Damaged> {
     let first = mended(log).ok_or(Damaged)?;
     let (mut store, mut write) = get_image(&first, group, id)?;
     let mut rest = &log[HEADER + first.len()..];
+    let mut pool = Pool::default();
     while !rest.is_empty() {
         let Some(payload) = mended(rest) else {
             if torn(rest) && !confirmed_later(rest, write) {
@@ -197,7 +198,7 @@ pub fn read(log: &[u8], group: u64, id: u64) -> Result<Store, Damaged> {
             }
             return Err(Damaged);
         };
-        write = add(&mut store, &payload)?;
+        write = add(&mut store, &mut pool, &payload)?;
         rest = &rest[HEADER + payload.len()..];
     }
     Ok(store)

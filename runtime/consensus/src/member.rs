@@ -94,6 +94,7 @@ pub struct Member {
     pub applied: u64,
     /// What was committed at the last two heartbeats of this leader, the earlier one first.
     pub beats: [u64; 2],
+    pool: Pool,
 
     // --- time: while the group sleeps, the engine's clock is slower by options.idle_factor
     pub now: u64,
@@ -184,6 +185,7 @@ impl Member {
             members: [(applied, members)].into(),
             applied,
             beats: [0; 2],
+            pool: Pool::default(),
             doubt: None,
             suspicion: (0, 0),
             now: 0,
@@ -452,7 +454,7 @@ impl Member {
     }
 
     pub fn step(&mut self, from: u64, bytes: &[u8]) -> Answer {
-        let Ok((mut message, idle)) = get_message(bytes, self.options.group, from, self.options.id)
+        let Ok((mut message, idle)) = get_message(bytes, &mut self.pool, self.options.group, from, self.options.id)
         else {
             return Answer::BadMessage;
         };
