@@ -537,7 +537,10 @@ dol_Called dol_program_call(dol_Program *p, const char *name, dol_String args, d
 
 static inline void dol_list_store(void *list, dol_List l)
 {
-    memcpy(list, &l, sizeof l);
+    /* A copy of the whole would have to wait until the members that have changed are written. */
+    memcpy((char *)list + offsetof(dol_List, data), &l.data, sizeof l.data);
+    memcpy((char *)list + offsetof(dol_List, len), &l.len, sizeof l.len);
+    memcpy((char *)list + offsetof(dol_List, cap), &l.cap, sizeof l.cap);
 }
 /* The address of an item. It is computed with integers, because the data of an empty list may be
    NULL, and C does not allow adding an offset to a null pointer. */

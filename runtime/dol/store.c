@@ -598,6 +598,10 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     Store s = {.ctx = ctx, .system = system, .first = first};
     dol_Inner *inner = ctx->inner;
     char *was = system->state;
+    if (inner->last_edit == SIZE_MAX && memcmp(was, state, system->type->size) == 0) {
+        sort_fresh(system);
+        return;
+    }
     inner->places.len = 0;
     note_edits(&s);
     compare_states(&s, was, state);

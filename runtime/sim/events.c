@@ -36,7 +36,7 @@ static void remove_first(sim_Heap *from)
     size_t len = --from->len, i = 0;
     /* The last ticket belongs near the bottom, so the gap moves all the way down first. */
     for (size_t child; (child = 2 * i + 1) < len; i = child) {
-        child += (child + 1 < len) & before(heap[child + 1], heap[child]);
+        child += before(heap[child + 1], heap[child]); /* heap[len] is still the last ticket */
         heap[i] = heap[child];
     }
     rise(heap, i, heap[len]);
@@ -70,16 +70,16 @@ static void grow(sim_Events *events)
         events->unused[events->cap] = (uint32_t)events->cap;
 }
 
-void sim_add(sim_Events *events, sim_Event event)
+sim_Event *sim_slot(sim_Events *events, sim_Time at)
 {
     if (count_events(events) == events->cap)
         grow(events);
     uint32_t slot = events->unused[count_events(events)];
-    sim_Heap *heap = event.at < events->latest + SOON ? &events->soon : &events->later;
-    events->slots[slot] = event;
+    sim_Heap *heap = at < events->latest + SOON ? &events->soon : &events->later;
     /* Times begin with 1 in the heap, so that `before` can subtract. */
     rise(heap->tickets, heap->len++,
-         (sim_Ticket){event.at + (event.at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
+         (sim_Ticket){at + (at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
+    return &events->slots[slot];
 }
 
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event)

@@ -103,17 +103,20 @@ static void store(sim_World *world, const sim_Node *node, Seat *seat, const Cons
 /* Completes the earliest write, or only its first bytes. */
 static uint64_t finish_write(Seat *seat, size_t bytes)
 {
-    Write write = seat->writes[0];
-    seat->write_count--;
-    memmove(seat->writes, seat->writes + 1, seat->write_count * sizeof write);
-    if (!write.replace || bytes == write.bytes.len) {
-        seat->log.len = write.replace ? 0 : seat->log.len;
-        append(&seat->log, write.bytes.data, bytes);
+    Write *write = seat->writes;
+    uint64_t number = write->number;
+    if (!write->replace || bytes == write->bytes.len) {
+        seat->log.len = write->replace ? 0 : seat->log.len;
+        append(&seat->log, write->bytes.data, bytes);
     }
-    if (write.replace)
-        drop(&write.bytes); /* it is large */
-    seat->writes[seat->write_count] = write;
-    return write.number;
+    if (write->replace)
+        drop(&write->bytes); /* it is large */
+    if (--seat->write_count) {
+        Write done = *write;
+        memmove(write, write + 1, seat->write_count * sizeof done);
+        write[seat->write_count] = done;
+    }
+    return number;
 }
 
 /* Simulates a power failure: some of the unconfirmed writes are complete, and one may be

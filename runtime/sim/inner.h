@@ -51,7 +51,12 @@ typedef struct sim_Events {
     void *spare; /* a list of free blocks for bytes */
 } sim_Events;
 
-void sim_add(sim_Events *events, sim_Event event);
+/* Adds an event at this time. The caller has to fill it in at once. */
+sim_Event *sim_slot(sim_Events *events, sim_Time at);
+static inline void sim_add(sim_Events *events, sim_Event event)
+{
+    *sim_slot(events, event.at) = event;
+}
 /* Takes the earliest event. Returns false if there is none up to the time `until`. */
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event);
 /* Copies bytes for an event. sim_drop_bytes frees them after it has happened. */

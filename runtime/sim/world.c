@@ -472,8 +472,7 @@ sim_Node *sim_find(sim_World *world, dol_String name)
         index = index * 10 + (uint64_t)(name.data[i] - '0');
     if (index >= world->count)
         return NULL;
-    sim_Node *node = &world->nodes[index];
-    return strlen(node->name) == name.len && !memcmp(node->name, name.data, name.len) ? node : NULL;
+    return dol_string_equal(world->records[index].id.value, name) ? &world->nodes[index] : NULL;
 }
 
 uint32_t sim_regions(const sim_World *world) { return world->region_count; }

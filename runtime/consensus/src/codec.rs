@@ -54,7 +54,7 @@ impl Reader<'_> {
         Ok(*first)
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn number(&mut self) -> Read<u64> {
         match self.0 {
             [byte @ 0..=0x7f, rest @ ..] => {
@@ -65,6 +65,7 @@ impl Reader<'_> {
         }
     }
 
+    #[inline(never)]
     fn long_number(&mut self) -> Read<u64> {
         let mut number = 0;
         for shift in (0..64).step_by(7) {
@@ -79,6 +80,7 @@ impl Reader<'_> {
     }
 
     /// Reads a term or an index.
+    #[inline(always)]
     fn ordinal(&mut self) -> Read<u64> {
         let number = self.number()?;
         require(number < MAX_NUMBER)?;
@@ -332,9 +334,8 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     let kind = KINDS.iter().position(|kind| *kind == message.msg_type);
     let kind = kind.expect("only messages between members are sent");
     let force = message.context.as_ref() == TRANSFER;
-    out.push(VERSION);
-    out.push(kind as u8);
-    out.push(u8::from(message.reject) * REJECT + u8::from(force) * FORCE + u8::from(idle) * IDLE);
+    let flags = u8::from(message.reject) * REJECT + u8::from(force) * FORCE + u8::from(idle) * IDLE;
+    out.extend_from_slice(&[VERSION, kind as u8, flags]);
     for number in [
         group,
         message.to,
@@ -354,6 +355,7 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     }
 }
 
+#[inline(always)] // a message is large, and would be moved several times
 pub fn get_message(bytes: &[u8], pool: &mut Pool, group: u64, from: u64, to: u64) -> Read<(Message, bool)> {
     let mut reader = Reader(bytes);
     require(reader.byte()? == VERSION)?;

@@ -472,6 +472,7 @@ impl Member {
         }
     }
 
+    #[inline(always)]
     fn take(&mut self, mut message: Message, idle: bool) {
         let from = message.from;
         if message.msg_type == MessageType::MsgTimeoutNow
