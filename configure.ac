@@ -59,6 +59,8 @@ AC_SUBST([DOLC_LDFLAGS])
 AM_CONDITIONAL([FUZZERS], [test "$enable_fuzzers" = yes])
 AM_CONDITIONAL([GCOV], [test "$enable_gcov" = yes])
 
+DOLC_CHECK_TUNING
+
 # --- what the platform offers
 AC_SEARCH_LIBS([dlopen], [dl])
 AC_SEARCH_LIBS([sqrt], [m])
@@ -116,6 +118,7 @@ AC_MSG_NOTICE([
     native target       $have_llvm$why_no_llvm
     consensus engine    $have_consensus$why_no_consensus
     enr node            $have_node$why_no_node
+    enr tuned by a run  $have_tuning$why_no_tuning
     NATS as a bus       $have_nats$why_no_nats
     enr gateway         $have_gateway$why_no_gateway
     unit tests          $have_cmocka (cmocka)

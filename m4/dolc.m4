@@ -25,6 +25,32 @@ AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])],
 CFLAGS=$dolc_saved_cflags
 ])
 
+# DOLC_CHECK_TUNING: whether enr is optimised with a profile (runtime/enr/tuning.mk). That takes
+# longer, so it is done only in optimised builds without instrumentation. Sets have_tuning and
+# why_no_tuning.
+AC_DEFUN([DOLC_CHECK_TUNING], [
+AC_ARG_ENABLE([tuning], [AS_HELP_STRING([--disable-tuning],
+              [do not optimise enr with the profile of a simulation])], [], [enable_tuning=yes])
+have_tuning=no
+why_no_tuning=
+AS_CASE([" $CFLAGS "], [*" -O2 "* | *" -O3 "*], [dolc_optimised=yes], [dolc_optimised=no])
+AS_IF([test "$enable_tuning" = no], [],
+      [test "$cross_compiling" = yes], [why_no_tuning=" (it cannot run on this machine)"],
+      [test "$dolc_optimised" = no || test -n "$DOLC_LDFLAGS"],
+      [why_no_tuning=" (it needs -O2, and no sanitizers or coverage)"],
+      [AC_MSG_CHECKING([whether $CC can optimise with a profile])
+       dolc_saved_cflags=$CFLAGS
+       CFLAGS="$CFLAGS -fprofile-generate"
+       AC_LINK_IFELSE([AC_LANG_PROGRAM([[
+#if __GNUC__ < 11 || defined __clang__
+#error "the profile has another name or format"
+#endif
+]], [])], [have_tuning=yes], [why_no_tuning=" (it needs gcc 11 or later)"])
+       CFLAGS=$dolc_saved_cflags
+       AC_MSG_RESULT([$have_tuning])])
+AM_CONDITIONAL([TUNING], [test "$have_tuning" = yes])
+])
+
 # Versioned symbols need a linker that knows version scripts.
 AC_DEFUN([DOLC_CHECK_VERSION_SCRIPT], [
 AC_MSG_CHECKING([whether the linker takes version scripts])

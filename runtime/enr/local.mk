@@ -17,13 +17,14 @@ enr_SOURCES = runtime/enr/chaos.c runtime/enr/criteria.c runtime/enr/enr.h \
 enr_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_XOPEN_SOURCE=700 -D_DEFAULT_SOURCE \
     -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
-enr_LDADD = libsim.la
+enr_LDADD = $(enr_libs) $(enr_core) $(CONSENSUS_LIBS)
+enr_libs =
+sim_libs = libsim.la $(CONSENSUS_LIBS)
 # The compiled scenarios of a user call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
 if CONSENSUS
 libsim_la_SOURCES += runtime/mesh/voter.c runtime/mesh/voter.h runtime/sim/group.c
 libsim_la_CPPFLAGS += -DSIM_CONSENSUS
-enr_LDADD += $(CONSENSUS_LIBS)
 endif
 
 # Nodes on real machines.
@@ -54,7 +55,7 @@ enr_SOURCES += runtime/enr/ask.c runtime/enr/backup.c runtime/enr/daemon.c \
     runtime/enr/up.c runtime/enr/up.h runtime/gateway/seal.c runtime/gateway/seal.h
 enr_CPPFLAGS += -DENR_NODE -D_GNU_SOURCE -I$(top_srcdir)/compiler
 node_libs = libnode.la libsim.la libdolc-core.la $(CONSENSUS_LIBS) $(NODE_LIBS)
-enr_LDADD += $(node_libs)
+enr_libs += libnode.la libdolc-core.la $(NODE_LIBS)
 $(libnode_la_OBJECTS): enr.gen/mesh/node.h enr.gen/node/page.h
 
 if GATEWAY
@@ -64,7 +65,7 @@ enr_SOURCES += runtime/enr/gateway.c runtime/gateway/attempt.c runtime/gateway/c
     runtime/gateway/money.c runtime/gateway/provider.c runtime/gateway/request.c runtime/gateway/resume.c \
     runtime/gateway/server.c runtime/gateway/status.c runtime/gateway/transfer.c
 enr_CPPFLAGS += -DENR_GATEWAY
-enr_LDADD += $(GATEWAY_LIBS)
+enr_libs += $(GATEWAY_LIBS)
 endif
 
 EXTRA_DIST += tests/node/format.txt
@@ -87,6 +88,13 @@ tests_node_view_SOURCES = tests/node/view.c
 tests_node_view_CPPFLAGS = $(libnode_la_CPPFLAGS)
 tests_node_view_LDADD = $(node_libs) $(CMOCKA_LIBS)
 endif
+
+if TUNING
+include runtime/enr/tuning.mk
+else
+enr_core = libsim.la
+endif
+enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 
 # The client for programs in C. They may also copy its two files.
 lib_LTLIBRARIES += libenr.la
@@ -113,28 +121,28 @@ if CONSENSUS
 unit_programs += tests/sim/partition tests/sim/regions tests/sim/disks tests/sim/storms
 tests_sim_partition_SOURCES = tests/sim/partition.c tests/sim/settings.h
 tests_sim_partition_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_partition_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_partition_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(tests_sim_partition_OBJECTS): enr.gen/mesh/node.h
 tests_sim_regions_SOURCES = tests/sim/regions.c tests/sim/settings.h
 tests_sim_regions_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_regions_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_regions_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(tests_sim_regions_OBJECTS): enr.gen/mesh/node.h
 tests_sim_disks_SOURCES = tests/sim/disks.c
 tests_sim_disks_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_disks_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_disks_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(tests_sim_disks_OBJECTS): enr.gen/mesh/node.h
 tests_sim_storms_SOURCES = tests/sim/storms.c tests/sim/settings.h
 tests_sim_storms_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_storms_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_storms_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(tests_sim_storms_OBJECTS): enr.gen/mesh/node.h
 endif
 unit_programs += tests/sim/network tests/sim/news
 tests_sim_network_SOURCES = tests/sim/network.c tests/sim/settings.h
 tests_sim_network_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_network_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_network_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 tests_sim_news_SOURCES = tests/sim/news.c
 tests_sim_news_CPPFLAGS = $(libsim_la_CPPFLAGS)
-tests_sim_news_LDADD = $(enr_LDADD) $(CMOCKA_LIBS)
+tests_sim_news_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(libsim_la_OBJECTS) $(enr_OBJECTS) $(tests_sim_network_OBJECTS) \
     $(tests_sim_news_OBJECTS): enr.gen/mesh/node.h
 

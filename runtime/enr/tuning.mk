@@ -1,0 +1,32 @@
+# Profile-guided optimisation of the node, libdol and the simulator in enr. They are compiled with
+# counters, a simulation runs, and they are compiled again. The results of enr stay the same. Tests
+# that are programs of their own use the ordinary libraries, whose compilation shows the warnings.
+tuning = enr.gen/tuning
+tuned_sources = $(filter %.c,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES)) enr.gen/mesh/node.c
+counting_objects = $(patsubst %.c,$(tuning)/%.counting.o,$(tuned_sources))
+enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources))
+
+# With the same -dumpbase, the second compilation finds the counters of the first.
+TUNE = $(MKDIR_P) $(@D) && $(CC) $(DEFS) $(libsim_la_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) \
+    -w -dumpbase $(tuning)/$* -c -o $@ $<
+
+$(tuning)/%.counting.o: %.c enr.gen/mesh/node.h $(dol_HEADERS) \
+        $(filter %.h,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES))
+	$(AM_V_CC)$(TUNE) -fprofile-generate
+
+# Without -fprofile-partial-training, gcc would optimise for size what the simulation does not run.
+$(tuning)/%.tuned.o: %.c $(tuning)/stamp
+	$(AM_V_CC)$(TUNE) -fprofile-use -fprofile-partial-training
+
+$(tuning)/enr: $(counting_objects) | $(enr_OBJECTS) $(filter-out -%,$(enr_libs) $(CONSENSUS_LIBS))
+	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(enr_OBJECTS) $(counting_objects) $(enr_libs) \
+	    $(CONSENSUS_LIBS) $(LIBS)
+
+# The exit code 1 means that the network has a fault. The tests report that better than the build.
+$(tuning)/stamp: $(tuning)/enr
+	$(AM_V_GEN)find $(tuning) -name '*.gcda' -exec rm {} +
+	@$(tuning)/enr sim --quiet --seed 2 --seconds 1800 --kill nexus@900 >/dev/null || test $$? = 1
+	@touch $@
+
+mostlyclean-local:
+	rm -rf $(tuning)
