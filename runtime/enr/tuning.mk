@@ -8,7 +8,7 @@ enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources))
 
 # With the same -dumpbase, the second compilation finds the counters of the first.
 TUNE = $(MKDIR_P) $(@D) && $(CC) $(DEFS) $(libsim_la_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) \
-    -w -dumpbase $(tuning)/$* -c -o $@ $<
+    -w -fno-profile-values -fno-vpt -dumpbase $(tuning)/$* -c -o $@ $<
 
 $(tuning)/%.counting.o: %.c enr.gen/mesh/node.h $(dol_HEADERS) \
         $(filter %.h,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES))

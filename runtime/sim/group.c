@@ -59,7 +59,7 @@ static Seat *seat_of(const sim_World *world, const sim_Node *node)
 static void append(Buffer *buffer, const void *data, size_t len)
 {
     if (buffer->cap - buffer->len < len) {
-        buffer->cap += buffer->cap / 4 + len;
+        buffer->cap += buffer->cap / 16 + len;
         buffer->data = sim_resize(buffer->data, buffer->cap);
     }
     if (len)

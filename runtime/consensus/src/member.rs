@@ -318,6 +318,9 @@ impl Member {
         self.settle();
         if self.leads() && self.raft().heartbeat_elapsed() == 0 {
             self.resting = self.all_done();
+            if !self.resting {
+                self.sleepers.clear(); // this heartbeat wakes them
+            }
             self.asleep = self.resting && self.others_sleep();
             self.beats = [self.beats[1], self.raft().raft_log.committed];
             self.retry_snapshots();
@@ -506,8 +509,13 @@ impl Member {
         }
         let (term, heartbeat) = (message.term, message.msg_type == MessageType::MsgHeartbeat);
         let sleeps = idle && message.msg_type == MessageType::MsgHeartbeatResponse;
+        let committed = self.raft().raft_log.committed;
         // The engine returns an error for answers of members that have left. That is normal.
         let _ = self.node.step(message);
+        if self.asleep && heartbeat && self.raft().raft_log.committed > committed {
+            // This member has slept while it stored the command, and the leader knows both.
+            self.node.raft.msgs.retain(|it| it.msg_type != MessageType::MsgHeartbeatResponse);
+        }
         self.settle();
         if self.raft().term == term && (self.leads() || self.raft().leader_id == from) {
             self.heard.insert(from, self.now);
@@ -566,19 +574,26 @@ impl Member {
             return Err(Answer::BadArgument);
         }
         self.must_lead()?;
-        self.rise(); // the others get the command at once, so they need no heartbeat
-        self.put_off_heartbeat();
+        self.rise_for_command();
         self.node.propose(Vec::new(), bytes.to_vec()).map_err(|_| Answer::Busy)?;
         Ok((self.raft().raft_log.last_index(), self.raft().term))
     }
 
-    /// Lets a whole period pass before the next heartbeat if all members have the whole log. Then
-    /// each of them gets the new command, which does all that a heartbeat would.
-    fn put_off_heartbeat(&mut self) {
+    /// Ends the sleep of a leader. The others get the command at once, so they need no heartbeat. If
+    /// they have the whole log, the next one can even wait for a whole period. And if they sleep,
+    /// they go on sleeping, unless commands keep coming for an election timeout.
+    fn rise_for_command(&mut self) {
         let raft = self.raft();
-        let last = raft.raft_log.last_index();
-        if self.all_done() && raft.prs().iter().all(|(_, progress)| progress.matched == last) {
-            (self.passed, self.delay) = (0, raft.heartbeat_elapsed() as u64);
+        let (last, elapsed) = (raft.raft_log.last_index(), raft.heartbeat_elapsed());
+        let level = self.all_done() && raft.prs().iter().all(|(_, to)| to.matched == last);
+        let brief = self.asleep || self.now - self.woken < self.options.election;
+        if !(level && brief && self.resting && self.others_sleep()) {
+            self.rise();
+        } else if std::mem::take(&mut self.asleep) {
+            self.woken = self.now;
+        }
+        if level {
+            (self.passed, self.delay) = (0, elapsed as u64);
         }
     }
 

@@ -54,6 +54,9 @@ impl Store {
         if let Some(first) = entries.first() {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
             self.entries.truncate((first.index - self.before.0 - 1) as usize);
+            if self.entries.capacity() - self.entries.len() < entries.len() {
+                self.entries.reserve_exact(entries.len() + self.entries.len() / 8); // not twice
+            }
             self.entries.extend(entries);
         }
     }
@@ -64,6 +67,7 @@ impl Store {
         let first = snapshot.get_metadata().index.saturating_sub(keep);
         if first > self.before.0 {
             let term = self.term(first).expect("compaction is bounded by what is applied");
+            self.entries.shrink_to(self.entries.len() * 2); // so many may have come only once
             self.entries.drain(..(first - self.before.0) as usize);
             self.before = (first, term);
         }
