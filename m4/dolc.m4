@@ -40,7 +40,7 @@ AS_IF([test "$enable_tuning" = no], [],
       [why_no_tuning=" (it needs -O2, and no sanitizers or coverage)"],
       [AC_MSG_CHECKING([whether $CC can optimise with a profile])
        dolc_saved_cflags=$CFLAGS
-       CFLAGS="$CFLAGS -fprofile-generate"
+       CFLAGS="$CFLAGS -fprofile-generate -flto"
        AC_LINK_IFELSE([AC_LANG_PROGRAM([[
 #if __GNUC__ < 11 || defined __clang__
 #error "the profile has another name or format"

@@ -446,7 +446,7 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
    and full nodes need less memory. */
 static uint32_t filled(const Head *h, uint64_t total, Access access)
 {
-    return total <= h->room ? (uint32_t)total : h->room - (access == BY_KEY ? h->room / 8 : 0);
+    return total <= h->room ? (uint32_t)total : h->room - (access == BY_KEY ? h->room / 10 : 0);
 }
 
 void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from, size_t size,
