@@ -334,9 +334,10 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
     }
     body(ctx, data);
     if (system) {
-        dol_verify_state(ctx, system, call->state);
+        dol_verify_state(ctx, call);
         dol_store(ctx, system, call->state, call->first);
         stop_working(system);
+        dol_verify_stored(call);
         system->calls++; /* from here on, no node is being edited */
         if (call->unchecked)
             dol_forget_known(system, NULL);

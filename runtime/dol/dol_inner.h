@@ -203,7 +203,7 @@ typedef struct Call {
     dol_Region *region, *outer;
     dol_Chunk *chunk; /* this and the following: the region as it was before the call */
     char *next, *end;
-    uint64_t hash;    /* for tests: of the state when the call began */
+    uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
 } Call;
 
@@ -369,13 +369,16 @@ void dol_show_before(const dol_System *system, bool before);
 
 #ifdef DOL_VERIFY
 void dol_verify(bool good, const char *what); /* ends the program when something is wrong */
-void dol_verify_state(dol_Context *ctx, const dol_System *system, const void *state);
+/* Checks and records the state that the body of a call has left; once it is stored, compares it. */
+void dol_verify_state(dol_Context *ctx, Call *call);
+void dol_verify_stored(const Call *call);
 /* Records the stored state at the beginning of a call; after a trap, compares it. */
 void dol_verify_begin(Call *call);
 void dol_verify_trap(const Call *call);
 #else
 #define dol_verify(good, what) ((void)sizeof(good)) /* not evaluated */
-#define dol_verify_state(ctx, system, state) ((void)0)
+#define dol_verify_state(ctx, call) ((void)0)
+#define dol_verify_stored(call) ((void)0)
 #define dol_verify_begin(call) ((void)0)
 #define dol_verify_trap(call) ((void)0)
 #endif

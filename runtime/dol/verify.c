@@ -14,9 +14,17 @@ void dol_verify(bool good, const char *what)
 }
 
 /* Checks that the whole state is valid after a call, which has checked only what it changed. */
-void dol_verify_state(dol_Context *ctx, const dol_System *system, const void *state)
+void dol_verify_state(dol_Context *ctx, Call *call)
 {
-    dol_verify(dol_valid(ctx, system->type, state), "a call left a state that is not valid");
+    const dol_Type *type = call->system->type;
+    dol_verify(dol_valid(ctx, type, call->state), "a call left a state that is not valid");
+    call->left = dol_hash(type, call->state);
+}
+
+void dol_verify_stored(const Call *call)
+{
+    dol_verify(call->left == dol_hash(call->system->type, call->system->state),
+               "the stored state differs from what the call left");
 }
 
 void dol_verify_begin(Call *call)

@@ -70,7 +70,7 @@ static void grow(sim_Events *events)
         events->unused[events->cap] = (uint32_t)events->cap;
 }
 
-sim_Event *sim_slot(sim_Events *events, sim_Time at)
+sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node)
 {
     if (count_events(events) == events->cap)
         grow(events);
@@ -79,7 +79,15 @@ sim_Event *sim_slot(sim_Events *events, sim_Time at)
     /* Times begin with 1 in the heap, so that `before` can subtract. */
     rise(heap->tickets, heap->len++,
          (sim_Ticket){at + (at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
+    events->slots[slot] = (sim_Event){.at = at, .kind = kind, .node = node};
     return &events->slots[slot];
+}
+
+void sim_postpone(sim_Events *events, const sim_Event *event, sim_Time at)
+{
+    sim_Event *again = sim_add(events, at, event->kind, event->node);
+    *again = *event;
+    again->at = at;
 }
 
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event)

@@ -57,9 +57,7 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     case KIND(PauseNode): node->paused_until = until; break;
     case KIND(PartitionNetwork): node->side = number; break;
     case KIND(DrainCredits):
-        sim_add(&world->events, (sim_Event){.at = world->now, .kind = SIM_DRAIN,
-                                            .node = node->index, .from = number,
-                                            .life = node->lives});
+        sim_schedule(world, world->now, SIM_DRAIN, node)->from = number;
         return;
     default: break;
     }
@@ -167,8 +165,7 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
 void sim_reboot(sim_World *world, sim_Node *node)
 {
     /* A slow machine does not delay this, or the node would go on with books that are wrong. */
-    sim_add(&world->events, (sim_Event){.at = world->now, .kind = SIM_REBOOT, .node = node->index,
-                                        .life = node->lives, .late = true});
+    sim_schedule(world, world->now, SIM_REBOOT, node)->late = true;
 }
 
 /* ---- credits ---- */
@@ -200,10 +197,11 @@ void sim_drain(sim_World *world, const sim_Event *event)
         fault->effects += !node->touched;
         node->touched = true;
     }
-    if (attempt + 1 < DRAINS)
-        sim_add(&world->events, (sim_Event){.at = world->now + SIM_SECOND, .kind = SIM_DRAIN,
-                                            .node = node->index, .from = event->from,
-                                            .life = node->lives, .len = attempt + 1});
+    if (attempt + 1 < DRAINS) {
+        sim_Event *again = sim_schedule(world, world->now + SIM_SECOND, SIM_DRAIN, node);
+        again->from = event->from;
+        again->len = attempt + 1;
+    }
 }
 
 /* ---- false messages ---- */

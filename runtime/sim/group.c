@@ -96,8 +96,7 @@ static void store(sim_World *world, const sim_Node *node, Seat *seat, const Cons
     write->replace = work->replace;
     write->bytes.len = 0;
     append(&write->bytes, work->log.data, work->log.size);
-    sim_add(&world->events, (sim_Event){.at = world->now + SYNC, .kind = SIM_STORED,
-                                        .node = node->index, .life = node->lives});
+    sim_schedule(world, world->now + SYNC, SIM_STORED, node);
 }
 
 /* Completes the earliest write, or only its first bytes. */
@@ -253,8 +252,7 @@ static void see_to_tick(sim_World *world, const sim_Node *node, Seat *seat)
     if (at >= seat->due)
         return;
     seat->due = at;
-    sim_add(&world->events, (sim_Event){.at = at, .kind = SIM_TICK, .node = node->index,
-                                        .life = node->lives});
+    sim_schedule(world, at, SIM_TICK, node);
 }
 
 /* Stops the member. Its disk keeps its content. */
@@ -424,9 +422,7 @@ static void happen(sim_World *world, const sim_Event *event)
         if (!seat->write_count)
             break; /* the member that requested the write has left */
         if (sim_disk_is_full(world, node)) {
-            sim_Event again = *event;
-            again.at += RETRY;
-            sim_add(&world->events, again);
+            sim_postpone(&world->events, event, event->at + RETRY);
             break;
         }
         consensus_stored(seat->voter.member, finish_write(seat, seat->writes[0].bytes.len));

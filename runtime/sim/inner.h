@@ -51,12 +51,10 @@ typedef struct sim_Events {
     void *spare; /* a list of free blocks for bytes */
 } sim_Events;
 
-/* Adds an event at this time. The caller has to fill it in at once. */
-sim_Event *sim_slot(sim_Events *events, sim_Time at);
-static inline void sim_add(sim_Events *events, sim_Event event)
-{
-    *sim_slot(events, event.at) = event;
-}
+/* Adds an event. The caller may set its other members until it adds the next one. */
+sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node);
+/* Adds an event again that was taken, for a later time. */
+void sim_postpone(sim_Events *events, const sim_Event *event, sim_Time at);
 /* Takes the earliest event. Returns false if there is none up to the time `until`. */
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event);
 /* Copies bytes for an event. sim_drop_bytes frees them after it has happened. */
@@ -142,6 +140,15 @@ struct sim_World {
     sim_Deal *deals;
     uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
 };
+
+/* Adds an event that is void if the node restarts before it. */
+static inline sim_Event *sim_schedule(sim_World *world, sim_Time at, sim_Kind kind,
+                                      const sim_Node *node)
+{
+    sim_Event *event = sim_add(&world->events, at, kind, node->index);
+    event->life = node->lives;
+    return event;
+}
 
 /* Returns a fault of this kind that affects one of two nodes, or NULL. */
 static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind, const sim_Node *a,

@@ -26,8 +26,7 @@ void sim_trade(sim_World *world, sim_Node *node)
     sim_Bid *bid = &node->bid;
     sim_Time pause = world->plan.trade_every / 2 + sim_below(random, world->plan.trade_every + 1);
     mesh_wire_Frame frame = {.from = {dol_str(node->name)}, .to = {dol_str(node->name)}};
-    sim_add(&world->events, (sim_Event){.at = world->now + pause, .kind = SIM_TRADE,
-                                        .node = node->index, .life = node->lives});
+    sim_schedule(world, world->now + pause, SIM_TRADE, node);
     if (bid->open)
         return;
     bid->open = true;

@@ -81,9 +81,11 @@ static void deliver(sim_World *world, sim_Kind kind, const sim_Node *from, const
     unsigned char *data = sim_keep_bytes(&world->events, bytes);
     if (damaged)
         corrupt->effects++;
-    sim_add(&world->events, (sim_Event){.at = world->now + sim_travel(world, from, to),
-                                        .kind = kind, .node = to->index, .from = from->index,
-                                        .damaged = damaged, .data = data, .len = bytes.len});
+    sim_Event *event = sim_schedule(world, world->now + sim_travel(world, from, to), kind, to);
+    event->from = from->index;
+    event->damaged = damaged;
+    event->data = data;
+    event->len = bytes.len;
 }
 
 void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,

@@ -75,8 +75,7 @@ void sim_buy(sim_World *world, sim_Node *node)
     const sim_Node *seller = choose_seller(world, node);
     uint64_t amount = 1 + sim_below(random, MOST_CREDITS);
     sim_Time pause = world->plan.pay_every / 2 + sim_below(random, world->plan.pay_every + 1);
-    sim_add(&world->events, (sim_Event){.at = world->now + pause, .kind = SIM_BUY,
-                                        .node = node->index, .life = node->lives});
+    sim_schedule(world, world->now + pause, SIM_BUY, node);
     if (!seller)
         return;
     sim_Deal *deal = open_deal(world);

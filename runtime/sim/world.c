@@ -127,8 +127,7 @@ static void see_to_wake(sim_World *world, sim_Node *node)
     if (at >= node->wake)
         return;
     node->wake = at;
-    sim_add(&world->events, (sim_Event){.at = at, .kind = SIM_WAKE, .node = node->index,
-                                        .life = node->lives});
+    sim_schedule(world, at, SIM_WAKE, node);
 }
 
 void sim_after(sim_World *world, sim_Node *node, bool good)
@@ -150,8 +149,7 @@ void sim_after(sim_World *world, sim_Node *node, bool good)
 /* Reboots a node after a second, so that virtual time passes even if the node can never start. */
 static void reboot_later(sim_World *world, const sim_Node *node)
 {
-    sim_add(&world->events, (sim_Event){.at = world->now + SIM_SECOND, .kind = SIM_REBOOT,
-                                        .node = node->index, .life = node->lives});
+    sim_schedule(world, world->now + SIM_SECOND, SIM_REBOOT, node);
 }
 
 static void happen(sim_World *world, const sim_Event *event)
@@ -208,16 +206,14 @@ void sim_run(sim_World *world, sim_Time until)
         world->now = event.at;
         const sim_Node *node = event.kind == SIM_REVIEW ? NULL : &world->nodes[event.node];
         if (node && node->paused_until > world->now) {
-            event.at = node->paused_until; /* events wait until the node resumes */
-            sim_add(&world->events, event);
+            sim_postpone(&world->events, &event, node->paused_until); /* until the node resumes */
             world->faults[node->faults[PAUSE]].effects++;
             continue;
         }
         sim_Time delay = node && !event.late ? sim_delay(world, node) : 0;
         if (delay) {
-            event.at += delay;
             event.late = true;
-            sim_add(&world->events, event);
+            sim_postpone(&world->events, &event, event.at + delay);
             continue;
         }
         happen(world, &event);
@@ -245,13 +241,11 @@ static bool begin(sim_World *world, sim_Node *node)
         return false;
     see_to_wake(world, node);
     if (world->plan.pay_every)
-        sim_add(&world->events,
-                (sim_Event){.at = world->now + sim_below(&world->customers, world->plan.pay_every),
-                            .kind = SIM_BUY, .node = node->index, .life = node->lives});
+        sim_schedule(world, world->now + sim_below(&world->customers, world->plan.pay_every),
+                     SIM_BUY, node);
     if (world->plan.trade_every)
-        sim_add(&world->events,
-                (sim_Event){.at = world->now + sim_below(&world->traders, world->plan.trade_every),
-                            .kind = SIM_TRADE, .node = node->index, .life = node->lives});
+        sim_schedule(world, world->now + sim_below(&world->traders, world->plan.trade_every),
+                     SIM_TRADE, node);
     return true;
 }
 

@@ -48,8 +48,7 @@ static void tell(sim_World *world, const Region *region, uint32_t voter, sim_Kin
     sim_Node *to = &world->nodes[region->voters[voter]];
     const sim_Node *from = &world->nodes[region->voters[region->leader]];
     if (sim_lives(to) && sim_reaches(from, to))
-        sim_add(&world->events, (sim_Event){.at = world->now + sim_travel(world, from, to),
-                                            .kind = kind, .node = to->index, .life = to->lives});
+        sim_schedule(world, world->now + sim_travel(world, from, to), kind, to);
 }
 
 static void tell_all(sim_World *world, const Region *region, sim_Kind kind)
@@ -79,8 +78,7 @@ static bool begin(sim_World *world)
         if (!region->voter_count)
             return false;
         appoint(world, i, 0);
-        sim_add(&world->events,
-                (sim_Event){.at = world->now + REVIEW, .kind = SIM_REVIEW, .node = i});
+        sim_add(&world->events, world->now + REVIEW, SIM_REVIEW, i);
     }
     return true;
 }
@@ -180,8 +178,7 @@ static void review(sim_World *world, uint32_t number)
         if (region->read[i] < region->len)
             tell(world, region, i, SIM_BOOKS);
     }
-    sim_add(&world->events,
-            (sim_Event){.at = world->now + REVIEW, .kind = SIM_REVIEW, .node = number});
+    sim_add(&world->events, world->now + REVIEW, SIM_REVIEW, number);
 }
 
 static void start(sim_World *world, sim_Node *node)

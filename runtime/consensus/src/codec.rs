@@ -270,7 +270,12 @@ pub fn put_entries<'a>(out: &mut Vec<u8>, entries: impl ExactSizeIterator<Item =
     entries.for_each(|entry| put_entry(out, entry));
 }
 
-pub fn get_entries(from: &mut Reader, pool: &mut Pool, index: u64, mut term: u64) -> Read<Vec<Entry>> {
+pub fn get_entries(
+    from: &mut Reader,
+    pool: &mut Pool,
+    index: u64,
+    mut term: u64,
+) -> Read<Vec<Entry>> {
     let count = from.number()?;
     require(count <= from.0.len() as u64)?; // each entry takes at least a byte
     let mut entries = Vec::with_capacity(count as usize);
@@ -356,7 +361,13 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
 }
 
 #[inline(always)] // a message is large, and would be moved several times
-pub fn get_message(bytes: &[u8], pool: &mut Pool, group: u64, from: u64, to: u64) -> Read<(Message, bool)> {
+pub fn get_message(
+    bytes: &[u8],
+    pool: &mut Pool,
+    group: u64,
+    from: u64,
+    to: u64,
+) -> Read<(Message, bool)> {
     let mut reader = Reader(bytes);
     require(reader.byte()? == VERSION)?;
     let kind = *KINDS.get(reader.byte()? as usize).ok_or(Refused)?;

@@ -457,7 +457,8 @@ impl Member {
     }
 
     pub fn step(&mut self, from: u64, bytes: &[u8]) -> Answer {
-        let Ok((mut message, idle)) = get_message(bytes, &mut self.pool, self.options.group, from, self.options.id)
+        let Ok((mut message, idle)) =
+            get_message(bytes, &mut self.pool, self.options.group, from, self.options.id)
         else {
             return Answer::BadMessage;
         };

@@ -55,7 +55,8 @@ impl Store {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
             self.entries.truncate((first.index - self.before.0 - 1) as usize);
             if self.entries.capacity() - self.entries.len() < entries.len() {
-                self.entries.reserve_exact(entries.len() + self.entries.len() / 8); // not twice
+                self.entries.reserve_exact(entries.len() + self.entries.len() / 8);
+                // not twice
             }
             self.entries.extend(entries);
         }
