@@ -89,7 +89,8 @@ typedef struct ConsensusOptions {
        clock runs slower by this factor, which saves messages. It is 1 to 10000 and the same for all
        members. If it is more than 1, the driver should call consensus_suspect when it notices that
        a member is silent. Otherwise an idle group takes that much longer to notice that its leader
-       is dead. */
+       is dead. Followers stay idle while they store a few commands. They wake if one of them does
+       not answer, or if commands keep coming for election_ticks. */
     uint32_t idle_factor;
 
     /* Approximate limit for the bytes of commands in one message, at most 16 MiB; 0 stands for

@@ -1,11 +1,11 @@
 /* Stores what a call has changed in the state of a system.
 
    The stored state is a graph of blocks with reference counts. A call begins with a backup of
-   the state's own struct. It changes items of trees in place (edit.c), or works on copies of the blocks
-   on the path to each change (tree.c, list.c). When the call has succeeded, this file compares the
-   old and the new state from the top and visits only the differences. It copies new values into the
-   system's memory and releases the blocks that are no longer needed. So the cost of a call depends
-   on what it has changed.
+   the state's own struct. It changes items of trees in place (edit.c), or works on copies of the
+   blocks on the path to each change (tree.c, list.c). When the call has succeeded, this file
+   compares the old and the new state from the top and visits only the differences. It copies new
+   values into the system's memory and releases the blocks that are no longer needed. So the cost of
+   a call depends on what it has changed.
 
    A block that began as a copy of a stored one has most references in common with it. Nearly always
    the old block is released, and its references simply pass to the new one without any counting. If

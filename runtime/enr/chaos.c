@@ -64,6 +64,16 @@ typedef struct Chaos {
 
 /* ---- the command line ---- */
 
+/* Reads the argument of an option. Returns false after an error message. */
+static bool read_range(const char *option, uint64_t least, uint64_t most, uint64_t *number)
+{
+    if (enr_read_number(optarg, most, number) && *number >= least)
+        return true;
+    enr_error("--%s is a whole number from %" PRIu64 " to %" PRIu64 ", not '%s'", option, least,
+              most, optarg);
+    return false;
+}
+
 static int read_options(int argc, char **argv, Options *o)
 {
     enum { SEED = 256, FIRST, ONE_WRITER, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
@@ -84,17 +94,17 @@ static int read_options(int argc, char **argv, Options *o)
         bool good = true;
         switch (c) {
         case 'a': break; /* all scenarios are the default */
-        case 's': good = enr_read_number(optarg, 1000000, &o->seeds) && o->seeds; break;
+        case 's': good = read_range("seeds", 1, 1000000, &o->seeds); break;
         case SEED:
-            good = enr_read_number(optarg, UINT64_MAX, &o->first);
+            good = read_range("seed", 0, UINT64_MAX, &o->first);
             o->single = true;
             break;
-        case FIRST: good = enr_read_number(optarg, UINT64_MAX / 2, &o->first); break;
-        case 'j': good = enr_read_number(optarg, MOST_JOBS, &o->jobs) && o->jobs; break;
+        case FIRST: good = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
+        case 'j': good = read_range("jobs", 1, MOST_JOBS, &o->jobs); break;
         case ONE_WRITER: o->one_writer = true; break;
         case SHRINK: o->shrink = true; break;
         case REAL: o->real = true; break;
-        case NODES: good = enr_read_number(optarg, 50, &o->nodes) && o->nodes > 2; break;
+        case NODES: good = read_range("nodes", 3, 50, &o->nodes); break;
         case JSON: o->json = optarg; break;
         case JUNIT: o->junit = optarg; break;
         case HTML: o->html = optarg; break;
@@ -103,8 +113,7 @@ static int read_options(int argc, char **argv, Options *o)
         default: return ENR_USAGE; /* getopt has reported the error */
         }
         if (!good)
-            return enr_error("'%s' is not a valid number for this option; 'enr chaos --help' tells "
-                             "more", optarg);
+            return ENR_USAGE;
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink needs the --seed of a run that fails");

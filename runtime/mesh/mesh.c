@@ -36,6 +36,7 @@ typedef struct Input {
     uint32_t count;
     void *out;
     void (*body)(dol_Context *, void *);
+    bool starves; /* see mesh_Effects; it holds for all further calls with this input */
 } Input;
 
 /* ---- effects ---- */
@@ -151,10 +152,10 @@ static bool call(mesh_Node *node, uint64_t now, void (*body)(dol_Context *, void
     input->node = node;
     input->now = now;
     input->body = body;
-    bool starves = core->effects.starves && core->effects.starves(node->user);
+    input->starves |= core->effects.starves && core->effects.starves(node->user);
     uint64_t wake = node->wake;
     core->current = node;
-    bool good = dol_call(core->ctx, node->system, starves ? starve : body, input);
+    bool good = dol_call(core->ctx, node->system, input->starves ? starve : body, input);
     core->current = NULL;
     if (!good)
         node->wake = wake; /* the timers are those of the old state again */
@@ -395,8 +396,7 @@ bool mesh_committed(mesh_Node *node, uint64_t now, uint64_t index, dol_String en
     /* What a node does after it has applied an entry depends on what others have told it. If that
        fails, its books must still be the same as those of all other voters. So it takes the two
        steps again, as calls of their own. */
-    return !mesh_starved(node->core) && call(node, now, apply_entry, &input) &&
-           call(node, now, follow_entry, &input);
+    return call(node, now, apply_entry, &input) && call(node, now, follow_entry, &input);
 }
 
 static void take_leader(dol_Context *ctx, void *data)

@@ -402,7 +402,7 @@ sim_World *sim_new(const sim_Plan *plan, const sim_Listener *listener, char **wh
 #endif
     if (fill(world))
         return world;
-    if (world->core) {
+    if (world->core && !mesh_starved(world->core)) {
         dol_String text = mesh_error(world->core);
         *why = malloc(text.len + 1);
         if (*why) {

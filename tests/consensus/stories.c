@@ -150,6 +150,35 @@ static void sleep_and_wake(World *w)
     world_end(w);
 }
 
+/* A few commands cost no more than their own messages and one heartbeat without an answer. If
+   commands keep coming, the followers wake, so that they notice soon when the leader dies. */
+static void commands_in_sleep(World *w)
+{
+    world_begin(w, 4);
+    w->options.idle_factor = 100;
+    found(w, 3);
+    world_run(w, w->now + 10000);
+    unsigned leader = world_leader(w), other = leader % 3 + 1;
+    uint64_t messages = w->messages;
+    bool slept = true;
+    for (int i = 0; i < 3; i++) {
+        world_command(w, leader);
+        world_run(w, w->now + 150);
+        slept = slept && status_of(w, other).idle;
+    }
+    world_run(w, w->now + 250);
+    check(w->machines[other].books.count == 3, "a follower that sleeps learns what is committed");
+    world_run(w, w->now + 5000);
+    check(slept && w->messages - messages == 2 * (3 * 2 + 1), "a few commands do not wake it");
+    for (int i = 0; i < 10; i++, world_run(w, w->now + 150))
+        world_command(w, leader);
+    check(!status_of(w, other).idle, "commands that keep coming do");
+    world_crash(w, leader);
+    world_run(w, w->now + 4500);
+    check(world_leader(w), "and then a dead leader is replaced without a suspicion");
+    world_end(w);
+}
+
 /* Asks for a change once a second, as a driver does. Returns the number of calls before it was
    complete, or 99 if it was not. */
 static unsigned change(World *w, const uint64_t *voters, size_t voter_count,
@@ -513,6 +542,7 @@ unsigned stories(void)
     if (!w)
         abort();
     alone(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
+    commands_in_sleep(w);
     change_asleep(w), objections(w), objection_after_a_cut(w), objectors_elect(w);
     deaf_leader(w), objection_ends(w), members(w), one_vote(w);
     independence(w), damage(w);

@@ -269,6 +269,30 @@ static void test_blocks(dol_Context *ctx)
     dol_system_free(other);
 }
 
+static void make_strip(dol_Context *ctx, void *state)
+{
+    *(boxes_Strip *)state = boxes_Strip_make(ctx);
+}
+
+/* A result that shares a short list does not prevent changes in place, unless the list is also a
+   leaf of a tree. */
+static void test_shared_list(dol_Context *ctx)
+{
+    boxes_Strip state;
+    dol_List_UInt64 few;
+    uint64_t sum = 0;
+    dol_call(ctx, NULL, make_strip, &state);
+    dol_System *strip = dol_system_new(ctx, &boxes_Strip_type, &state);
+    boxes_Strip_cut_and_mark_call(ctx, strip, &sum);
+    expect("a list that was a leaf keeps its items", sum, sum_below(128));
+    for (int i = 0; i < 2; i++)
+        boxes_Strip_mark_call(ctx, strip);
+    boxes_Strip_show_few_call(ctx, strip, &few);
+    boxes_Strip_mark_call(ctx, strip);
+    expect("a change after a short list was shared", dol_context_copied(ctx), sizeof(uint64_t));
+    dol_system_free(strip);
+}
+
 int main(void)
 {
     Meter meter = {0, 0};
@@ -289,6 +313,7 @@ int main(void)
     test_sum(ctx);
     test_small_map(ctx);
     test_blocks(ctx);
+    test_shared_list(ctx);
     dol_system_free(system);
     dol_context_free(ctx);
     dol_context_free(own);

@@ -29,8 +29,10 @@ fun sizes(shelf: Shelf) -> UInt64 {
     by_size.len() + length(all.find(|book| book.pages.len() > 9).map(|book| book.pages))
 }
 DOL
+# Counts the copies that the program asks for, but not those of their parts.
 copies() {
-    dolc compile "$scratch/shelf.dol" --target c -o "$scratch/c" && grep -c '^ .*[^l]_copy(ctx' "$scratch/c/shelf.c"
+    dolc compile "$scratch/shelf.dol" --target c -o "$scratch/c" &&
+        sed '/^static inline .*_copy(/,/^}/d' "$scratch/c/shelf.c" | grep -c '^ .*_copy(ctx'
 }
 [ "$(copies)" = 0 ] && echo "ok readers copy nothing" || echo "not ok readers copy nothing"
 echo 'fun all(shelf: Shelf) -> List<Book> { shelf.books.values() }' >>"$scratch/shelf.dol"
@@ -44,4 +46,10 @@ fun thin_out(mut counts: Map<UInt64, UInt64>, mut seen: Set<UInt64>) {
 }
 DOL
 name="a map is not copied for one of its entries"
+[ "$(copies)" = 1 ] && echo "ok $name" || echo "not ok $name"
+cat >>"$scratch/shelf.dol" <<'DOL'
+fun pages_at(shelf: Shelf, n: UInt64) -> UInt64 { shelf.books.values()[n].pages.len() }
+fun skip(mut shelf: Shelf, n: UInt64) { shelf.seen = pages_at(shelf, (n + 1) % (shelf.seen + 1)) }
+DOL
+name="an argument is not copied because a later one may trap"
 [ "$(copies)" = 1 ] && echo "ok $name" || echo "not ok $name"

@@ -58,7 +58,7 @@ refused "'--kill nexus' is no fault" sim --kill nexus
 refused 'such as n07@60+10' sim --pause n07@60
 refused "the name of no scenario" chaos nothing
 refused "more than one scenario" chaos failure
-refused 'not a valid number for this option' chaos --seeds 0
+refused 'seeds is a whole number from 1 to 1000000' chaos --seeds 0
 
 # Scenarios that a user has written.
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"

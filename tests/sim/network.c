@@ -547,6 +547,7 @@ static void *scarce(void *user, size_t size)
 static void release(void *user, void *block, size_t size)
 {
     (void)user, (void)size;
+    blocks += blocks < SIZE_MAX;
     free(block);
 }
 
@@ -685,6 +686,85 @@ static void test_invented_claim(void **state)
     mesh_core_free(core);
 }
 
+/* What a node has done last. */
+typedef struct Deeds {
+    char receiver; /* the first letter of its name */
+    unsigned entries, orders;
+} Deeds;
+
+static void note_receiver(void *user, dol_String to, dol_String frame)
+{
+    (void)frame;
+    ((Deeds *)user)->receiver = to.data[0];
+}
+
+static void note_entry(void *user, const mesh_wire_Wish *wish, dol_String entry)
+{
+    Deeds *deeds = user;
+    deeds->entries += entry.len > 0;
+    deeds->orders += entry.len ? wish->as.Write.orders.len : 0;
+}
+
+/* Makes the first of two nodes, "bo" and "cy", at the time 1000. */
+static mesh_Node *first_of_two(mesh_Core *core, Deeds *deeds)
+{
+    enr_types_NodeRecord records[2] = {
+        {.id = {dol_str("bo")}, .uptime = 1, .reputation = 1, .health_passing = true},
+        {.id = {dol_str("cy")}, .uptime = 1, .reputation = 1, .health_passing = true}};
+    const mesh_node_Genesis genesis = {
+        .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
+    mesh_Node *node = mesh_node_new(core, &genesis, 1000, deeds);
+    assert_non_null(node);
+    return node;
+}
+
+/* A probe is repeated for its own target, although the positions of the members have changed. */
+static void test_join_during_probe(void **state)
+{
+    (void)state;
+    Deeds deeds = {0};
+    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
+    mesh_Node *node = first_of_two(core, &deeds);
+    uint64_t now = mesh_state(node)->members.next_tick.value;
+    assert_true(mesh_time(node, now));
+    assert_int_equal(deeds.receiver, 'c');
+    mesh_wire_Fact ada = {.record = {.id = {dol_str("ada")}}, .incarnation = 1};
+    mesh_wire_Frame news = {ada.record.id, {dol_str("bo")}, {.tag = mesh_wire_Message_News}};
+    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&ada, 1, 0};
+    assert_true(mesh_frame(node, now, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+    assert_true(mesh_time(node, now + mesh_membership_PATIENCE - 1));
+    deeds.receiver = 0;
+    assert_true(mesh_time(node, now + mesh_membership_PATIENCE));
+    assert_int_equal(deeds.receiver, 'c');
+    mesh_node_free(node);
+    mesh_core_free(core);
+}
+
+/* An order after a pause is written at once. Those that follow it closely share an entry. */
+static void test_shared_entry(void **state)
+{
+    (void)state;
+    Deeds deeds = {0};
+    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = ignore, .propose = note_entry}, NULL);
+    mesh_Node *node = first_of_two(core, &deeds);
+    const enr_types_NodeId bo = {dol_str("bo")}, cy = {dol_str("cy")};
+    assert_true(mesh_leader(node, 1000, bo.value, 1, &bo.value, 1));
+    mesh_wire_Frame ask = {cy, bo, {.tag = mesh_wire_Message_Ask}};
+    for (uint64_t i = 0; i < 4; i++) {
+        ask.message.as.Ask.order = (mesh_wire_Order){
+            .by = cy, .number = i + 1,
+            .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
+            .command = {.tag = enr_accounts_LedgerCommand_Release}};
+        assert_true(mesh_frame(node, 1000 + 3 * i, mesh_pack(core, &mesh_wire_Frame_type, &ask)));
+        assert_int_equal(deeds.orders, 1);
+    }
+    assert_true(mesh_time(node, 1000 + mesh_nexus_GATHER));
+    assert_int_equal(deeds.entries, 2);
+    assert_int_equal(deeds.orders, 4);
+    mesh_node_free(node);
+    mesh_core_free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -697,6 +777,7 @@ int main(void)
         cmocka_unit_test(test_weather),     cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_refused_voucher),
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_invented_claim),
+        cmocka_unit_test(test_join_during_probe), cmocka_unit_test(test_shared_entry),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
