@@ -408,7 +408,7 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
     Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
     dol_Parts p;
     const dol_Field *f = first_parts(type, out, &p);
-    b.depth = f != p.made;
+    b.depth = f != p.made; /* the record itself counts as a level */
     const char *end = unpack(&b, b.start, f, p.count, memset(out, 0, type->size));
     if (end != b.end)
         fail(&b, end, "more bytes than the value has");

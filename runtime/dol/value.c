@@ -149,8 +149,9 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
-/* Whether an edit in place could change a list that is shared. Only trees are edited, and a block
-   can be a leaf of one only if it has several owners, or while others are lent (dol_tree_close). */
+/* Whether an edit in place could change a list that is shared. Only trees are edited. A list of one
+   block may contain a tree, or be a leaf of one: then the block has several owners, or the tree has
+   just shrunk to it, which counts as lending (dol_tree_close). */
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);

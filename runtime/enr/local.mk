@@ -17,8 +17,10 @@ enr_SOURCES = runtime/enr/chaos.c runtime/enr/criteria.c runtime/enr/enr.h \
 enr_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_XOPEN_SOURCE=700 -D_DEFAULT_SOURCE \
     -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
-enr_LDADD = $(enr_libs) $(enr_core) $(CONSENSUS_LIBS)
-enr_libs =
+# enr_core is the compiled node with libdol and the simulator.
+enr_LDADD = $(enr_node) $(enr_core) $(enr_libs)
+enr_node =
+enr_libs = $(CONSENSUS_LIBS)
 sim_libs = libsim.la $(CONSENSUS_LIBS)
 # The compiled scenarios of a user call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
@@ -55,7 +57,8 @@ enr_SOURCES += runtime/enr/ask.c runtime/enr/backup.c runtime/enr/daemon.c \
     runtime/enr/up.c runtime/enr/up.h runtime/gateway/seal.c runtime/gateway/seal.h
 enr_CPPFLAGS += -DENR_NODE -D_GNU_SOURCE -I$(top_srcdir)/compiler
 node_libs = libnode.la libsim.la libdolc-core.la $(CONSENSUS_LIBS) $(NODE_LIBS)
-enr_libs += libnode.la libdolc-core.la $(NODE_LIBS)
+enr_node += libnode.la
+enr_libs += libdolc-core.la $(NODE_LIBS)
 $(libnode_la_OBJECTS): enr.gen/mesh/node.h enr.gen/node/page.h
 
 if GATEWAY

@@ -27,9 +27,9 @@ $(tuning)/%.tuned.o: %.c $(tuning)/stamp
 $(enr_core): $(tuned_objects)
 	$(AM_V_CCLD)$(CC) $(tuning_flags) -flto=auto -r -flinker-output=nolto-rel -o $@ $^
 
-$(tuning)/enr: $(counting_objects) | $(enr_OBJECTS) $(filter-out -%,$(enr_libs) $(CONSENSUS_LIBS))
-	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(enr_OBJECTS) $(counting_objects) $(enr_libs) \
-	    $(CONSENSUS_LIBS) $(LIBS)
+$(tuning)/enr: $(counting_objects) | $(enr_OBJECTS) $(enr_node) $(filter-out -%,$(enr_libs))
+	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(enr_OBJECTS) $(enr_node) $(counting_objects) \
+	    $(enr_libs) $(LIBS)
 
 # The exit code 1 means that the network has a fault. The tests report that better than the build.
 $(tuning)/stamp: $(tuning)/enr

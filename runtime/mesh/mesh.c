@@ -365,7 +365,7 @@ bool mesh_objects(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String en
     return dol_call(node->core->ctx, NULL, judge_entry, &input) && input.number;
 }
 
-/* Stores the replies to the orders in *in->out. */
+/* Leaves the batch in in->value and the replies in *in->out, for follow_entry. */
 static void apply_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;

@@ -18,7 +18,7 @@ import time
 
 ROOTS = ["node", "picture", "audit", "scrutiny", "settings", "watch"]
 ROUTING = ["agent", "breaker", "choice", "estimate", "presence"]
-MESH = ["mesh", "voter"]
+MESH = ["entries", "mesh", "voter"]
 SIM = ["audit", "events", "faults", "market", "network", "trade", "world", "writer", "group"]
 ENR = ["chaos", "criteria", "faults", "main", "page", "report", "route", "sim", "trial", "user"]
 TESTS = ["network", "partition", "regions"]

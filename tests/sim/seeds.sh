@@ -7,7 +7,7 @@ set -u
 count=${SEEDS:-1000}
 engine=$builddir/runtime/consensus/libconsensus.a
 set -- "$srcdir/tests/sim/seeds.c" "$builddir/enr.gen/mesh/node.c" "$srcdir"/runtime/dol/*.c \
-    "$srcdir/runtime/mesh/mesh.c"
+    "$srcdir/runtime/mesh/entries.c" "$srcdir/runtime/mesh/mesh.c"
 for file in "$srcdir"/runtime/sim/*.c; do
     [ "${file##*/}" = group.c ] || set -- "$@" "$file"
 done

@@ -580,20 +580,20 @@ impl Member {
         Ok((self.raft().raft_log.last_index(), self.raft().term))
     }
 
-    /// Ends the sleep of a leader. The others get the command at once, so they need no heartbeat. If
-    /// they have the whole log, the next one can even wait for a whole period. And if they sleep,
-    /// they go on sleeping, unless commands keep coming for an election timeout.
+    /// Ends the sleep of a leader. The others get the command at once, so they need no heartbeat.
+    /// If they have the whole log, the next one can even wait for a whole period. If they also
+    /// sleep, they go on sleeping, unless commands keep coming for an election timeout.
     fn rise_for_command(&mut self) {
         let raft = self.raft();
         let (last, elapsed) = (raft.raft_log.last_index(), raft.heartbeat_elapsed());
-        let level = self.all_done() && raft.prs().iter().all(|(_, to)| to.matched == last);
+        let caught_up = self.all_done() && raft.prs().iter().all(|(_, to)| to.matched == last);
         let brief = self.asleep || self.now - self.woken < self.options.election;
-        if !(level && brief && self.resting && self.others_sleep()) {
+        if !(caught_up && brief && self.resting && self.others_sleep()) {
             self.rise();
         } else if std::mem::take(&mut self.asleep) {
             self.woken = self.now;
         }
-        if level {
+        if caught_up {
             (self.passed, self.delay) = (0, elapsed as u64);
         }
     }

@@ -55,8 +55,8 @@ impl Store {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
             self.entries.truncate((first.index - self.before.0 - 1) as usize);
             if self.entries.capacity() - self.entries.len() < entries.len() {
+                // Doubling the room, as `extend` would, wastes much memory.
                 self.entries.reserve_exact(entries.len() + self.entries.len() / 8);
-                // not twice
             }
             self.entries.extend(entries);
         }
@@ -68,7 +68,8 @@ impl Store {
         let first = snapshot.get_metadata().index.saturating_sub(keep);
         if first > self.before.0 {
             let term = self.term(first).expect("compaction is bounded by what is applied");
-            self.entries.shrink_to(self.entries.len() * 2); // so many may have come only once
+            // The log will be as long again. More room is left over from an exceptional time.
+            self.entries.shrink_to(self.entries.len() * 2);
             self.entries.drain(..(first - self.before.0) as usize);
             self.before = (first, term);
         }
