@@ -4,16 +4,16 @@
 tuning = enr.gen/tuning
 tuned_sources = $(filter %.c,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES)) enr.gen/mesh/node.c
 counting_objects = $(patsubst %.c,$(tuning)/%.counting.o,$(tuned_sources))
-tuned_objects = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources))
-enr_core = $(tuning)/core.o
+enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources))
+enr_LDFLAGS += -flto=auto -w
 
 # Most loops of the node are short and most copies are small, so the optimisations that a profile
 # turns on for them only make the code larger and slower.
-tuning_flags = $(AM_CFLAGS) $(CFLAGS) -w -fno-profile-values -fno-vpt -fno-unroll-loops \
-    -fno-peel-loops -fno-unswitch-loops -fno-tree-vectorize -fno-tracer -fno-plt
+tuning_flags = -fno-profile-values -fno-vpt -fno-unroll-loops -fno-peel-loops -fno-unswitch-loops \
+    -fno-tree-vectorize -fno-tracer
 # With the same -dumpbase, the second compilation finds the counters of the first.
-TUNE = $(MKDIR_P) $(@D) && $(CC) $(DEFS) $(libsim_la_CPPFLAGS) $(CPPFLAGS) $(tuning_flags) \
-    -dumpbase $(tuning)/$* -c -o $@ $<
+TUNE = $(MKDIR_P) $(@D) && $(CC) $(DEFS) $(libsim_la_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) \
+    $(tuning_flags) -fno-plt -w -dumpbase $(tuning)/$* -c -o $@ $<
 
 $(tuning)/%.counting.o: %.c enr.gen/mesh/node.h $(dol_HEADERS) \
         $(filter %.h,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES))
@@ -22,10 +22,6 @@ $(tuning)/%.counting.o: %.c enr.gen/mesh/node.h $(dol_HEADERS) \
 # Without -fprofile-partial-training, gcc would optimise for size what the simulation does not run.
 $(tuning)/%.tuned.o: %.c $(tuning)/stamp
 	$(AM_V_CC)$(TUNE) -fprofile-use -fprofile-partial-training -flto
-
-# Optimises across files here, so that linking enr stays quick.
-$(enr_core): $(tuned_objects)
-	$(AM_V_CCLD)$(CC) $(tuning_flags) -flto=auto -r -flinker-output=nolto-rel -o $@ $^
 
 $(tuning)/enr: $(counting_objects) | $(enr_OBJECTS) $(enr_node) $(filter-out -%,$(enr_libs))
 	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(enr_OBJECTS) $(enr_node) $(counting_objects) \
