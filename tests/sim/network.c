@@ -718,6 +718,13 @@ static mesh_Node *first_of_two(mesh_Core *core, Deeds *deeds)
     return node;
 }
 
+static void tell_fact(mesh_Core *core, mesh_Node *node, uint64_t now, mesh_wire_Fact fact)
+{
+    mesh_wire_Frame news = {fact.record.id, {dol_str("bo")}, {.tag = mesh_wire_Message_News}};
+    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&fact, 1, 0};
+    assert_true(mesh_frame(node, now, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+}
+
 /* A probe is repeated for its own target, although the positions of the members have changed. */
 static void test_join_during_probe(void **state)
 {
@@ -728,13 +735,47 @@ static void test_join_during_probe(void **state)
     uint64_t now = mesh_state(node)->members.next_tick.value;
     assert_true(mesh_time(node, now));
     assert_int_equal(deeds.receiver, 'c');
-    mesh_wire_Fact ada = {.record = {.id = {dol_str("ada")}}, .incarnation = 1};
-    mesh_wire_Frame news = {ada.record.id, {dol_str("bo")}, {.tag = mesh_wire_Message_News}};
-    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&ada, 1, 0};
-    assert_true(mesh_frame(node, now, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+    tell_fact(core, node, now,
+              (mesh_wire_Fact){.record = {.id = {dol_str("ada")}}, .incarnation = 1});
     assert_true(mesh_time(node, now + mesh_membership_PATIENCE - 1));
     deeds.receiver = 0;
     assert_true(mesh_time(node, now + mesh_membership_PATIENCE));
+    assert_int_equal(deeds.receiver, 'c');
+    mesh_node_free(node);
+    mesh_core_free(core);
+}
+
+/* After a long cut, the group may have elected a leader with voters that still seem lost. */
+static void test_lost_voter_is_probed(void **state)
+{
+    (void)state;
+    Deeds deeds = {0};
+    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
+    mesh_Node *node = first_of_two(core, &deeds);
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(mesh_leader(node, 1000, dol_str(""), 1, voters + 1, 1));
+    tell_fact(core, node, 1000,
+              (mesh_wire_Fact){.record = {.id = {voters[1]}}, .incarnation = 1,
+                               .standing = mesh_wire_Standing_Lost});
+    assert_int_equal(deeds.receiver, 0);
+    assert_true(mesh_leader(node, 1000, voters[0], 2, voters, 2));
+    assert_int_equal(deeds.receiver, 'c');
+    mesh_node_free(node);
+    mesh_core_free(core);
+}
+
+/* A voter does not wait until a regular probe finds out whether its nexus is behind a cut, too. */
+static void test_nexus_is_probed(void **state)
+{
+    (void)state;
+    Deeds deeds = {0};
+    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
+    mesh_Node *node = first_of_two(core, &deeds);
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(mesh_leader(node, 1000, voters[1], 1, voters, 2));
+    tell_fact(core, node, 1000,
+              (mesh_wire_Fact){.record = {.id = {dol_str("ada")}}, .incarnation = 1,
+                               .standing = mesh_wire_Standing_Suspect});
     assert_int_equal(deeds.receiver, 'c');
     mesh_node_free(node);
     mesh_core_free(core);
@@ -778,6 +819,7 @@ int main(void)
         cmocka_unit_test(test_refused_voucher),
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_invented_claim),
         cmocka_unit_test(test_join_during_probe), cmocka_unit_test(test_shared_entry),
+        cmocka_unit_test(test_lost_voter_is_probed), cmocka_unit_test(test_nexus_is_probed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
