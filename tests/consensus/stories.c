@@ -123,13 +123,19 @@ static void silence(World *w)
     world_end(w);
 }
 
-static void sleep_and_wake(World *w)
+/* Begins a group of three, waits until it sleeps, and returns its leader. */
+static unsigned begin_asleep(World *w)
 {
     world_begin(w, 4);
     w->options.idle_factor = 100;
     found(w, 3);
     world_run(w, w->now + 10000);
-    unsigned leader = world_leader(w), other = leader % 3 + 1;
+    return world_leader(w);
+}
+
+static void sleep_and_wake(World *w)
+{
+    unsigned leader = begin_asleep(w), other = leader % 3 + 1;
     check(status_of(w, leader).idle && status_of(w, other).idle, "an idle group goes to sleep");
     uint64_t messages = w->messages;
     world_run(w, w->now + 3600 * 1000);
@@ -154,11 +160,7 @@ static void sleep_and_wake(World *w)
    commands keep coming, the followers wake, so that they notice soon when the leader dies. */
 static void commands_in_sleep(World *w)
 {
-    world_begin(w, 4);
-    w->options.idle_factor = 100;
-    found(w, 3);
-    world_run(w, w->now + 10000);
-    unsigned leader = world_leader(w), other = leader % 3 + 1;
+    unsigned leader = begin_asleep(w), other = leader % 3 + 1;
     uint64_t messages = w->messages;
     bool slept = true;
     for (int i = 0; i < 3; i++) {
