@@ -61,6 +61,18 @@ static bool fits(sim_World *world, const sim_Node *node, const char *who)
     return isdigit((unsigned char)*who) || !strcmp(who, node->name);
 }
 
+bool enr_can_hit(sim_World *world, const enr_Fault *fault)
+{
+    const char *who = fault->who;
+    if (isdigit((unsigned char)*who)) {
+        char *end;
+        unsigned long long number = strtoull(who, &end, 10);
+        return number && (*end ? !strcmp(end, "%") && number <= 100 : number <= sim_count(world));
+    }
+    return !strcmp(who, "nexus") || !strcmp(who, "leaf") ||
+           (!strcmp(who, "pillar") && sim_plan(world)->pillars) || sim_find(world, dol_str(who));
+}
+
 uint32_t enr_hit(sim_World *world, const enr_Fault *fault, sim_Random *random, uint32_t *nodes)
 {
     uint32_t found = 0, wanted = 1;

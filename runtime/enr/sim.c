@@ -178,6 +178,17 @@ static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why
 
 /* ---- faults ---- */
 
+static int check_faults(sim_World *world, const Options *o)
+{
+    for (const enr_Fault *fault = o->faults; fault < o->faults + o->fault_count; fault++)
+        if (!enr_can_hit(world, fault))
+            return enr_error("--%s: '%s' means no nodes of this network; give a name from %s to "
+                             "%s, nexus, leaf, a number up to %u or a percentage",
+                             kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
+                             sim_node(world, sim_count(world) - 1)->name, sim_count(world));
+    return ENR_FINE;
+}
+
 static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *nodes)
 {
     const char *state = kinds[fault->kind].state;
@@ -398,7 +409,9 @@ int enr_sim(int argc, char **argv)
     sim_World *world = sim_new(&plan, &listener, &why);
     uint32_t *nodes = calloc(o->nodes, sizeof *nodes);
     show.deaths = calloc(o->nodes * o->fault_count + 1, sizeof *show.deaths);
-    if (world && nodes && show.deaths) {
+    if (!world || !nodes || !show.deaths) {
+        code = enr_error("the network could not begin: %s", why ? why : "out of memory");
+    } else if ((code = check_faults(world, o)) == ENR_FINE) {
         show.world = world;
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
@@ -407,8 +420,6 @@ int enr_sim(int argc, char **argv)
         if (o->cost)
             tell_cost(&show, &before);
         code = report(&show) ? ENR_FINE : ENR_BROKEN;
-    } else {
-        code = enr_error("the network could not begin: %s", why ? why : "out of memory");
     }
     free(why);
     free(nodes);
