@@ -53,3 +53,10 @@ fun skip(mut shelf: Shelf, n: UInt64) { shelf.seen = pages_at(shelf, (n + 1) % (
 DOL
 name="an argument is not copied because a later one may trap"
 [ "$(copies)" = 1 ] && echo "ok $name" || echo "not ok $name"
+cat >>"$scratch/shelf.dol" <<'DOL'
+fun count(mut seen: UInt64, open: Option<Book>) { seen += open.map(|b| b.pages.len()).unwrap_or(0) }
+fun browse(mut shelf: Shelf) { count(shelf.seen, shelf.open) }
+DOL
+name="an argument is not copied because another field of its variable is mut"
+[ "$(copies)" = 1 ] && grep -q 'shelf_count(ctx, &shelf->seen, &shelf->open)' "$scratch/c/shelf.c" &&
+    echo "ok $name" || echo "not ok $name"

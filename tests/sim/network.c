@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "mesh/entries.h"
 #include "settings.h"
 #include "sim/sim.h"
 
@@ -686,125 +687,184 @@ static void test_invented_claim(void **state)
     mesh_core_free(core);
 }
 
-/* What a node has done last. */
-typedef struct Deeds {
-    char receiver; /* the first letter of its name */
+/* The first of two nodes, "bo" and "cy", and what it has done. */
+typedef struct Single {
+    mesh_Core *core;
+    mesh_Node *node;
+    char receiver; /* the first letter of the node to which it has sent its latest frame */
     unsigned entries, orders;
-} Deeds;
+} Single;
 
 static void note_receiver(void *user, dol_String to, dol_String frame)
 {
     (void)frame;
-    ((Deeds *)user)->receiver = to.data[0];
+    ((Single *)user)->receiver = to.data[0];
 }
 
 static void note_entry(void *user, const mesh_wire_Wish *wish, dol_String entry)
 {
-    Deeds *deeds = user;
-    deeds->entries += entry.len > 0;
-    deeds->orders += entry.len ? wish->as.Write.orders.len : 0;
+    Single *bo = user;
+    bo->entries += entry.len > 0;
+    bo->orders += entry.len ? wish->as.Write.orders.len : 0;
 }
 
-/* Makes the first of two nodes, "bo" and "cy", at the time 1000. */
-static mesh_Node *first_of_two(mesh_Core *core, Deeds *deeds)
+/* Starts the node at the time 1000. */
+static int begin_single(void **state)
 {
     enr_types_NodeRecord records[2] = {
         {.id = {dol_str("bo")}, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = {dol_str("cy")}, .uptime = 1, .reputation = 1, .health_passing = true}};
     const mesh_node_Genesis genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
-    mesh_Node *node = mesh_node_new(core, &genesis, 1000, deeds);
-    assert_non_null(node);
-    return node;
+    Single *bo = *state = test_calloc(1, sizeof *bo);
+    bo->core = mesh_core_new(&(mesh_Effects){.send = note_receiver, .propose = note_entry}, NULL);
+    bo->node = bo->core ? mesh_node_new(bo->core, &genesis, 1000, bo) : NULL;
+    return !bo->node;
 }
 
-static void tell_fact(mesh_Core *core, mesh_Node *node, uint64_t now, mesh_wire_Fact fact)
+static int end_single(void **state)
 {
-    mesh_wire_Frame news = {fact.record.id, {dol_str("bo")}, {.tag = mesh_wire_Message_News}};
-    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&fact, 1, 0};
-    assert_true(mesh_frame(node, now, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+    Single *bo = *state;
+    mesh_node_free(bo->node);
+    mesh_core_free(bo->core);
+    test_free(bo);
+    return 0;
+}
+
+static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message message)
+{
+    mesh_wire_Frame frame = {{dol_str(from)}, {dol_str("bo")}, message};
+    assert_true(mesh_frame(bo->node, now, mesh_pack(bo->core, &mesh_wire_Frame_type, &frame)));
+}
+
+static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_Standing standing)
+{
+    mesh_wire_Fact fact = {.record = {.id = {dol_str(name)}}, .standing = standing,
+                           .incarnation = 1};
+    tell(bo, now, name,
+         (mesh_wire_Message){.tag = mesh_wire_Message_News, .as.News.facts = {&fact, 1, 0}});
 }
 
 /* A probe is repeated for its own target, although the positions of the members have changed. */
 static void test_join_during_probe(void **state)
 {
-    (void)state;
-    Deeds deeds = {0};
-    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
-    mesh_Node *node = first_of_two(core, &deeds);
-    uint64_t now = mesh_state(node)->members.next_tick.value;
-    assert_true(mesh_time(node, now));
-    assert_int_equal(deeds.receiver, 'c');
-    tell_fact(core, node, now,
-              (mesh_wire_Fact){.record = {.id = {dol_str("ada")}}, .incarnation = 1});
-    assert_true(mesh_time(node, now + mesh_membership_PATIENCE - 1));
-    deeds.receiver = 0;
-    assert_true(mesh_time(node, now + mesh_membership_PATIENCE));
-    assert_int_equal(deeds.receiver, 'c');
-    mesh_node_free(node);
-    mesh_core_free(core);
+    Single *bo = *state;
+    uint64_t now = mesh_state(bo->node)->members.next_tick.value;
+    assert_true(mesh_time(bo->node, now));
+    assert_int_equal(bo->receiver, 'c');
+    tell_fact(bo, now, "ada", mesh_wire_Standing_Alive);
+    assert_true(mesh_time(bo->node, now + mesh_membership_PATIENCE - 1));
+    bo->receiver = 0;
+    assert_true(mesh_time(bo->node, now + mesh_membership_PATIENCE));
+    assert_int_equal(bo->receiver, 'c');
 }
 
 /* After a long cut, the group may have elected a leader with voters that still seem lost. */
 static void test_lost_voter_is_probed(void **state)
 {
-    (void)state;
-    Deeds deeds = {0};
-    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
-    mesh_Node *node = first_of_two(core, &deeds);
+    Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(mesh_leader(node, 1000, dol_str(""), 1, voters + 1, 1));
-    tell_fact(core, node, 1000,
-              (mesh_wire_Fact){.record = {.id = {voters[1]}}, .incarnation = 1,
-                               .standing = mesh_wire_Standing_Lost});
-    assert_int_equal(deeds.receiver, 0);
-    assert_true(mesh_leader(node, 1000, voters[0], 2, voters, 2));
-    assert_int_equal(deeds.receiver, 'c');
-    mesh_node_free(node);
-    mesh_core_free(core);
+    assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
+    tell_fact(bo, 1000, "cy", mesh_wire_Standing_Lost);
+    assert_int_equal(bo->receiver, 0);
+    assert_true(mesh_leader(bo->node, 1000, voters[0], 2, voters, 2));
+    assert_int_equal(bo->receiver, 'c');
 }
 
 /* A voter does not wait until a regular probe finds out whether its nexus is behind a cut, too. */
 static void test_nexus_is_probed(void **state)
 {
-    (void)state;
-    Deeds deeds = {0};
-    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = note_receiver}, NULL);
-    mesh_Node *node = first_of_two(core, &deeds);
+    Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(mesh_leader(node, 1000, voters[1], 1, voters, 2));
-    tell_fact(core, node, 1000,
-              (mesh_wire_Fact){.record = {.id = {dol_str("ada")}}, .incarnation = 1,
-                               .standing = mesh_wire_Standing_Suspect});
-    assert_int_equal(deeds.receiver, 'c');
-    mesh_node_free(node);
-    mesh_core_free(core);
+    assert_true(mesh_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    tell_fact(bo, 1000, "ada", mesh_wire_Standing_Suspect);
+    assert_int_equal(bo->receiver, 'c');
+}
+
+/* A voter names its nexus to a node that asks who votes. */
+static void test_enquiry_is_answered(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(mesh_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    tell(bo, 1000, "ada", (mesh_wire_Message){.tag = mesh_wire_Message_AskVoters});
+    assert_int_equal(bo->receiver, 'a');
+}
+
+/* A voter that hears nothing from its group also asks a nexus that was elected without it. */
+static void test_new_nexus_is_asked(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
+    tell(bo, 1000, "cy",
+         (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
+                             .as.NotNexus = {{.some = true, .value = {dol_str("di")}}, 2}});
+    assert_true(mesh_time(bo->node, 1000));
+    assert_int_equal(bo->receiver, 'd');
 }
 
 /* An order after a pause is written at once. Those that follow it closely share an entry. */
 static void test_shared_entry(void **state)
 {
-    (void)state;
-    Deeds deeds = {0};
-    mesh_Core *core = mesh_core_new(&(mesh_Effects){.send = ignore, .propose = note_entry}, NULL);
-    mesh_Node *node = first_of_two(core, &deeds);
-    const enr_types_NodeId bo = {dol_str("bo")}, cy = {dol_str("cy")};
-    assert_true(mesh_leader(node, 1000, bo.value, 1, &bo.value, 1));
-    mesh_wire_Frame ask = {cy, bo, {.tag = mesh_wire_Message_Ask}};
+    Single *bo = *state;
+    const enr_types_NodeId me = {dol_str("bo")}, cy = {dol_str("cy")};
+    assert_true(mesh_leader(bo->node, 1000, me.value, 1, &me.value, 1));
+    mesh_wire_Message ask = {.tag = mesh_wire_Message_Ask};
     for (uint64_t i = 0; i < 4; i++) {
-        ask.message.as.Ask.order = (mesh_wire_Order){
+        ask.as.Ask.order = (mesh_wire_Order){
             .by = cy, .number = i + 1,
             .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
             .command = {.tag = enr_accounts_LedgerCommand_Release}};
-        assert_true(mesh_frame(node, 1000 + 3 * i, mesh_pack(core, &mesh_wire_Frame_type, &ask)));
-        assert_int_equal(deeds.orders, 1);
+        tell(bo, 1000 + 3 * i, "cy", ask);
+        assert_int_equal(bo->orders, 1);
     }
-    assert_true(mesh_time(node, 1000 + mesh_nexus_GATHER));
-    assert_int_equal(deeds.entries, 2);
-    assert_int_equal(deeds.orders, 4);
-    mesh_node_free(node);
-    mesh_core_free(core);
+    assert_true(mesh_time(bo->node, 1000 + mesh_nexus_GATHER));
+    assert_int_equal(bo->entries, 2);
+    assert_int_equal(bo->orders, 4);
 }
+
+/* ---- the cache of entries ---- */
+
+typedef struct Reading {
+    mesh_Entries *entries;
+    dol_String bytes;
+    const mesh_wire_Batch *batch;
+} Reading;
+
+static void read_entry(dol_Context *ctx, void *data)
+{
+    Reading *r = data;
+    r->batch = mesh_entries_read(r->entries, ctx, r->bytes);
+}
+
+/* The cache gives each entry its own orders: when the caller uses its buffer again, after the cache
+   was emptied, and after an entry that was not valid. */
+static void test_entry_cache(void **state)
+{
+    Single *bo = *state;
+    dol_Context *ctx = dol_context_new(NULL);
+    Reading r = {.entries = mesh_entries_new(NULL)};
+    for (uint64_t i = 0; i < 100; i++) {
+        mesh_wire_Order order = {.by = {dol_str("cy")}, .number = i % 40,
+                                 .authority = {.tag = enr_accounts_Authority_Writer},
+                                 .command = {.tag = enr_accounts_LedgerCommand_Release}};
+        mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};
+        r.bytes = mesh_pack(bo->core, &mesh_wire_Batch_type, &batch);
+        assert_true(dol_call(ctx, NULL, read_entry, &r));
+        const mesh_wire_Batch *first = r.batch;
+        assert_true(dol_equal(&mesh_wire_Batch_type, first, &batch));
+        assert_true(dol_call(ctx, NULL, read_entry, &r));
+        assert_ptr_equal(r.batch, first); /* it was not unpacked again */
+        r.bytes.len--;
+        assert_false(dol_call(ctx, NULL, read_entry, &r));
+        assert_int_equal(dol_error(ctx)->kind, DOL_TRAP_INPUT);
+    }
+    mesh_entries_free(r.entries);
+    dol_context_free(ctx);
+}
+
+#define SINGLE_TEST(test) cmocka_unit_test_setup_teardown(test, begin_single, end_single)
 
 int main(void)
 {
@@ -818,8 +878,10 @@ int main(void)
         cmocka_unit_test(test_weather),     cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_refused_voucher),
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_invented_claim),
-        cmocka_unit_test(test_join_during_probe), cmocka_unit_test(test_shared_entry),
-        cmocka_unit_test(test_lost_voter_is_probed), cmocka_unit_test(test_nexus_is_probed),
+        SINGLE_TEST(test_join_during_probe), SINGLE_TEST(test_shared_entry),
+        SINGLE_TEST(test_lost_voter_is_probed), SINGLE_TEST(test_nexus_is_probed),
+        SINGLE_TEST(test_enquiry_is_answered), SINGLE_TEST(test_new_nexus_is_asked),
+        SINGLE_TEST(test_entry_cache),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
