@@ -53,7 +53,7 @@ typedef struct enr_Fault {
    in *help. */
 bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, const char **help);
 
-/* Whether `who` of a fault can ever mean nodes of this network. */
+/* Whether `who` of a fault can mean nodes of this network, which has not run yet. */
 bool enr_can_hit(sim_World *world, const enr_Fault *fault);
 
 /* Chooses the nodes that a fault affects, stores their indexes and returns their number. */

@@ -61,29 +61,33 @@ static bool fits(sim_World *world, const sim_Node *node, const char *who)
     return isdigit((unsigned char)*who) || !strcmp(who, node->name);
 }
 
+/* Returns how many nodes `who` asks for, or 0 if it is a number with a wrong ending. */
+static uint64_t count_wanted(const sim_World *world, const char *who)
+{
+    char *end;
+    if (!isdigit((unsigned char)*who))
+        return 1;
+    uint64_t number = strtoull(who, &end, 10);
+    if (!strcmp(end, "%"))
+        return number <= 100 ? sim_count(world) * number / 100 : 0;
+    return *end ? 0 : number;
+}
+
 bool enr_can_hit(sim_World *world, const enr_Fault *fault)
 {
-    const char *who = fault->who;
-    if (isdigit((unsigned char)*who)) {
-        char *end;
-        unsigned long long number = strtoull(who, &end, 10);
-        return number && (*end ? !strcmp(end, "%") && number <= 100 : number <= sim_count(world));
-    }
-    return !strcmp(who, "nexus") || !strcmp(who, "leaf") ||
-           (!strcmp(who, "pillar") && sim_plan(world)->pillars) || sim_find(world, dol_str(who));
+    uint64_t wanted = count_wanted(world, fault->who), found = 0;
+    for (uint32_t i = 0; i < sim_count(world); i++)
+        found += fits(world, sim_node(world, i), fault->who);
+    /* Nobody has been elected before the network runs. */
+    return (wanted && wanted <= found) || !strcmp(fault->who, "nexus");
 }
 
 uint32_t enr_hit(sim_World *world, const enr_Fault *fault, sim_Random *random, uint32_t *nodes)
 {
-    uint32_t found = 0, wanted = 1;
+    uint32_t found = 0, wanted = (uint32_t)count_wanted(world, fault->who);
     for (uint32_t i = 0; i < sim_count(world); i++)
         if (sim_lives(sim_node(world, i)) && fits(world, sim_node(world, i), fault->who))
             nodes[found++] = i;
-    if (isdigit((unsigned char)*fault->who)) {
-        wanted = (uint32_t)strtoul(fault->who, NULL, 10);
-        if (strchr(fault->who, '%'))
-            wanted = (uint32_t)((uint64_t)sim_count(world) * wanted / 100);
-    }
     if (wanted > found)
         wanted = found;
     for (uint32_t i = 0; i < wanted; i++) {

@@ -59,6 +59,7 @@ refused 'such as n07@60+10' sim --pause n07@60
 refused "'n99' means no nodes of this network; give a name from n00 to n23" sim --kill n99@5
 refused "'3x' means no nodes" sim --pause 3x@5+1
 refused "'101%' means no nodes" sim --part 101%@5+1
+refused "'1%' means no nodes" sim --kill 1%@5
 refused "'25' means no nodes" sim --kill 25@5
 refused "the name of no scenario" chaos nothing
 refused "more than one scenario" chaos failure

@@ -804,6 +804,18 @@ static void test_new_nexus_is_asked(void **state)
     assert_int_equal(bo->receiver, 'd');
 }
 
+/* The other voters may not know yet that a nexus has stepped down. */
+static void test_no_office_by_hearsay(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
+    tell(bo, 1000, "cy",
+         (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
+                             .as.NotNexus = {{.some = true, .value = {voters[0]}}, 1}});
+    assert_false(mesh_state(bo->node)->office.nexus.some);
+}
+
 /* An order after a pause is written at once. Those that follow it closely share an entry. */
 static void test_shared_entry(void **state)
 {
@@ -881,7 +893,7 @@ int main(void)
         SINGLE_TEST(test_join_during_probe), SINGLE_TEST(test_shared_entry),
         SINGLE_TEST(test_lost_voter_is_probed), SINGLE_TEST(test_nexus_is_probed),
         SINGLE_TEST(test_enquiry_is_answered), SINGLE_TEST(test_new_nexus_is_asked),
-        SINGLE_TEST(test_entry_cache),
+        SINGLE_TEST(test_no_office_by_hearsay), SINGLE_TEST(test_entry_cache),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
