@@ -183,9 +183,10 @@ static int check_faults(sim_World *world, const Options *o)
     for (const enr_Fault *fault = o->faults; fault < o->faults + o->fault_count; fault++)
         if (!enr_can_hit(world, fault))
             return enr_error("--%s: '%s' means no nodes of this network; give a name from %s to "
-                             "%s, a role, a number up to %u or a percentage",
+                             "%s, nexus, leaf, %sa number from 1 to %u or a percentage",
                              kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
-                             sim_node(world, sim_count(world) - 1)->name, sim_count(world));
+                             sim_node(world, sim_count(world) - 1)->name,
+                             sim_plan(world)->pillars ? "pillar, " : "", sim_count(world));
     return ENR_FINE;
 }
 

@@ -741,8 +741,7 @@ static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_Stan
 {
     mesh_wire_Fact fact = {.record = {.id = {dol_str(name)}}, .standing = standing,
                            .incarnation = 1};
-    tell(bo, now, name,
-         (mesh_wire_Message){.tag = mesh_wire_Message_News, .as.News.facts = {&fact, 1, 0}});
+    tell(bo, now, name, (mesh_wire_Message){mesh_wire_Message_News, .as.News = {{&fact, 1, 0}}});
 }
 
 /* A probe is repeated for its own target, although the positions of the members have changed. */
@@ -791,15 +790,21 @@ static void test_enquiry_is_answered(void **state)
     assert_int_equal(bo->receiver, 'a');
 }
 
-/* A voter that hears nothing from its group also asks a nexus that was elected without it. */
-static void test_new_nexus_is_asked(void **state)
+/* The group has no leader in term 1, and then the other voter says that `nexus` leads. */
+static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
 {
-    Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
     tell(bo, 1000, "cy",
          (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
-                             .as.NotNexus = {{.some = true, .value = {dol_str("di")}}, 2}});
+                             .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
+}
+
+/* A voter that hears nothing from its group also asks a nexus that was elected without it. */
+static void test_new_nexus_is_asked(void **state)
+{
+    Single *bo = *state;
+    hear_of_nexus(bo, "di", 2);
     assert_true(mesh_time(bo->node, 1000));
     assert_int_equal(bo->receiver, 'd');
 }
@@ -808,11 +813,7 @@ static void test_new_nexus_is_asked(void **state)
 static void test_no_office_by_hearsay(void **state)
 {
     Single *bo = *state;
-    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
-    tell(bo, 1000, "cy",
-         (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
-                             .as.NotNexus = {{.some = true, .value = {voters[0]}}, 1}});
+    hear_of_nexus(bo, "bo", 1);
     assert_false(mesh_state(bo->node)->office.nexus.some);
 }
 
