@@ -93,6 +93,7 @@ DOLC_CHECK_LLVM
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
 DOLC_CHECK_CONSENSUS([1.78])
+DOLC_CHECK_CONSENSUS_TUNING
 DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
 

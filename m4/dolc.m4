@@ -51,6 +51,29 @@ AS_IF([test "$enable_tuning" = no], [],
 AM_CONDITIONAL([TUNING], [test "$have_tuning" = yes])
 ])
 
+# DOLC_CHECK_CONSENSUS_TUNING: whether the same is done for the consensus engine. The format of its
+# profile changes with the LLVM in rustc, so llvm-profdata is tried on a real one. Adds to
+# why_no_tuning.
+AC_DEFUN([DOLC_CHECK_CONSENSUS_TUNING], [
+AC_ARG_VAR([LLVM_PROFDATA], [the llvm-profdata that belongs to rustc])
+dolc_tunes_consensus=no
+AS_IF([test "$have_tuning$have_consensus" = yesyes],
+      [dolc_llvm=`rustc -vV | $SED -n 's/^LLVM version: \([[0-9]]*\).*/\1/p'`
+       AC_CHECK_PROGS([LLVM_PROFDATA], [llvm-profdata-$dolc_llvm llvm-profdata], [false])
+       AC_MSG_CHECKING([whether rustc can optimise with a profile])
+       echo 'fn main() {}' >conftest.rs
+       AS_IF([{ rustc -Cprofile-generate -o conftest conftest.rs &&
+                LLVM_PROFILE_FILE=conftest.profraw ./conftest &&
+                $LLVM_PROFDATA merge -o conftest.profdata conftest.profraw &&
+                rustc -Cprofile-use=conftest.profdata -o conftest conftest.rs
+              } >&AS_MESSAGE_LOG_FD 2>&1],
+             [dolc_tunes_consensus=yes],
+             [why_no_tuning=" (except for the consensus engine: install llvm-$dolc_llvm)"])
+       rm -f conftest conftest.rs conftest.profraw conftest.profdata
+       AC_MSG_RESULT([$dolc_tunes_consensus])])
+AM_CONDITIONAL([TUNING_CONSENSUS], [test "$dolc_tunes_consensus" = yes])
+])
+
 # Versioned symbols need a linker that knows version scripts.
 AC_DEFUN([DOLC_CHECK_VERSION_SCRIPT], [
 AC_MSG_CHECKING([whether the linker takes version scripts])

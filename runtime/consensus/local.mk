@@ -8,17 +8,21 @@ consensus_sources = \
 EXTRA_DIST += runtime/consensus/consensus.h runtime/consensus/rustfmt.toml $(consensus_sources)
 
 if CONSENSUS
-CONSENSUS_LIBS = runtime/consensus/libconsensus.a -lpthread -ldl -lm
+consensus_needs = -lpthread -ldl -lm
+consensus_library = runtime/consensus/libconsensus.a
+CONSENSUS_LIBS = $(consensus_library) $(consensus_needs)
 endif
 
 # cargo uses all cores by itself. configure has downloaded the crates. If CARGO_TARGET_DIR is set,
-# several builds can share the results of cargo in that directory.
+# several builds can share the results of cargo in that directory. The argument is further options
+# for rustc; the crates that the engine uses are compiled without them.
+build_consensus = $(MKDIR_P) $(@D) && \
+    target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/consensus/cargo} && \
+    MAKEFLAGS= $(CARGO) rustc --quiet --release --locked --offline --target-dir "$$target" \
+        --manifest-path $(srcdir)/runtime/consensus/Cargo.toml -- $1 && \
+    cp "$$target/release/libconsensus.a" $@
 runtime/consensus/libconsensus.a: $(consensus_sources)
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/consensus/cargo} && \
-	MAKEFLAGS= $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
-	    --manifest-path $(srcdir)/runtime/consensus/Cargo.toml && \
-	cp "$$target/release/libconsensus.a" $@
+	$(AM_V_GEN)$(call build_consensus)
 CLEANFILES += runtime/consensus/libconsensus.a
 
 clean-local: clean-consensus

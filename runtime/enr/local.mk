@@ -17,10 +17,10 @@ enr_SOURCES = runtime/enr/chaos.c runtime/enr/criteria.c runtime/enr/enr.h \
 enr_CPPFLAGS = $(libsim_la_CPPFLAGS) -D_XOPEN_SOURCE=700 -D_DEFAULT_SOURCE \
     -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
-# enr_core is the compiled node with libdol and the simulator.
+# enr_core is the compiled node with libdol, the simulator and the consensus engine.
 enr_LDADD = $(enr_node) $(enr_core) $(enr_libs)
 enr_node =
-enr_libs = $(CONSENSUS_LIBS)
+enr_libs = $(consensus_needs)
 sim_libs = libsim.la $(CONSENSUS_LIBS)
 # The compiled scenarios of a user call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
@@ -95,7 +95,7 @@ endif
 if TUNING
 include runtime/enr/tuning.mk
 else
-enr_core = libsim.la
+enr_core = libsim.la $(consensus_library)
 endif
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 

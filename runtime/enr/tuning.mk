@@ -1,12 +1,17 @@
-# Profile-guided optimisation of the node, libdol and the simulator in enr. They are compiled with
-# counters, a simulation runs, and they are compiled again. The results of enr stay the same. Tests
-# that are programs of their own use the ordinary libraries, whose compilation shows the warnings.
+# Profile-guided optimisation of the node, libdol, the simulator and the consensus engine in enr.
+# They are compiled with counters, a simulation runs, and they are compiled again. The results of
+# enr stay the same. Tests that are programs of their own use the ordinary libraries, whose
+# compilation shows the warnings.
 tuning = enr.gen/tuning
 tuned_sources = $(filter %.c,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES)) enr.gen/mesh/node.c
 counting_objects = $(patsubst %.c,$(tuning)/%.counting.o,$(tuned_sources))
-enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources))
-enr_LDFLAGS += -flto=auto -w
+enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources)) $(tuned_consensus)
+enr_LDFLAGS += -flto=auto -w $(inlining)
 
+# Most of the node's time goes to small functions of libdol that many places call.
+inlining = --param inline-unit-growth=200 --param max-inline-insns-auto=80 \
+    --param max-inline-insns-single=300 --param large-function-growth=400 \
+    --param large-stack-frame-growth=4000
 # Most loops of the node are short and most copies are small, so the optimisations that a profile
 # turns on for them only make the code larger and slower.
 tuning_flags = -fno-profile-values -fno-vpt -fno-unroll-loops -fno-peel-loops -fno-unswitch-loops \
@@ -21,16 +26,36 @@ $(tuning)/%.counting.o: %.c enr.gen/mesh/node.h $(dol_HEADERS) \
 
 # Without -fprofile-partial-training, gcc would optimise for size what the simulation does not run.
 $(tuning)/%.tuned.o: %.c $(tuning)/stamp
-	$(AM_V_CC)$(TUNE) -fprofile-use -fprofile-partial-training -flto
+	$(AM_V_CC)$(TUNE) -fprofile-use -fprofile-partial-training -flto $(inlining)
 
-$(tuning)/enr: $(counting_objects) | $(enr_OBJECTS) $(enr_node) $(filter-out -%,$(enr_libs))
-	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(enr_OBJECTS) $(enr_node) $(counting_objects) \
-	    $(enr_libs) $(LIBS)
+if TUNING_CONSENSUS
+counting_consensus = $(tuning)/consensus.counting.a
+tuned_consensus = $(tuning)/consensus.tuned.a
+# Nothing refers to the code that writes the counters of Rust.
+counting_flags = -Wl,-u,__llvm_profile_runtime
+
+# cargo writes each kind of the library to the same file, so they are built one after the other.
+$(counting_consensus): $(consensus_library)
+	$(AM_V_GEN)$(call build_consensus,-Cprofile-generate)
+
+$(tuned_consensus): $(tuning)/stamp
+	$(AM_V_GEN)$(LLVM_PROFDATA) merge -o $(tuning)/consensus.profdata $(tuning)/consensus.profraw
+	@$(call build_consensus,-Cprofile-use=$(abs_builddir)/$(tuning)/consensus.profdata)
+else
+counting_consensus = $(consensus_library)
+tuned_consensus = $(consensus_library)
+endif
+
+$(tuning)/enr: $(counting_objects) $(counting_consensus) \
+        | $(enr_OBJECTS) $(enr_node) $(filter-out -%,$(enr_libs))
+	$(AM_V_CCLD)$(enr_LINK) -fprofile-generate $(counting_flags) $(enr_OBJECTS) $(enr_node) \
+	    $(counting_objects) $(counting_consensus) $(enr_libs) $(LIBS)
 
 # The exit code 1 means that the network has a fault. The tests report that better than the build.
 $(tuning)/stamp: $(tuning)/enr
 	$(AM_V_GEN)find $(tuning) -name '*.gcda' -exec rm {} +
-	@$(tuning)/enr sim --quiet --seed 2 --seconds 1800 --kill nexus@900 >/dev/null || test $$? = 1
+	@LLVM_PROFILE_FILE=$(tuning)/consensus.profraw \
+	    $(tuning)/enr sim --quiet --seed 2 --seconds 1800 --kill nexus@900 >/dev/null || test $$? = 1
 	@touch $@
 
 mostlyclean-local:
