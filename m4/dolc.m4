@@ -52,8 +52,8 @@ AM_CONDITIONAL([TUNING], [test "$have_tuning" = yes])
 ])
 
 # DOLC_CHECK_CONSENSUS_TUNING: whether the same is done for the consensus engine. The format of its
-# profile changes with the LLVM in rustc, so llvm-profdata is tried on a real one. Adds to
-# why_no_tuning.
+# profile changes with the LLVM in rustc, so llvm-profdata is tried on a real one. rustc only warns
+# if it cannot read the result. Adds to why_no_tuning.
 AC_DEFUN([DOLC_CHECK_CONSENSUS_TUNING], [
 AC_ARG_VAR([LLVM_PROFDATA], [the llvm-profdata that belongs to rustc])
 dolc_tunes_consensus=no
@@ -65,11 +65,12 @@ AS_IF([test "$have_tuning$have_consensus" = yesyes],
        AS_IF([{ rustc -Cprofile-generate -o conftest conftest.rs &&
                 LLVM_PROFILE_FILE=conftest.profraw ./conftest &&
                 $LLVM_PROFDATA merge -o conftest.profdata conftest.profraw &&
-                rustc -Cprofile-use=conftest.profdata -o conftest conftest.rs
+                rustc -Cprofile-use=conftest.profdata -o conftest conftest.rs 2>conftest.err &&
+                test ! -s conftest.err
               } >&AS_MESSAGE_LOG_FD 2>&1],
              [dolc_tunes_consensus=yes],
              [why_no_tuning=" (except for the consensus engine: install llvm-$dolc_llvm)"])
-       rm -f conftest conftest.rs conftest.profraw conftest.profdata
+       rm -f conftest conftest.rs conftest.err conftest.profraw conftest.profdata
        AC_MSG_RESULT([$dolc_tunes_consensus])])
 AM_CONDITIONAL([TUNING_CONSENSUS], [test "$dolc_tunes_consensus" = yes])
 ])

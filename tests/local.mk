@@ -23,12 +23,16 @@ check-all: $(test_programs)
 	@$(SHELL) $(top_srcdir)/tests/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
-bench_programs = tests/bench/bench_frontend tests/bench/evaluated
+bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/evaluated
 EXTRA_PROGRAMS += $(bench_programs)
+tests_bench_ageing_SOURCES = tests/bench/ageing.c
+tests_bench_ageing_CPPFLAGS = $(libsim_la_CPPFLAGS)
+tests_bench_ageing_LDADD = $(sim_libs)
+$(tests_bench_ageing_OBJECTS): enr.gen/mesh/node.h
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
-bench: dolc $(bench_programs)
+bench: dolc enr $(bench_programs)
 	@for script in $(top_srcdir)/tests/bench/*.sh; do \
 	    $(SHELL) $$script "$(abs_top_builddir)" "$(abs_top_srcdir)" || exit 1; \
 	done

@@ -14,8 +14,8 @@ CONSENSUS_LIBS = $(consensus_library) $(consensus_needs)
 endif
 
 # cargo uses all cores by itself. configure has downloaded the crates. If CARGO_TARGET_DIR is set,
-# several builds can share the results of cargo in that directory. The argument is further options
-# for rustc; the crates that the engine uses are compiled without them.
+# builds that run one after the other can share the results of cargo in that directory. $1 holds
+# extra options for rustc; the crates that the engine uses are compiled without them.
 build_consensus = $(MKDIR_P) $(@D) && \
     target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/consensus/cargo} && \
     MAKEFLAGS= $(CARGO) rustc --quiet --release --locked --offline --target-dir "$$target" \

@@ -139,15 +139,18 @@ tests_sim_storms_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_storms_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(tests_sim_storms_OBJECTS): enr.gen/mesh/node.h
 endif
-unit_programs += tests/sim/network tests/sim/news
+unit_programs += tests/sim/network tests/sim/news tests/sim/single
 tests_sim_network_SOURCES = tests/sim/network.c tests/sim/settings.h
 tests_sim_network_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_network_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 tests_sim_news_SOURCES = tests/sim/news.c
 tests_sim_news_CPPFLAGS = $(libsim_la_CPPFLAGS)
 tests_sim_news_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+tests_sim_single_SOURCES = tests/sim/single.c
+tests_sim_single_CPPFLAGS = $(libsim_la_CPPFLAGS)
+tests_sim_single_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 $(libsim_la_OBJECTS) $(enr_OBJECTS) $(tests_sim_network_OBJECTS) \
-    $(tests_sim_news_OBJECTS): enr.gen/mesh/node.h
+    $(tests_sim_news_OBJECTS) $(tests_sim_single_OBJECTS): enr.gen/mesh/node.h
 
 # dolc does not rewrite files whose content is the same, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/mesh/*.dol \

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <time.h>
 #ifdef __GLIBC__
 #include <malloc.h>
 #endif
@@ -42,7 +41,7 @@ static const char usage[] =
     "Exit status: 0, 1 if credits were made or lost or a node had a fault, 2 for a wrong\n"
     "command line.\n";
 
-enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS, HOUR = 3600 /* seconds */ };
+enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
@@ -80,7 +79,6 @@ typedef struct Show {
     Death *deaths;
     uint32_t death_count;
     uint64_t faults;
-    double first_hour, last_hour; /* seconds of processor time that these whole hours took */
 } Show;
 
 /* ---- the command line ---- */
@@ -308,30 +306,13 @@ static bool report(Show *show)
     return good && !counts->faults;
 }
 
-static double processor_time(void)
-{
-    return (double)clock() / CLOCKS_PER_SEC;
-}
-
-/* Must be called at the end of each hour. *began is the processor time when it began. */
-static void time_hour(Show *show, double *began)
-{
-    show->last_hour = processor_time() - *began;
-    *began += show->last_hour;
-    if (sim_now(show->world) == (sim_Time)HOUR * SIM_SECOND)
-        show->first_hour = show->last_hour;
-}
-
 static void live(Show *show, uint32_t *nodes)
 {
     Options *o = &show->options;
-    double began = processor_time();
     sim_Random random = {o->seed ^ UINT64_C(0x6661756c7473)};
     for (sim_Time now = 0, end = o->seconds * SIM_SECOND; now < end;) {
         now += LOOK;
         sim_run(show->world, now < end ? now : end);
-        if (now % ((sim_Time)HOUR * SIM_SECOND) == 0)
-            time_hour(show, &began);
         for (uint32_t i = 0; i < o->fault_count; i++) {
             enr_Fault *fault = &o->faults[i];
             if (!fault->number && fault->at <= now)
@@ -345,14 +326,14 @@ static void live(Show *show, uint32_t *nodes)
     }
 }
 
-/* A large network touches another node's memory with each event, and spends a tenth of its time on
+/* A network touches another node's memory with each event, and spends up to a tenth of its time on
    translating addresses. Huge pages avoid that. malloc does not ask for them, so this does it for a
    block that malloc then uses again. If any step fails, the run is only slower. */
 static void prefer_huge_pages(uint64_t nodes)
 {
 #if defined __GLIBC__ && defined MADV_HUGEPAGE
-    enum { LARGE = 200, NODE_BYTES = 256 << 10, HUGE_PAGE = 2 << 20 };
-    if (nodes < LARGE || nodes > SIZE_MAX / NODE_BYTES)
+    enum { NODE_BYTES = 256 << 10, HUGE_PAGE = 2 << 20, FEWEST = 2 * HUGE_PAGE / NODE_BYTES };
+    if (nodes < FEWEST || nodes > SIZE_MAX / NODE_BYTES)
         return;
     size_t size = (size_t)nodes * NODE_BYTES;
     void *block;
@@ -375,12 +356,8 @@ static void tell_cost(const Show *show, const struct rusage *before)
         return;
     double seconds = (double)used.ru_utime.tv_sec + (double)used.ru_utime.tv_usec * 1e-6;
     double memory = (double)(used.ru_maxrss - before->ru_maxrss);
-    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node", (double)o->seconds / seconds,
-            seconds, memory / (double)o->nodes);
-    if (o->seconds >= 2 * HOUR)
-        fprintf(stderr, "; first hour %.0f times, last hour %.0f times", HOUR / show->first_hour,
-                HOUR / show->last_hour);
-    fputc('\n', stderr);
+    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node\n",
+            (double)o->seconds / seconds, seconds, memory / (double)o->nodes);
 }
 
 int enr_sim(int argc, char **argv)
@@ -394,14 +371,11 @@ int enr_sim(int argc, char **argv)
         fputs(usage, stdout);
         return ENR_FINE;
     }
-    uint32_t pillars = o->nodes > 3;
-    sim_Plan plan = {.leaves = (uint32_t)(o->nodes - o->regions) - pillars,
-                     .nexuses = (uint32_t)o->regions, .pillars = pillars, .seed = o->seed,
-                     .balance = 1000, .reserve = 1000,
-                     .pay_every = 10 * SIM_SECOND, .trade_every = o->trade * SIM_SECOND,
-                     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS,
-                              .loss = (uint32_t)o->loss * 10000, .twice = 1000},
-                     .skew = 200, .drift = 50, .one_writer = o->one_writer};
+    sim_Plan plan = sim_usual_plan((uint32_t)o->nodes, (uint32_t)o->regions);
+    plan.seed = o->seed;
+    plan.trade_every = o->trade * SIM_SECOND;
+    plan.link.loss = (uint32_t)o->loss * PERCENT;
+    plan.one_writer = o->one_writer;
     sim_Listener listener = {&show, on_leader, on_fault};
     struct rusage before = {0};
     char *why;

@@ -6,16 +6,16 @@ tuning = enr.gen/tuning
 tuned_sources = $(filter %.c,$(libdol_core_la_SOURCES) $(libsim_la_SOURCES)) enr.gen/mesh/node.c
 counting_objects = $(patsubst %.c,$(tuning)/%.counting.o,$(tuned_sources))
 enr_core = $(patsubst %.c,$(tuning)/%.tuned.o,$(tuned_sources)) $(tuned_consensus)
-enr_LDFLAGS += -flto=auto -w $(inlining)
+enr_LDFLAGS += -flto -flto-partition=one -w $(inlining)
 
 # Most of the node's time goes to small functions of libdol that many places call.
 inlining = --param inline-unit-growth=200 --param max-inline-insns-auto=80 \
     --param max-inline-insns-single=300 --param large-function-growth=400 \
     --param large-stack-frame-growth=4000
-# Most loops of the node are short and most copies are small, so the optimisations that a profile
-# turns on for them only make the code larger and slower.
-tuning_flags = -fno-profile-values -fno-vpt -fno-unroll-loops -fno-peel-loops -fno-unswitch-loops \
-    -fno-tree-vectorize -fno-tracer
+# Most loops of the node are short, so the optimisations that a profile turns on for them only make
+# the code larger and slower. Most copies are too small for the string instructions of x86.
+tuning_flags = -fno-unroll-loops -fno-peel-loops -fno-unswitch-loops -fno-tree-vectorize \
+    -fno-tracer $(if $(filter x86_64,$(host_cpu)),-mstringop-strategy=libcall)
 # With the same -dumpbase, the second compilation finds the counters of the first.
 TUNE = $(MKDIR_P) $(@D) && $(CC) $(DEFS) $(libsim_la_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) \
     $(tuning_flags) -fno-plt -w -dumpbase $(tuning)/$* -c -o $@ $<
@@ -31,7 +31,7 @@ $(tuning)/%.tuned.o: %.c $(tuning)/stamp
 if TUNING_CONSENSUS
 counting_consensus = $(tuning)/consensus.counting.a
 tuned_consensus = $(tuning)/consensus.tuned.a
-# Nothing refers to the code that writes the counters of Rust.
+# Makes the linker include the code that writes Rust's counters.
 counting_flags = -Wl,-u,__llvm_profile_runtime
 
 # cargo writes each kind of the library to the same file, so they are built one after the other.
@@ -53,7 +53,7 @@ $(tuning)/enr: $(counting_objects) $(counting_consensus) \
 
 # The exit code 1 means that the network has a fault. The tests report that better than the build.
 $(tuning)/stamp: $(tuning)/enr
-	$(AM_V_GEN)find $(tuning) -name '*.gcda' -exec rm {} +
+	$(AM_V_GEN)find $(tuning) \( -name '*.gcda' -o -name '*.profraw' \) -exec rm {} +
 	@LLVM_PROFILE_FILE=$(tuning)/consensus.profraw \
 	    $(tuning)/enr sim --quiet --seed 2 --seconds 1800 --kill nexus@900 >/dev/null || test $$? = 1
 	@touch $@

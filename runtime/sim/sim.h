@@ -35,6 +35,10 @@ typedef struct sim_Plan {
     bool one_writer;    /* no consensus groups, even if the build has them */
 } sim_Plan;
 
+/* Returns the plan of `enr sim` without options, for a network of this size. Each region needs a
+   node. A network of more than three nodes also has a pillar. */
+sim_Plan sim_usual_plan(uint32_t nodes, uint32_t regions);
+
 /* The kinds of faults: the actions of specs/enr/chaos.dol. */
 typedef enr_chaos_ChaosAction_action_type sim_FaultKind;
 enum { SIM_FAULT_KINDS = enr_chaos_ChaosAction_action_type_JumpClock + 1 };

@@ -291,6 +291,17 @@ void sim_start(sim_World *world, sim_Node *node)
 
 /* ---- beginning and end ---- */
 
+sim_Plan sim_usual_plan(uint32_t nodes, uint32_t regions)
+{
+    uint32_t pillars = nodes > 3;
+    assert(nodes >= regions + pillars);
+    return (sim_Plan){
+        .leaves = nodes - regions - pillars, .nexuses = regions, .pillars = pillars, .seed = 1,
+        .balance = 1000, .reserve = 1000, .pay_every = 10 * SIM_SECOND,
+        .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
+        .skew = 200, .drift = 50};
+}
+
 /* Returns a random error from -most to most. */
 static int64_t wrong(sim_World *world, uint32_t most)
 {

@@ -21,7 +21,7 @@ ROUTING = ["agent", "breaker", "choice", "estimate", "presence"]
 MESH = ["entries", "mesh", "voter"]
 SIM = ["audit", "events", "faults", "market", "network", "trade", "world", "writer", "group"]
 ENR = ["chaos", "criteria", "faults", "main", "page", "report", "route", "sim", "trial", "user"]
-TESTS = ["network", "partition", "regions"]
+TESTS = ["single", "network", "partition", "regions"]
 LIMIT = 300  # seconds for one judge
 # The tests have few seeds here, and the scenarios one.
 JUDGES = TESTS + [f"chaos {n}" for n in range(1, 9)]
