@@ -52,26 +52,32 @@ AM_CONDITIONAL([TUNING], [test "$have_tuning" = yes])
 ])
 
 # DOLC_CHECK_CONSENSUS_TUNING: whether the same is done for the consensus engine. The format of its
-# profile changes with the LLVM in rustc, so llvm-profdata is tried on a real one. rustc only warns
-# if it cannot read the result. Adds to why_no_tuning.
+# profile changes with the LLVM in rustc, so all steps are tried on a small library. rustc only
+# warns if it cannot read a profile. Sets RUST_PROFILER, and adds to why_no_tuning.
 AC_DEFUN([DOLC_CHECK_CONSENSUS_TUNING], [
 AC_ARG_VAR([LLVM_PROFDATA], [the llvm-profdata that belongs to rustc])
 dolc_tunes_consensus=no
 AS_IF([test "$have_tuning$have_consensus" = yesyes],
       [dolc_llvm=`rustc -vV | $SED -n 's/^LLVM version: \([[0-9]]*\).*/\1/p'`
+       dolc_rust_libs=`rustc --print target-libdir`
+       RUST_PROFILER=`echo "$dolc_rust_libs"/libprofiler_builtins-*.rlib`
        AC_CHECK_PROGS([LLVM_PROFDATA], [llvm-profdata-$dolc_llvm llvm-profdata], [false])
        AC_MSG_CHECKING([whether rustc can optimise with a profile])
-       echo 'fn main() {}' >conftest.rs
-       AS_IF([{ rustc -Cprofile-generate -o conftest conftest.rs &&
+       echo '@%:@[[no_mangle]] pub extern "C" fn main() -> i32 { 0 }' >conftest.rs
+       dolc_rustc="rustc --crate-type staticlib -o conftest.a conftest.rs"
+       AS_IF([{ $dolc_rustc -Cprofile-generate &&
+                $CC -o conftest -Wl,-u,__llvm_profile_runtime conftest.a "$RUST_PROFILER" \
+                    -lpthread -ldl -lm &&
                 LLVM_PROFILE_FILE=conftest.profraw ./conftest &&
                 $LLVM_PROFDATA merge -o conftest.profdata conftest.profraw &&
-                rustc -Cprofile-use=conftest.profdata -o conftest conftest.rs 2>conftest.err &&
+                $dolc_rustc -Cprofile-use=conftest.profdata 2>conftest.err &&
                 test ! -s conftest.err
               } >&AS_MESSAGE_LOG_FD 2>&1],
              [dolc_tunes_consensus=yes],
-             [why_no_tuning=" (except for the consensus engine: install llvm-$dolc_llvm)"])
-       rm -f conftest conftest.rs conftest.err conftest.profraw conftest.profdata
+             [why_no_tuning=" (except for the consensus engine: it needs llvm-$dolc_llvm)"])
+       rm -f conftest conftest.*
        AC_MSG_RESULT([$dolc_tunes_consensus])])
+AC_SUBST([RUST_PROFILER])
 AM_CONDITIONAL([TUNING_CONSENSUS], [test "$dolc_tunes_consensus" = yes])
 ])
 

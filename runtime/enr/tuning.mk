@@ -29,14 +29,19 @@ $(tuning)/%.tuned.o: %.c $(tuning)/stamp
 	$(AM_V_CC)$(TUNE) -fprofile-use -fprofile-partial-training -flto $(inlining)
 
 if TUNING_CONSENSUS
-counting_consensus = $(tuning)/consensus.counting.a
+counting_consensus = $(tuning)/consensus.counting.a $(tuning)/profiler.a
 tuned_consensus = $(tuning)/consensus.tuned.a
 # Makes the linker include the code that writes Rust's counters.
 counting_flags = -Wl,-u,__llvm_profile_runtime
 
 # cargo writes each kind of the library to the same file, so they are built one after the other.
-$(counting_consensus): $(consensus_library)
+$(tuning)/consensus.counting.a: $(consensus_library)
 	$(AM_V_GEN)$(call build_consensus,-Cprofile-generate)
+
+# The code that writes the counters. The rustc of Debian does not put it into static libraries, and
+# libtool knows an archive only by its name.
+$(tuning)/profiler.a:
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $(RUST_PROFILER) $@
 
 $(tuned_consensus): $(tuning)/stamp
 	$(AM_V_GEN)$(LLVM_PROFDATA) merge -o $(tuning)/consensus.profdata $(tuning)/consensus.profraw
