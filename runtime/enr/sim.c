@@ -137,8 +137,8 @@ static int read_options(int argc, char **argv, Options *o)
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
-        code = enr_error("%" PRIu64 " nodes are too few for %" PRIu64 " regions: each needs two",
-                         o->nodes, o->regions);
+        code = enr_error("--nodes %" PRIu64 " is too few for %" PRIu64 " region%s: each region "
+                         "needs two nodes", o->nodes, o->regions, o->regions == 1 ? "" : "s");
     return code;
 }
 
