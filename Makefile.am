@@ -23,7 +23,7 @@ EXTRA_DIST =
 libdolc_sources =
 unit_programs =
 
-include compiler/base/local.mk
+include runtime/util/local.mk
 include compiler/source/local.mk
 include compiler/syntax/local.mk
 include compiler/sema/local.mk
@@ -31,9 +31,9 @@ include compiler/hir/local.mk
 include compiler/fmt/local.mk
 include compiler/eval/local.mk
 include compiler/breaking/local.mk
-include compiler/test/local.mk
+include compiler/testing/local.mk
 include compiler/prove/local.mk
-include compiler/reason/local.mk
+include compiler/solver/local.mk
 include compiler/doc/local.mk
 include compiler/emit/c/local.mk
 include compiler/emit/wasm/local.mk
@@ -53,7 +53,7 @@ include tests/local.mk
 # Everything but main(): dolc and the tests are linked with it directly, and libdolc exports only
 # its API.
 libdolc_core_la_SOURCES = $(libdolc_sources)
-libdolc_core_la_LIBADD = libdol-core.la
+libdolc_core_la_LIBADD = libdol-core.la libutil-core.la
 
 libdolc_la_SOURCES =
 libdolc_la_LIBADD = libdolc-core.la

@@ -3,7 +3,7 @@
 #include "breaking/term.h"
 
 #include "prove/sym.h"
-#include "reason/solve.h"
+#include "solver/solve.h"
 
 #include <string.h>
 
@@ -16,7 +16,7 @@ static const Formula *read(Reading *r, const Term *t);
 
 static const Formula *fact(Reading *r, const char *kind, const Term *t)
 {
-    return f_fact(r->syms.f, arena_printf(r->syms.arena, "%s%u", kind, (unsigned)t->id), NULL, 0);
+    return f_bool_var(r->syms.f, arena_printf(r->syms.arena, "%s%u", kind, (unsigned)t->id), NULL, 0);
 }
 
 /* Different constants are different numbers; texts are far from all integers. */
@@ -56,7 +56,7 @@ static const Formula *read_equal(Reading *r, const Term *a, const Term *b)
         return f_equal(r->syms.f, number(r, a), number(r, b));
     /* The operands may be floats, and then equality is no identity. */
     const Formula *parts[2] = {number(r, a->id < b->id ? a : b), number(r, a->id < b->id ? b : a)};
-    return f_fact(r->syms.f, "equal", parts, 2);
+    return f_bool_var(r->syms.f, "equal", parts, 2);
 }
 
 static const Formula *read_order(Reading *r, const Term *t)
@@ -67,7 +67,7 @@ static const Formula *read_order(Reading *r, const Term *t)
         return float_less(&r->syms, real(r, a), real(r, b), t->kind == TERM_LE);
     if (a->kind != TERM_INT && b->kind != TERM_INT)
         return fact(r, "order", t);
-    return t->kind == TERM_LE ? f_at_most(f, number(r, a), number(r, b))
+    return t->kind == TERM_LE ? f_le(f, number(r, a), number(r, b))
                               : f_less(f, number(r, a), number(r, b));
 }
 
@@ -141,7 +141,7 @@ static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
                                            fact(&r, "quantified", y)));
         }
     Model m = {.arena = a};
-    return solve(f, both, STEPS, &m) == ANSWER_NO;
+    return solve(f, both, STEPS, &m) == RESULT_UNSAT;
 }
 
 bool term_implies(const Term *p, const Term *q)

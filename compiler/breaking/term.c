@@ -1,7 +1,7 @@
 #include "breaking/term.h"
 
-#include "base/intern.h"
-#include "base/out.h"
+#include "util/intern.h"
+#include "util/out.h"
 #include "sema/types.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
 #include "breaking/values.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 #include "eval/eval.h"
 #include "hir/lower.h"
 #include "sema/flow.h"

@@ -1,6 +1,6 @@
 #include "data/data.h"
 
-#include "base/toml.h"
+#include "util/toml.h"
 #include "eval/json.h"
 #include "jit/checker.h"
 
@@ -66,7 +66,7 @@ static void check_document(const DataCheck *c, SourceFile *f, ParseFn *parse, co
 
 static bool is_quickly_accepted(const DataCheck *c, const SourceFile *f)
 {
-    if (f->len <= JIT_CHECKER_PAYS)
+    if (f->len <= JIT_MIN_INPUT_BYTES)
         return false;
     JitChecker *quick = jit_checker_new(c->program, c->type, f->len);
     bool valid = jit_accepts(quick, f->text, f->len);

@@ -3,7 +3,7 @@
 #ifndef DOLC_DATA_DATA_H
 #define DOLC_DATA_DATA_H
 
-#include "base/json.h"
+#include "util/json.h"
 #include "eval/eval.h"
 
 typedef enum DataFormat {

@@ -4,7 +4,7 @@
 #include "eval/json.h"
 #include "jit/checker.h"
 
-#include "base/out.h"
+#include "util/out.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -107,7 +107,7 @@ void data_check_lines(const DataCheck *c, const char *path)
     bool is_stdin = strcmp(path, "-") == 0;
     int fd = is_stdin ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
     Lines l = {.check = c, .path = is_stdin ? "<stdin>" : path,
-               .pays = JIT_CHECKER_PAYS};
+               .pays = JIT_MIN_INPUT_BYTES};
     if (fd < 0) {
         diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, path, strerror(errno));
         return;

@@ -1,7 +1,7 @@
 /* Generates the page of a module. */
 #include "doc/graph.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* Determines which declarations are documented, on which page and with which id. */
 #include "doc/site.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <stdlib.h>
 #include <string.h>

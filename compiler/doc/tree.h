@@ -3,8 +3,8 @@
 #ifndef DOLC_DOC_TREE_H
 #define DOLC_DOC_TREE_H
 
-#include "base/out.h"
-#include "base/vec.h"
+#include "util/out.h"
+#include "util/vec.h"
 
 typedef struct Inline Inline;
 typedef struct Block Block;

@@ -1,6 +1,6 @@
 #include "driver/api.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 #include "driver/render.h"
 
 #include <stdlib.h>

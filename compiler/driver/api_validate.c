@@ -1,7 +1,7 @@
 /* The part of the C API that checks data. */
 #include "driver/api.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 #include "data/data.h"
 #include "jit/checker.h"
 

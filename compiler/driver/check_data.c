@@ -1,6 +1,6 @@
 #include "driver/check_data.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "data/data.h"
 
 #include <glob.h>

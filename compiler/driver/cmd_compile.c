@@ -1,7 +1,7 @@
 #include "driver/linker.h"
 #include "driver/output.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "emit/targets.h"
 
 #include <stdio.h>

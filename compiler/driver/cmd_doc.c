@@ -1,7 +1,7 @@
 #include "driver/graphviz.h"
 #include "driver/pipeline.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "doc/doc.h"
 
 #include <string.h>

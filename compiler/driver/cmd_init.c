@@ -1,7 +1,7 @@
 /* Creates a project: dol.toml, and a first file that shows which commands to run next. */
 #include "driver/driver.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "driver/project.h"
 
 #include <stdlib.h>

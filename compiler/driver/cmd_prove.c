@@ -1,7 +1,7 @@
 #include "driver/replay.h"
 #include "driver/save_tests.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <string.h>
 

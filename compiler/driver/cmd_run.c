@@ -1,6 +1,6 @@
 #include "driver/evaluate.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "eval/json.h"
 
 #include <string.h>

@@ -5,8 +5,8 @@
 #include "driver/save_tests.h"
 #include "driver/test_examples.h"
 
-#include "base/fs.h"
-#include "test/coverage.h"
+#include "util/fs.h"
+#include "testing/coverage.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
    Algorithm and Its Variations" (1986). */
 #include "driver/diff.h"
 
-#include "base/vec.h"
+#include "util/vec.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef DOLC_DRIVER_DIFF_H
 #define DOLC_DRIVER_DIFF_H
 
-#include "base/out.h"
+#include "util/out.h"
 
 typedef struct Text {
     const char *data;

@@ -3,8 +3,8 @@
 #include "driver/output.h"
 #include "driver/templates.h"
 #include "fmt/fmt.h"
-#include "test/generated.h"
-#include "test/random.h"
+#include "testing/generated.h"
+#include "testing/random.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 #include "driver/evaluate.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "eval/json.h"
 
 #include <string.h>
@@ -74,7 +74,7 @@ void evaluation_hurry(Evaluation *e, JitProgram *finished, void *user)
 {
     e->caller = jit_caller_new(finished, user);
     if (e->caller)
-        eval_hurry(e->eval, jit_fast(e->caller));
+        eval_attach_jit(e->eval, jit_fast(e->caller));
 }
 
 bool evaluation_start(Evaluation *e, Driver *d, HProgram *hir)

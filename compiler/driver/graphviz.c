@@ -1,6 +1,6 @@
 #include "driver/graphviz.h"
 
-#include "base/process.h"
+#include "util/process.h"
 
 bool graphviz_svg(const Out *text, Out *svg)
 {

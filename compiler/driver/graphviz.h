@@ -2,7 +2,7 @@
 #ifndef DOLC_DRIVER_GRAPHVIZ_H
 #define DOLC_DRIVER_GRAPHVIZ_H
 
-#include "base/out.h"
+#include "util/out.h"
 
 /* Runs `dot -Tsvg`, found through PATH, on the text. Returns false with an empty *svg if it is
    missing or fails. */

@@ -1,6 +1,6 @@
 #include "driver/input.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 #include "driver/driver.h"
-#include "base/stack.h"
+#include "util/stack.h"
 
 #include "dolc.h"
 

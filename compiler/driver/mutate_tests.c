@@ -36,9 +36,9 @@ static Outcome finish(pid_t child)
     return WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM ? NOTICED : VOID;
 }
 
-static void report(Tests *t, const Site *s)
+static void report(Tests *t, const Mutation *s)
 {
-    diag_add(t->session->diags, DIAG_UNNOTICED, s->span, site_text(s));
+    diag_add(t->session->diags, DIAG_UNNOTICED, s->span, mutation_text(s));
 }
 
 /* Runs the changes in groups of as many processes as there are processors. */

@@ -3,7 +3,7 @@
 #define DOLC_DRIVER_MUTATE_TESTS_H
 
 #include "driver/driver.h"
-#include "test/mutate.h"
+#include "testing/mutate.h"
 
 /* Tries as many changes as --mutate says, each in a process of its own, and reports those that
    no test notices. Returns false if fewer are noticed than --at-least demands, or after a usage

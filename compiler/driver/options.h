@@ -2,8 +2,8 @@
 #ifndef DOLC_DRIVER_OPTIONS_H
 #define DOLC_DRIVER_OPTIONS_H
 
-#include "base/out.h"
-#include "base/vec.h"
+#include "util/out.h"
+#include "util/vec.h"
 
 typedef enum CommandId {
 #define COMMAND(id, name, args, help) CMD_##id,

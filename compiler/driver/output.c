@@ -1,6 +1,6 @@
 #include "driver/output.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <string.h>
 

@@ -75,7 +75,7 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
     Session *s = b->session;
     uint32_t told = diagnostics(s);
     session_stage(s, "recall");
-    if (prove_recall(s, b->program, options, out))
+    if (prove_cache_lookup(s, b->program, options, out))
         return true;
     session_stage(s, "lower");
     b->hir = lower_program(b->program);
@@ -85,6 +85,6 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
     session_stage(s, "prove");
     prove_program(b->hir, options, out);
     if (diagnostics(s) == told) /* otherwise they would be missing the next time */
-        prove_keep(s, b->program, options, out);
+        prove_cache_store(s, b->program, options, out);
     return true;
 }

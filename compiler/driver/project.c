@@ -1,6 +1,6 @@
 #include "driver/project.h"
 
-#include "base/toml.h"
+#include "util/toml.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
    read. There is no standard; this follows the documentation of Jenkins and GitLab. */
 #include "driver/render.h"
 
-#include "base/utf8.h"
+#include "util/utf8.h"
 
 #include <string.h>
 

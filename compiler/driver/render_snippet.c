@@ -1,6 +1,6 @@
 #include "driver/render.h"
 
-#include "base/utf8.h"
+#include "util/utf8.h"
 
 #include <string.h>
 

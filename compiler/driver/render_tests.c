@@ -1,7 +1,7 @@
 #include "driver/render_tests.h"
 
 #include "driver/render.h"
-#include "test/coverage.h"
+#include "testing/coverage.h"
 
 #include <string.h>
 

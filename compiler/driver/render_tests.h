@@ -3,7 +3,7 @@
 #define DOLC_DRIVER_RENDER_TESTS_H
 
 #include "driver/driver.h"
-#include "test/test.h"
+#include "testing/test.h"
 
 /* Writes the results in the format of --format, and all diagnostics. Returns the exit code: 1 if a
    test failed. */

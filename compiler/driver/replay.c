@@ -1,7 +1,7 @@
 #include "driver/replay.h"
 
-#include "base/fs.h"
-#include "base/process.h"
+#include "util/fs.h"
+#include "util/process.h"
 #include "driver/emit_tests.h"
 #include "driver/output.h"
 

@@ -2,7 +2,7 @@
 
 #include "driver/diff.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <string.h>
 

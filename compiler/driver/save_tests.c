@@ -1,6 +1,6 @@
 #include "driver/save_tests.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "driver/check_again.h"
 #include "fmt/fmt.h"
 

@@ -3,7 +3,7 @@
 #define DOLC_DRIVER_TEST_EXAMPLES_H
 
 #include "driver/driver.h"
-#include "test/test.h"
+#include "testing/test.h"
 
 /* Adds the results to `t`. */
 void test_examples(Driver *d, Tests *t);

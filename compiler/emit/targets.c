@@ -2,7 +2,7 @@
 
 #include "emit/targets.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <string.h>
 

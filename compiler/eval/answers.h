@@ -7,7 +7,7 @@
 #ifndef DOLC_EVAL_ANSWERS_H
 #define DOLC_EVAL_ANSWERS_H
 
-#include "base/json.h"
+#include "util/json.h"
 #include "eval/eval.h"
 
 typedef struct EvalAnswers EvalAnswers;

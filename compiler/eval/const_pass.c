@@ -2,7 +2,7 @@
    `check` only needs to know whether they can be computed. */
 #include "eval/interp.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 
 typedef struct Folding {
     HProgram *program;

@@ -2,7 +2,7 @@
 #include "eval/fast.h"
 #include "eval/json.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 
 #include <stdlib.h>
 
@@ -151,7 +151,7 @@ Eval *eval_new(HProgram *p, const EvalOptions *o)
     return ev;
 }
 
-void eval_hurry(Eval *ev, EvalFast fast)
+void eval_attach_jit(Eval *ev, EvalFast fast)
 {
     ev->fast = fast;
 }

@@ -105,7 +105,7 @@ Eval *eval_new(HProgram *p, const EvalOptions *o);
 void eval_free(Eval *ev);
 
 /* Sets the other way for calls that take long. It is not used while EvalOptions.ran is set. */
-void eval_hurry(Eval *ev, EvalFast fast);
+void eval_attach_jit(Eval *ev, EvalFast fast);
 /* Sets EvalOptions.ran. */
 void eval_watch(Eval *ev, void (*ran)(void *user, const HFunc *f, Span at), void *user);
 

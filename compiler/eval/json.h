@@ -16,7 +16,7 @@
 #ifndef DOLC_EVAL_JSON_H
 #define DOLC_EVAL_JSON_H
 
-#include "base/json.h"
+#include "util/json.h"
 #include "eval/eval.h"
 
 /* How deeply values may be nested in the JSON of data, for reading and writing. The stacks of

@@ -3,8 +3,8 @@
 #include "eval/json.h"
 #include "eval/json_type.h"
 
-#include "base/num.h"
-#include "base/utf8.h"
+#include "util/num.h"
+#include "util/utf8.h"
 
 #include "dol/read_time.h"
 

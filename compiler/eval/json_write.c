@@ -2,7 +2,7 @@
 #include "eval/json.h"
 #include "eval/json_type.h"
 
-#include "base/utf8.h"
+#include "util/utf8.h"
 
 #include <math.h>
 

@@ -1,6 +1,6 @@
 /* Primitives of characters and strings. Offsets are bytes. */
-#include "base/num.h"
-#include "base/utf8.h"
+#include "util/num.h"
+#include "util/utf8.h"
 #include "eval/interp.h"
 #include "eval/json.h"
 #include "eval/json_type.h"

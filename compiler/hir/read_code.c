@@ -2,8 +2,8 @@
    types that the text allows. */
 #include "hir/read.h"
 
-#include "base/num.h"
-#include "base/utf8.h"
+#include "util/num.h"
+#include "util/utf8.h"
 
 #include <string.h>
 

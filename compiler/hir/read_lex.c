@@ -1,7 +1,7 @@
 /* Tokens of HIR text. */
 #include "hir/read.h"
 
-#include "base/utf8.h"
+#include "util/utf8.h"
 
 #include <string.h>
 

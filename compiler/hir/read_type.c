@@ -1,7 +1,7 @@
 /* Names, types and attributes of HIR text. */
 #include "hir/read.h"
 
-#include "base/num.h"
+#include "util/num.h"
 
 #include <string.h>
 

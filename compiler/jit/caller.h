@@ -13,6 +13,6 @@ typedef HProgram *JitProgram(void *user);
    it is first needed. */
 JitCaller *jit_caller_new(JitProgram *finished, void *user);
 void jit_caller_free(JitCaller *c); /* NULL is fine */
-EvalFast jit_fast(JitCaller *c);    /* for eval_hurry */
+EvalFast jit_fast(JitCaller *c);    /* for eval_attach_jit */
 
 #endif

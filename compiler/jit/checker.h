@@ -8,7 +8,7 @@
 typedef struct JitMachine JitChecker;
 
 /* A checker can pay if there are more than these bytes of JSON to check. */
-enum { JIT_CHECKER_PAYS = 1 << 20 };
+enum { JIT_MIN_INPUT_BYTES = 1 << 20 };
 
 /* Makes a checker for a program that has gone through all passes. Returns NULL where there is no
    LLVM, or if making it would take longer than the evaluator needs for `bytes` of JSON. The caller

@@ -2,7 +2,7 @@
    them. */
 #include "lsp/server.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "lsp/text.h"
 
-#include "base/out.h"
-#include "base/utf8.h"
+#include "util/out.h"
+#include "util/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #ifndef DOLC_LSP_TEXT_H
 #define DOLC_LSP_TEXT_H
 
-#include "base/arena.h"
+#include "util/arena.h"
 
 typedef enum Encoding { ENC_UTF8, ENC_UTF16, ENC_UTF32 } Encoding;
 extern const char *const encoding_names[3]; /* "utf-8" … */

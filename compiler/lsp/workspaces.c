@@ -1,7 +1,7 @@
 /* Determines which files are checked together, and checks them. */
 #include "lsp/server.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <stdlib.h>
 #include <string.h>

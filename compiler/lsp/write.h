@@ -2,8 +2,8 @@
 #ifndef DOLC_LSP_WRITE_H
 #define DOLC_LSP_WRITE_H
 
-#include "base/json.h"
-#include "base/out.h"
+#include "util/json.h"
+#include "util/out.h"
 
 typedef struct Json {
     Out out;

@@ -2,16 +2,16 @@
    that were allowed still are. */
 #include "prove/inner.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 #include "eval/json.h"
-#include "test/text.h"
+#include "testing/text.h"
 
 typedef struct Versions {
     HProgram *before, *after;
     HType *old, *new;
     const HConstraint *constraint;
     Arena *arena;
-    Walk *first, *second;
+    SymExec *first, *second;
     const SVal *was, *is;
     Eval *earlier, *later;
     Acceptance found;
@@ -48,7 +48,7 @@ static void find_witness(Versions *v, Prover *p, const Model *m)
     v->later = eval_new(v->after, &limits);
     const Sample *old = m ? input_make(v->first, m, v->was) : NULL;
     if (!old || !make_is_valid(v->earlier, old) || !is_lost(v, old))
-        trials_value(p, v->old, TRIALS, is_lost, v);
+        concrete_value(p, v->old, TRIALS, is_lost, v);
     eval_free(v->earlier);
     eval_free(v->later);
 }
@@ -56,17 +56,17 @@ static void find_witness(Versions *v, Prover *p, const Model *m)
 static void compare(void *user)
 {
     Versions *v = user;
-    v->first = walk_new(v->before, v->arena, 0);
+    v->first = symex_new(v->before, v->arena, 0);
     v->first->syms.version = "old ";
     v->was = sym_new(&v->first->syms, v->old, "$value", NULL, 0, true);
-    const Formula *valid = walk_trusted(v->first, v->was);
-    v->second = walk_new(v->after, v->arena, 0);
+    const Formula *valid = symex_trusted(v->first, v->was);
+    v->second = symex_new(v->after, v->arena, 0);
     v->second->syms = v->first->syms; /* formulas and constant texts have to be the same */
     v->second->syms.program = v->after;
     v->second->syms.version = "new ";
     v->second->now.when = f_bool(v->second->syms.f, true);
     v->is = sym_new(&v->second->syms, v->new, "$value", NULL, 0, true);
-    const Formula *holds = walk_holds(v->second, v->constraint->holds, &v->is);
+    const Formula *holds = symex_holds(v->second, v->constraint->holds, &v->is);
     v->first->syms = v->second->syms;
     Model m;
     const char *why;
@@ -74,15 +74,15 @@ static void compare(void *user)
     const ProveOptions options = {0};
     Prover p = {.program = v->before, .options = &options, .arena = v->arena};
     const Formula *lost = f_and(f, valid, f_not(f, holds));
-    Answer a = decide_quickly(&p, v->second, lost, &m, &why);
-    if (a == ANSWER_UNKNOWN)
-        a = decide_by_solver(&p, v->second, lost, &m, &why);
+    SatResult a = solve_builtin(&p, v->second, lost, &m, &why);
+    if (a == RESULT_UNKNOWN)
+        a = solve_external(&p, v->second, lost, &m, &why);
     if (v->first->exhausted || v->second->exhausted)
-        a = ANSWER_UNKNOWN;
-    if (a == ANSWER_NO)
+        a = RESULT_UNKNOWN;
+    if (a == RESULT_UNSAT)
         v->found.kind = ACCEPTS_ALL;
-    if (a != ANSWER_NO || p.by_solver) /* which may be wrong */
-        find_witness(v, &p, a == ANSWER_YES ? &m : NULL);
+    if (a != RESULT_UNSAT || p.by_solver) /* which may be wrong */
+        find_witness(v, &p, a == RESULT_SAT ? &m : NULL);
 }
 
 Acceptance prove_acceptance(HProgram *before, HType *old, HProgram *after, HType *new,
@@ -154,7 +154,7 @@ static void look_for_refusal(void *user)
     p.eval = c->earlier = eval_new(c->before, &limits);
     c->later = eval_new(c->after, &limits);
     c->args = ARENA_ARRAY(a, EvalValue, c->new->nparams);
-    trials_arguments(&p, c->old, c->new, TRIALS, is_refused, c);
+    concrete_arguments(&p, c->old, c->new, TRIALS, is_refused, c);
     eval_free(c->earlier);
     eval_free(c->later);
     arena_free(a);

@@ -3,7 +3,7 @@
    empty. Claims name places by their distance from the function or gene that they are about. */
 #include "prove/inner.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "prove/identity.h"
 
 #include <inttypes.h>
@@ -15,7 +15,7 @@ enum { MOST_BYTES = 64 << 20 };
 
 /* All claims about one function or gene. */
 typedef struct Record {
-    Print print;
+    Fingerprint print;
     const char *text; /* the claims, as they are in the file */
     size_t len;
     bool used;        /* in this run */
@@ -28,10 +28,10 @@ struct Cache {
     bool changed;
 };
 
-static Print checksum(const char *text, size_t n)
+static Fingerprint checksum(const char *text, size_t n)
 {
-    Print sum = {0, 0};
-    print_add(&sum, text, n);
+    Fingerprint sum = {0, 0};
+    fingerprint_add(&sum, text, n);
     return sum;
 }
 
@@ -84,7 +84,7 @@ Cache *cache_open(Arena *a, const char *folder, const char *module)
     if (fs_read(a, c->path, MOST_BYTES, &text, &n) || n < first + SUM
         || memcmp(text, header, first) != 0)
         return c;
-    Print is = checksum(text, n - SUM);
+    Fingerprint is = checksum(text, n - SUM);
     snprintf(sum, sizeof sum, "%016" PRIx64 " %016" PRIx64 "\n", is.a, is.b);
     if (memcmp(sum, text + n - SUM, SUM) == 0)
         read_records(c, text + first, text + n - SUM);
@@ -117,7 +117,7 @@ static void take_claim(Prover *p, const char **at, uint32_t anchor)
     c->call.is_confirmed = take_number(at) != 0;
 }
 
-bool cache_find(Cache *c, Prover *p, Print print, uint32_t anchor)
+bool cache_find(Cache *c, Prover *p, Fingerprint print, uint32_t anchor)
 {
     Record *r = c ? map_get(&c->records, print.a) : NULL;
     if (!r || r->print.b != print.b)
@@ -164,7 +164,7 @@ static void put_claim(Out *o, const Claim *c, uint32_t anchor)
     out_str(o, c->call.is_confirmed ? "1 " : "0 ");
 }
 
-void cache_add(Cache *c, Print print, uint32_t anchor, const Claim *claims, uint32_t n)
+void cache_add(Cache *c, Fingerprint print, uint32_t anchor, const Claim *claims, uint32_t n)
 {
     if (!c)
         return;
@@ -198,7 +198,7 @@ void cache_close(Cache *c, uint32_t most)
     out_str(&o, header);
     put_records(c, &o, true, &most);
     put_records(c, &o, false, &most);
-    Print sum = checksum(o.data, o.len);
+    Fingerprint sum = checksum(o.data, o.len);
     out_printf(&o, "%016" PRIx64 " %016" PRIx64 "\n", sum.a, sum.b);
     fs_write_output(c->path, o.data, o.len); /* without it, the next run takes longer */
     out_free(&o);

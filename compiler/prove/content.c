@@ -10,7 +10,7 @@
 
 typedef struct Item {
     bool known;
-    Print own;          /* of its HIR text */
+    Fingerprint own;          /* of its HIR text */
     VEC(uint32_t) uses; /* indexes of other items */
     uint32_t seen;      /* the latest search that came here */
 } Item;
@@ -39,7 +39,7 @@ Contents *contents_new(HProgram *p, Arena *a)
     return c;
 }
 
-static void mix(Print *to, uint64_t word)
+static void mix(Fingerprint *to, uint64_t word)
 {
     to->a = (to->a ^ word) * UINT64_C(0x9e3779b97f4a7c15);
     to->a ^= to->a >> 32;
@@ -47,7 +47,7 @@ static void mix(Print *to, uint64_t word)
     to->b ^= to->b >> 29;
 }
 
-void print_add(Print *to, const void *data, size_t n)
+void fingerprint_add(Fingerprint *to, const void *data, size_t n)
 {
     const char *at = data;
     uint64_t word = n;
@@ -168,7 +168,7 @@ static Item *item_at(Contents *c, uint32_t i)
         read_constant(c, p->consts.data[i - c->first_const]);
     else
         read_system(c, p->systems.data[i - c->first_system]);
-    print_add(&item->own, c->text.data, c->text.len);
+    fingerprint_add(&item->own, c->text.data, c->text.len);
     return item;
 }
 
@@ -193,19 +193,19 @@ static void search(Contents *c, uint32_t from)
     }
 }
 
-static Print print_of(Contents *c, uint32_t item)
+static Fingerprint print_of(Contents *c, uint32_t item)
 {
-    Print all = {0, 0};
+    Fingerprint all = {0, 0};
     search(c, item);
     for (uint32_t i = 0; i < c->found.len; i++)
-        print_add(&all, &c->items[c->found.data[i]].own, sizeof(Print));
+        fingerprint_add(&all, &c->items[c->found.data[i]].own, sizeof(Fingerprint));
     return all;
 }
 
 /* ---- places -------------------------------------------------------------------------------- */
 
 typedef struct Places {
-    Print *print;
+    Fingerprint *print;
     uint32_t anchor;
 } Places;
 
@@ -213,7 +213,7 @@ typedef struct Places {
 static void add_place(const Places *p, Span at)
 {
     const uint32_t distance[2] = {at.lo - p->anchor, at.hi - p->anchor};
-    print_add(p->print, distance, sizeof distance);
+    fingerprint_add(p->print, distance, sizeof distance);
 }
 
 static void add_expr_place(void *user, HExpr **slot)
@@ -229,7 +229,7 @@ static void add_block_places(void *user, HBlock *b)
     }
 }
 
-static void add_places(Print *print, HFunc *f, uint32_t anchor)
+static void add_places(Fingerprint *print, HFunc *f, uint32_t anchor)
 {
     Places p = {print, anchor};
     add_place(&p, f->span);
@@ -237,18 +237,18 @@ static void add_places(Print *print, HFunc *f, uint32_t anchor)
     hir_block_exprs(&f->body, add_expr_place, &p);
 }
 
-Print content_of_function(Contents *c, HFunc *f)
+Fingerprint content_of_function(Contents *c, HFunc *f)
 {
     assert(f->id < c->first_type);
-    Print all = print_of(c, f->id);
+    Fingerprint all = print_of(c, f->id);
     add_places(&all, f, f->span.lo);
     return all;
 }
 
-Print content_of_type(Contents *c, HType *t)
+Fingerprint content_of_type(Contents *c, HType *t)
 {
     assert(t->id < c->first_const - c->first_type);
-    Print all = print_of(c, c->first_type + t->id);
+    Fingerprint all = print_of(c, c->first_type + t->id);
     Places p = {&all, t->span.lo};
     add_place(&p, t->span);
     for (uint32_t i = 0; i < t->constraints.len; i++) {
@@ -260,7 +260,7 @@ Print content_of_type(Contents *c, HType *t)
     return all;
 }
 
-void content_remember(Contents *c, const HFunc *f, const HType *t, Maker *m)
+void content_remember(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m)
 {
     search(c, f ? f->id : c->first_type + t->id);
     for (uint32_t i = c->found.len; i-- > 0;)

@@ -1,14 +1,14 @@
 /* Which procedure decides a formula. */
 #include "prove/inner.h"
 
-#include "reason/smt.h"
+#include "solver/smt.h"
 
 enum { BUILT_IN_STEPS = 200000, PATIENCE = 30000, MOST_FAILURES = 3 };
 /* z3 takes a million steps in some tenths of a second. It gets many for a proof, and few after it
    has failed in this function, or to look for a counterexample. */
 enum { MANY_STEPS = 2000000, FEW_STEPS = 300000 };
 
-Answer decide_quickly(Prover *p, Walk *w, const Formula *f, Model *m, const char **why)
+SatResult solve_builtin(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why)
 {
     (void)p;
     *m = (Model){.arena = w->syms.arena};
@@ -16,7 +16,7 @@ Answer decide_quickly(Prover *p, Walk *w, const Formula *f, Model *m, const char
     return solve(w->syms.f, f, BUILT_IN_STEPS, m);
 }
 
-Answer decide_by_solver(Prover *p, Walk *w, const Formula *f, Model *m, const char **why)
+SatResult solve_external(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why)
 {
     const char *program = p->options->solver ? p->options->solver : "z3";
     const uint64_t steps = p->asked || w->unroll ? FEW_STEPS : MANY_STEPS;
@@ -25,14 +25,14 @@ Answer decide_by_solver(Prover *p, Walk *w, const Formula *f, Model *m, const ch
     *why = "it takes a solver such as z3";
     if (!*program) {
         p->missed = true;
-        return ANSWER_UNKNOWN;
+        return RESULT_UNKNOWN;
     }
     *why = "the function is too hard: the solver has given up on other claims about it";
     if (p->asked >= MOST_FAILURES)
-        return ANSWER_UNKNOWN;
-    Answer a = smt_solve(w->syms.f, f, &options, m, why);
+        return RESULT_UNKNOWN;
+    SatResult a = smt_solve(w->syms.f, f, &options, m, why);
     *why = arena_strndup(p->arena, *why, strlen(*why)); /* it outlives the formulas */
-    p->asked += a == ANSWER_UNKNOWN;
-    p->by_solver = p->by_solver || a == ANSWER_NO;
+    p->asked += a == RESULT_UNKNOWN;
+    p->by_solver = p->by_solver || a == RESULT_UNSAT;
     return a;
 }

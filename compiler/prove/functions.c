@@ -3,14 +3,14 @@
 
 #include "eval/json.h"
 #include "hir/order.h"
-#include "test/shrink.h"
-#include "test/text.h"
+#include "testing/shrink.h"
+#include "testing/text.h"
 
 #include <assert.h>
 
 /* A function that was walked, with unknown arguments. */
 typedef struct Run {
-    Walk *walk;
+    SymExec *walk;
     const SVal **inputs;
 } Run;
 
@@ -36,7 +36,7 @@ static Run run(Subject *s, uint32_t unroll)
 {
     HFunc *f = s->fn;
     const HProgram *p = s->prover->program;
-    Walk *w = walk_new(s->prover->program, s->arena, unroll);
+    SymExec *w = symex_new(s->prover->program, s->arena, unroll);
     Run r = {w, ARENA_ARRAY(s->arena, const SVal *, f->nparams)};
     Arg *args = ARENA_ARRAY(s->arena, Arg, f->nparams);
     const HSystem *lawful = hir_lawful(p, f);
@@ -45,22 +45,22 @@ static Run run(Subject *s, uint32_t unroll)
                               arena_printf(s->arena, "$%s", f->locals.data[i]->name), NULL, 0,
                               true);
         if (unroll)
-            walk_limit(w, r.inputs[i]);
-        walk_assume(w, walk_trusted_before(w, r.inputs[i], s->constraint));
+            symex_limit(w, r.inputs[i]);
+        symex_assume(w, symex_trusted_before(w, r.inputs[i], s->constraint));
         args[i].value = r.inputs[i];
         if (f->locals.data[i]->kind == HL_REF)
-            args[i].place = walk_slot(w, r.inputs[i]);
+            args[i].place = symex_slot(w, r.inputs[i]);
     }
     if (f->kind == HF_SYSTEM)
-        walk_assume_laws(w, f->system, r.inputs[0]);
+        symex_assume_laws(w, f->system, r.inputs[0]);
     for (uint32_t i = 0; is_for_lawful(f) && i < f->nparams; i++)
-        walk_assume_lawful(w, r.inputs[i]);
-    const SVal *result = walk_call(w, f, args, f->span);
+        symex_assume_lawful(w, r.inputs[i]);
+    const SVal *result = symex_call(w, f, args, f->span);
     if (lawful && result && f->kind == HF_SYSTEM)
-        walk_claim_laws(w, lawful, r.inputs[0], place_read(w, args[0].place));
+        symex_claim_laws(w, lawful, r.inputs[0], place_read(w, args[0].place));
     else if (lawful && result)
-        walk_claim_laws(w, lawful, NULL, result);
-    walk_note_sums(w);
+        symex_claim_laws(w, lawful, NULL, result);
+    symex_note_sums(w);
     return r;
 }
 
@@ -68,12 +68,12 @@ static Run run(Subject *s, uint32_t unroll)
 
 typedef struct Replay {
     Subject *subject;
-    const Goal *goal;
+    const Obligation *goal;
     Sample **args;
 } Replay;
 
 /* Whether the goal's constraint is among the violations of a trap, or trapped itself. */
-static bool names_constraint(const Goal *g, const EvalTrap *t)
+static bool names_constraint(const Obligation *g, const EvalTrap *t)
 {
     for (uint32_t i = 0; t->kind != HTRAP_VIOLATION && i < t->calls && i < EVAL_TRACE; i++)
         if (t->trace[i].fn == g->constraint->holds)
@@ -88,14 +88,14 @@ static bool names_constraint(const Goal *g, const EvalTrap *t)
     return found;
 }
 
-static bool is_at(const Goal *g, Span at)
+static bool is_at(const Obligation *g, Span at)
 {
     return g->span.lo == at.lo && g->span.hi == at.hi;
 }
 
 /* Whether the trap is the one that the goal is about. With `only_own`, traps in functions that are
    subjects themselves do not count. */
-static bool is_same_trap(const Subject *s, const Goal *g, const EvalTrap *t, bool only_own)
+static bool is_same_trap(const Subject *s, const Obligation *g, const EvalTrap *t, bool only_own)
 {
     bool known = g->trap != HTRAP_DEPTH && g->trap != HTRAP_USER && g->trap != HTRAP_VIOLATION;
     if (t->kind == HTRAP_STEPS || t->kind == HTRAP_DEPTH || t->kind == HTRAP_MEMORY
@@ -138,7 +138,7 @@ static bool are_valid(const Subject *s, Sample *const *args)
 {
     Eval *ev = s->prover->eval;
     for (uint32_t i = 0; i < s->fn->nparams; i++) {
-        const HSystem *around = is_for_lawful(s->fn) ? walk_system_around(s->prover->program,
+        const HSystem *around = is_for_lawful(s->fn) ? symex_system_around(s->prover->program,
                                                                           args[i]->type) : NULL;
         if (!is_valid(s, sample_value(ev, args[i])))
             return false;
@@ -211,7 +211,7 @@ static void keep_call(const Subject *s, Sample *const *args, Claim *c)
 }
 
 /* Makes arguments that trap smaller, and adds them to the claim. */
-static void tell_inputs(Subject *s, const Goal *g, Sample **args, Claim *c)
+static void tell_inputs(Subject *s, const Obligation *g, Sample **args, Claim *c)
 {
     enum { MOST_ATTEMPTS = 2000 };
     uint32_t n = s->fn->nparams, tries = MOST_ATTEMPTS;
@@ -228,7 +228,7 @@ static void tell_inputs(Subject *s, const Goal *g, Sample **args, Claim *c)
 }
 
 /* Tries the model in the evaluator. */
-static bool replay(Subject *s, const Run *r, const Goal *g, const Model *m, Claim *c)
+static bool replay(Subject *s, const Run *r, const Obligation *g, const Model *m, Claim *c)
 {
     uint32_t n = s->fn->nparams;
     eval_settle(s->prover->eval, NULL, 0);
@@ -244,7 +244,7 @@ static bool replay(Subject *s, const Run *r, const Goal *g, const Model *m, Clai
 
 /* ---- verdicts ------------------------------------------------------------------------------ */
 
-static const char *text_of(Prover *p, const Goal *g)
+static const char *text_of(Prover *p, const Obligation *g)
 {
     switch (g->trap) {
     case HTRAP_OVERFLOW: return "the result fits its type";
@@ -271,10 +271,10 @@ static const char *text_of(Prover *p, const Goal *g)
 }
 
 /* Finds the goal at the same place in another run. */
-static const Goal *same_goal(const Run *r, const Goal *g)
+static const Obligation *same_goal(const Run *r, const Obligation *g)
 {
     for (uint32_t i = 0; i < r->walk->goals.len; i++) {
-        const Goal *o = &r->walk->goals.data[i];
+        const Obligation *o = &r->walk->goals.data[i];
         if (o->trap == g->trap && o->span.lo == g->span.lo && o->span.hi == g->span.hi
             && o->constraint == g->constraint && o->law == g->law)
             return o;
@@ -285,7 +285,7 @@ static const Goal *same_goal(const Run *r, const Goal *g)
 /* ---- steps of a proof ---------------------------------------------------------------------- */
 
 /* Answers that need no solver are tried for all goals before the solver is asked about any. */
-typedef Answer AskFn(Prover *p, Walk *w, const Formula *f, Model *m, const char **why);
+typedef SatResult AskFn(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why);
 
 static const char NOT_FOLLOWED[] = "it depends on a part that cannot be followed";
 
@@ -295,7 +295,7 @@ static bool is_open(const Claim *c)
 }
 
 /* Decides a goal for loops of any length. */
-static void decide_whole(Subject *s, Goal *g, Claim *c, AskFn *ask)
+static void decide_whole(Subject *s, Obligation *g, Claim *c, AskFn *ask)
 {
     Model m;
     if (s->whole.walk->exhausted) {
@@ -303,45 +303,45 @@ static void decide_whole(Subject *s, Goal *g, Claim *c, AskFn *ask)
         return;
     }
     const char *why;
-    if (ask == decide_by_solver && !g->whole_is_hard)
+    if (ask == solve_external && !g->whole_is_hard)
         return; /* there are values, but they do not trap */
-    Answer a = ask(s->prover, s->whole.walk, g->when, &m, &why);
-    g->whole_is_hard = a == ANSWER_UNKNOWN;
-    if (a == ANSWER_NO)
+    SatResult a = ask(s->prover, s->whole.walk, g->when, &m, &why);
+    g->whole_is_hard = a == RESULT_UNKNOWN;
+    if (a == RESULT_UNSAT)
         c->verdict = VERDICT_PROVED;
-    else if (a == ANSWER_YES && replay(s, &s->whole, g, &m, c))
+    else if (a == RESULT_SAT && replay(s, &s->whole, g, &m, c))
         c->verdict = VERDICT_REFUTED;
     else if (c->verdict == VERDICT_UNKNOWN)
-        c->reason = a == ANSWER_YES ? NOT_FOLLOWED : why;
+        c->reason = a == RESULT_SAT ? NOT_FOLLOWED : why;
 }
 
 /* Decides a goal for loops of a few rounds, because a proof for any number of them has failed. */
-static void decide_rounds(Subject *s, Goal *g, Claim *c, AskFn *ask)
+static void decide_rounds(Subject *s, Obligation *g, Claim *c, AskFn *ask)
 {
     Model m;
-    if (ask == decide_by_solver && (!g->rounds_are_hard || g->whole_is_hard))
+    if (ask == solve_external && (!g->rounds_are_hard || g->whole_is_hard))
         return; /* with loops that are followed it is harder still */
     if (!s->rounds.walk)
         s->rounds = run(s, s->prover->unroll);
-    const Walk *w = s->rounds.walk;
-    const Goal *again = same_goal(&s->rounds, g);
+    const SymExec *w = s->rounds.walk;
+    const Obligation *again = same_goal(&s->rounds, g);
     const char *why = c->reason;
-    Answer a = again ? ask(s->prover, s->rounds.walk, again->when, &m, &why) : ANSWER_NO;
-    g->rounds_are_hard = a == ANSWER_UNKNOWN;
-    if (a == ANSWER_YES && replay(s, &s->rounds, g, &m, c)) {
+    SatResult a = again ? ask(s->prover, s->rounds.walk, again->when, &m, &why) : RESULT_UNSAT;
+    g->rounds_are_hard = a == RESULT_UNKNOWN;
+    if (a == RESULT_SAT && replay(s, &s->rounds, g, &m, c)) {
         c->verdict = VERDICT_REFUTED;
-    } else if (a == ANSWER_NO && !w->weak && !w->exhausted) {
+    } else if (a == RESULT_UNSAT && !w->weak && !w->exhausted) {
         c->verdict = w->cut ? VERDICT_BOUNDED : VERDICT_PROVED;
         c->reason = arena_printf(s->prover->arena, "tried for lists and loops of up to %u items",
                                  (unsigned)s->prover->unroll);
-    } else if (a == ANSWER_UNKNOWN) {
+    } else if (a == RESULT_UNKNOWN) {
         c->reason = why;
     } else if (!g->whole_is_hard) {
         c->reason = NOT_FOLLOWED; /* the old reason may be that a solver is needed */
     }
 }
 
-typedef void DecideFn(Subject *s, Goal *g, Claim *c, AskFn *ask);
+typedef void DecideFn(Subject *s, Obligation *g, Claim *c, AskFn *ask);
 
 /* Takes one more step for the goals that are still open. Returns whether some are left. */
 static bool decide_open(Subject *s, uint32_t first, DecideFn *step, AskFn *ask)
@@ -384,7 +384,7 @@ static void note_trap(void *user, Sample **args)
     Trials *t = user;
     Subject *s = t->subject;
     Prover *p = s->prover;
-    const Walk *w = s->whole.walk;
+    const SymExec *w = s->whole.walk;
     if (!are_valid(s, args))
         return;
     inputs_trap(p->eval, s->fn, args); /* again, because the test has changed eval_trap */
@@ -406,7 +406,7 @@ static void note_trap(void *user, Sample **args)
     t->puzzled = t->puzzled || !refuses;
     if (!is_own_trap(s, &trap))
         return;
-    Goal g = {.trap = trap.kind, .span = trap.span};
+    Obligation g = {.trap = trap.kind, .span = trap.span};
     Claim *c = claim_add(p, VERDICT_REFUTED, trap.span, s->fn->name, "this does not trap");
     c->reason = "no procedure has seen this: please report it";
     tell_inputs(s, &g, args, c);
@@ -415,7 +415,7 @@ static void note_trap(void *user, Sample **args)
 static void try_calls(Subject *s, uint32_t first, uint32_t count)
 {
     Trials t = {s, first, false};
-    trials_run(s->prover, s->fn, s->constraint, count, note_trap, &t);
+    concrete_run(s->prover, s->fn, s->constraint, count, note_trap, &t);
 }
 
 /* If there are few arguments, calling the function with each of them proves what is left. */
@@ -426,7 +426,7 @@ static void decide_by_trying(Subject *s, uint32_t first)
     uint32_t end = first + s->whole.walk->goals.len, open = first;
     while (open < end && !is_open(&p->proof->claims.data[open]))
         open++;
-    if (open == end || !trials_all(p, s->fn, note_trap, &t) || t.puzzled)
+    if (open == end || !concrete_all(p, s->fn, note_trap, &t) || t.puzzled)
         return;
     for (uint32_t i = first; i < end; i++) {
         Claim *c = &p->proof->claims.data[i];
@@ -454,12 +454,12 @@ static bool decide_by_running(Subject *s, uint32_t first)
 /* Reports branches that no valid arguments lead to. Nothing is claimed about the others. */
 static void find_dead_branches(Subject *s)
 {
-    const Walk *w = s->whole.walk;
+    const SymExec *w = s->whole.walk;
     for (uint32_t i = 0; i < w->branches.len && !w->exhausted; i++) {
         const Branch *b = &w->branches.data[i];
         Model m;
         const char *why;
-        if (decide_quickly(s->prover, s->whole.walk, b->when, &m, &why) == ANSWER_NO)
+        if (solve_builtin(s->prover, s->whole.walk, b->when, &m, &why) == RESULT_UNSAT)
             claim_add(s->prover, VERDICT_REFUTED, b->span, s->fn->name,
                       "some valid arguments lead here");
     }
@@ -475,15 +475,15 @@ static void prove_subject(Prover *p, HFunc *f, uint32_t constraint)
     p->asked = 0;
     s.whole = run(&s, 0);
     for (uint32_t i = 0; i < s.whole.walk->goals.len; i++) {
-        const Goal *g = &s.whole.walk->goals.data[i];
+        const Obligation *g = &s.whole.walk->goals.data[i];
         claim_add(p, VERDICT_UNKNOWN, g->trap == HTRAP_LAW ? f->span : g->span, f->name,
                   text_of(p, g));
     }
-    if (!decide_by_running(&s, first) && decide_open(&s, first, decide_whole, decide_quickly)) {
+    if (!decide_by_running(&s, first) && decide_open(&s, first, decide_whole, solve_builtin)) {
         try_calls(&s, first, FEW);
-        if (decide_open(&s, first, decide_rounds, decide_quickly)
-            && decide_open(&s, first, decide_whole, decide_by_solver))
-            decide_open(&s, first, decide_rounds, decide_by_solver);
+        if (decide_open(&s, first, decide_rounds, solve_builtin)
+            && decide_open(&s, first, decide_whole, solve_external))
+            decide_open(&s, first, decide_rounds, solve_external);
         decide_by_trying(&s, first);
     }
     if (p->by_solver || p->options->trials)

@@ -13,7 +13,7 @@ typedef struct Condition {
 typedef struct Gene {
     Prover *prover;
     HType *type;
-    Walk *walk;
+    SymExec *walk;
     const SVal *value;
     const Formula *parts; /* the parts of the value are valid */
     VEC(Condition) conditions;
@@ -21,22 +21,22 @@ typedef struct Gene {
 
 static void read_conditions(Gene *g)
 {
-    Walk *w = g->walk;
+    SymExec *w = g->walk;
     const HType *t = g->type;
     g->value = sym_new(&w->syms, g->type, "$value", NULL, 0, true);
     if (w->unroll)
-        walk_limit(w, g->value);
+        symex_limit(w, g->value);
     const Formula *parts = w->now.when;
     for (uint32_t i = 0; i < g->value->n && t->kind == HT_RECORD; i++)
         if (t->fields.data[i].type->validated)
-            parts = f_and(w->syms.f, parts, walk_trusted(w, sym_part(&w->syms, g->value, i)));
+            parts = f_and(w->syms.f, parts, symex_trusted(w, sym_part(&w->syms, g->value, i)));
     g->parts = parts;
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         for (uint32_t k = 0; k < c->conjuncts.len; k++) {
             const HConjunct *one = &c->conjuncts.data[k];
-            Condition made = {one, walk_holds(w, one->holds, &g->value),
-                              walk_refuses(w, one->holds, &g->value), false};
+            Condition made = {one, symex_holds(w, one->holds, &g->value),
+                              symex_refuses(w, one->holds, &g->value), false};
             vec_push(w->syms.arena, &g->conditions, made);
         }
     }
@@ -52,11 +52,11 @@ static const Formula *others(const Gene *g, uint32_t except)
     return all;
 }
 
-static Answer ask(Gene *g, const Formula *f, Model *m)
+static SatResult ask(Gene *g, const Formula *f, Model *m)
 {
     const char *why;
-    Answer a = decide_quickly(g->prover, g->walk, f, m, &why);
-    return a == ANSWER_UNKNOWN ? decide_by_solver(g->prover, g->walk, f, m, &why) : a;
+    SatResult a = solve_builtin(g->prover, g->walk, f, m, &why);
+    return a == RESULT_UNKNOWN ? solve_external(g->prover, g->walk, f, m, &why) : a;
 }
 
 /* Marks conditions idle until each of the rest is needed for the contradiction. */
@@ -64,7 +64,7 @@ static void find_conflict(Gene *g, Claim *c)
 {
     Model m;
     for (uint32_t i = 0; i < g->conditions.len; i++)
-        g->conditions.data[i].idle = ask(g, others(g, i), &m) == ANSWER_NO;
+        g->conditions.data[i].idle = ask(g, others(g, i), &m) == RESULT_UNSAT;
     for (uint32_t i = 0; i < g->conditions.len; i++)
         if (!g->conditions.data[i].idle)
             vec_push(g->prover->arena, &c->conflict, g->conditions.data[i].conjunct->span);
@@ -83,9 +83,9 @@ static bool has_short_value(const Gene *g)
     Model m;
     Prover *p = g->prover;
     Gene s = {.prover = p, .type = g->type,
-              .walk = walk_new(p->program, g->walk->syms.arena, p->unroll)};
+              .walk = symex_new(p->program, g->walk->syms.arena, p->unroll)};
     read_conditions(&s);
-    return ask(&s, others(&s, UINT32_MAX), &m) == ANSWER_YES && is_valid_value(&s, &m);
+    return ask(&s, others(&s, UINT32_MAX), &m) == RESULT_SAT && is_valid_value(&s, &m);
 }
 
 static bool is_any(void *user, const Sample *s)
@@ -99,7 +99,7 @@ static bool is_any(void *user, const Sample *s)
 static bool has_random_value(const Gene *g)
 {
     enum { TRIALS = 500 };
-    return trials_value(g->prover, g->type, TRIALS, is_any, NULL);
+    return concrete_value(g->prover, g->type, TRIALS, is_any, NULL);
 }
 
 static bool can_exist(Gene *g)
@@ -108,20 +108,20 @@ static bool can_exist(Gene *g)
     Prover *p = g->prover;
     Claim *c = claim_add(p, VERDICT_PROVED, g->type->span, g->type->name,
                          "some value satisfies all constraints");
-    Answer a = ask(g, others(g, UINT32_MAX), &m);
-    if (a == ANSWER_NO && has_random_value(g)) /* the solver was wrong */
-        a = ANSWER_UNKNOWN;
+    SatResult a = ask(g, others(g, UINT32_MAX), &m);
+    if (a == RESULT_UNSAT && has_random_value(g)) /* the solver was wrong */
+        a = RESULT_UNKNOWN;
     p->proof->count[VERDICT_PROVED]--;
-    if (a == ANSWER_NO) {
+    if (a == RESULT_UNSAT) {
         c->verdict = VERDICT_REFUTED;
         find_conflict(g, c);
-    } else if ((a != ANSWER_YES || !is_valid_value(g, &m)) && !has_short_value(g)
+    } else if ((a != RESULT_SAT || !is_valid_value(g, &m)) && !has_short_value(g)
                && !has_random_value(g)) {
         c->verdict = VERDICT_UNKNOWN;
         c->reason = "no such value was found";
     }
     p->proof->count[c->verdict]++;
-    return a != ANSWER_NO;
+    return a != RESULT_UNSAT;
 }
 
 /* No other condition refuses the value. If one traps, that does not make this one idle, which may
@@ -144,17 +144,17 @@ static void find_idle(Gene *g)
     for (uint32_t i = g->conditions.len; i-- > 0;) {
         Condition *c = &g->conditions.data[i];
         const Formula *not_this = f_not(f, c->holds);
-        if (ask(g, f_and(f, no_other_refuses(g, i), not_this), &m) != ANSWER_NO)
+        if (ask(g, f_and(f, no_other_refuses(g, i), not_this), &m) != RESULT_UNSAT)
             continue;
         c->idle = true;
         Claim *claim = claim_add(g->prover, VERDICT_REFUTED, c->conjunct->span, g->type->name,
                                  arena_printf(g->prover->arena, "the condition `%s` is needed",
                                               c->conjunct->text));
-        bool always = ask(g, not_this, &m) == ANSWER_NO;
+        bool always = ask(g, not_this, &m) == RESULT_UNSAT;
         claim->reason = always ? "it is always true" : NULL;
         for (uint32_t k = 0; !always && k < g->conditions.len; k++) {
             const Condition *by = &g->conditions.data[k];
-            if (!by->idle && ask(g, f_and(f, by->holds, not_this), &m) == ANSWER_NO) {
+            if (!by->idle && ask(g, f_and(f, by->holds, not_this), &m) == RESULT_UNSAT) {
                 vec_push(g->prover->arena, &claim->conflict, by->conjunct->span);
                 break;
             }
@@ -166,7 +166,7 @@ void prove_gene(Prover *p, HType *t)
 {
     Arena *a = arena_new(0, NULL, NULL);
     p->asked = 0;
-    Gene g = {.prover = p, .type = t, .walk = walk_new(p->program, a, 0)};
+    Gene g = {.prover = p, .type = t, .walk = symex_new(p->program, a, 0)};
     read_conditions(&g);
     if (g.walk->exhausted)
         claim_add(p, VERDICT_UNKNOWN, t->span, t->name, "some value satisfies all constraints")

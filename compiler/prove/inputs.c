@@ -4,7 +4,7 @@
 #include <string.h>
 
 typedef struct Input {
-    Walk *walk;
+    SymExec *walk;
     const Model *model;
     bool failed;
 } Input;
@@ -148,7 +148,7 @@ static Sample *make(Input *m, const SVal *v)
     return s;
 }
 
-Sample *input_make(Walk *w, const Model *m, const SVal *v)
+Sample *input_make(SymExec *w, const Model *m, const SVal *v)
 {
     Input maker = {w, m, false};
     Sample *s = make(&maker, v);

@@ -1,14 +1,14 @@
 /* The laws of systems. A gene that is the whole state of a system is made and changed only by its
    methods, so a function that gets such a gene is proved for those that keep the laws. At each call
    this has to be shown. Otherwise the traps in the function are reported at the call. */
-#include "prove/walk.h"
+#include "prove/symex.h"
 
 #include "hir/order.h"
 #include "hir/walk.h"
-#include "reason/solve.h"
+#include "solver/solve.h"
 
 /* Whether the law holds for the state `new`, and for the state `old` before if it compares two. */
-static const Formula *law_holds(Walk *w, const HSystem *s, const HLaw *l, const SVal *old,
+static const Formula *law_holds(SymExec *w, const HSystem *s, const HLaw *l, const SVal *old,
                                 const SVal *new)
 {
     const SVal **args = ARENA_ARRAY(w->syms.arena, const SVal *, l->holds->nparams);
@@ -20,7 +20,7 @@ static const Formula *law_holds(Walk *w, const HSystem *s, const HLaw *l, const 
     if (l->two_state)
         args[n++] = old;
     args[n] = new;
-    return walk_holds(w, l->holds, args);
+    return symex_holds(w, l->holds, args);
 }
 
 /* Whether the parameters of a law range over all values of their types. Those of other types range
@@ -38,7 +38,7 @@ static bool is_for_all_values(const HSystem *s, const HLaw *l)
     return true;
 }
 
-void walk_assume_laws(Walk *w, const HSystem *s, const SVal *state)
+void symex_assume_laws(SymExec *w, const HSystem *s, const SVal *state)
 {
     Formulas *f = w->syms.f;
     for (uint32_t i = 0; i < s->laws.len; i++) {
@@ -47,19 +47,19 @@ void walk_assume_laws(Walk *w, const HSystem *s, const SVal *state)
             continue;
         const Formula *occurs = f_bool(f, true), *holds = law_holds(w, s, l, NULL, state);
         if (!is_for_all_values(s, l))
-            occurs = f_new_fact(f, "occurs");
-        walk_assume(w, f_or(f, f_not(f, occurs), holds));
+            occurs = f_fresh_bool(f, "occurs");
+        symex_assume(w, f_or(f, f_not(f, occurs), holds));
     }
 }
 
-void walk_claim_laws(Walk *w, const HSystem *s, const SVal *old, const SVal *new)
+void symex_claim_laws(SymExec *w, const HSystem *s, const SVal *old, const SVal *new)
 {
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         if (!hir_law_is_checked(l) || (l->two_state && !old))
             continue;
-        Goal g = {.trap = HTRAP_LAW, .span = l->span, .law = l};
-        walk_trap_with(w, g, f_not(w->syms.f, law_holds(w, s, l, old, new)));
+        Obligation g = {.trap = HTRAP_LAW, .span = l->span, .law = l};
+        symex_trap_with(w, g, f_not(w->syms.f, law_holds(w, s, l, old, new)));
     }
 }
 
@@ -72,7 +72,7 @@ static void find_break(void *user, HBlock *b)
     }
 }
 
-const HSystem *walk_system_around(const HProgram *p, const HType *t)
+const HSystem *symex_system_around(const HProgram *p, const HType *t)
 {
     for (uint32_t i = 0; i < p->systems.len; i++) {
         const HSystem *s = p->systems.data[i];
@@ -85,7 +85,7 @@ const HSystem *walk_system_around(const HProgram *p, const HType *t)
 
 /* The laws that functions of the gene rely on: those about numbers. Whether something is true of
    all elements changes too often while a method runs. */
-static const Formula *laws_around(Walk *w, const HSystem *s, const SVal *v)
+static const Formula *laws_around(SymExec *w, const HSystem *s, const SVal *v)
 {
     const SVal *state = sym_make(&w->syms, s->state, 0, &v, 1);
     const Formula *all = f_bool(w->syms.f, true);
@@ -108,19 +108,19 @@ static bool is_unchanged(const SVal *v, const SVal *from)
     return same;
 }
 
-void walk_assume_lawful(Walk *w, const SVal *v)
+void symex_assume_lawful(SymExec *w, const SVal *v)
 {
-    const HSystem *s = walk_system_around(w->program, v->type);
+    const HSystem *s = symex_system_around(w->program, v->type);
     if (!s)
         return;
     w->lawful = v;
-    walk_assume(w, laws_around(w, s, v));
+    symex_assume(w, laws_around(w, s, v));
 }
 
-bool walk_is_lawful(Walk *w, const SVal *v)
+bool symex_is_lawful(SymExec *w, const SVal *v)
 {
     enum { FEW_STEPS = 5000, MOST_QUESTIONS = 100 };
-    const HSystem *s = walk_system_around(w->program, v->type);
+    const HSystem *s = symex_system_around(w->program, v->type);
     if (!s || w->silent || !w->frame || is_unchanged(v, w->lawful))
         return true;
     if (w->questions++ >= MOST_QUESTIONS)
@@ -128,5 +128,5 @@ bool walk_is_lawful(Walk *w, const SVal *v)
     Formulas *f = w->syms.f;
     Model m = {.arena = w->syms.arena};
     const Formula *bad = f_and(f, w->now.when, f_not(f, laws_around(w, s, v)));
-    return f_is_false(bad) || solve(f, bad, FEW_STEPS, &m) == ANSWER_NO;
+    return f_is_false(bad) || solve(f, bad, FEW_STEPS, &m) == RESULT_UNSAT;
 }

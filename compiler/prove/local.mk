@@ -15,14 +15,14 @@ libdolc_sources += \
     compiler/prove/sym.c compiler/prove/sym.h \
     compiler/prove/sym_map.c \
     compiler/prove/trials.c \
-    compiler/prove/walk.c compiler/prove/walk.h \
-    compiler/prove/walk_expr.c \
-    compiler/prove/walk_float.c \
-    compiler/prove/walk_loop.c \
-    compiler/prove/walk_prim.c \
-    compiler/prove/walk_stmt.c \
-    compiler/prove/walk_sum.c \
-    compiler/prove/walk_valid.c
+    compiler/prove/symex.c compiler/prove/symex.h \
+    compiler/prove/symex_expr.c \
+    compiler/prove/symex_float.c \
+    compiler/prove/symex_loop.c \
+    compiler/prove/symex_prim.c \
+    compiler/prove/symex_stmt.c \
+    compiler/prove/symex_sum.c \
+    compiler/prove/symex_valid.c
 
 # Verdicts that are kept for the next run belong to the sources that have found them.
 BUILT_SOURCES += compiler/prove/identity.h

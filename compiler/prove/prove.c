@@ -1,6 +1,6 @@
 #include "prove/inner.h"
 
-#include "base/stack.h"
+#include "util/stack.h"
 
 #include <assert.h>
 #include <string.h>
@@ -71,10 +71,10 @@ bool is_subject(const HProgram *p, const HFunc *f)
 
 static Cache *cache_of(Prover *p, const char *module)
 {
-    Print name = {0, 0};
+    Fingerprint name = {0, 0};
     if (!p->options->cache)
         return NULL;
-    print_add(&name, module, strlen(module));
+    fingerprint_add(&name, module, strlen(module));
     Cache *c = map_get(&p->caches, name.a);
     if (!c) {
         c = cache_open(p->own, p->options->cache, module);
@@ -89,10 +89,10 @@ static void prove_one(Prover *p, HType *t, HFunc *f)
     Cache *c = cache_of(p, t ? t->module : f->module);
     uint32_t first = p->proof->claims.len, anchor = t ? t->span.lo : f->span.lo;
     const uint32_t options[] = {t ? 1 : 0, p->unroll, p->options->trials};
-    Print print = {0, 0};
+    Fingerprint print = {0, 0};
     if (c) {
         print = t ? content_of_type(p->contents, t) : content_of_function(p->contents, f);
-        print_add(&print, options, sizeof options);
+        fingerprint_add(&print, options, sizeof options);
     }
     bool found = c && cache_find(c, p, print, anchor);
     p->missed = false; /* so far */

@@ -65,10 +65,10 @@ typedef struct ProveOptions {
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out);
 bool claim_is_unconfirmed(const Claim *c);
 void proof_change(Proof *p, Claim *c, Verdict v); /* gives the claim another verdict */
-/* Finds the verdicts that prove_keep has kept about the same sources. Returns false if there are
+/* Finds the verdicts that prove_cache_store has kept about the same sources. Returns false if there are
    none. */
-bool prove_recall(Session *s, const Program *program, const ProveOptions *o, Proof *out);
-void prove_keep(Session *s, const Program *program, const ProveOptions *o, const Proof *proof);
+bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out);
+void prove_cache_store(Session *s, const Program *program, const ProveOptions *o, const Proof *proof);
 Verdict proof_verdict(const Proof *p);
 /* Returns the worst verdict of the claims whose places are in the span, or VERDICT_COUNT if there
    are none. */

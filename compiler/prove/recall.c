@@ -7,30 +7,30 @@
 
 /* Everything that the verdicts about a program and their places depend on. *names identifies the
    program itself, so that only its latest verdicts are kept. */
-static Print sources_of(const Session *s, const Program *program, const ProveOptions *o,
-                        Print *names)
+static Fingerprint sources_of(const Session *s, const Program *program, const ProveOptions *o,
+                        Fingerprint *names)
 {
-    Print all = {o->trials, o->unroll};
-    *names = (Print){0, 0};
+    Fingerprint all = {o->trials, o->unroll};
+    *names = (Fingerprint){0, 0};
     for (uint32_t i = 0; i < s->sources.files.len; i++) {
         const SourceFile *f = s->sources.files.data[i];
-        print_add(names, f->path, strlen(f->path));
-        print_add(&all, f->path, strlen(f->path));
-        print_add(&all, f->text, f->len);
+        fingerprint_add(names, f->path, strlen(f->path));
+        fingerprint_add(&all, f->path, strlen(f->path));
+        fingerprint_add(&all, f->text, f->len);
     }
     for (uint32_t i = 0; i < program->modules.len; i++)
-        print_add(&all, &program->modules.data[i]->requested, sizeof(bool));
+        fingerprint_add(&all, &program->modules.data[i]->requested, sizeof(bool));
     return all;
 }
 
-static Cache *open_run(Arena *a, const ProveOptions *o, Print names)
+static Cache *open_run(Arena *a, const ProveOptions *o, Fingerprint names)
 {
     return cache_open(a, o->cache, arena_printf(a, "run-%016" PRIx64, names.a));
 }
 
-bool prove_recall(Session *s, const Program *program, const ProveOptions *o, Proof *out)
+bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out)
 {
-    Print names, all;
+    Fingerprint names, all;
     if (!o->cache)
         return false;
     Prover p = {.arena = s->arena, .proof = out, .own = arena_new(0, NULL, NULL)};
@@ -43,9 +43,9 @@ bool prove_recall(Session *s, const Program *program, const ProveOptions *o, Pro
     return found;
 }
 
-void prove_keep(Session *s, const Program *program, const ProveOptions *o, const Proof *proof)
+void prove_cache_store(Session *s, const Program *program, const ProveOptions *o, const Proof *proof)
 {
-    Print names, all;
+    Fingerprint names, all;
     if (!o->cache || !proof->is_final)
         return;
     Arena *a = arena_new(0, NULL, NULL);

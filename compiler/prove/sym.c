@@ -107,7 +107,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
     v->nargs = nargs;
     v->valid = v->valid || valid;
     if (t->kind == HT_BOOL) {
-        v->value = f_fact(s->f, name, args, nargs);
+        v->value = f_bool_var(s->f, name, args, nargs);
     } else if (t->kind != HT_RECORD) {
         Wide low, high;
         type_limits(t, &low, &high);
@@ -122,7 +122,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
 
 const SVal *sym_any(SVals *s, HType *t, const char *name)
 {
-    const Formula *mark = f_unknown(s->f, name, WIDE_MIN, WIDE_MAX);
+    const Formula *mark = f_fresh_int(s->f, name, WIDE_MIN, WIDE_MAX);
     return sym_new(s, t, mark->name, NULL, 0, false);
 }
 
@@ -289,7 +289,7 @@ const Formula *sym_length(SVals *s, const SVal *of)
         Wide low, high;
         type_limits(sym_key_type(of->type), &low, &high);
         bool few = type_is_whole(sym_key_type(of->type)) && high - low < MOST_LENGTH;
-        f_know(s->f, n, few ? f_at_most(s->f, n, f_number(s->f, high - low + 1))
+        f_add_lemma(s->f, n, few ? f_le(s->f, n, f_number(s->f, high - low + 1))
                             : f_bool(s->f, true));
     }
     return n;
@@ -335,7 +335,7 @@ void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
 {
     if (of->type->kind == HT_BOOL) {
         vec_push(s->arena, out,
-                 f_if(s->f, of->value, f_number(s->f, 1), f_number(s->f, 0)));
+                 f_ite(s->f, of->value, f_number(s->f, 1), f_number(s->f, 0)));
         return;
     }
     if (of->value)
@@ -348,7 +348,7 @@ void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
         while (payload_index(of->type, case_ + 1, 0) <= i)
             case_++;
         for (; before < out->len; before++) /* payloads of other cases do not count */
-            out->data[before] = f_if(s->f, sym_is_case(s, of, case_), out->data[before],
+            out->data[before] = f_ite(s->f, sym_is_case(s, of, case_), out->data[before],
                                      f_number(s->f, 0));
     }
 }
@@ -381,7 +381,7 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
 {
     const Formula *all;
     switch (a->type->kind) {
-    case HT_BOOL: return f_same(s->f, a->value, b->value);
+    case HT_BOOL: return f_iff(s->f, a->value, b->value);
     case HT_F32: case HT_F64: return float_equal(s, a->value, b->value);
     case HT_RECORD:
         all = f_bool(s->f, true);
@@ -395,7 +395,7 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
         return all;
     case HT_LIST: case HT_MAP: case HT_SET: case HT_STRING: case HT_FUN:
         if (a->type->has_float || a->type->kind == HT_FUN)
-            return f_new_fact(s->f, "equal"); /* NaN is not equal to itself */
+            return f_fresh_bool(s->f, "equal"); /* NaN is not equal to itself */
         if (a->type->kind == HT_STRING && (is_no_text(a) || is_no_text(b)))
             return equal_lengths(s, a, b);
         all = f_equal(s->f, a->value, b->value);
@@ -410,9 +410,9 @@ static const SVal *choose_list(SVals *s, const Formula *cond, const SVal *a, con
     if (map)
         return map;
     SVal *v = blank(s, a->type);
-    v->value = f_if(s->f, cond, a->value, b->value);
+    v->value = f_ite(s->f, cond, a->value, b->value);
     v->valid = a->valid && b->valid;
-    v->length = f_if(s->f, cond, sym_length(s, a), sym_length(s, b));
+    v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
     if (a->type->kind != HT_STRING && a->depth < MOST_DEPTH && b->depth < MOST_DEPTH) {
         join_lists(v, a, b, true);
         v->cond = cond;
@@ -440,7 +440,7 @@ const SVal *sym_if(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
         v->value = f_or(s->f, f_and(s->f, cond, a->value),
                         f_and(s->f, f_not(s->f, cond), b->value));
     else if (a->value)
-        v->value = f_if(s->f, cond, a->value, b->value);
+        v->value = f_ite(s->f, cond, a->value, b->value);
     for (uint32_t i = 0; i < v->n; i++)
         v->parts[i] = sym_if(s, cond, sym_part(s, a, i), sym_part(s, b, i));
     v->valid = a->valid && b->valid;
@@ -476,7 +476,7 @@ uint64_t float_of_sym(Wide number)
 static const Formula *as_compared(SVals *s, const Formula *a)
 {
     const Formula *zero = f_number(s->f, 0);
-    return f_if(s->f, f_equal(s->f, a, f_number(s->f, -1)), zero, a);
+    return f_ite(s->f, f_equal(s->f, a, f_number(s->f, -1)), zero, a);
 }
 
 static const Formula *no_nan(SVals *s, const Formula *a)
@@ -503,7 +503,7 @@ const Formula *float_less(SVals *s, const Formula *a, const Formula *b, bool or_
         a = as_compared(s, a);
         b = as_compared(s, b);
     }
-    return f_and(s->f, numbers, or_equal ? f_at_most(s->f, a, b) : f_less(s->f, a, b));
+    return f_and(s->f, numbers, or_equal ? f_le(s->f, a, b) : f_less(s->f, a, b));
 }
 
 const Formula *float_equal(SVals *s, const Formula *a, const Formula *b)

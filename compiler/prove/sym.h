@@ -11,7 +11,7 @@
 #define DOLC_PROVE_SYM_H
 
 #include "hir/hir.h"
-#include "reason/formula.h"
+#include "solver/formula.h"
 
 typedef struct SVal SVal;
 struct SVal {

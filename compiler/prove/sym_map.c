@@ -74,8 +74,8 @@ const Formula *sym_has(SVals *s, const SVal *map, const SVal *key)
     note_key(s, map, key);
     const FormulaVec args = numbers_of(s, map, key);
     const char *name = arena_printf(s->arena, "has %s", map->type->name);
-    const Formula *has = f_fact(s->f, name, args.data, args.len), *one = f_number(s->f, 1);
-    f_know(s->f, has, f_or(s->f, f_not(s->f, has), f_at_most(s->f, one, sym_length(s, map))));
+    const Formula *has = f_bool_var(s->f, name, args.data, args.len), *one = f_number(s->f, 1);
+    f_add_lemma(s->f, has, f_or(s->f, f_not(s->f, has), f_le(s->f, one, sym_length(s, map))));
     return has;
 }
 
@@ -157,9 +157,9 @@ const SVal *sym_with_key(SVals *s, const SVal *map, const SVal *key, const Formu
                          const SVal *value)
 {
     const Formula *one = f_number(s->f, 1), *zero = f_number(s->f, 0);
-    const Formula *less = f_if(s->f, sym_has(s, map, key), one, zero);
+    const Formula *less = f_ite(s->f, sym_has(s, map, key), one, zero);
     const Formula *length = f_add(s->f, f_sub(s->f, sym_length(s, map), less),
-                                  f_if(s->f, present, one, zero));
+                                  f_ite(s->f, present, one, zero));
     return with_length(s, map, key, present, value, length);
 }
 
@@ -211,8 +211,8 @@ const SVal *sym_if_maps(SVals *s, const Formula *cond, const SVal *a, const SVal
     join_keys(&j, b, x->value);
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *j.made;
-    v->value = f_if(s->f, cond, a->value, b->value);
-    v->length = f_if(s->f, cond, sym_length(s, a), sym_length(s, b));
+    v->value = f_ite(s->f, cond, a->value, b->value);
+    v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
     v->valid = a->valid && b->valid;
     return v;
 }

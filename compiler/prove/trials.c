@@ -12,24 +12,24 @@ static bool was_slow(const Prover *p)
 }
 
 /* `reach` is large enough for the greatest numbers of all types. */
-static Maker new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
+static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
 {
-    Maker m = {.arena = arena_new(0, NULL, NULL), .ev = p->eval, .random = first, .reach = 0x1p100,
+    ValueGenerator m = {.arena = arena_new(0, NULL, NULL), .ev = p->eval, .random = first, .reach = 0x1p100,
                .left = BATCH * TRIES};
     if (p->contents)
         content_remember(p->contents, f, t, &m);
     return m;
 }
 
-static bool make_inputs(Maker *m, const HFunc *f, uint32_t constraint, Sample **args)
+static bool make_inputs(ValueGenerator *m, const HFunc *f, uint32_t constraint, Sample **args)
 {
     if (constraint == UINT32_MAX)
-        return !make_arguments(m, f, 0, args);
+        return !generate_arguments(m, f, 0, args);
     args[0] = make_parts(m, f->locals.data[0]->type);
     return args[0] != NULL;
 }
 
-void trials_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, TrialFn *trapped,
+void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, ConcreteFn *trapped,
                 void *user)
 {
     for (uint32_t i = 0; i < f->nparams; i++)
@@ -38,7 +38,7 @@ void trials_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, TrialF
     uint32_t slow = 0;
     size_t used = 0;
     for (uint32_t first = 0; first < count && used < MOST_MEMORY; first += BATCH) {
-        Maker m = new_batch(p, first, f, NULL);
+        ValueGenerator m = new_batch(p, first, f, NULL);
         Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
         for (uint32_t i = 0; i < BATCH && first + i < count && m.left; i++) {
             if (slow == MOST_SLOW || used + arena_used(m.arena) > MOST_MEMORY)
@@ -127,7 +127,7 @@ static uint32_t count_arguments(const HFunc *f)
     return all;
 }
 
-bool trials_all(Prover *p, HFunc *f, TrialFn *trapped, void *user)
+bool concrete_all(Prover *p, HFunc *f, ConcreteFn *trapped, void *user)
 {
     uint32_t n = count_arguments(f);
     bool ended = true;
@@ -170,28 +170,28 @@ static bool has_value(Prover *p, HType *t, ValueFn *wanted, void *user)
 
 /* ---- random values ------------------------------------------------------------------------- */
 
-bool trials_value(Prover *p, HType *t, uint32_t count, ValueFn *wanted, void *user)
+bool concrete_value(Prover *p, HType *t, uint32_t count, ValueFn *wanted, void *user)
 {
     bool found = false;
     if (count_values(t) <= FEW_VALUES)
         return has_value(p, t, wanted, user);
-    Maker m = new_batch(p, 0, NULL, t);
+    ValueGenerator m = new_batch(p, 0, NULL, t);
     for (uint32_t i = 0; i < count && m.left && !found && !t->has_fun; i++) {
         m.size = 1 + i % 4;
         if (i % 32 == 0)
             eval_settle(p->eval, NULL, 0);
-        const Sample *s = make_value(&m, t);
+        const Sample *s = generate_value(&m, t);
         found = s && wanted(user, s);
     }
     arena_free(m.arena);
     return found;
 }
 
-void trials_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, ArgumentsFn *wanted,
+void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, ArgumentsFn *wanted,
                       void *user)
 {
     bool found = false;
-    Maker m = new_batch(p, 0, f, NULL);
+    ValueGenerator m = new_batch(p, 0, f, NULL);
     make_remember_function(&m, other);
     Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
     for (uint32_t i = 0; i < count && m.left && !found; i++) {

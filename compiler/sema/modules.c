@@ -2,7 +2,7 @@
 #include "sema/check.h"
 #include "sema/tools.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <stdlib.h>
 #include <string.h>

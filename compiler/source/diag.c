@@ -1,7 +1,7 @@
 #include "source/diag.h"
 
-#include "base/map.h"
-#include "base/out.h"
+#include "util/map.h"
+#include "util/out.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 #include "source/session.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <errno.h>
 #include <string.h>

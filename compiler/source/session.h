@@ -3,9 +3,9 @@
 #ifndef DOLC_SOURCE_SESSION_H
 #define DOLC_SOURCE_SESSION_H
 
-#include "base/intern.h"
-#include "base/map.h"
-#include "base/out.h"
+#include "util/intern.h"
+#include "util/map.h"
+#include "util/out.h"
 #include "source/diag.h"
 
 typedef struct Limits {

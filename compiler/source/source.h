@@ -3,8 +3,8 @@
 #ifndef DOLC_SOURCE_SOURCE_H
 #define DOLC_SOURCE_SOURCE_H
 
-#include "base/arena.h"
-#include "base/vec.h"
+#include "util/arena.h"
+#include "util/vec.h"
 
 typedef struct Span {
     uint32_t lo, hi; /* [lo, hi) in the session's offset space; {0,0} means "no place" */

@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "base/num.h"
-#include "base/utf8.h"
+#include "util/num.h"
+#include "util/utf8.h"
 
 static Real decimal(Parser *p, const char *s, uint32_t len)
 {

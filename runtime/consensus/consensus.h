@@ -5,13 +5,13 @@
    messages, stores the log, and applies committed commands to a state of its own, the "books". To
    this library commands are only bytes.
 
-   A driver has a loop like this one. After each event, consensus_work returns what must be done:
+   A driver has a loop like this one. After each event, consensus_ready returns what must be done:
 
        consensus_tick(c, 1);                             a tick has passed,
        consensus_step(c, sender, bytes, size);           or a message has come,
        consensus_propose(c, bytes, size, &place);        or somebody wants something written
 
-       while ((work = consensus_work(c)) != NULL) {
+       while ((work = consensus_ready(c)) != NULL) {
            send(work->messages);                         may be sent before anything is stored
            if (work->restored) books = work->books;      before applying commands
            apply(work->committed);                       in this order, each exactly once
@@ -25,7 +25,7 @@
    The driver need not wait for the disk. It may call consensus_stored later, after other calls, but
    it must store and confirm writes in the order of their numbers. A crash may lose writes that were
    not confirmed, or parts of them. A driver of many groups can save calls: it calls consensus_tick
-   only when consensus_quiet says so, and before any other call that changes the member, so that the
+   only when consensus_ticks_until_due says so, and before any other call that changes the member, so that the
    member's clock is right.
 
    Memory: functions copy the bytes that they receive. Results belong to the member and are valid
@@ -48,22 +48,22 @@ extern "C" {
 
 typedef struct Consensus Consensus;
 
-typedef enum ConsensusAnswer {
+typedef enum ConsensusResult {
     CONSENSUS_OK,
     CONSENSUS_NO_LEADER,    /* as far as this member knows, there is no leader now */
     CONSENSUS_NOT_LEADER,   /* another member leads: ConsensusStatus.leader */
-    CONSENSUS_HANDING_OVER, /* this leader is handing over leadership; try again in some ticks */
+    CONSENSUS_TRANSFERRING, /* this leader is handing over leadership; try again in some ticks */
     CONSENSUS_BUSY,         /* the log is too far ahead of others; try again in some ticks */
-    CONSENSUS_UNDER_WAY,    /* the change of members is not complete; call again in some ticks */
+    CONSENSUS_IN_PROGRESS,    /* the change of members is not complete; call again in some ticks */
     CONSENSUS_BAD_ARGUMENT, /* too large, an id of 0 or given twice, no voters, no such index */
     CONSENSUS_BAD_MESSAGE,  /* bytes that no honest member sends; nothing has changed */
     CONSENSUS_DAMAGED,      /* the stored log is damaged, see consensus_open */
     CONSENSUS_BROKEN,       /* an error in this library: free the member and open it again */
     CONSENSUS_OBJECTION,    /* ConsensusOptions.accepts was false for a command of a message */
-} ConsensusAnswer;
+} ConsensusResult;
 
 /* Returns the sentence for a message to people, such as "no member leads the group now". */
-const char *consensus_explain(ConsensusAnswer answer);
+const char *consensus_strerror(ConsensusResult answer);
 
 typedef struct ConsensusBytes {
     const uint8_t *data; /* may be NULL when size is 0 */
@@ -71,7 +71,7 @@ typedef struct ConsensusBytes {
 } ConsensusBytes;
 
 #define CONSENSUS_MAX_COMMAND (1u << 20)  /* bytes of one command */
-#define CONSENSUS_MAX_BOOKS (1u << 30)    /* bytes of the books in a snapshot */
+#define CONSENSUS_MAX_SNAPSHOT (1u << 30)    /* bytes of the books in a snapshot */
 #define CONSENSUS_MAX_MEMBERS 64          /* voters and learners of a group */
 
 typedef struct ConsensusOptions {
@@ -115,7 +115,7 @@ typedef struct ConsensusOptions {
 
    consensus_new makes a member that has not stored anything yet. All first voters of a group must
    be made with the same voters and the same books, which are the state before the first command and
-   at most CONSENSUS_MAX_BOOKS long. The first of `voters` starts an election at its first tick, so
+   at most CONSENSUS_MAX_SNAPSHOT long. The first of `voters` starts an election at its first tick, so
    the group soon has a leader, and normally this one. A member that joins later is made without
    voters (count 0) and without books. The leader sends it everything (see consensus_members).
 
@@ -126,15 +126,15 @@ typedef struct ConsensusOptions {
    command that it had confirmed to others, so remove its id from the group and let it join with a
    new one.
 
-   After either function, consensus_work first returns the books of the newest snapshot (restored),
+   After either function, consensus_ready first returns the books of the newest snapshot (restored),
    then the commands since then that are known to be committed.
 
    *member is NULL unless the answer is CONSENSUS_OK. The answer is CONSENSUS_BAD_ARGUMENT if an
    option is out of range, if the voters do not include this member, or if the log is empty. A
    member that has not stored anything must be made with consensus_new. */
-ConsensusAnswer consensus_new(const ConsensusOptions *options, const uint64_t *voters, size_t count,
+ConsensusResult consensus_new(const ConsensusOptions *options, const uint64_t *voters, size_t count,
                               ConsensusBytes books, Consensus **member);
-ConsensusAnswer consensus_open(const ConsensusOptions *options, ConsensusBytes log,
+ConsensusResult consensus_open(const ConsensusOptions *options, ConsensusBytes log,
                                Consensus **member);
 void consensus_free(Consensus *member); /* NULL is fine */
 
@@ -146,11 +146,11 @@ void consensus_tick(Consensus *member, uint64_t ticks);
 /* Returns the number of ticks until the member next has something to do, if no other event occurs.
    The driver may wait until then and pass all these ticks to consensus_tick at once. The result is
    at least 1, and UINT64_MAX if the member only waits for messages. */
-uint64_t consensus_quiet(const Consensus *member);
+uint64_t consensus_ticks_until_due(const Consensus *member);
 
 /* Processes a message from another member. The driver must have authenticated the sender. Messages
    may be lost, duplicated, delayed and reordered. */
-ConsensusAnswer consensus_step(Consensus *member, uint64_t sender, const void *bytes, size_t size);
+ConsensusResult consensus_step(Consensus *member, uint64_t sender, const void *bytes, size_t size);
 
 /* The position of a command in the log. */
 typedef struct ConsensusPlace {
@@ -162,11 +162,11 @@ typedef struct ConsensusPlace {
    CONSENSUS_OK does not mean that the command is committed. It stores the index and term that the
    command will have in *place (which may be NULL), and later work shows what has become of it:
 
-     - The command is committed when ConsensusWork contains a command with this index and term.
-     - The command is lost when ConsensusWork.applied reaches the index without such a command.
+     - The command is committed when ConsensusReady contains a command with this index and term.
+     - The command is lost when ConsensusReady.applied reaches the index without such a command.
      - If books with this index or a later one are restored first, only the books show whether they
        contain the command. So give each command an id, and let the books ignore duplicates. */
-ConsensusAnswer consensus_propose(Consensus *member, const void *bytes, size_t size,
+ConsensusResult consensus_propose(Consensus *member, const void *bytes, size_t size,
                                   ConsensusPlace *place);
 
 /* Reports that the driver's failure detector considers another member dead. If that is the leader,
@@ -186,7 +186,7 @@ typedef struct ConsensusCommand {
     ConsensusBytes bytes;
 } ConsensusCommand;
 
-typedef struct ConsensusWork {
+typedef struct ConsensusReady {
     const ConsensusMessage *messages;
     size_t message_count;
 
@@ -210,21 +210,21 @@ typedef struct ConsensusWork {
     uint64_t write; /* the number for consensus_stored */
     bool replace;
     ConsensusBytes log;
-} ConsensusWork;
+} ConsensusReady;
 
 /* Returns the work that is due now, or NULL. It returns each piece of work only once, and the
    member regards commands as applied as soon as this function has returned them. */
-const ConsensusWork *consensus_work(Consensus *member);
+const ConsensusReady *consensus_ready(Consensus *member);
 
 /* Confirms that this write, and all before it, will survive a crash. */
 void consensus_stored(Consensus *member, uint64_t write);
 
 /* Shortens the log by replacing entries with a snapshot. `books` is the state after all commands up
-   to `index`, which is the latest ConsensusWork.applied or an earlier one since the last snapshot.
+   to `index`, which is the latest ConsensusReady.applied or an earlier one since the last snapshot.
    The newest `keep` entries stay in the log, so that members that are only a little behind do not
    need the snapshot. The next work replaces the stored log. ConsensusStatus.entries shows when the
    log is long enough to make this worthwhile. */
-ConsensusAnswer consensus_compact(Consensus *member, uint64_t index, ConsensusBytes books,
+ConsensusResult consensus_compact(Consensus *member, uint64_t index, ConsensusBytes books,
                                   uint64_t keep);
 
 /* --- members and leadership -------------------------------------------------------------------
@@ -236,7 +236,7 @@ ConsensusAnswer consensus_compact(Consensus *member, uint64_t index, ConsensusBy
    for the current leader, until the answer is CONSENSUS_OK. Then the change is complete and known
    to a majority. Only then may the members that have left be switched off. The driver must do so,
    because they are not told that they have left. */
-ConsensusAnswer consensus_members(Consensus *member, const uint64_t *voters, size_t voter_count,
+ConsensusResult consensus_members(Consensus *member, const uint64_t *voters, size_t voter_count,
                                   const uint64_t *learners, size_t learner_count);
 
 /* Starts to hand leadership over to another voter. No command can be proposed until that voter
@@ -244,7 +244,7 @@ ConsensusAnswer consensus_members(Consensus *member, const uint64_t *voters, siz
    succeeded. The answer is CONSENSUS_BUSY if that voter is more than a heartbeat behind.
 
    A leader whose disk has confirmed nothing for twice election_ticks hands over by itself. */
-ConsensusAnswer consensus_hand_over(Consensus *member, uint64_t voter);
+ConsensusResult consensus_transfer_leader(Consensus *member, uint64_t voter);
 
 typedef enum ConsensusRole {
     CONSENSUS_FOLLOWER,
@@ -259,7 +259,7 @@ typedef struct ConsensusStatus {
     bool idle; /* the clock runs slower by idle_factor */
 
     uint64_t committed; /* last index that is committed, as far as this member knows */
-    uint64_t applied;   /* last index whose command consensus_work has returned */
+    uint64_t applied;   /* last index whose command consensus_ready has returned */
     uint64_t entries;   /* number of entries in the log, including those that were kept */
 
     /* In ascending order. While the voters change, decisions also need a majority of old_voters. */

@@ -115,7 +115,7 @@ static int print_balance(const JsonValue *status)
         return enr_error("this node keeps no books; ask one that does ('enr status' tells)");
     for (uint32_t i = 0; i < owned->len; i++)
         printf("%-34s%s\n", owned->items[2 * i].text, enr_text(&owned->items[2 * i + 1], "amount"));
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 static void print_gates(const JsonValue *status)
@@ -140,7 +140,7 @@ static int print(const char *command, const JsonValue *answer)
         print_gates(answer);
     else
         print_status(answer);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 /* ---- requests ---- */
@@ -167,7 +167,7 @@ bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr
     }
     request->words = enr_read_config_option(argc, argv, help, path, &request->json);
     if (request->words == -1)
-        *code = ENR_FINE;
+        *code = ENR_EXIT_OK;
     if (request->words < 0)
         return false;
     if (request->words < least || request->words > most) {
@@ -183,7 +183,7 @@ int enr_request(enr_Request *request, const char *method, const char *path)
     node_Bytes body, token = {0};
     JsonError error;
     bool post = !strcmp(method, "POST");
-    node_beside(&request->config, "api.token", file);
+    node_data_path(&request->config, "api.token", file);
     if (post && !node_read_file(file, 100, &token))
         return enr_error("%s: %s", file, strerror(errno));
     arena_free(request->arena);
@@ -193,8 +193,8 @@ int enr_request(enr_Request *request, const char *method, const char *path)
     const JsonValue *answer = json_parse(request->arena, text, strlen(text), 100, &error);
     request->text = text;
     request->answer = answer;
-    node_drop(&body);
-    node_drop(&token);
+    node_bytes_free(&body);
+    node_bytes_free(&token);
     if (!status)
         return enr_error("the node does not answer; 'enr node' runs it");
     if (status < 0) {
@@ -203,7 +203,7 @@ int enr_request(enr_Request *request, const char *method, const char *path)
     }
     if (status != 200)
         return enr_error("%s", answer ? enr_text(answer, "error") : "the node refuses");
-    return answer ? ENR_FINE : enr_error("the node's answer cannot be read");
+    return answer ? ENR_EXIT_OK : enr_error("the node's answer cannot be read");
 }
 
 static int ask(const char *command, enr_Request *request)
@@ -219,8 +219,8 @@ static int ask(const char *command, enr_Request *request)
 /* Shows the status of the node again and again, until Ctrl-C is pressed or the node ends. */
 static int watch(enr_Request *request)
 {
-    int code = ENR_FINE;
-    while (code == ENR_FINE) {
+    int code = ENR_EXIT_OK;
+    while (code == ENR_EXIT_OK) {
         fputs("\033[H\033[2J", stdout); /* clears the screen */
         code = ask("status", request);
         putchar('\n');
@@ -232,7 +232,7 @@ static int watch(enr_Request *request)
     return code;
 }
 
-int enr_ask(int argc, char **argv)
+int cmd_status(int argc, char **argv)
 {
     enr_Request request;
     int code;

@@ -40,7 +40,7 @@ static bool copy_file(const char *from, const char *to, const char *name, bool n
     bool good = node_write_file(path, bytes.data, bytes.len, 0600);
     if (!good)
         enr_error("%s: %s", path, strerror(errno));
-    node_drop(&bytes);
+    node_bytes_free(&bytes);
     return good;
 }
 
@@ -64,7 +64,7 @@ static bool read_words(int argc, char **argv, const char *usage, node_Config *co
 {
     char path[NODE_PATH];
     int words = enr_read_config_option(argc, argv, usage, path, NULL);
-    *code = words == -1 ? ENR_FINE : ENR_USAGE;
+    *code = words == -1 ? ENR_EXIT_OK : ENR_USAGE;
     if (words != 1) {
         if (words != -1)
             enr_error("'enr %s' wants one folder; one that begins with '-' is written ./-name",
@@ -94,7 +94,7 @@ int enr_backup(int argc, char **argv)
     if (!good || !copy_books(config.folder, to, &report))
         return ENR_USAGE;
     printf("%s has the node, and its books up to record %" PRIu64 ".\n", to, report.last);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 /* Whether no other node can have a copy of the books. */
@@ -104,16 +104,16 @@ static bool is_alone(const node_Config *config)
     node_Bytes text;
     node_Network network;
     unsigned line;
-    node_beside(config, "network", path);
+    node_data_path(config, "network", path);
     if (!node_read_file(path, MOST_BYTES, &text))
         return false;
     bool alone = node_read_network((char *)text.data, &network, &line) && network.count == 1;
     free(network.founders);
-    node_drop(&text);
-    node_beside(config, "peers", path);
+    node_bytes_free(&text);
+    node_data_path(config, "peers", path);
     if (node_read_file(path, MOST_BYTES, &text))
         alone &= text.len <= NODE_RECORD;
-    node_drop(&text);
+    node_bytes_free(&text);
     return alone;
 }
 
@@ -124,7 +124,7 @@ static bool forget_orders(const node_Config *config)
     static const char *const files[] = {"books.sqlite", "books.sqlite-wal", "books.sqlite-shm"};
     char path[NODE_PATH];
     for (size_t i = 0; i < DOL_COUNT(files); i++) {
-        node_beside(config, files[i], path);
+        node_data_path(config, files[i], path);
         if (unlink(path) != 0 && errno != ENOENT) {
             enr_error("%s: %s", path, strerror(errno));
             return false;
@@ -152,11 +152,11 @@ int enr_restore(int argc, char **argv)
     node_log_check(from, &report, NULL);
     if (report.state != NODE_LOG_GOOD && report.state != NODE_LOG_TORN)
         return enr_error("%s has no good books", from);
-    if (!node_log_put_aside(config.folder))
+    if (!node_log_quarantine(config.folder))
         return enr_error("the damaged books cannot be renamed: %s", strerror(errno));
     if (!copy_books(from, config.folder, &report) || !forget_orders(&config))
         return ENR_USAGE;
     printf("The books are back, up to record %" PRIu64 ". What was paid later is lost.\n",
            report.last);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }

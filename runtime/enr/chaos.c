@@ -119,7 +119,7 @@ static int read_options(int argc, char **argv, Options *o)
         return enr_error("--shrink needs the --seed of a run that fails");
     if (o->single)
         o->seeds = 1;
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 static bool contains(const char *text, const char *part)
@@ -169,7 +169,7 @@ static int load(Chaos *chaos, const char *path)
     if (!fits)
         return enr_error("%s: a scenario has at most %d actions and %d expected behaviours", path,
                          TRIAL_ACTIONS, TRIAL_SIGHTS);
-    return good ? ENR_FINE : enr_error("out of memory");
+    return good ? ENR_EXIT_OK : enr_error("out of memory");
 }
 
 /* Adds the scenarios of a .dol file, or the one with this number or with this text in its name. */
@@ -181,7 +181,7 @@ static int choose(Chaos *chaos, const char *text)
     if (len > 4 && !strcmp(text + len - 4, ".dol"))
         return load(chaos, text);
     if (enr_read_number(text, chaos->scenario_count, &number) && number)
-        return add(chaos, &chaos->scenarios[number - 1], 1) ? ENR_FINE
+        return add(chaos, &chaos->scenarios[number - 1], 1) ? ENR_EXIT_OK
                                                             : enr_error("out of memory");
     for (uint32_t i = 0; i < chaos->scenario_count; i++)
         if (contains(chaos->scenarios[i].name, text)) {
@@ -191,7 +191,7 @@ static int choose(Chaos *chaos, const char *text)
     if (found != 1)
         return enr_error("'%s' is the name of %s scenario; 'enr chaos --list' shows them", text,
                          found ? "more than one" : "no");
-    return add(chaos, &chaos->scenarios[which], 1) ? ENR_FINE : enr_error("out of memory");
+    return add(chaos, &chaos->scenarios[which], 1) ? ENR_EXIT_OK : enr_error("out of memory");
 }
 
 static void list(const Chaos *chaos)
@@ -253,7 +253,7 @@ static int run_all(Chaos *chaos)
 {
     uint64_t runs = chaos->options.seeds * chaos->chosen_count;
     uint64_t workers = chaos->options.jobs < runs ? chaos->options.jobs : runs;
-    int pipes[MOST_JOBS], code = ENR_FINE;
+    int pipes[MOST_JOBS], code = ENR_EXIT_OK;
     fflush(stdout);
     for (uint64_t i = 0; i < workers; i++) {
         int ends[2];
@@ -336,7 +336,7 @@ static bool print_table(const Chaos *chaos)
     int64_t *taken = calloc(seeds, sizeof *taken);
     uint32_t passed = 0;
     if (!taken)
-        return enr_error("out of memory") == ENR_FINE;
+        return enr_error("out of memory") == ENR_EXIT_OK;
     printf("%-60s %6s %7s %7s  %s\n", "seconds", "limit", "median", "worst", "seen");
     for (uint32_t which = 0; which < chaos->chosen_count; which++) {
         const trial_Scenario *s = &chaos->chosen[which];
@@ -363,13 +363,13 @@ static int write_report(const Chaos *chaos, const char *path, trial_Report *repo
 {
     FILE *out = path ? fopen(path, "w") : NULL;
     if (!path)
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     if (out)
         report(out, chaos->chosen, chaos->chosen_count, chaos->results, chaos->options.seeds);
     bool good = out && !ferror(out);
     if (out && fclose(out) != 0)
         good = false;
-    return good ? ENR_FINE : enr_error("cannot write %s: %s", path, strerror(errno));
+    return good ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
 }
 
 /* Finds the faults that are needed for the run to fail, by leaving out one after the other. */
@@ -391,7 +391,7 @@ static int shrink(const trial_Scenario *scenario, uint64_t seed, trial_Options o
     for (uint32_t i = 0; i < scenario->action_count; i++)
         if (!options.without[i])
             printf("  %s\n", scenario->actions[i]);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 /* Runs each chosen scenario with one seed, and prints its events. */
@@ -399,7 +399,7 @@ static int run_single(const Chaos *chaos)
 {
     const Options *o = &chaos->options;
     const trial_Options options = {.one_writer = o->one_writer, .trace = true};
-    int code = ENR_FINE;
+    int code = ENR_EXIT_OK;
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
         trial_Result result;
         printf("%s, seed %" PRIu64 "\n", chaos->chosen[i].name, o->first);
@@ -407,7 +407,7 @@ static int run_single(const Chaos *chaos)
             return ENR_USAGE;
         fputs(result.text, stdout);
         printf("%s, state %016" PRIx64 "\n", result.findings ? "failed" : "passed", result.hash);
-        code = result.findings ? ENR_BROKEN : code;
+        code = result.findings ? ENR_EXIT_VIOLATION : code;
         if (o->shrink && result.findings && shrink(&chaos->chosen[i], o->first, options))
             return ENR_USAGE;
     }
@@ -417,7 +417,7 @@ static int run_single(const Chaos *chaos)
 /* Runs each chosen scenario once with real processes. */
 static int run_real(const Chaos *chaos)
 {
-    int code = ENR_FINE;
+    int code = ENR_EXIT_OK;
 #ifdef ENR_NODE
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
         const trial_Scenario *s = &chaos->chosen[i];
@@ -433,7 +433,7 @@ static int run_real(const Chaos *chaos)
                        (double)result.taken[k] / 1000, (double)s->within[k] / 1000);
         fputs(result.text, stdout);
         puts(result.findings ? "failed" : "passed");
-        code = result.findings ? ENR_BROKEN : code;
+        code = result.findings ? ENR_EXIT_VIOLATION : code;
     }
 #else
     (void)chaos;
@@ -468,7 +468,7 @@ int enr_chaos(int argc, char **argv)
         chaos.results = calloc(chaos.chosen_count * chaos.options.seeds, sizeof *chaos.results);
         code = chaos.results ? run_all(&chaos) : enr_error("out of memory");
         if (!code && !print_table(&chaos))
-            code = ENR_BROKEN;
+            code = ENR_EXIT_VIOLATION;
         if (code != ENR_USAGE && (write_report(&chaos, chaos.options.json, report_json) ||
                                   write_report(&chaos, chaos.options.junit, report_junit) ||
                                   write_report(&chaos, chaos.options.html, report_html)))

@@ -121,7 +121,7 @@ static bool measure_formula(uint64_t seed, double *measured)
 static sim_World *begin(uint64_t seed, sim_Time pay_every, uint64_t balance,
                         const sim_Listener *listener)
 {
-    sim_Plan plan = {.leaves = NODES - 4, .nexuses = 3, .pillars = 1, .seed = seed,
+    sim_Config plan = {.leaves = NODES - 4, .nexuses = 3, .pillars = 1, .seed = seed,
                      .balance = balance, .reserve = 1000, .pay_every = pay_every,
                      .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000,
                               .twice = 1000},
@@ -180,8 +180,8 @@ static void watch_gradients(sim_World *world, double *measured)
 static bool was_relieved(sim_World *world, const sim_Node *node)
 {
     const sim_Node *nexus = sim_leader(world, node->region);
-    mesh_picture_Picture picture;
-    if (!nexus || !mesh_picture(nexus->mesh, &picture))
+    mesh_status_NodeStatus picture;
+    if (!nexus || !mesh_status(nexus->mesh, &picture))
         return false;
     for (uint32_t i = 0; i < picture.relieved.len; i++)
         if (sim_find(world, picture.relieved.data[i].value) == node)
@@ -197,7 +197,7 @@ static void watch_relief(sim_World *world, double *measured)
                     was_relieved(world, sim_node(world, leaf))))
         leaf--;
     sim_Time begin = sim_now(world), most = begin + 3600 * (sim_Time)SIM_SECOND;
-    sim_strike(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0, SIM_NEVER);
+    sim_inject_fault(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0, SIM_NEVER);
     while (!was_relieved(world, sim_node(world, leaf)) && sim_now(world) <= most)
         sim_run(world, sim_now(world) + SIM_SECOND);
     measured[REDISTRIBUTION] = (double)(sim_now(world) - begin) / SIM_SECOND;
@@ -257,7 +257,7 @@ static bool measure_network(uint64_t seed, double *measured)
         uint32_t victim = nexus->index;
         sim_Time died = sim_now(world);
         election.region = 1;
-        sim_strike(world, enr_chaos_ChaosAction_action_type_KillNode, &victim, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, enr_chaos_ChaosAction_action_type_KillNode, &victim, 1, 0, 0, SIM_NEVER);
         while (!election.at && sim_now(world) < died + 600 * SIM_SECOND)
             sim_run(world, sim_now(world) + SIM_SECOND);
         measured[ELECTION] =
@@ -277,7 +277,7 @@ static bool measure_throughput(uint64_t seed, double *measured)
     sim_World *world = begin(seed, 10 * SIM_MS, 1000000, NULL);
     if (!world)
         return false;
-    const uint64_t *paid = &sim_counts(world)->ended[mesh_wire_Ending_Paid];
+    const uint64_t *paid = &sim_counts(world)->ended[mesh_wire_PaymentResult_Paid];
     sim_run(world, BEFORE * SIM_SECOND);
     uint64_t before = *paid;
     clock_t begin = clock();
@@ -389,13 +389,13 @@ int enr_criteria(int argc, char **argv)
                                           {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
     uint64_t seed = 1;
     bool json = false;
-    int c, code = ENR_FINE;
+    int c, code = ENR_EXIT_OK;
     while ((c = getopt_long(argc, argv, "s:jh", names, NULL)) != -1) {
         if (c == 's' && !enr_read_number(optarg, UINT64_MAX, &seed))
             return enr_error("--seed is a whole number, not '%s'", optarg);
         if (c == 'h') {
             fputs(usage, stdout);
-            return ENR_FINE;
+            return ENR_EXIT_OK;
         }
         if (c == '?')
             return ENR_USAGE; /* getopt has reported the error */
@@ -415,6 +415,6 @@ int enr_criteria(int argc, char **argv)
     else
         print_table(measured);
     for (size_t i = 0; i < DOL_COUNT(criteria); i++)
-        code = is_missed(&criteria[i], measured) ? ENR_BROKEN : code;
+        code = is_missed(&criteria[i], measured) ? ENR_EXIT_VIOLATION : code;
     return code;
 }

@@ -69,7 +69,7 @@ int enr_node(int argc, char **argv)
     if (words > 0)
         return enr_error("'%s' is no option; 'enr node --help' lists them", argv[optind]);
     if (words)
-        return words == -1 ? ENR_FINE : ENR_USAGE;
+        return words == -1 ? ENR_EXIT_OK : ENR_USAGE;
     return enr_run_node(path, getenv("ENR_RECORD"));
 }
 
@@ -79,7 +79,7 @@ int enr_run_node(const char *path, const char *record)
     gateway_Gateway *gateway;
     if (!gateway_start(path, enr_load_rule, &gateway))
         return ENR_USAGE;
-    const node_Companion companion = {.show = gateway_show, .user = gateway};
+    const node_Plugin companion = {.show = gateway_show, .user = gateway};
     int code = node_run(path, record, gateway ? &companion : NULL);
     gateway_stop(gateway);
     return code;
@@ -174,7 +174,7 @@ static int read_place(int argc, char **argv, const char *usage, bool joins, Plac
         return enr_error("'%s' is not an address; one is written 10.0.0.1:7946", place->address);
     if (!node_read_address(place->http, &address))
         return enr_error("'%s' is not an address; one is written 127.0.0.1:7947", place->http);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 static int print_invitation(const char *folder, const node_Identity *me, const char *address)
@@ -185,7 +185,7 @@ static int print_invitation(const char *folder, const node_Identity *me, const c
     printf("Another machine joins with this command. It works once, within an hour:\n\n"
            "    enr join %s %s\n\n", address, token);
     free(token);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 int enr_init(int argc, char **argv)
@@ -195,7 +195,7 @@ int enr_init(int argc, char **argv)
     node_Founder founder;
     int code = read_place(argc, argv, init_usage, false, &place);
     if (code)
-        return code == -1 ? ENR_FINE : code;
+        return code == -1 ? ENR_EXIT_OK : code;
     if (optind < argc)
         return enr_error("'%s' is no option; 'enr init --help' lists them", argv[optind]);
     if (sodium_init() < 0 ||
@@ -226,7 +226,7 @@ int enr_invite(int argc, char **argv)
     node_Identity me;
     int words = enr_read_config_option(argc, argv, invite_usage, path, NULL);
     if (words)
-        return words == -1 ? ENR_FINE : enr_error("'enr invite --help' tells how it is used");
+        return words == -1 ? ENR_EXIT_OK : enr_error("'enr invite --help' tells how it is used");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_USAGE;
     if (!node_own_key(&config, &me))
@@ -242,7 +242,7 @@ int enr_join(int argc, char **argv)
     char path[NODE_PATH];
     int code = read_place(argc, argv, join_usage, true, &place);
     if (code)
-        return code == -1 ? ENR_FINE : code;
+        return code == -1 ? ENR_EXIT_OK : code;
     if (argc - optind != 2)
         return enr_error("'enr join' needs an address and a token, as 'enr invite' prints them");
     if (sodium_init() < 0 ||
@@ -255,7 +255,7 @@ int enr_join(int argc, char **argv)
         return enr_run_node(path, getenv("ENR_RECORD"));
     printf("The node %s belongs to the network. Run it:\n\n    enr node --config %s\n", me.name,
            path);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 /* ---- enr replay ---- */
@@ -272,7 +272,7 @@ int enr_replay(int argc, char **argv)
 {
     if (argc == 2 && (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h"))) {
         fputs(replay_usage, stdout);
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     }
     return argc == 2 ? node_replay(argv[1]) : enr_error("'enr replay' wants one file");
 }
@@ -297,7 +297,7 @@ int enr_log(int argc, char **argv)
     bool json = false;
     int rest = enr_read_config_option(argc, argv, log_usage, path, &json);
     if (rest == -1)
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     if (rest != 1 || strcmp(argv[optind], "verify") != 0)
         return enr_error("'enr log' knows 'verify'; 'enr log --help' tells more");
     if (sodium_init() < 0 || !node_read_config(path, &config))
@@ -322,8 +322,8 @@ int enr_log(int argc, char **argv)
                : report.state == NODE_LOG_FOREIGN ? "It cannot be used"
                                                   : "It is damaged",
                report.bytes, report.why, report.promised);
-    return report.state == NODE_LOG_DAMAGED ? ENR_BROKEN
+    return report.state == NODE_LOG_DAMAGED ? ENR_EXIT_VIOLATION
            : report.state == NODE_LOG_UNREADABLE ? ENR_USAGE
            : report.state == NODE_LOG_FOREIGN    ? ENR_USAGE
-                                                 : ENR_FINE;
+                                                 : ENR_EXIT_OK;
 }

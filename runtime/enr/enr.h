@@ -6,8 +6,8 @@
 #include "sim/sim.h"
 
 enum {
-    ENR_FINE = 0,
-    ENR_BROKEN = 1, /* the network violated one of its rules */
+    ENR_EXIT_OK = 0,
+    ENR_EXIT_VIOLATION = 1, /* the network violated one of its rules */
     ENR_USAGE = 2,  /* the command line is wrong, or the system has reported an error */
     ENR_UNKNOWN = 3 /* it may have been paid */
 };
@@ -46,7 +46,7 @@ typedef struct enr_Fault {
     enr_FaultKind kind;
     char who[16]; /* a node's name, nexus, leaf, pillar, a number of nodes, or N% */
     sim_Time at, until; /* `until` is SIM_NEVER if the fault does not end */
-    uint32_t number;    /* the number that sim_strike has returned, once the fault has begun */
+    uint32_t number;    /* the number that sim_inject_fault has returned, once the fault has begun */
 } enr_Fault;
 
 /* Reads a fault. If the text is not a fault, returns false and stores an explanation of the syntax

@@ -50,7 +50,7 @@ bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, cons
 
 static bool fits(sim_World *world, const sim_Node *node, const char *who)
 {
-    uint32_t pillars = sim_plan(world)->pillars;
+    uint32_t pillars = sim_config(world)->pillars;
     bool leads = node->index >= pillars && sim_leader(world, node->region) == node;
     if (!strcmp(who, "nexus"))
         return leads;
@@ -86,7 +86,7 @@ uint32_t enr_hit(sim_World *world, const enr_Fault *fault, sim_Random *random, u
 {
     uint32_t found = 0, wanted = (uint32_t)count_wanted(world, fault->who);
     for (uint32_t i = 0; i < sim_count(world); i++)
-        if (sim_lives(sim_node(world, i)) && fits(world, sim_node(world, i), fault->who))
+        if (sim_is_alive(sim_node(world, i)) && fits(world, sim_node(world, i), fault->who))
             nodes[found++] = i;
     if (wanted > found)
         wanted = found;

@@ -23,5 +23,5 @@ int enr_gateway(int argc, char **argv)
     int words = enr_read_config_option(argc, argv, usage, path, NULL);
     if (words > 0)
         return enr_error("'%s' is no option; 'enr gateway --help' lists them", argv[optind]);
-    return words ? (words == -1 ? ENR_FINE : ENR_USAGE) : gateway_run(path, enr_load_rule);
+    return words ? (words == -1 ? ENR_EXIT_OK : ENR_USAGE) : gateway_run(path, enr_load_rule);
 }

@@ -42,7 +42,7 @@ static uint32_t spared(const Real *real, const real_Effect *effect, uint32_t nod
 typedef struct Liar {
     const Real *real;
     real_Lies *lies;
-    mesh_wire_Fact rumours[SIM_RUMOURS];
+    mesh_wire_MemberUpdate rumours[SIM_RUMOURS];
     enr_types_NodeRecord record; /* as that of any node */
 } Liar;
 
@@ -57,7 +57,7 @@ static void lie(void *user, mesh_wire_Message *message)
         atomic_fetch_add(&lies->claims, 1);
     }
     if (victim && message->tag == mesh_wire_Message_Ack) {
-        mesh_wire_Fact rumour = {.record = liar->record, .standing = mesh_wire_Standing_Suspect,
+        mesh_wire_MemberUpdate rumour = {.record = liar->record, .standing = mesh_wire_MemberState_Suspect,
                                  .incarnation = real_now(liar->real) / 1000};
         rumour.record.id.value = dol_str(liar->real->up.nodes[victim - 1].name);
         if (sim_spread(&message->as.Ack.facts, &rumour, liar->rumours))
@@ -75,7 +75,7 @@ bool real_start(Real *real, real_Machine *machine)
     if (!node_read_config(machine->node->config, &config))
         _exit(2);
     Liar liar = {.real = real, .lies = machine->lies, .record = config.record};
-    const node_Companion companion = {.tamper = lie, .user = &liar};
+    const node_Plugin companion = {.tamper = lie, .user = &liar};
     _exit(node_run(machine->node->config, NULL, &companion));
 }
 
@@ -177,26 +177,26 @@ static uint64_t plug(Real *real, const real_Effect *effect, uint32_t node)
 /* Each end of a connection adds half of the delay. */
 static bool delay(Real *real, const real_Effect *effect, uint32_t node)
 {
-    return real_wire(real, node, "delay %" PRIu64 "+%" PRIu64 "\n", effect->strength / 2,
+    return real_set_link(real, node, "delay %" PRIu64 "+%" PRIu64 "\n", effect->strength / 2,
                      effect->variance / 2);
 }
 
 static bool delay_answers(Real *real, const real_Effect *effect, uint32_t node)
 {
-    return real_wire(real, node, "delay LR %" PRIu64 "\n", effect->strength);
+    return real_set_link(real, node, "delay LR %" PRIu64 "\n", effect->strength);
 }
 
 static bool saturate(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    return real_wire(real, node, "chanbufsize %d\n", QUEUE) &&
-           real_wire(real, node, "bandwidth %d\n", BANDWIDTH);
+    return real_set_link(real, node, "chanbufsize %d\n", QUEUE) &&
+           real_set_link(real, node, "bandwidth %d\n", BANDWIDTH);
 }
 
 static bool corrupt(Real *real, const real_Effect *effect, uint32_t node)
 {
     /* wirefilter expects the number of wrong bits per megabyte. */
-    return real_wire(real, node, "noise %" PRIu64 "\n", effect->strength / MESSAGE);
+    return real_set_link(real, node, "noise %" PRIu64 "\n", effect->strength / MESSAGE);
 }
 
 static uint64_t repair(Real *real, const real_Effect *effect, uint32_t node)
@@ -204,7 +204,7 @@ static uint64_t repair(Real *real, const real_Effect *effect, uint32_t node)
     (void)effect;
     static const char *const settings[] = {"delay", "bandwidth", "chanbufsize", "noise"};
     for (size_t i = 0; i < DOL_COUNT(settings); i++)
-        real_wire(real, node, "%s 0\n", settings[i]);
+        real_set_link(real, node, "%s 0\n", settings[i]);
     return 0;
 }
 
@@ -370,13 +370,13 @@ bool real_fake_clocks(Real *real)
 {
     glob_t found;
     if (glob("/usr/lib{/*,64,}/faketime/libfaketimeMT.so.1", GLOB_BRACE, NULL, &found) != 0)
-        return enr_error("JumpClock needs libfaketime, which is not installed") == ENR_FINE;
+        return enr_error("JumpClock needs libfaketime, which is not installed") == ENR_EXIT_OK;
     snprintf(real->faketime, sizeof real->faketime, "%s", found.gl_pathv[0]);
     globfree(&found);
     for (uint32_t i = 0; i < real->up.count; i++) {
         real->up.nodes[i].faketime = real->faketime;
         if (!set_clock(&real->up.nodes[i], 0))
-            return enr_error("the clock of a node cannot be set") == ENR_FINE;
+            return enr_error("the clock of a node cannot be set") == ENR_EXIT_OK;
     }
     return true;
 }
@@ -413,7 +413,7 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
             found = strstr((char *)body.data, key);
         if (found)
             *credits = strtoull(found + strlen(key), NULL, 10);
-        node_drop(&body);
+        node_bytes_free(&body);
     }
     return found != NULL;
 }
@@ -503,7 +503,7 @@ void real_heal(Real *real, real_Effect *effect)
     effect->count = 0;
 }
 
-void real_strike(Real *real, const mesh_watch_Strike *what)
+void real_inject_fault(Real *real, const mesh_scenario_FaultInjection *what)
 {
     real_Effect *effect = &real->effects[what->action];
     const Harm *harm = &harms[what->kind];

@@ -27,7 +27,7 @@ static bool receive_all(int socket, node_Bytes *answer)
     /* Ctrl-Z interrupts a recv that has a time limit. */
     while ((n = recv(socket, room, sizeof room, 0)) > 0 || (n < 0 && errno == EINTR))
         if (n > 0)
-            node_add(answer, room, (size_t)n);
+            node_bytes_append(answer, room, (size_t)n);
     return n == 0;
 }
 
@@ -54,14 +54,14 @@ int enr_http(const struct sockaddr_in6 *address, const char *method, const char 
         status = -1;
         if (!receive_all(fd, &answer))
             answer.len = 0;
-        node_add(&answer, "", 1);
+        node_bytes_append(&answer, "", 1);
         const char *text = (const char *)answer.data, *start = strstr(text, "\r\n\r\n");
         if (start && sscanf(text, "HTTP/1.%*d %d", &status) == 1)
-            node_add(body, start + 4, answer.len - (size_t)(start + 4 - text));
+            node_bytes_append(body, start + 4, answer.len - (size_t)(start + 4 - text));
     }
     int why = errno;
     close(fd);
-    node_drop(&answer);
+    node_bytes_free(&answer);
     errno = why;
     return status;
 }

@@ -155,12 +155,12 @@ $(libsim_la_OBJECTS) $(enr_OBJECTS) $(tests_sim_network_OBJECTS) \
 # dolc does not rewrite files whose content is the same, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/mesh/*.dol \
     $(top_srcdir)/specs/enr/*.dol $(top_srcdir)/specs/routing/*.dol $(top_srcdir)/stdlib/*.dol)
-	$(AM_V_GEN)./dolc compile $(srcdir)/specs/mesh/node.dol $(srcdir)/specs/mesh/picture.dol \
+	$(AM_V_GEN)./dolc compile $(srcdir)/specs/mesh/node.dol $(srcdir)/specs/mesh/status.dol \
 	    $(srcdir)/specs/mesh/audit.dol $(srcdir)/specs/mesh/settings.dol \
-	    $(srcdir)/specs/mesh/scrutiny.dol \
-	    $(srcdir)/specs/mesh/watch.dol $(srcdir)/specs/routing/agent.dol \
+	    $(srcdir)/specs/mesh/validation.dol \
+	    $(srcdir)/specs/mesh/scenario.dol $(srcdir)/specs/routing/agent.dol \
 	    $(srcdir)/specs/routing/breaker.dol \
-	    $(srcdir)/specs/routing/choice.dol $(srcdir)/specs/routing/estimate.dol \
+	    $(srcdir)/specs/routing/balancer.dol $(srcdir)/specs/routing/estimate.dol \
 	    $(srcdir)/specs/routing/presence.dol \
 	    -I $(srcdir)/specs --target c --single-file -o enr.gen && \
 	    touch $@

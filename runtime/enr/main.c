@@ -88,11 +88,11 @@ static int not_here(int argc, char **argv)
 #define enr_replay not_here
 #define enr_backup not_here
 #define enr_restore not_here
-#define enr_ask not_here
-#define enr_pay not_here
-#define enr_price not_here
-#define enr_trade not_here
-#define enr_recall not_here
+#define cmd_status not_here
+#define cmd_pay not_here
+#define cmd_price not_here
+#define cmd_trade not_here
+#define cmd_cancel not_here
 #define enr_market not_here
 #define enr_drain not_here
 #define enr_rekey not_here
@@ -107,10 +107,10 @@ static const struct {
     const char *name;
     int (*run)(int argc, char **argv);
 } commands[] = {{"up", enr_up}, {"init", enr_init}, {"invite", enr_invite}, {"join", enr_join},
-                {"node", enr_node}, {"status", enr_ask}, {"members", enr_ask},
-                {"balance", enr_ask}, {"gates", enr_ask}, {"top", enr_ask},
-                {"pay", enr_pay}, {"reserve", enr_pay}, {"price", enr_price},
-                {"bid", enr_trade}, {"ask", enr_trade}, {"recall", enr_recall},
+                {"node", enr_node}, {"status", cmd_status}, {"members", cmd_status},
+                {"balance", cmd_status}, {"gates", cmd_status}, {"top", cmd_status},
+                {"pay", cmd_pay}, {"reserve", cmd_pay}, {"price", cmd_price},
+                {"bid", cmd_trade}, {"ask", cmd_trade}, {"recall", cmd_cancel},
                 {"market", enr_market},
                 {"drain", enr_drain}, {"rekey", enr_rekey}, {"revoke", enr_revoke},
                 {"log", enr_log}, {"backup", enr_backup},
@@ -126,11 +126,11 @@ static int run(int argc, char **argv)
             return commands[i].run(argc - 1, argv + 1);
     if (!strcmp(command, "--help") || !strcmp(command, "-h") || !strcmp(command, "help")) {
         fputs(usage, stdout);
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     }
     if (!strcmp(command, "--version") || !strcmp(command, "-V")) {
         puts("enr " ENR_VERSION);
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     }
     if (argc < 2) {
         fputs(usage, stderr);

@@ -2,7 +2,7 @@
 #ifndef ENR_NODE_H
 #define ENR_NODE_H
 
-#include "base/json.h"
+#include "util/json.h"
 #include "node/config.h"
 
 int enr_node(int argc, char **argv);
@@ -16,11 +16,11 @@ int enr_restore(int argc, char **argv);
 int enr_up(int argc, char **argv);
 int enr_gateway(int argc, char **argv);
 /* Runs status, members, balance, gates and top, which ask the node of this machine. */
-int enr_ask(int argc, char **argv);
-int enr_pay(int argc, char **argv); /* pay and reserve */
-int enr_price(int argc, char **argv);
-int enr_trade(int argc, char **argv);
-int enr_recall(int argc, char **argv);
+int cmd_status(int argc, char **argv);
+int cmd_pay(int argc, char **argv); /* pay and reserve */
+int cmd_price(int argc, char **argv);
+int cmd_trade(int argc, char **argv);
+int cmd_cancel(int argc, char **argv);
 int enr_market(int argc, char **argv);
 int enr_drain(int argc, char **argv);
 int enr_rekey(int argc, char **argv);
@@ -40,7 +40,7 @@ typedef struct enr_Request {
    program ends, with the exit status in *code. */
 bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr_Request *request,
                int *code);
-/* Sends a request. Returns ENR_FINE, or another exit status after reporting the reason. */
+/* Sends a request. Returns ENR_EXIT_OK, or another exit status after reporting the reason. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 /* The text or number of a member of an object, or "" if there is none. */
 const char *enr_text(const JsonValue *v, const char *key);

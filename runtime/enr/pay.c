@@ -52,10 +52,10 @@ static int print_end(const enr_Request *request)
              "tells.");
     else
         puts("Not done in time: the credits are free again.");
-    return good ? ENR_FINE : !strcmp(end, "unavailable") ? ENR_UNKNOWN : ENR_BROKEN;
+    return good ? ENR_EXIT_OK : !strcmp(end, "unavailable") ? ENR_UNKNOWN : ENR_EXIT_VIOLATION;
 }
 
-int enr_pay(int argc, char **argv)
+int cmd_pay(int argc, char **argv)
 {
     char path[200];
     enr_Request request;
@@ -92,7 +92,7 @@ static const char price_usage[] =
     "Exit status: 0; 1: the buyer does not buy from this seller now; 2: the node did not\n"
     "answer, or the command line is wrong.\n";
 
-int enr_price(int argc, char **argv)
+int cmd_price(int argc, char **argv)
 {
     char path[200];
     enr_Request request;
@@ -111,7 +111,7 @@ int enr_price(int argc, char **argv)
     if (!code) {
         uint64_t surcharge = strtoull(enr_text(request.answer, "surcharge"), NULL, 10);
         uint64_t tax = strtoull(enr_text(request.answer, "tax"), NULL, 10);
-        code = strcmp(enr_text(request.answer, "end"), "priced") ? ENR_BROKEN : ENR_FINE;
+        code = strcmp(enr_text(request.answer, "end"), "priced") ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
         if (request.json)
             fputs(request.text, stdout);
         else if (code)
@@ -166,7 +166,7 @@ static int wait_until_free(enr_Request *request)
                "wait.\n", duty);
     else
         puts("It has no duties any more and can be stopped.");
-    return duty ? ENR_BROKEN : ENR_FINE;
+    return duty ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }
 
 int enr_drain(int argc, char **argv)
@@ -224,7 +224,7 @@ int enr_rekey(int argc, char **argv)
     if (request.words == 1 && !enr_read_number(argv[optind], UINT64_MAX, &credits)) {
         code = enr_error("'%s' is not a number of credits", argv[optind]);
     } else if (request.words) {
-        code = ENR_FINE;
+        code = ENR_EXIT_OK;
     } else {
         code = enr_request(&request, "GET", "/v1/status");
         if (!code && !own_credits(request.answer, &credits))

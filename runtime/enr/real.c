@@ -74,7 +74,7 @@ static bool start_nodes(Real *real)
         machine->node = &real->up.nodes[i];
         bool good = real_enter(real, machine) && real_start(real, machine);
         if (!real_enter(real, NULL) || !good)
-            return enr_error("a node cannot start: %s", strerror(errno)) == ENR_FINE;
+            return enr_error("a node cannot start: %s", strerror(errno)) == ENR_EXIT_OK;
         machine->alive = true;
     }
     return true;
@@ -163,8 +163,8 @@ static void buy(void *data)
 typedef struct Look {
     Real *real;
     char *statuses[UP_NODES]; /* what the nodes answer, or NULL */
-    mesh_watch_Truth truth;
-    dol_List_mesh_watch_Strike strikes;
+    mesh_scenario_GroundTruth truth;
+    dol_List_mesh_scenario_FaultInjection strikes;
 } Look;
 
 /* Asks all nodes that run. Their namespaces are entered one after the other. */
@@ -178,7 +178,7 @@ static void ask_nodes(Real *real, Look *look)
         if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200)
             look->statuses[i] = (char *)body.data;
         else
-            node_drop(&body);
+            node_bytes_free(&body);
     }
     if (!real_enter(real, NULL))
         enr_error("the network namespace cannot be left: %s", strerror(errno));
@@ -201,20 +201,20 @@ static void compare_books(Real *real, const char *status, uint64_t applied)
     memcpy(real->answers[place].accounts, hash, sizeof hash);
 }
 
-static bool read_picture(dol_Context *ctx, const char *status, mesh_picture_Picture *picture)
+static bool read_picture(dol_Context *ctx, const char *status, mesh_status_NodeStatus *picture)
 {
     static const char key[] = "\"picture\": ", next[] = ",\n\"events\": [";
     const char *from = strstr(status, key), *to = from ? strstr(from, next) : NULL;
     if (!to)
         return false;
     from += strlen(key);
-    dol_json_read(ctx, &mesh_picture_Picture_type, (dol_String){from, (size_t)(to - from)},
+    dol_json_read(ctx, &mesh_status_NodeStatus_type, (dol_String){from, (size_t)(to - from)},
                   picture);
     return true;
 }
 
 /* Finds out whether most of the voters on a side can write, according to the newest picture. */
-static bool side_writes(const Real *real, const mesh_picture_Picture *newest, uint32_t side)
+static bool side_writes(const Real *real, const mesh_status_NodeStatus *newest, uint32_t side)
 {
     uint32_t there = 0;
     for (uint32_t i = 0; newest && i < newest->voters.len; i++)
@@ -231,10 +231,10 @@ static void look_at(dol_Context *ctx, void *data)
 {
     Look *look = data;
     Real *real = look->real;
-    mesh_picture_Picture pictures[UP_NODES];
-    mesh_watch_Life lives[UP_NODES];
+    mesh_status_NodeStatus pictures[UP_NODES];
+    mesh_scenario_Life lives[UP_NODES];
     enr_observation_Traffic traffic[2] = {{0}};
-    const mesh_picture_Picture *newest = NULL;
+    const mesh_status_NodeStatus *newest = NULL;
     uint32_t seen = 0;
     bool cut_off = false;
     for (uint32_t i = 0; i < real->up.count; i++) {
@@ -261,17 +261,17 @@ static void look_at(dol_Context *ctx, void *data)
         const real_Machine *machine = &real->machines[i];
         uint32_t side = atomic_load(&machine->side);
         cut_off |= side;
-        lives[i] = (mesh_watch_Life){.id = {dol_str(machine->node->name)}, .alive = machine->alive,
+        lives[i] = (mesh_scenario_Life){.id = {dol_str(machine->node->name)}, .alive = machine->alive,
                                      .side = side, .cut_off = !atomic_load(&real->writes[side]),
                                      .served = {atomic_load(&machine->served)}};
     }
     if (!cut_off)
         atomic_store(&real->whole_at, real_now(real));
-    look->truth.lives = (dol_List_mesh_watch_Life){lives, (uint32_t)real->up.count, 0};
+    look->truth.lives = (dol_List_mesh_scenario_Life){lives, (uint32_t)real->up.count, 0};
     look->truth.traffic = (dol_List_enr_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
     look->truth.contradictions = real->contradictions;
     look->strikes = real->judge->step(ctx, dol_state(ctx), &look->truth,
-                                      (dol_List_mesh_picture_Picture){pictures, seen, 0});
+                                      (dol_List_mesh_status_NodeStatus){pictures, seen, 0});
 }
 
 static bool step(Real *real)
@@ -286,7 +286,7 @@ static bool step(Real *real)
     bool good = dol_call(real->ctx, real->system, look_at, &look);
     if (good) {
         for (uint32_t i = 0; i < look.strikes.len; i++)
-            real_strike(real, &look.strikes.data[i]);
+            real_inject_fault(real, &look.strikes.data[i]);
     } else {
         dol_String why = dol_error_json(real->ctx);
         enr_error("the judge has a fault: %.*s", (int)why.len, why.data);
@@ -330,10 +330,10 @@ static bool await_nexus(Real *real)
             memset(nexus, 0, sizeof nexus);
         seconds = *nexus && !memcmp(nexus, before, sizeof nexus) ? seconds + 1 : 0;
         memcpy(before, nexus, sizeof nexus);
-        if (seconds * 1000 > mesh_nexus_REVIEW)
+        if (seconds * 1000 > mesh_nexus_MAINTENANCE_INTERVAL_MS)
             return true;
     }
-    return enr_error("the nodes found no lasting leader in time") == ENR_FINE;
+    return enr_error("the nodes found no lasting leader in time") == ENR_EXIT_OK;
 }
 
 /* Prints how much memory the nodes use. */
@@ -389,7 +389,7 @@ static void watch(Real *real, uint64_t seconds)
 
 static bool has_action(const Real *real, enr_chaos_ChaosAction_action_type kind)
 {
-    const mesh_watch_Trial *state = dol_system_state(real->system);
+    const mesh_scenario_ScenarioRun *state = dol_system_state(real->system);
     const dol_List_enr_chaos_ChaosAction *list = &state->scenario.chaos_actions;
     const dol_List actions = {list->data, list->len, list->cap};
     for (uint32_t i = 0; i < actions.len; i++) {
@@ -418,15 +418,15 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
     real->ctx = dol_context_new(NULL);
     real->system = real->ctx ? trial_watch(real->ctx, scenario, seed, NULL, NULL) : NULL;
     if (!real->system)
-        return enr_error("the trial could not begin") == ENR_FINE;
-    const mesh_watch_Trial *state = dol_system_state(real->system);
+        return enr_error("the trial could not begin") == ENR_EXIT_OK;
+    const mesh_scenario_ScenarioRun *state = dol_system_state(real->system);
     real->action_count = state->scenario.chaos_actions.len;
     if (!real_build_machines(real))
         return false;
     for (uint32_t i = 0; i < real->up.count; i++) /* its disk */
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
                  real->up.folder, i + 1, DISK, real->up.folder, i + 1))
-            return enr_error("a small disk cannot be mounted") == ENR_FINE;
+            return enr_error("a small disk cannot be mounted") == ENR_EXIT_OK;
     if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
         !await_nexus(real))
         return false;
@@ -461,7 +461,7 @@ bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t node
         if (made)
             watch(real, scenario->seconds);
         if (up_interrupted)
-            made = enr_error("the run was interrupted") == ENR_FINE;
+            made = enr_error("the run was interrupted") == ENR_EXIT_OK;
         up_end_nodes(&real->up);
         real_remove_machines(real);
     }

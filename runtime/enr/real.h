@@ -78,7 +78,7 @@ bool real_enter(const Real *real, const real_Machine *machine);
 bool real_build_machines(Real *real);
 void real_remove_machines(const Real *real);
 /* Changes the line of a machine by a command of wirefilter(1). Returns whether that was done. */
-__attribute__((format(printf, 3, 4))) bool real_wire(const Real *real, uint32_t node,
+__attribute__((format(printf, 3, 4))) bool real_set_link(const Real *real, uint32_t node,
                                                      const char *format, ...);
 
 /* ---- harm.c ---- */
@@ -89,7 +89,7 @@ bool real_fake_clocks(Real *real);
 /* Starts a node as a child of this process that can be told to lie. No thread may run yet. */
 bool real_start(Real *real, real_Machine *machine);
 /* Carries out what the judge wants now. */
-void real_strike(Real *real, const mesh_watch_Strike *what);
+void real_inject_fault(Real *real, const mesh_scenario_FaultInjection *what);
 /* Repeats the faults that need the network's help and have not got it yet. For example, no wallet
    can be emptied during an election. */
 void real_try_again(Real *real);

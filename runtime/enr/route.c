@@ -31,7 +31,7 @@ enum { SHOWN = 10 }; /* number of differences that are explained */
 
 bool enr_load_rule(const char *path, gateway_Rule *rule)
 {
-    static const enr_Wanted wanted = {"routing/choice.dol", "rule",
+    static const enr_Wanted wanted = {"routing/balancer.dol", "rule",
                                       "fun rule(question: Question) -> Decision"};
     dol_Fun (*value)(dol_Context *);
     void *library = enr_load(path, &wanted), *symbol = library ? dlsym(library, "expressions_e1")
@@ -57,8 +57,8 @@ typedef struct Replay {
     size_t count;
 } Replay;
 
-static Count *count_of(Replay *replay, const routing_choice_Record *record,
-                       const routing_choice_Decision *decision)
+static Count *count_of(Replay *replay, const routing_balancer_Record *record,
+                       const routing_balancer_Decision *decision)
 {
     char name[64] = "nobody";
     if (decision->provider.some && decision->provider.value < record->question.providers.len) {
@@ -78,7 +78,7 @@ static Count *count_of(Replay *replay, const routing_choice_Record *record,
 }
 
 /* Counts the record as signed or forged, if it has a signature. */
-static void check_seal(dol_Context *ctx, Replay *replay, const routing_choice_Record *record)
+static void check_seal(dol_Context *ctx, Replay *replay, const routing_balancer_Record *record)
 {
 #ifdef ENR_NODE
     char name[NODE_NAME + 1];
@@ -98,17 +98,17 @@ static void check_seal(dol_Context *ctx, Replay *replay, const routing_choice_Re
 static void decide_again(dol_Context *ctx, void *data)
 {
     Replay *replay = data;
-    routing_choice_Record record;
-    dol_json_read(ctx, &routing_choice_Record_type, replay->text, &record);
+    routing_balancer_Record record;
+    dol_json_read(ctx, &routing_balancer_Record_type, replay->text, &record);
     check_seal(ctx, replay, &record);
-    routing_choice_Decision now = gateway_decide(ctx, replay->rule, &record.question);
+    routing_balancer_Decision now = gateway_decide(ctx, replay->rule, &record.question);
     count_of(replay, &record, &record.decision)->before++;
     count_of(replay, &record, &now)->now++;
-    if (dol_equal(&routing_choice_Decision_type, &record.decision, &now))
+    if (dol_equal(&routing_balancer_Decision_type, &record.decision, &now))
         return;
     if (replay->different++ < SHOWN) {
-        dol_String before = routing_choice_in_words(ctx, &record.question, &record.decision);
-        dol_String after = routing_choice_in_words(ctx, &record.question, &now);
+        dol_String before = routing_balancer_in_words(ctx, &record.question, &record.decision);
+        dol_String after = routing_balancer_in_words(ctx, &record.question, &now);
         printf("line %" PRIu64 ": %.*s\n  now: %.*s\n", replay->line, (int)before.len, before.data,
                (int)after.len, after.data);
     }
@@ -121,7 +121,7 @@ static int replay_file(Replay *replay)
     char *line = NULL;
     size_t room = 0;
     ssize_t len;
-    int code = ENR_FINE;
+    int code = ENR_EXIT_OK;
     if (!file || !ctx)
         code = enr_error("%s: %s", replay->path, strerror(errno));
     while (!code && (len = getline(&line, &room, file)) > 0) {
@@ -170,7 +170,7 @@ int enr_route(int argc, char **argv)
         switch (c) {
         case 'r': replay.path = optarg; break;
         case 'w': with = optarg; break;
-        case 'h': fputs(usage, stdout); return ENR_FINE;
+        case 'h': fputs(usage, stdout); return ENR_EXIT_OK;
         default: return ENR_USAGE;
         }
     }
@@ -183,5 +183,5 @@ int enr_route(int argc, char **argv)
         print_counts(&replay);
     free(replay.counts);
     bool broken = replay.forged || (replay.different && !with);
-    return code ? code : broken ? ENR_BROKEN : ENR_FINE;
+    return code ? code : broken ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }

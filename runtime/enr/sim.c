@@ -90,7 +90,7 @@ static int add_fault(Options *o, enr_FaultKind kind, const char *text)
         return enr_error("at most %d faults can be given", MOST_FAULTS);
     if (!enr_read_fault(kind, text, &o->faults[o->fault_count++], &help))
         return enr_error("'--%s %s' is no fault; it is written %s", kinds[kind].option, text, help);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 static int read_options(int argc, char **argv, Options *o)
@@ -105,7 +105,7 @@ static int read_options(int argc, char **argv, Options *o)
         {"pause", required_argument, NULL, PAUSE}, {"part", required_argument, NULL, PART},
         {"one-writer", no_argument, NULL, ONE_WRITER}, {"cost", no_argument, NULL, COST},
         {"quiet", no_argument, NULL, 'q'}, {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
-    int c, code = ENR_FINE;
+    int c, code = ENR_EXIT_OK;
     *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .loss = 1};
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
         struct { uint64_t *to; uint64_t most; const char *what; } number = {NULL, 0, NULL};
@@ -184,8 +184,8 @@ static int check_faults(sim_World *world, const Options *o)
                              "%s, nexus, leaf, %sa number from 1 to %u or a percentage",
                              kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
                              sim_node(world, sim_count(world) - 1)->name,
-                             sim_plan(world)->pillars ? "pillar, " : "", sim_count(world));
-    return ENR_FINE;
+                             sim_config(world)->pillars ? "pillar, " : "", sim_count(world));
+    return ENR_EXIT_OK;
 }
 
 static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *nodes)
@@ -211,7 +211,7 @@ static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *n
         tell(show, "%s is %s", sim_node(world, *nodes)->name, state);
     else if (state && count)
         tell(show, "%u nodes are %s", count, state);
-    fault->number = sim_strike(world, kinds[fault->kind].kind, nodes, count,
+    fault->number = sim_inject_fault(world, kinds[fault->kind].kind, nodes, count,
                                kinds[fault->kind].strength, 0, fault->until);
     if (fault->kind == ENR_DAMAGE && count)
         tell(show, "logs that are damaged: %" PRIu64 " (only voters have one)",
@@ -236,20 +236,20 @@ static void look_at(Show *show, Death *death)
     const sim_Node *dead = sim_node(world, death->node);
     const sim_Node *leader = sim_leader(world, death->region);
     uint32_t noticed = 0, living = 0, members = 0, followers = 0;
-    if (sim_lives(dead)) {
+    if (sim_is_alive(dead)) {
         death->noticed = death->followed = true;
         return;
     }
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_Standing standing = mesh_wire_Standing_Alive;
-        mesh_picture_Picture picture;
-        if (!sim_lives(node))
+        mesh_wire_MemberState standing = mesh_wire_MemberState_Alive;
+        mesh_status_NodeStatus picture;
+        if (!sim_is_alive(node))
             continue;
         living++;
-        noticed += mesh_standing(node->mesh, dol_str(dead->name), &standing) &&
-                   standing != mesh_wire_Standing_Alive;
-        if (node->region != death->region || !mesh_picture(node->mesh, &picture))
+        noticed += mesh_member_state(node->mesh, dol_str(dead->name), &standing) &&
+                   standing != mesh_wire_MemberState_Alive;
+        if (node->region != death->region || !mesh_status(node->mesh, &picture))
             continue;
         members++;
         followers += picture.nexus.some && sim_find(world, picture.nexus.value.value) == leader;
@@ -260,7 +260,7 @@ static void look_at(Show *show, Death *death)
         tell(show, "%s is missed by all %u others, %.1f s after its death", dead->name, living,
              passed);
     }
-    if (death->led && !death->followed && leader && sim_lives(leader) && followers == members) {
+    if (death->led && !death->followed && leader && sim_is_alive(leader) && followers == members) {
         death->followed = true;
         tell(show, "region %u: all %u nodes follow %s, %.1f s after %s died", death->region,
              members, leader->name, passed, dead->name);
@@ -275,7 +275,7 @@ static uint64_t false_alarms(sim_World *world)
     uint64_t alarms = 0;
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        alarms += sim_lives(node) ? mesh_state(node->mesh)->members.refutations : 0;
+        alarms += sim_is_alive(node) ? mesh_state(node->mesh)->members.refutations : 0;
     }
     return alarms;
 }
@@ -289,8 +289,8 @@ static bool report(Show *show)
     const uint64_t *ended = counts->ended;
     printf("payments  %" PRIu64 " asked, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
            " without an answer in time, %" PRIu64 " not delivered\n",
-           counts->asked, ended[mesh_wire_Ending_Paid], ended[mesh_wire_Ending_Refused],
-           ended[mesh_wire_Ending_Unavailable], ended[mesh_wire_Ending_Lapsed]);
+           counts->asked, ended[mesh_wire_PaymentResult_Paid], ended[mesh_wire_PaymentResult_Refused],
+           ended[mesh_wire_PaymentResult_Unavailable], ended[mesh_wire_PaymentResult_Lapsed]);
     if (counts->offers)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",
@@ -369,9 +369,9 @@ int enr_sim(int argc, char **argv)
         return code;
     if (o->help) {
         fputs(usage, stdout);
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     }
-    sim_Plan plan = sim_usual_plan((uint32_t)o->nodes, (uint32_t)o->regions);
+    sim_Config plan = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
     plan.seed = o->seed;
     plan.trade_every = o->trade * SIM_SECOND;
     plan.link.loss = (uint32_t)o->loss * PERCENT;
@@ -386,15 +386,15 @@ int enr_sim(int argc, char **argv)
     show.deaths = calloc(o->nodes * o->fault_count + 1, sizeof *show.deaths);
     if (!world || !nodes || !show.deaths) {
         code = enr_error("the network could not begin: %s", why ? why : "out of memory");
-    } else if ((code = check_faults(world, o)) == ENR_FINE) {
+    } else if ((code = check_faults(world, o)) == ENR_EXIT_OK) {
         show.world = world;
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
-                   o->regions, sim_keeper(world), o->seed);
+                   o->regions, sim_consensus_mode(world), o->seed);
         live(&show, nodes);
         if (o->cost)
             tell_cost(&show, &before);
-        code = report(&show) ? ENR_FINE : ENR_BROKEN;
+        code = report(&show) ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
     }
     free(why);
     free(nodes);

@@ -104,7 +104,7 @@ int up_torture(up_Network *up)
             if (kills == up->kills)
                 break;
             if (!revive(up))
-                return ENR_BROKEN;
+                return ENR_EXIT_VIOLATION;
             choose_victim(up);
             kills++;
         }
@@ -119,7 +119,7 @@ int up_torture(up_Network *up)
     if (!read_balance(up, &balance)) {
         enr_error("%s", up_interrupted ? "interrupted before the books were compared"
                                        : "the nodes do not agree on their books");
-        return ENR_BROKEN;
+        return ENR_EXIT_VIOLATION;
     }
     uint64_t earned = balance - up->balance;
     bool good = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
@@ -128,5 +128,5 @@ int up_torture(up_Network *up)
            confirmed, earned, unknown,
            good ? "Nothing that was confirmed is lost, and nothing was paid twice."
                 : "BROKEN: the books do not have what was confirmed.");
-    return good ? ENR_FINE : ENR_BROKEN;
+    return good ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
 }

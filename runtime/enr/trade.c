@@ -70,7 +70,7 @@ static int end_failed(const enr_Request *request, const char *end)
     else if (!request->json)
         puts("The books did not answer in time. 'enr market' on a node that keeps them tells "
              "whether they have the order.");
-    return refused ? ENR_BROKEN : ENR_UNKNOWN;
+    return refused ? ENR_EXIT_VIOLATION : ENR_UNKNOWN;
 }
 
 /* Prints the answer as JSON if that is wanted, and why an order was not carried out. Returns
@@ -92,7 +92,7 @@ static bool is_word(const char *text)
     return text[strspn(text, "abcdefghijklmnopqrstuvwxyz")] == 0;
 }
 
-int enr_trade(int argc, char **argv)
+int cmd_trade(int argc, char **argv)
 {
     char path[200];
     enr_Request request;
@@ -128,7 +128,7 @@ static const char recall_usage[] =
     "Exit status: 0; 1: there is no such order; 2: the node does not run, or the command line\n"
     "is wrong; 3: nobody answered in time.\n";
 
-int enr_recall(int argc, char **argv)
+int cmd_cancel(int argc, char **argv)
 {
     char path[100];
     enr_Request request;

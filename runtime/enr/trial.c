@@ -1,4 +1,4 @@
-/* Runs a scenario in the simulator. The system Trial of specs/mesh/watch.dol decides which faults
+/* Runs a scenario in the simulator. The system Trial of specs/mesh/scenario.dol decides which faults
    begin. This file shows it the state of the network once every virtual second, and starts these
    faults. */
 #include "enr/trial.h"
@@ -10,8 +10,8 @@
 #include <stdlib.h>
 
 const trial_Judge trial_standard = {
-    &mesh_watch_Trial_type, &enr_judge_Finding_type, mesh_watch_Trial_with, mesh_watch_Trial_step,
-    mesh_watch_Trial_sights, mesh_watch_Trial_findings, mesh_watch_scenarios};
+    &mesh_scenario_ScenarioRun_type, &enr_checker_Finding_type, mesh_scenario_ScenarioRun_with, mesh_scenario_ScenarioRun_step,
+    mesh_scenario_ScenarioRun_sights, mesh_scenario_ScenarioRun_findings, mesh_scenario_scenarios};
 
 enum { UNCERTAIN = 10 * SIM_SECOND };
 
@@ -24,7 +24,7 @@ typedef struct Trial {
     uint64_t surprises;
     bool stuck; /* the log of a region could not be written, though no node was cut off */
     uint32_t count;
-    mesh_watch_Life *lives;
+    mesh_scenario_Life *lives;
     uint32_t *hit;
     bool *quiet; /* for each node, whether it was reported to buy and sell nothing */
     sim_Time *odd; /* for each node, since when its balance is not explained, or 0 */
@@ -53,8 +53,8 @@ __attribute__((format(printf, 2, 3))) static void tell(const Trial *trial, const
 
 typedef struct Look {
     Trial *trial;
-    mesh_watch_Truth truth;
-    dol_List_mesh_watch_Strike strikes;
+    mesh_scenario_GroundTruth truth;
+    dol_List_mesh_scenario_FaultInjection strikes;
 } Look;
 
 static enr_observation_Traffic traffic_of(const Trial *trial, bool cut_off)
@@ -77,7 +77,7 @@ static uint64_t count_surprises(dol_Context *ctx, Trial *trial,
         const sim_Node *node = sim_node(trial->world, i);
         dol_Option_enr_core_Credits owned =
             mesh_audit_Auditor_owned(ctx, auditor, (enr_types_NodeId){dol_str(node->name)});
-        if (!sim_lives(node) || !owned.some ||
+        if (!sim_is_alive(node) || !owned.some ||
             sim_explains(trial->world, node, owned.value.amount)) {
             trial->odd[i] = 0;
             continue;
@@ -99,14 +99,14 @@ static void look(dol_Context *ctx, void *data)
     Trial *trial = l->trial;
     for (uint32_t i = 0; i < trial->count; i++) {
         const sim_Node *node = sim_node(trial->world, i);
-        trial->lives[i] = (mesh_watch_Life){.id = {dol_str(node->name)},
+        trial->lives[i] = (mesh_scenario_Life){.id = {dol_str(node->name)},
                                             .region = {sim_region_id(trial->world, node->region)},
-                                            .alive = sim_lives(node), .side = node->side != 0,
+                                            .alive = sim_is_alive(node), .side = node->side != 0,
                                             .cut_off = !sim_can_write(trial->world, node),
                                             .served = since_start(node->served)};
     }
-    mesh_watch_Trial *state = dol_state(ctx);
-    dol_List_mesh_picture_Picture pictures = sim_pictures(trial->world, ctx);
+    mesh_scenario_ScenarioRun *state = dol_state(ctx);
+    dol_List_mesh_status_NodeStatus pictures = sim_statuses(trial->world, ctx);
     sim_show_remains(trial->world, ctx, &state->auditor, pictures);
     l->strikes = trial->judge->step(ctx, state, &l->truth, pictures);
     trial->surprises += count_surprises(ctx, trial, &state->auditor); /* for the next step */
@@ -130,7 +130,7 @@ static void tell_traffic(const Trial *trial)
     }
 }
 
-static void strike(Trial *trial, const mesh_watch_Strike *what)
+static void strike(Trial *trial, const mesh_scenario_FaultInjection *what)
 {
     if (what->over) {
         if (what->kind == enr_chaos_ChaosAction_action_type_PartitionNetwork)
@@ -149,7 +149,7 @@ static void strike(Trial *trial, const mesh_watch_Strike *what)
     }
     tell(trial, "%s strikes%s", kinds[what->kind], names);
     trial->faults[what->action] =
-        sim_strike(trial->world, what->kind, trial->hit, what->nodes.len, what->strength,
+        sim_inject_fault(trial->world, what->kind, trial->hit, what->nodes.len, what->strength,
                    what->variance, what->until.some ? what->until.value.ms * SIM_MS : SIM_NEVER);
 }
 
@@ -158,7 +158,7 @@ static void tell_quiet(Trial *trial)
 {
     for (uint32_t i = 0; i < trial->count; i++) {
         const sim_Node *node = sim_node(trial->world, i);
-        bool quiet = sim_lives(node) && sim_now(trial->world) - node->served > 30 * SIM_SECOND;
+        bool quiet = sim_is_alive(node) && sim_now(trial->world) - node->served > 30 * SIM_SECOND;
         if (quiet != trial->quiet[i])
             tell(trial, quiet ? "%s has not bought or sold anything for 30 s"
                               : "%s takes part again", node->name);
@@ -210,8 +210,8 @@ static void judge(dol_Context *ctx, void *data)
     const Verdict *verdict = data;
     const trial_Judge *judge = verdict->judge;
     trial_Result *result = verdict->result;
-    dol_List_enr_judge_Sight sights = judge->sights(ctx, dol_state(ctx));
-    dol_List_enr_judge_Finding findings = judge->findings(ctx, dol_state(ctx), verdict->effects);
+    dol_List_enr_checker_ExpectationResult sights = judge->sights(ctx, dol_state(ctx));
+    dol_List_enr_checker_Finding findings = judge->findings(ctx, dol_state(ctx), verdict->effects);
     result->sight_count = sights.len;
     for (uint32_t i = 0; i < sights.len && i < TRIAL_SIGHTS; i++)
         result->taken[i] = sights.data[i].taken.some ? (int64_t)sights.data[i].taken.value.ms : -1;
@@ -252,7 +252,7 @@ typedef struct Begin {
     const trial_Scenario *scenario;
     const bool *without; /* or NULL */
     uint64_t seed;
-    mesh_watch_Trial state;
+    mesh_scenario_ScenarioRun state;
     enr_chaos_TestCluster cluster;
 } Begin;
 
@@ -269,7 +269,7 @@ static void begin(dol_Context *ctx, void *data)
     scenario.chaos_actions = (dol_List_enr_chaos_ChaosAction){actions, count, 0};
     b->state = b->scenario->judge->with(ctx, &scenario, b->seed);
     dol_copy(ctx, b->scenario->judge->type, &b->state, &b->state); /* `actions` ends here */
-    b->cluster = mesh_watch_cluster(ctx);
+    b->cluster = mesh_scenario_cluster(ctx);
 }
 
 dol_System *trial_watch(dol_Context *ctx, const trial_Scenario *scenario, uint64_t seed,
@@ -294,7 +294,7 @@ static bool prepare(Trial *trial, const trial_Scenario *scenario, uint64_t seed,
         enr_error("the trial could not begin");
         return false;
     }
-    sim_Plan plan = {.leaves = (uint32_t)cluster.leaf_count,
+    sim_Config plan = {.leaves = (uint32_t)cluster.leaf_count,
                      .nexuses = (uint32_t)cluster.nexus_count,
                      .pillars = (uint32_t)cluster.poteau_mitan_count, .seed = seed,
                      .balance = cluster.initial_credits_per_node, .reserve = 1000,
@@ -311,7 +311,7 @@ static bool prepare(Trial *trial, const trial_Scenario *scenario, uint64_t seed,
         free(why);
         return false;
     }
-    const mesh_watch_Trial *state = dol_system_state(trial->system);
+    const mesh_scenario_ScenarioRun *state = dol_system_state(trial->system);
     trial->action_count = state->scenario.chaos_actions.len;
     trial->count = sim_count(world);
     trial->lives = calloc(trial->count, sizeof *trial->lives);
@@ -332,7 +332,7 @@ bool trial_run(const trial_Scenario *scenario, uint64_t seed, const trial_Option
     *result = (trial_Result){.seed = seed};
     bool good = prepare(&trial, scenario, seed, options);
     if (good) {
-        const mesh_watch_Trial *state = dol_system_state(trial.system);
+        const mesh_scenario_ScenarioRun *state = dol_system_state(trial.system);
         sim_Time end = state->scenario.duration.ms * SIM_MS;
         for (sim_Time now = SIM_SECOND; good && now <= end; now += SIM_SECOND) {
             sim_run(trial.world, now);

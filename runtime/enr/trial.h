@@ -16,15 +16,15 @@ typedef struct trial_Result {
     char text[TRIAL_TEXT]; /* one finding on each line */
 } trial_Result;
 
-/* The functions of specs/mesh/watch.dol, either those that are compiled into enr, or a version that
+/* The functions of specs/mesh/scenario.dol, either those that are compiled into enr, or a version that
    was compiled with the scenarios of a user. */
 typedef struct trial_Judge {
     const dol_Type *type, *finding;
-    mesh_watch_Trial (*with)(dol_Context *, const enr_chaos_ChaosScenario *, uint64_t seed);
-    dol_List_mesh_watch_Strike (*step)(dol_Context *, mesh_watch_Trial *, const mesh_watch_Truth *,
-                                       dol_List_mesh_picture_Picture);
-    dol_List_enr_judge_Sight (*sights)(dol_Context *, const mesh_watch_Trial *);
-    dol_List_enr_judge_Finding (*findings)(dol_Context *, const mesh_watch_Trial *,
+    mesh_scenario_ScenarioRun (*with)(dol_Context *, const enr_chaos_ChaosScenario *, uint64_t seed);
+    dol_List_mesh_scenario_FaultInjection (*step)(dol_Context *, mesh_scenario_ScenarioRun *, const mesh_scenario_GroundTruth *,
+                                       dol_List_mesh_status_NodeStatus);
+    dol_List_enr_checker_ExpectationResult (*sights)(dol_Context *, const mesh_scenario_ScenarioRun *);
+    dol_List_enr_checker_Finding (*findings)(dol_Context *, const mesh_scenario_ScenarioRun *,
                                            dol_List_UInt64 effects);
     dol_List_enr_chaos_ChaosScenario (*scenarios)(dol_Context *);
 } trial_Judge;

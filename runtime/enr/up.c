@@ -169,7 +169,7 @@ bool up_make_folder(up_Network *up)
 {
     const char *tmp = getenv("TMPDIR");
     snprintf(up->folder, sizeof up->folder, "%s/enr-up-XXXXXX", tmp && *tmp ? tmp : "/tmp");
-    return mkdtemp(up->folder) || enr_error("%s: %s", up->folder, strerror(errno)) == ENR_FINE;
+    return mkdtemp(up->folder) || enr_error("%s: %s", up->folder, strerror(errno)) == ENR_EXIT_OK;
 }
 
 void up_remove_folder(const up_Network *up)
@@ -188,7 +188,7 @@ const JsonValue *up_status(const up_Process *node, Arena *arena)
         const char *text = arena_strndup(arena, (char *)body.data, body.len);
         status = json_parse(arena, text, body.len - 1, 100, &error);
     }
-    node_drop(&body);
+    node_bytes_free(&body);
     return status;
 }
 
@@ -233,7 +233,7 @@ static void read_token(up_Process *node)
     snprintf(path, sizeof path, "%s/api.token", node->folder);
     if (node_read_file(path, sizeof node->token - 1, &text)) {
         snprintf(node->token, sizeof node->token, "%s", (char *)text.data);
-        node_drop(&text);
+        node_bytes_free(&text);
     }
 }
 
@@ -250,7 +250,7 @@ static up_Payment ask_to_pay(up_Process *payer, const char *path, const char *co
     up_Payment end = strstr(text, "\"paid\"")                 ? UP_PAID
                      : !tried || strstr(text, "\"refused\"") ? UP_NOT_PAID
                                                              : UP_UNKNOWN;
-    node_drop(&body);
+    node_bytes_free(&body);
     return end;
 }
 
@@ -311,7 +311,7 @@ static int run(up_Network *up)
         leader = find_leader(up);
     }
     if (up_interrupted)
-        return ENR_FINE;
+        return ENR_EXIT_OK;
     if (!leader)
         return enr_error("no node leads after %d seconds; the journals in their folders tell "
                          "more", START_SECONDS);
@@ -324,7 +324,7 @@ static int run(up_Network *up)
     fflush(stdout);
     live(up, &start);
     printf("%" PRIu64 " payments were made, %" PRIu64 " were not.\n", up->paid, up->unpaid);
-    return ENR_FINE;
+    return ENR_EXIT_OK;
 }
 
 /* ---- the command line ---- */
@@ -364,7 +364,7 @@ static int read_options(int argc, char **argv, up_Network *up, bool *keep)
     if (up->kills && up->regions > 1)
         return enr_error("--kill compares the books of a single region");
     return optind < argc ? enr_error("'%s' is no option; 'enr up --help' lists them", argv[optind])
-                         : ENR_FINE;
+                         : ENR_EXIT_OK;
 }
 
 int enr_up(int argc, char **argv)
@@ -378,7 +378,7 @@ int enr_up(int argc, char **argv)
     int code = read_options(argc, argv, up, &keep);
     if (code || sodium_init() < 0) {
         free(up);
-        return code == -1 ? ENR_FINE : ENR_USAGE;
+        return code == -1 ? ENR_EXIT_OK : ENR_USAGE;
     }
     up_catch_interrupts();
     if (!up_make_folder(up)) {
@@ -386,7 +386,7 @@ int enr_up(int argc, char **argv)
     } else {
         code = run(up);
         up_end_nodes(up);
-        if (keep || code != ENR_FINE) /* the journals tell what went wrong */
+        if (keep || code != ENR_EXIT_OK) /* the journals tell what went wrong */
             printf("Their folders stay in %s\n", up->folder);
         else
             up_remove_folder(up);

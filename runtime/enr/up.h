@@ -5,7 +5,7 @@
 #include "enr/http.h"
 #include "enr/node.h"
 
-#include "base/json.h"
+#include "util/json.h"
 
 #include <signal.h>
 #include <sys/types.h>

@@ -37,7 +37,7 @@ static bool compile(const char *path, const char *directory, const enr_Wanted *w
         setenv("ENR_BESIDE", wanted->specification, 1) || setenv("ENR_NAME", wanted->name, 1) ||
         setenv("ENR_SPECS", setting("ENR_SPECS", ENR_DATADIR "/specs"), 1) ||
         setenv("ENR_INCLUDE", setting("ENR_INCLUDE", ENR_INCLUDEDIR), 1))
-        return enr_error("out of memory") == ENR_FINE;
+        return enr_error("out of memory") == ENR_EXIT_OK;
     /* If this fails, nothing is printed: the C compiler may succeed, or the next call of dolc tells
        the reason. */
     if (run("dolc compile \"$ENR_SPECS/$ENR_BESIDE\" \"$ENR_FILE\" -I \"$ENR_SPECS\" -O1 "
@@ -64,12 +64,12 @@ static bool compile(const char *path, const char *directory, const enr_Wanted *w
 static bool find(void *library, trial_Judge *judge)
 {
     struct { const char *name; void *to; } symbols[] = {
-        {"mesh_watch_Trial_type", &judge->type},
-        {"enr_judge_Finding_type", &judge->finding},
-        {"mesh_watch_Trial_with", &judge->with},
-        {"mesh_watch_Trial_step", &judge->step},
-        {"mesh_watch_Trial_sights", &judge->sights},
-        {"mesh_watch_Trial_findings", &judge->findings},
+        {"mesh_scenario_ScenarioRun_type", &judge->type},
+        {"enr_checker_Finding_type", &judge->finding},
+        {"mesh_scenario_ScenarioRun_with", &judge->with},
+        {"mesh_scenario_ScenarioRun_step", &judge->step},
+        {"mesh_scenario_ScenarioRun_sights", &judge->sights},
+        {"mesh_scenario_ScenarioRun_findings", &judge->findings},
         {"expressions_e1", &judge->scenarios}};
     for (size_t i = 0; i < DOL_COUNT(symbols); i++) {
         void *symbol = dlsym(library, symbols[i].name);
@@ -101,7 +101,7 @@ void *enr_load(const char *path, const enr_Wanted *wanted)
 
 bool trial_load(const char *path, trial_Judge *judge)
 {
-    static const enr_Wanted wanted = {"mesh/watch.dol", "SCENARIOS",
+    static const enr_Wanted wanted = {"mesh/scenario.dol", "SCENARIOS",
                                       "const SCENARIOS: List<ChaosScenario>"};
     void *library = enr_load(path, &wanted);
     bool good = library && find(library, judge);

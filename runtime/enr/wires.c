@@ -51,7 +51,7 @@ void real_remove_machines(const Real *real)
     real_run("cat %s/*.pid 2>/dev/null | xargs -r kill", real->up.folder);
 }
 
-bool real_wire(const Real *real, uint32_t node, const char *format, ...)
+bool real_set_link(const Real *real, uint32_t node, const char *format, ...)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     char text[1000];

@@ -21,7 +21,7 @@ typedef struct Lesson {
 static void learn(dol_Context *ctx, void *data)
 {
     Lesson *lesson = data;
-    routing_choice_Provider *seen = &lesson->provider->seen;
+    routing_balancer_Provider *seen = &lesson->provider->seen;
     routing_breaker_Breaker *breaker = &seen->breaker;
     switch (lesson->end) {
     case SENT: *breaker = routing_breaker_Breaker_sent(ctx, breaker); break;
@@ -55,8 +55,8 @@ static void release(Attempt *attempt, End end)
     Lesson lesson = {provider, gateway_now(gateway), 0, 0, 0, end};
     lesson.taken = lesson.now - attempt->asked;
     transfer_stop(gateway, &attempt->transfer);
-    node_drop(&attempt->answer);
-    node_drop(&attempt->body);
+    node_bytes_free(&attempt->answer);
+    node_bytes_free(&attempt->body);
     attempt->provider = NULL;
     provider->seen.busy--;
     provider->failures += end == BAD;
@@ -67,7 +67,7 @@ static void release(Attempt *attempt, End end)
     }
     dol_call(gateway->rules, NULL, learn, &lesson);
     if (lesson.credits)
-        money_spend(gateway, attempt->request->client, provider, lesson.credits);
+        billing_spend(gateway, attempt->request->client, provider, lesson.credits);
 }
 
 void attempts_stop(Request *request)
@@ -132,7 +132,7 @@ static void hand_over(Attempt *attempt)
 {
     Request *request = attempt->request;
     hand_over_head(attempt);
-    node_drop(&request->answer);
+    node_bytes_free(&request->answer);
     request->answer = attempt->answer;
     attempt->answer = (node_Bytes){0};
 }
@@ -158,10 +158,10 @@ static void pass_on(Attempt *attempt, bool all)
                                                                       : complete_events(from);
     if (!len)
         return;
-    node_add(&request->answer, from->data, len);
+    node_bytes_append(&request->answer, from->data, len);
     if (request->copy.len < GATEWAY_AHEAD)
-        node_add(&request->copy, from->data, len);
-    node_cut(from, len);
+        node_bytes_append(&request->copy, from->data, len);
+    node_bytes_consume(from, len);
     server_wake(request);
 }
 
@@ -210,7 +210,7 @@ static bool on_data(void *user, const char *data, size_t len)
     }
     if (!attempt->status)
         take_head(attempt);
-    node_add(&attempt->answer, data, len);
+    node_bytes_append(&attempt->answer, data, len);
     keep_tail(attempt, data, len);
     if (!request->from && !is_worth_another(attempt->status) &&
         ((request->stream && gateway_is_stream(attempt->type)) ||
@@ -282,7 +282,7 @@ static void finish(Attempt *attempt, const char *why)
     } else {
         const char *reason = why ? why : resumes ? "it cannot go on with an answer"
                                                  : "it reports an error";
-        gateway_say("%s has failed at a request: %s", name, reason);
+        gateway_log("%s has failed at a request: %s", name, reason);
         if (!flows && !why && !resumes)
             hand_over(attempt); /* the client receives this error if all others fail, too */
         release(attempt, why || attempt->status >= 500 ? BAD : DROPPED);
@@ -327,9 +327,9 @@ static const node_Bytes *body_for(Attempt *attempt, const char *model)
         return body;
     uint32_t at = resumes ? request->resumed_model_at : request->model_at;
     uint32_t after = gateway_string_end(body, at);
-    node_add(&attempt->body, body->data, at);
+    node_bytes_append(&attempt->body, body->data, at);
     gateway_add_string(&attempt->body, model, strlen(model));
-    node_add(&attempt->body, body->data + after, body->len - after);
+    node_bytes_append(&attempt->body, body->data + after, body->len - after);
     return &attempt->body;
 }
 

@@ -32,7 +32,7 @@ static void drop(Cache *cache, Cached *one)
     *place = one->next;
     unlink_age(cache, one);
     cache->bytes -= one->answer.len;
-    node_drop(&one->answer);
+    node_bytes_free(&one->answer);
     free(one);
 }
 
@@ -86,7 +86,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY], const char *type,
     one = node_alloc(1, sizeof *one);
     memcpy(one->key, key, CACHE_KEY);
     snprintf(one->type, sizeof one->type, "%s", type);
-    node_add(&one->answer, answer->data, answer->len);
+    node_bytes_append(&one->answer, answer->data, answer->len);
     one->until = gateway_now(gateway) + gateway->config.cache_lasts.ms;
     one->next = *bucket_of(cache, key);
     *bucket_of(cache, key) = one;

@@ -29,7 +29,7 @@ static void start_clock(Gateway *gateway)
     gateway->started = uv_hrtime() / 1000000;
 }
 
-void gateway_say(const char *format, ...)
+void gateway_log(const char *format, ...)
 {
     va_list args;
     va_start(args, format);
@@ -38,27 +38,27 @@ void gateway_say(const char *format, ...)
     putc('\n', stderr);
 }
 
-void gateway_add(node_Bytes *text, const char *format, ...)
+void gateway_appendf(node_Bytes *text, const char *format, ...)
 {
     char room[1000];
     va_list args;
     va_start(args, format);
     int len = vsnprintf(room, sizeof room, format, args);
     va_end(args);
-    node_add(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
+    node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
 }
 
 void gateway_add_string(node_Bytes *text, const char *value, size_t len)
 {
-    node_add(text, "\"", 1);
+    node_bytes_append(text, "\"", 1);
     for (size_t i = 0; i < len; i++) {
         unsigned char c = (unsigned char)value[i];
         if (c < 0x20 || c == '"' || c == '\\')
-            gateway_add(text, "\\u%04x", c);
+            gateway_appendf(text, "\\u%04x", c);
         else
-            node_add(text, &c, 1);
+            node_bytes_append(text, &c, 1);
     }
-    node_add(text, "\"", 1);
+    node_bytes_append(text, "\"", 1);
 }
 
 uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
@@ -70,17 +70,17 @@ uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
 
 /* ---- files that the configuration names ---- */
 
-void gateway_beside(const Gateway *gateway, dol_String name, char path[NODE_PATH])
+void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH])
 {
     char text[NODE_FILE]; /* the configuration allows no longer names */
     snprintf(text, sizeof text, "%.*s", (int)name.len, name.data);
-    node_beside(&gateway->node, text, path);
+    node_data_path(&gateway->node, text, path);
 }
 
 static bool load_rule(Gateway *gateway, gateway_Load *load)
 {
     char path[NODE_PATH];
-    gateway_beside(gateway, gateway->config.rule_file, path);
+    gateway_data_path(gateway, gateway->config.rule_file, path);
     return !gateway->config.rule_file.len || load(path, &gateway->rule);
 }
 
@@ -104,7 +104,7 @@ static bool open_record(Gateway *gateway)
     char path[NODE_PATH];
     if (!gateway->config.record_file.len)
         return true;
-    gateway_beside(gateway, gateway->config.record_file, path);
+    gateway_data_path(gateway, gateway->config.record_file, path);
     gateway->record = fopen(path, "a");
     if (!gateway->record)
         fprintf(stderr, "enr: gateway.record_file: %s: %s\n", path, strerror(errno));
@@ -121,7 +121,7 @@ static void publish(Gateway *gateway)
     node_Bytes old = gateway->shown;
     gateway->shown = text;
     uv_mutex_unlock(&gateway->lock);
-    node_drop(&old);
+    node_bytes_free(&old);
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -130,7 +130,7 @@ static void on_tick(uv_timer_t *timer)
     server_tick(gateway);
     requests_tick(gateway);
     providers_tick(gateway);
-    money_tick(gateway);
+    billing_tick(gateway);
     publish(gateway);
     if (gateway->leaving &&
         (!gateway->first || gateway_now(gateway) - gateway->leaving > FAREWELL))
@@ -171,7 +171,7 @@ static bool begin(Gateway *gateway, gateway_Load *load)
 {
     char address[80];
     if (!load_rule(gateway, load) || !open_record(gateway) || !transfers_begin(gateway) ||
-        !providers_begin(gateway) || !money_begin(gateway) || !server_begin(gateway))
+        !providers_begin(gateway) || !billing_begin(gateway) || !server_begin(gateway))
         return false;
     cache_begin(gateway);
     uv_timer_init(&gateway->loop, &gateway->ticker);
@@ -181,14 +181,14 @@ static bool begin(Gateway *gateway, gateway_Load *load)
     /* Gateways begin with different numbers, so that they do not take turns in step. */
     randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
     node_show_address(&gateway->node.gateway, address, sizeof address);
-    gateway_say("The gateway answers at http://%s/v1", address);
+    gateway_log("The gateway answers at http://%s/v1", address);
     return true;
 }
 
 static void end(Gateway *gateway)
 {
     server_end(gateway);
-    money_end(gateway);
+    billing_end(gateway);
     cache_end(gateway);
     providers_end(gateway);
     transfers_end(gateway);
@@ -200,7 +200,7 @@ static void end(Gateway *gateway)
     if (gateway->identity)
         sodium_memzero(gateway->identity, sizeof *gateway->identity);
     free(gateway->identity);
-    node_drop(&gateway->shown);
+    node_bytes_free(&gateway->shown);
     uv_mutex_destroy(&gateway->lock);
     dol_context_free(gateway->settings);
     dol_context_free(gateway->rules);
@@ -278,9 +278,9 @@ void gateway_show(void *gateway, node_Bytes *text)
     Gateway *from = gateway;
     uv_mutex_lock(&from->lock);
     if (from->shown.len)
-        node_add(text, from->shown.data, from->shown.len);
+        node_bytes_append(text, from->shown.data, from->shown.len);
     else
-        node_add(text, "null", 4);
+        node_bytes_append(text, "null", 4);
     uv_mutex_unlock(&from->lock);
 }
 

@@ -5,7 +5,7 @@
 #ifndef GATEWAY_INNER_H
 #define GATEWAY_INNER_H
 
-#include "base/json.h"
+#include "util/json.h"
 #include "gateway/gateway.h"
 #include "gateway/seal.h"
 #include "node/bytes.h"
@@ -36,7 +36,7 @@ typedef struct Transfer {
     struct curl_slist *headers;
     void *user;
     /* Receives a part of the answer. If it returns false, it has taken nothing, and gets the same
-       part again after transfer_go_on. */
+       part again after transfer_resume. */
     bool (*on_data)(void *user, const char *data, size_t len);
     /* Is called at the end of the transfer, which can then be used again. */
     void (*on_end)(void *user, CURLcode code);
@@ -51,7 +51,7 @@ typedef struct Sending {
 } Sending;
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const Sending *sending);
-void transfer_go_on(Transfer *transfer); /* on_data can take data again */
+void transfer_resume(Transfer *transfer); /* on_data can take data again */
 /* Ends a transfer without calling on_end. */
 void transfer_stop(Gateway *gateway, Transfer *transfer);
 /* Returns the HTTP status of the answer, or 0 if there is no answer yet. */
@@ -70,7 +70,7 @@ typedef struct Model {
 typedef struct Provider {
     Gateway *gateway;
     const enr_gateway_ProviderConfig *config;
-    routing_choice_Provider seen; /* input of the rules, without the request's model */
+    routing_balancer_Provider seen; /* input of the rules, without the request's model */
     char url[500], root[500];     /* with and without "/v1" at the end */
     char stand_in[GATEWAY_MODEL]; /* may be empty */
     char *key;                    /* the header Authorization, or NULL */
@@ -110,11 +110,11 @@ typedef struct Client {
 
 /* Reads the keys of the clients and what they have spent. Returns false after reporting an
    error. */
-bool money_begin(Gateway *gateway);
-void money_end(Gateway *gateway);
-void money_tick(Gateway *gateway);
+bool billing_begin(Gateway *gateway);
+void billing_end(Gateway *gateway);
+void billing_tick(Gateway *gateway);
 /* Accounts for the price of an answer. `client` is NULL if clients have no keys. */
-void money_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits);
+void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits);
 
 /* ---- cache.c: stored answers for repeated requests ---- */
 
@@ -218,7 +218,7 @@ void request_begin(Request *request);
 /* Must be called when the answer in the request is complete. */
 void request_end(Request *request, unsigned status);
 /* Answers with an error in the format of OpenAI. */
-__attribute__((format(printf, 4, 5))) void request_refuse(Request *request, unsigned status,
+__attribute__((format(printf, 4, 5))) void request_fail(Request *request, unsigned status,
                                                           const char *type, const char *format,
                                                           ...);
 /* Ends a request without an answer, because the client or the gateway has ended. */
@@ -276,11 +276,11 @@ struct gateway_Gateway {
 
     Provider *providers;
     size_t provider_count;
-    routing_choice_Provider *asked; /* array for the input of the rules */
+    routing_balancer_Provider *asked; /* array for the input of the rules */
     Client *clients;
     size_t client_count;
     bool spent;          /* clients have spent credits that are not in the file yet */
-    uint64_t settled;    /* time in ms at which money_tick last did its work */
+    uint64_t settled;    /* time in ms at which billing_tick last did its work */
     Transfer payment;
     uint64_t number;     /* of the latest payment: the time in ms at which it began, or more */
     node_Bytes payments; /* the payment under way: a line "NODE CREDITS" for each node */
@@ -303,14 +303,14 @@ struct gateway_Gateway {
 /* Returns the time in ms since 1970. It never goes back, even if the machine's clock is changed. */
 uint64_t gateway_now(const Gateway *gateway);
 /* Stores the path of a file beside enr.toml whose name is in the configuration. */
-void gateway_beside(const Gateway *gateway, dol_String name, char path[NODE_PATH]);
+void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH]);
 /* Whether a content type is that of a stream of events. */
 static inline bool gateway_is_stream(const char *type)
 {
     return !strncmp(type, "text/event-stream", 17);
 }
-__attribute__((format(printf, 1, 2))) void gateway_say(const char *format, ...);
-__attribute__((format(printf, 2, 3))) void gateway_add(node_Bytes *text, const char *format, ...);
+__attribute__((format(printf, 1, 2))) void gateway_log(const char *format, ...);
+__attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, const char *format, ...);
 void gateway_add_string(node_Bytes *text, const char *value, size_t len); /* as JSON */
 /* Returns the offset behind the string that begins at `at`, in JSON that was parsed successfully.
    */

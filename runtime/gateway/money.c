@@ -66,7 +66,7 @@ static void read_spent(Gateway *gateway)
     char path[NODE_PATH], name[64], *rest = NULL;
     node_Bytes text;
     uint64_t credits;
-    node_beside(&gateway->node, spent_file, path);
+    node_data_path(&gateway->node, spent_file, path);
     if (!node_read_file(path, MOST_BYTES, &text))
         return;
     for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
@@ -75,7 +75,7 @@ static void read_spent(Gateway *gateway)
             if (sscanf(line, "%63s %" SCNu64, name, &credits) == 2 &&
                 !strcmp(name, gateway->clients[i].name))
                 gateway->clients[i].spent = credits;
-    node_drop(&text);
+    node_bytes_free(&text);
 }
 
 /* Notes that a node has earned credits. */
@@ -86,7 +86,7 @@ static void owe(Gateway *gateway, const char *node, uint64_t credits)
             gateway->providers[i].owed += credits;
             return;
         }
-    gateway_say("%s works for this gateway no more. It was not paid %" PRIu64 " credits.", node,
+    gateway_log("%s works for this gateway no more. It was not paid %" PRIu64 " credits.", node,
                 credits);
 }
 
@@ -96,7 +96,7 @@ static bool read_owed_line(Gateway *gateway, const char *line)
     char node[NODE_NAME + 1], more;
     uint64_t credits;
     if (sscanf(line, "pay %32s %" SCNu64 " %c", node, &credits, &more) == 2)
-        gateway_add(&gateway->payments, "%s %" PRIu64 "\n", node, credits);
+        gateway_appendf(&gateway->payments, "%s %" PRIu64 "\n", node, credits);
     else if (sscanf(line, "owe %32s %" SCNu64 " %c", node, &credits, &more) == 2)
         owe(gateway, node, credits);
     else
@@ -109,20 +109,20 @@ static void read_owed(Gateway *gateway)
     char path[NODE_PATH], *rest = NULL;
     node_Bytes text;
     unsigned number = 0;
-    node_beside(&gateway->node, owed_file, path);
+    node_data_path(&gateway->node, owed_file, path);
     if (!node_read_file(path, MOST_BYTES, &text))
         return;
     for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
          line = strtok_r(NULL, "\n", &rest)) {
         number++;
         if (!read_owed_line(gateway, line))
-            gateway_say("%s:%u: this line is damaged, so what it says is not paid", path, number);
+            gateway_log("%s:%u: this line is damaged, so what it says is not paid", path, number);
     }
-    node_drop(&text);
+    node_bytes_free(&text);
     gateway->doubtful = gateway->payments.len != 0; /* it may have been sent */
 }
 
-bool money_begin(Gateway *gateway)
+bool billing_begin(Gateway *gateway)
 {
     char path[NODE_PATH];
     node_Bytes text;
@@ -134,7 +134,7 @@ bool money_begin(Gateway *gateway)
                   "gateway.keys_file, too\n", stderr);
         return local;
     }
-    gateway_beside(gateway, gateway->config.keys_file, path);
+    gateway_data_path(gateway, gateway->config.keys_file, path);
     if (!node_read_file(path, MOST_BYTES, &text)) {
         fprintf(stderr, "enr: gateway.keys_file: %s: %s\n", path, strerror(errno));
         return false;
@@ -145,14 +145,14 @@ bool money_begin(Gateway *gateway)
     gateway->clients = node_alloc(lines + 1, sizeof *gateway->clients);
     bool good = read_clients(gateway, (char *)text.data, path);
     sodium_memzero(text.data, text.len);
-    node_drop(&text);
+    node_bytes_free(&text);
     read_spent(gateway);
     return good;
 }
 
 /* ---- what is spent ---- */
 
-void money_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits)
+void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits)
 {
     provider->credits += credits;
     if (provider->config->node.len)
@@ -170,13 +170,13 @@ static void write_spent(Gateway *gateway)
     if (!gateway->spent)
         return;
     for (size_t i = 0; i < gateway->client_count; i++)
-        gateway_add(&text, "%s %" PRIu64 "\n", gateway->clients[i].name,
+        gateway_appendf(&text, "%s %" PRIu64 "\n", gateway->clients[i].name,
                     gateway->clients[i].spent);
-    node_beside(&gateway->node, spent_file, path);
+    node_data_path(&gateway->node, spent_file, path);
     gateway->spent = !node_write_file(path, text.data, text.len, 0600);
     if (gateway->spent)
-        gateway_say("%s: %s", path, strerror(errno));
-    node_drop(&text);
+        gateway_log("%s: %s", path, strerror(errno));
+    node_bytes_free(&text);
 }
 
 /* ---- payments ----
@@ -189,7 +189,7 @@ static bool on_data(void *user, const char *data, size_t len)
 {
     Gateway *gateway = user;
     if (gateway->receipt.len < MOST_BYTES)
-        node_add(&gateway->receipt, data, len);
+        node_bytes_append(&gateway->receipt, data, len);
     return true;
 }
 
@@ -199,23 +199,23 @@ static bool write_owed(Gateway *gateway)
 {
     char path[NODE_PATH];
     node_Bytes text = {0};
-    gateway_add(&text, "number %" PRIu64 "\n", gateway->number);
+    gateway_appendf(&text, "number %" PRIu64 "\n", gateway->number);
     for (size_t at = 0, len; at < gateway->payments.len; at += len + 1) {
         const char *line = (const char *)gateway->payments.data + at;
         len = strcspn(line, "\n");
-        gateway_add(&text, "pay %.*s\n", (int)len, line);
+        gateway_appendf(&text, "pay %.*s\n", (int)len, line);
     }
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
         dol_String node = provider->config->node;
         if (provider->owed)
-            gateway_add(&text, "owe %.*s %" PRIu64 "\n", (int)node.len, node.data, provider->owed);
+            gateway_appendf(&text, "owe %.*s %" PRIu64 "\n", (int)node.len, node.data, provider->owed);
     }
-    node_beside(&gateway->node, owed_file, path);
+    node_data_path(&gateway->node, owed_file, path);
     bool good = node_write_file(path, text.data, text.len, 0600);
     if (!good)
-        gateway_say("%s: %s", path, strerror(errno));
-    node_drop(&text);
+        gateway_log("%s: %s", path, strerror(errno));
+    node_bytes_free(&text);
     return good;
 }
 
@@ -224,12 +224,12 @@ static void owe_again(Gateway *gateway)
 {
     char node[NODE_NAME + 1], *rest = NULL;
     uint64_t credits;
-    node_add(&gateway->payments, "", 1);
+    node_bytes_append(&gateway->payments, "", 1);
     for (char *line = strtok_r((char *)gateway->payments.data, "\n", &rest); line;
          line = strtok_r(NULL, "\n", &rest))
         if (sscanf(line, "%32s %" SCNu64, node, &credits) == 2)
             owe(gateway, node, credits);
-    node_drop(&gateway->payments);
+    node_bytes_free(&gateway->payments);
 }
 
 /* Makes a payment of everything that is owed, and stores it. */
@@ -240,7 +240,7 @@ static void begin_payment(Gateway *gateway)
         Provider *provider = &gateway->providers[i];
         dol_String node = provider->config->node;
         if (provider->owed)
-            gateway_add(&gateway->payments, "%.*s %" PRIu64 "\n", (int)node.len, node.data,
+            gateway_appendf(&gateway->payments, "%.*s %" PRIu64 "\n", (int)node.len, node.data,
                         provider->owed);
         provider->owed = 0;
     }
@@ -255,7 +255,7 @@ static void begin_payment(Gateway *gateway)
 
 static void end_payment(Gateway *gateway)
 {
-    node_drop(&gateway->payments);
+    node_bytes_free(&gateway->payments);
     write_owed(gateway);
 }
 
@@ -264,24 +264,24 @@ static void on_end(void *user, CURLcode code)
     Gateway *gateway = user;
     long status = transfer_status(&gateway->payment);
     transfer_stop(gateway, &gateway->payment);
-    node_add(&gateway->receipt, "", 1);
+    node_bytes_append(&gateway->receipt, "", 1);
     const char *text = (const char *)gateway->receipt.data;
     /* The node answers with an error only if it has not tried to pay. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
     bool refused = code == CURLE_OK && status == 200 && strstr(text, "\"refused\"");
     if (refused || (!tried && !gateway->doubtful)) {
-        gateway_say("The nodes that work for the gateway are not paid yet: %.*s",
+        gateway_log("The nodes that work for the gateway are not paid yet: %.*s",
                     (int)strcspn(text, "\n"), status ? text : "this node does not run");
         owe_again(gateway);
         end_payment(gateway);
     } else if (strstr(text, "\"paid\"")) {
         end_payment(gateway);
     } else if (gateway_now(gateway) > gateway->number + GIVE_UP) {
-        gateway_say("For a day, nobody could tell whether the nodes that work for the gateway were "
+        gateway_log("For a day, nobody could tell whether the nodes that work for the gateway were "
                     "paid. They are not paid again for the same work.");
         end_payment(gateway);
     } else if (!gateway->doubtful) {
-        gateway_say("It is not known yet whether the nodes that work for the gateway were paid.");
+        gateway_log("It is not known yet whether the nodes that work for the gateway were paid.");
         gateway->doubtful = true;
     }
 }
@@ -294,13 +294,13 @@ static void pay(Gateway *gateway)
         begin_payment(gateway);
     else
         write_owed(gateway); /* more was earned meanwhile */
-    node_beside(&gateway->node, "api.token", path);
+    node_data_path(&gateway->node, "api.token", path);
     if (!gateway->payments.len || !node_read_file(path, 100, &token))
         return;
     node_show_address(&gateway->node.http, address, sizeof address);
     snprintf(url, sizeof url, "http://%s/v1/payments?id=%" PRIu64, address, gateway->number);
     snprintf(authorization, sizeof authorization, "Authorization: Bearer %s", (char *)token.data);
-    node_drop(&token);
+    node_bytes_free(&token);
     const char *const headers[] = {authorization, "Content-Type: text/plain", "Expect:", NULL};
     gateway->receipt.len = 0;
     gateway->payment.user = gateway;
@@ -311,7 +311,7 @@ static void pay(Gateway *gateway)
                               PATIENCE, headers});
 }
 
-void money_tick(Gateway *gateway)
+void billing_tick(Gateway *gateway)
 {
     uint64_t now = gateway_now(gateway);
     if (gateway->settled + EVERY > now)
@@ -322,7 +322,7 @@ void money_tick(Gateway *gateway)
         pay(gateway);
 }
 
-void money_end(Gateway *gateway)
+void billing_end(Gateway *gateway)
 {
     bool sent = gateway->doubtful || gateway->payment.easy;
     write_spent(gateway);
@@ -333,8 +333,8 @@ void money_end(Gateway *gateway)
        debts, and may not have read the old ones from the file. */
     if (gateway->settled)
         write_owed(gateway);
-    node_drop(&gateway->payments);
-    node_drop(&gateway->receipt);
+    node_bytes_free(&gateway->payments);
+    node_bytes_free(&gateway->receipt);
     if (gateway->clients)
         sodium_memzero(gateway->clients, gateway->client_count * sizeof *gateway->clients);
     free(gateway->clients);

@@ -115,7 +115,7 @@ static void set_well(Provider *provider, bool well, const char *why)
 {
     dol_String name = provider->config->name;
     if (well != provider->seen.well || !provider->known)
-        gateway_say("%.*s %s%s", (int)name.len, name.data, well ? "is there" : "does not answer: ",
+        gateway_log("%.*s %s%s", (int)name.len, name.data, well ? "is there" : "does not answer: ",
                     well ? "." : why);
     provider->seen.well = well;
     provider->known = true;
@@ -125,7 +125,7 @@ static bool on_data(void *user, const char *data, size_t len)
 {
     Provider *provider = user;
     if (provider->answer.len + len <= MOST_ANSWER)
-        node_add(&provider->answer, data, len);
+        node_bytes_append(&provider->answer, data, len);
     return true;
 }
 
@@ -209,7 +209,7 @@ static bool read_key(const Gateway *gateway, Provider *provider)
     node_Bytes text;
     if (!provider->config->key_file.len)
         return true;
-    gateway_beside(gateway, provider->config->key_file, path);
+    gateway_data_path(gateway, provider->config->key_file, path);
     if (!node_read_file(path, 1000, &text)) {
         fprintf(stderr, "enr: the key of %.*s: %s: %s\n", (int)provider->config->name.len,
                 provider->config->name.data, path, strerror(errno));
@@ -219,7 +219,7 @@ static bool read_key(const Gateway *gateway, Provider *provider)
     provider->key = node_alloc(len + 30, 1);
     snprintf(provider->key, len + 30, "Authorization: Bearer %.*s", (int)len, (char *)text.data);
     sodium_memzero(text.data, text.len);
-    node_drop(&text);
+    node_bytes_free(&text);
     return true;
 }
 
@@ -238,7 +238,7 @@ static void read_url(Provider *provider)
 static void set_initial(dol_Context *ctx, void *user)
 {
     Provider *provider = user;
-    provider->seen = routing_choice_at_first(ctx, provider->config);
+    provider->seen = routing_balancer_at_first(ctx, provider->config);
 }
 
 bool providers_begin(Gateway *gateway)
@@ -277,7 +277,7 @@ void providers_end(Gateway *gateway)
             sodium_memzero(provider->key, strlen(provider->key));
         free(provider->key);
         free(provider->models);
-        node_drop(&provider->answer);
+        node_bytes_free(&provider->answer);
     }
     free(gateway->providers);
     free(gateway->asked);

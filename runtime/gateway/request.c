@@ -26,14 +26,14 @@ void request_break(Request *request, const char *why)
 {
     attempts_stop(request);
     request->broken = !gateway_is_stream(request->type);
-    gateway_add(&request->answer, "data: {\"error\": {\"message\": ");
+    gateway_appendf(&request->answer, "data: {\"error\": {\"message\": ");
     gateway_add_string(&request->answer, why, strlen(why));
-    gateway_add(&request->answer, ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
+    gateway_appendf(&request->answer, ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
                 "\n\n");
     request_end(request, request->status);
 }
 
-void request_refuse(Request *request, unsigned status, const char *type, const char *format, ...)
+void request_fail(Request *request, unsigned status, const char *type, const char *format, ...)
 {
     char why[500];
     if (*request->broken_why) {
@@ -47,9 +47,9 @@ void request_refuse(Request *request, unsigned status, const char *type, const c
     attempts_stop(request);
     request->answer.len = 0;
     snprintf(request->type, sizeof request->type, "application/json");
-    gateway_add(&request->answer, "{\"error\": {\"message\": ");
+    gateway_appendf(&request->answer, "{\"error\": {\"message\": ");
     gateway_add_string(&request->answer, why, strlen(why));
-    gateway_add(&request->answer, ", \"type\": \"%s\", \"param\": null, \"code\": %u}}\n", type,
+    gateway_appendf(&request->answer, ", \"type\": \"%s\", \"param\": null, \"code\": %u}}\n", type,
                 status);
     request->gateway->refused++;
     request_end(request, status);
@@ -68,7 +68,7 @@ static bool read_body(Request *request, const JsonValue *body)
     const JsonValue *most = json_get(body, "max_completion_tokens");
     if (body->kind != JSON_OBJECT || !model || model->kind != JSON_STRING || !model->len ||
         model->len >= GATEWAY_MODEL) {
-        request_refuse(request, 400, "invalid_request_error",
+        request_fail(request, 400, "invalid_request_error",
                        "'model' must be the name of a model; GET /v1/models lists them");
         return false;
     }
@@ -84,8 +84,8 @@ static bool read_body(Request *request, const JsonValue *body)
 
 typedef struct Asking {
     Request *request;
-    routing_choice_Question question;
-    routing_choice_Decision decision;
+    routing_balancer_RoutingInput question;
+    routing_balancer_Decision decision;
     node_Bytes line;
     dol_String words;
 } Asking;
@@ -100,7 +100,7 @@ static void fill_question(Asking *asking)
     for (size_t i = 0; i < count; i++) {
         const Provider *provider = &gateway->providers[i];
         const Model *model = provider_find(provider, request->model);
-        routing_choice_Provider *seen = &gateway->asked[i];
+        routing_balancer_Provider *seen = &gateway->asked[i];
         *seen = provider->seen;
         seen->offers = provider_model(provider, request->model) &&
                        !(request->forwarded &&
@@ -109,7 +109,7 @@ static void fill_question(Asking *asking)
         seen->size = model ? model->size : 0;
         seen->tried = request->tried[i];
     }
-    asking->question = (routing_choice_Question){
+    asking->question = (routing_balancer_RoutingInput){
         .at = {now}, .strategy = gateway->config.strategy, .shared = gateway->config.shared,
         .request = {.model = dol_str(request->model), .tokens = request->tokens,
                     .waited = {now - request->arrived}},
@@ -123,14 +123,14 @@ static void decide(dol_Context *ctx, void *data)
     const Gateway *gateway = asking->request->gateway;
     asking->decision = gateway_decide(ctx, gateway->rule, &asking->question);
     if (!asking->decision.provider.some)
-        asking->words = routing_choice_in_words(ctx, &asking->question, &asking->decision);
+        asking->words = routing_balancer_in_words(ctx, &asking->question, &asking->decision);
     if (gateway->record) {
         gateway_Digits digits;
-        routing_choice_Record record = {.question = asking->question,
+        routing_balancer_Record record = {.question = asking->question,
                                         .decision = asking->decision};
         if (gateway->identity)
             gateway_seal(ctx, gateway->identity, &digits, &record);
-        dol_String line = dol_json_write(ctx, &routing_choice_Record_type, &record);
+        dol_String line = dol_json_write(ctx, &routing_balancer_Record_type, &record);
         fwrite(line.data, 1, line.len, gateway->record);
         putc('\n', gateway->record);
         fflush(gateway->record);
@@ -141,8 +141,8 @@ static void decide(dol_Context *ctx, void *data)
 
 static void refuse(Request *request, const Asking *asking)
 {
-    bool unknown = asking->decision.reason == routing_choice_Reason_NobodyHasTheModel;
-    bool wrong = asking->decision.reason == routing_choice_Reason_ContextTooLong;
+    bool unknown = asking->decision.reason == routing_balancer_Reason_NobodyHasTheModel;
+    bool wrong = asking->decision.reason == routing_balancer_Reason_ContextTooLong;
     /* The client receives the error of the last provider, which tells more than the gateway knows.
        Errors about the gateway's own key are not passed on. */
     if (request->status && request->status != 401 && request->status != 403 &&
@@ -150,7 +150,7 @@ static void refuse(Request *request, const Asking *asking)
         request_end(request, request->status);
         return;
     }
-    request_refuse(request, unknown ? 404 : wrong ? 400 : 503,
+    request_fail(request, unknown ? 404 : wrong ? 400 : 503,
                    unknown || wrong ? "invalid_request_error" : "server_error", "%.*s",
                    (int)asking->words.len, asking->words.data);
 }
@@ -167,7 +167,7 @@ static void wait_in_queue(Request *request)
 {
     uint32_t most = request->gateway->config.queue;
     if (request->stage != QUEUED && requests_waiting(request->gateway) >= most)
-        request_refuse(request, 429, "rate_limit_error",
+        request_fail(request, 429, "rate_limit_error",
                        "%" PRIu32 " requests wait already, and everybody is busy", most);
     else
         request->stage = QUEUED;
@@ -182,7 +182,7 @@ static const char *ask_rules(Asking *asking)
     fill_question(asking);
     if (!dol_call(gateway->rules, NULL, decide, asking)) {
         dol_String why = dol_error_json(gateway->rules);
-        gateway_say("the rules have failed: %.*s", (int)why.len, why.data);
+        gateway_log("the rules have failed: %.*s", (int)why.len, why.data);
         return "the gateway's rules have failed";
     }
     dol_Option_UInt64 chosen = asking->decision.provider;
@@ -195,7 +195,7 @@ static const char *ask_rules(Asking *asking)
 static void send_to(Request *request, uint64_t provider)
 {
     if (!attempt_start(request, &request->gateway->providers[provider]))
-        request_refuse(request, 500, "server_error", "the gateway has no memory");
+        request_fail(request, 500, "server_error", "the gateway has no memory");
 }
 
 void request_route(Request *request)
@@ -205,7 +205,7 @@ void request_route(Request *request)
     uint64_t seconds = gateway->config.deadline.ms / 1000;
     request->tried_at = gateway_now(gateway);
     if (request->tried_at - request->arrived >= gateway->config.deadline.ms) {
-        request_refuse(request, 504, "server_error",
+        request_fail(request, 504, "server_error",
                        "nobody has answered within %" PRIu64 " s, the gateway's deadline", seconds);
         return;
     }
@@ -218,10 +218,10 @@ void request_route(Request *request)
     }
     const char *why = ask_rules(&asking);
     if (why)
-        request_refuse(request, 500, "server_error", "%s", why);
+        request_fail(request, 500, "server_error", "%s", why);
     else if (asking.decision.provider.some)
         send_to(request, asking.decision.provider.value);
-    else if (asking.decision.reason == routing_choice_Reason_AllBusy)
+    else if (asking.decision.reason == routing_balancer_Reason_AllBusy)
         wait_in_queue(request);
     else
         refuse(request, &asking);
@@ -252,7 +252,7 @@ static bool answer_from_cache(Request *request)
     const Cached *cached = cache_get(gateway, request->key);
     if (!cached)
         return false;
-    node_add(&request->answer, cached->answer.data, cached->answer.len);
+    node_bytes_append(&request->answer, cached->answer.data, cached->answer.len);
     memcpy(request->type, cached->type, sizeof request->type);
     request->cached = true;
     request_end(request, 200);
@@ -269,7 +269,7 @@ void request_begin(Request *request)
                                   : NULL;
     bool good = body && read_body(request, body);
     if (!body)
-        request_refuse(request, 400, "invalid_request_error",
+        request_fail(request, 400, "invalid_request_error",
                        "the body is no JSON: %s, at byte %" PRIu32,
                        arena ? error.message : "no memory", arena ? error.offset : 0);
     arena_free(arena);
@@ -277,7 +277,7 @@ void request_begin(Request *request)
     if (!good || answer_from_cache(request))
         return;
     if (client && client->limited && client->spent >= client->budget)
-        request_refuse(request, 429, "insufficient_quota",
+        request_fail(request, 429, "insufficient_quota",
                        "%s has spent all of %" PRIu64 " credits", client->name, client->budget);
     else
         request_route(request);

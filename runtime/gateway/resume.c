@@ -33,7 +33,7 @@ static bool take_event(const JsonValue *event, node_Bytes *said)
             return false;
     }
     if (text)
-        node_add(said, text->text, text->len);
+        node_bytes_append(said, text->text, text->len);
     return !is_text(json_get(choice, "finish_reason"));
 }
 
@@ -93,11 +93,11 @@ static void write_body(Request *request, uint32_t at, const node_Bytes *addition
     assert(brace);
     size_t begin = (size_t)(brace - body->data) + 1;
     request->resumed.len = 0;
-    node_add(&request->resumed, body->data, begin);
-    node_add(&request->resumed, first, strlen(first));
-    node_add(&request->resumed, body->data + begin, at - begin);
-    node_add(&request->resumed, addition->data, addition->len);
-    node_add(&request->resumed, body->data + at, body->len - at);
+    node_bytes_append(&request->resumed, body->data, begin);
+    node_bytes_append(&request->resumed, first, strlen(first));
+    node_bytes_append(&request->resumed, body->data + begin, at - begin);
+    node_bytes_append(&request->resumed, addition->data, addition->len);
+    node_bytes_append(&request->resumed, body->data + at, body->len - at);
     request->resumed_model_at = request->model_at + (uint32_t)strlen(first) +
                                 (request->model_at >= at ? (uint32_t)addition->len : 0);
 }
@@ -112,18 +112,18 @@ static bool add_answer(Request *request, const JsonValue *body, const node_Bytes
     bool good = chat ? messages && messages->kind == JSON_ARRAY && messages->len
                      : prompt && prompt->kind == JSON_STRING;
     if (good && chat) {
-        gateway_add(&addition, ",{\"role\":\"assistant\",\"content\":");
-        node_add(&addition, text.data, text.len);
-        gateway_add(&addition, "}");
+        gateway_appendf(&addition, ",{\"role\":\"assistant\",\"content\":");
+        node_bytes_append(&addition, text.data, text.len);
+        gateway_appendf(&addition, "}");
         /* Without these two members, vLLM and SGLang begin a new message. */
         write_body(request, array_end(&request->body, messages->offset), &addition,
                    "\"add_generation_prompt\":false,\"continue_final_message\":true,");
     } else if (good) {
-        node_add(&addition, text.data + 1, text.len - 2); /* without the quotes */
+        node_bytes_append(&addition, text.data + 1, text.len - 2); /* without the quotes */
         write_body(request, gateway_string_end(&request->body, prompt->offset) - 1, &addition, "");
     }
-    node_drop(&text);
-    node_drop(&addition);
+    node_bytes_free(&text);
+    node_bytes_free(&addition);
     return good;
 }
 
@@ -167,6 +167,6 @@ bool request_resume(Request *request, const Provider *before)
             exclude(request, before, !strcmp(request->path, "/chat/completions"));
     }
     arena_free(arena);
-    node_drop(&said);
+    node_bytes_free(&said);
     return good;
 }

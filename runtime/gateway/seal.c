@@ -3,14 +3,14 @@
 static const char purpose[] = "decision";
 
 /* Returns what is signed: the packed record without its seal. */
-static dol_String sealed_part(dol_Context *ctx, const routing_choice_Record *record)
+static dol_String sealed_part(dol_Context *ctx, const routing_balancer_Record *record)
 {
-    routing_choice_Record bare = {.question = record->question, .decision = record->decision};
-    return dol_pack(ctx, &routing_choice_Record_type, &bare);
+    routing_balancer_Record bare = {.question = record->question, .decision = record->decision};
+    return dol_pack(ctx, &routing_balancer_Record_type, &bare);
 }
 
 void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digits *digits,
-                  routing_choice_Record *record)
+                  routing_balancer_Record *record)
 {
     uint8_t signature[NODE_SIGNATURE];
     dol_String part = sealed_part(ctx, record);
@@ -18,14 +18,14 @@ void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digit
     sodium_bin2hex(digits->key, sizeof digits->key, identity->key, NODE_KEY);
     sodium_bin2hex(digits->signature, sizeof digits->signature, signature, NODE_SIGNATURE);
     record->seal.some = true;
-    record->seal.value = (routing_choice_Seal){dol_str(digits->key), dol_str(digits->signature)};
+    record->seal.value = (routing_balancer_Seal){dol_str(digits->key), dol_str(digits->signature)};
 }
 
-gateway_Sealed gateway_sealed(dol_Context *ctx, const routing_choice_Record *record,
+gateway_Sealed gateway_sealed(dol_Context *ctx, const routing_balancer_Record *record,
                               char name[NODE_NAME + 1])
 {
     uint8_t key[NODE_KEY], signature[NODE_SIGNATURE];
-    const routing_choice_Seal *seal = &record->seal.value;
+    const routing_balancer_Seal *seal = &record->seal.value;
     if (!record->seal.some)
         return SEAL_MISSING;
     dol_String part = sealed_part(ctx, record);

@@ -18,10 +18,10 @@ typedef struct gateway_Digits {
 
 /* Signs the question and the decision of a record. The seal points to `digits`. */
 void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digits *digits,
-                  routing_choice_Record *record);
+                  routing_balancer_Record *record);
 
 /* Checks the seal of a record. If it is good, `name` is the node that has signed it. */
-gateway_Sealed gateway_sealed(dol_Context *ctx, const routing_choice_Record *record,
+gateway_Sealed gateway_sealed(dol_Context *ctx, const routing_balancer_Record *record,
                               char name[NODE_NAME + 1]);
 
 #endif

@@ -57,7 +57,7 @@ static ssize_t read_stream(void *user, uint64_t at, char *room, size_t most)
             request->sent = answer->len = 0;
         if (request->from && request->from->paused && left - len < GATEWAY_AHEAD / 2) {
             request->from->paused = false;
-            transfer_go_on(&request->from->transfer);
+            transfer_resume(&request->from->transfer);
         }
         return (ssize_t)len;
     }
@@ -138,13 +138,13 @@ static bool is_allowed(Request *request)
     if (gateway->client_count) {
         request->client = find_client(gateway, header(request, "Authorization"));
         if (!request->client)
-            request_refuse(request, 401, "invalid_request_error",
+            request_fail(request, 401, "invalid_request_error",
                            "the gateway does not know this key");
         return request->client != NULL;
     }
     if (is_own_origin(header(request, "Origin")))
         return true;
-    request_refuse(request, 403, "invalid_request_error",
+    request_fail(request, 403, "invalid_request_error",
                    "without keys, the gateway takes no requests of pages from elsewhere");
     return false;
 }
@@ -164,7 +164,7 @@ static enum MHD_Result respond_to_get(Request *request, const char *url)
         return send_text(request, "application/json", status_json);
     if (!strcmp(url, "/metrics"))
         return send_text(request, "text/plain; version=0.0.4", status_metrics);
-    request_refuse(request, 404, "invalid_request_error", "there is no GET %s", url);
+    request_fail(request, 404, "invalid_request_error", "there is no GET %s", url);
     return send_answer(request);
 }
 
@@ -181,9 +181,9 @@ static void begin(Request *request, const char *url)
 {
     request->path = find_path(url);
     if (!request->path)
-        request_refuse(request, 404, "invalid_request_error", "there is no POST %s", url);
+        request_fail(request, 404, "invalid_request_error", "there is no POST %s", url);
     else if (request->too_large)
-        request_refuse(request, 413, "invalid_request_error",
+        request_fail(request, 413, "invalid_request_error",
                        "a request has at most %d bytes", GATEWAY_BODY);
     else
         request_begin(request);
@@ -196,7 +196,7 @@ static enum MHD_Result respond(Request *request, const char *method, const char 
         request->begun = true;
         request->forwarded = header(request, "X-Enr-Gateway") != NULL;
         if (!get && !post)
-            request_refuse(request, 405, "invalid_request_error", "only GET and POST are known");
+            request_fail(request, 405, "invalid_request_error", "only GET and POST are known");
         else if (is_allowed(request) && get)
             return respond_to_get(request, without_version(url));
         else if (request->stage != ENDED)
@@ -311,9 +311,9 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *connection,
             return end_slow_client(request);
         request->too_large |= request->body.len + *upload_size > GATEWAY_BODY;
         if (request->too_large)
-            node_drop(&request->body);
+            node_bytes_free(&request->body);
         else
-            node_add(&request->body, upload, *upload_size);
+            node_bytes_append(&request->body, upload, *upload_size);
         *upload_size = 0;
         return MHD_YES;
     }
@@ -333,10 +333,10 @@ static void on_done(void *user, struct MHD_Connection *connection, void **own,
         request_cancel(request);
     *(request->previous ? &request->previous->next : &gateway->first) = request->next;
     *(request->next ? &request->next->previous : &gateway->last) = request->previous;
-    node_drop(&request->body);
-    node_drop(&request->copy);
-    node_drop(&request->resumed);
-    node_drop(&request->answer);
+    node_bytes_free(&request->body);
+    node_bytes_free(&request->copy);
+    node_bytes_free(&request->resumed);
+    node_bytes_free(&request->answer);
     free(request->tried);
     free(request);
     *own = NULL;

@@ -32,7 +32,7 @@ static bool is_loaded(const Gateway *gateway, const char *name)
 static void list_models(const Gateway *gateway, node_Bytes *text, bool own)
 {
     const char *comma = "";
-    gateway_add(text, "{\"object\": \"list\", \"data\": [");
+    gateway_appendf(text, "{\"object\": \"list\", \"data\": [");
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
         for (size_t k = 0; k < provider->model_count; k++) {
@@ -40,15 +40,15 @@ static void list_models(const Gateway *gateway, node_Bytes *text, bool own)
             if (is_told_before(gateway, i, k) ||
                 (own && provider->config->kind == enr_gateway_ProviderKind_Gateway))
                 continue;
-            gateway_add(text, "%s\n  {\"id\": ", comma);
+            gateway_appendf(text, "%s\n  {\"id\": ", comma);
             gateway_add_string(text, name, strlen(name));
-            gateway_add(text, ", \"object\": \"model\", \"created\": 0, \"owned_by\": ");
+            gateway_appendf(text, ", \"object\": \"model\", \"created\": 0, \"owned_by\": ");
             gateway_add_string(text, provider->config->name.data, provider->config->name.len);
-            gateway_add(text, ", \"loaded\": %s}", is_loaded(gateway, name) ? "true" : "false");
+            gateway_appendf(text, ", \"loaded\": %s}", is_loaded(gateway, name) ? "true" : "false");
             comma = ",";
         }
     }
-    gateway_add(text, "]}\n");
+    gateway_appendf(text, "]}\n");
 }
 
 void status_models(Gateway *gateway, node_Bytes *text)
@@ -96,21 +96,21 @@ static void add_provider(dol_Context *ctx, node_Bytes *text, const Provider *pro
                          const routing_presence_Member *member)
 {
     dol_String words = routing_presence_Member_presence(ctx, member);
-    gateway_add(text, "\n  {\"name\": ");
+    gateway_appendf(text, "\n  {\"name\": ");
     gateway_add_string(text, member->name.data, member->name.len);
-    gateway_add(text, ", \"presence\": ");
+    gateway_appendf(text, ", \"presence\": ");
     gateway_add_string(text, words.data, words.len);
-    gateway_add(text, ", \"there\": %s, \"busy\": %" PRIu32 ", \"slots\": %" PRIu32
+    gateway_appendf(text, ", \"there\": %s, \"busy\": %" PRIu32 ", \"slots\": %" PRIu32
                 ", \"expected_ms\": %" PRIu64 ",\n   \"requests\": %" PRIu64 ", \"failures\": %"
                 PRIu64 ", \"tokens\": %" PRIu64 ", \"credits\": %" PRIu64 ", \"models\": [",
                 provider->seen.well ? "true" : "false", provider->seen.busy, provider->seen.slots,
                 provider->seen.speed.latency, provider->requests, provider->failures,
                 provider->tokens, provider->credits);
     for (size_t i = 0; i < provider->model_count; i++) {
-        gateway_add(text, i ? ", " : "");
+        gateway_appendf(text, i ? ", " : "");
         gateway_add_string(text, provider->models[i].name, strlen(provider->models[i].name));
     }
-    gateway_add(text, "]}");
+    gateway_appendf(text, "]}");
 }
 
 /* Estimates in ms how long a request will wait. `before` requests for the same model are served
@@ -138,9 +138,9 @@ static void add_waiting(const Gateway *gateway, node_Bytes *text)
         for (const Request *other = gateway->first; other != request; other = other->next)
             before += other->stage == QUEUED && !strcmp(other->model, request->model);
         uint64_t seconds = (expected_wait(gateway, request, before) + 999) / 1000;
-        gateway_add(text, "%s\n  {\"model\": ", comma);
+        gateway_appendf(text, "%s\n  {\"model\": ", comma);
         gateway_add_string(text, request->model, strlen(request->model));
-        gateway_add(text, ", \"waited_ms\": %" PRIu64 ", \"before\": %" PRIu64 ", \"why\": \""
+        gateway_appendf(text, ", \"waited_ms\": %" PRIu64 ", \"before\": %" PRIu64 ", \"why\": \""
                     "Everybody who has the model is busy. It will probably begin within %" PRIu64
                     " s.\"}", gateway_now(gateway) - request->arrived, before, seconds);
         comma = ",";
@@ -158,18 +158,18 @@ static void show(dol_Context *ctx, void *data)
         members[i] = member_of(ctx, gateway, &gateway->providers[i]);
     routing_presence_Fleet fleet = routing_presence_fleet(
         ctx, (dol_List_routing_presence_Member){members, count, 0});
-    gateway_add(text, "{\"status\": ");
+    gateway_appendf(text, "{\"status\": ");
     gateway_add_string(text, fleet.status.data, fleet.status.len);
-    gateway_add(text, ", \"message\": ");
+    gateway_appendf(text, ", \"message\": ");
     gateway_add_string(text, fleet.message.data, fleet.message.len);
-    gateway_add(text, ",\n\"providers\": [");
+    gateway_appendf(text, ",\n\"providers\": [");
     for (uint32_t i = 0; i < count; i++) {
-        gateway_add(text, i ? "," : "");
+        gateway_appendf(text, i ? "," : "");
         add_provider(ctx, text, &gateway->providers[i], &members[i]);
     }
-    gateway_add(text, "],\n\"waiting\": [");
+    gateway_appendf(text, "],\n\"waiting\": [");
     add_waiting(gateway, text);
-    gateway_add(text, "]}\n");
+    gateway_appendf(text, "]}\n");
 }
 
 void status_json(Gateway *gateway, node_Bytes *text)
@@ -178,7 +178,7 @@ void status_json(Gateway *gateway, node_Bytes *text)
     dol_context_reset(gateway->rules);
     if (!dol_call(gateway->rules, NULL, show, &showing)) {
         text->len = 0;
-        gateway_add(text, "{\"status\": \"offline\", \"message\": \"There is no memory.\"}\n");
+        gateway_appendf(text, "{\"status\": \"offline\", \"message\": \"There is no memory.\"}\n");
     }
 }
 
@@ -187,13 +187,13 @@ void status_json(Gateway *gateway, node_Bytes *text)
 static void add_metric(const Gateway *gateway, node_Bytes *text, const char *name,
                        const char *type, const char *help, double (*value)(const Provider *))
 {
-    gateway_add(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n", name, help, name,
+    gateway_appendf(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n", name, help, name,
                 type);
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
-        gateway_add(text, "enr_gateway_%s{provider=", name);
+        gateway_appendf(text, "enr_gateway_%s{provider=", name);
         gateway_add_string(text, provider->config->name.data, provider->config->name.len);
-        gateway_add(text, "} %.15g\n", value(provider));
+        gateway_appendf(text, "} %.15g\n", value(provider));
     }
 }
 
@@ -234,7 +234,7 @@ void status_metrics(Gateway *gateway, node_Bytes *text)
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         add_metric(gateway, text, rows[i].name, rows[i].type, rows[i].help, rows[i].value);
     for (size_t i = 0; i < DOL_COUNT(own); i++)
-        gateway_add(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n"
+        gateway_appendf(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n"
                     "enr_gateway_%s %" PRIu64 "\n", own[i].name, own[i].help, own[i].name,
                     own[i].type, own[i].name, own[i].value);
 }

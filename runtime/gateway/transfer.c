@@ -137,7 +137,7 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const Sending *sending
     return false;
 }
 
-void transfer_go_on(Transfer *transfer)
+void transfer_resume(Transfer *transfer)
 {
     if (transfer->easy)
         curl_easy_pause(transfer->easy, CURLPAUSE_CONT);

@@ -61,7 +61,7 @@ static dol_String text_of(dol_Context *ctx, const mesh_wire_Message *message)
     mesh_wire_Message bare = *message;
     *proof_in(&bare) = (dol_List_UInt8){0};
     return bare.tag == mesh_wire_Message_Ask
-               ? dol_pack(ctx, &mesh_wire_Order_type, &bare.as.Ask.order)
+               ? dol_pack(ctx, &mesh_wire_LedgerRequest_type, &bare.as.Ask.order)
                : dol_pack(ctx, &mesh_wire_Message_type, &bare);
 }
 
@@ -87,11 +87,11 @@ static void on_send(void *user, dol_Context *ctx, enr_types_NodeId to,
                        dol_pack(ctx, &mesh_wire_Frame_type, &frame));
 }
 
-static void on_propose(void *user, dol_Context *ctx, const mesh_wire_Wish *wish)
+static void on_propose(void *user, dol_Context *ctx, const mesh_wire_ConsensusRequest *wish)
 {
     mesh_Core *core = user;
     dol_String entry = {NULL, 0};
-    if (wish->tag == mesh_wire_Wish_Write)
+    if (wish->tag == mesh_wire_ConsensusRequest_Write)
         entry = dol_pack(ctx, &mesh_wire_Batch_type, &wish->as.Write);
     core->effects.propose(core->current->user, wish, entry);
 }
@@ -127,11 +127,11 @@ void mesh_core_free(mesh_Core *core)
 }
 
 typedef struct Birth {
-    const mesh_node_Genesis *genesis;
+    const mesh_node_NodeOptions *genesis;
     mesh_node_Node state;
 } Birth;
 
-static void give_birth(dol_Context *ctx, void *data)
+static void create_agent(dol_Context *ctx, void *data)
 {
     Birth *birth = data;
     birth->state = mesh_node_Node_starting(ctx, birth->genesis);
@@ -175,7 +175,7 @@ static void start(dol_Context *ctx, void *data)
     tell_wake(ctx, in->node);
 }
 
-mesh_Node *mesh_node_new(mesh_Core *core, const mesh_node_Genesis *genesis, uint64_t now,
+mesh_Node *mesh_node_new(mesh_Core *core, const mesh_node_NodeOptions *genesis, uint64_t now,
                          void *user)
 {
     Birth birth = {.genesis = genesis};
@@ -189,7 +189,7 @@ mesh_Node *mesh_node_new(mesh_Core *core, const mesh_node_Genesis *genesis, uint
     node->core = core;
     node->user = user;
     node->name = (dol_String){text, name.len};
-    if (dol_call(core->ctx, NULL, give_birth, &birth))
+    if (dol_call(core->ctx, NULL, create_agent, &birth))
         node->system = dol_system_new(core->ctx, &mesh_node_Node_type, &birth.state);
     dol_context_reset(core->ctx); /* the system has copied its state */
     if (node->system && call(node, now, start, &input))
@@ -220,7 +220,7 @@ static bool has_signed(dol_Context *ctx, const mesh_Node *node, dol_String signe
             effects->verify(node->user, signer, text_of(ctx, &message), proof->data));
 }
 
-static bool is_claim_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_Claim *claim)
+static bool is_claim_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_GradientAggregate *claim)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Claimed};
     message.as.Claimed = *claim;
@@ -248,7 +248,7 @@ static bool is_genuine(dol_Context *ctx, const mesh_Node *node, const mesh_wire_
         return is_claim_signed(ctx, node, &message->as.Claimed);
     if (message->tag != mesh_wire_Message_Accused)
         return true;
-    const mesh_wire_Accusation *accused = &message->as.Accused;
+    const mesh_wire_FraudProof *accused = &message->as.Accused;
     bool good = is_claim_signed(ctx, node, &accused->claim);
     for (uint32_t i = 0; i < accused->reports.len && good; i++)
         good = is_report_signed(ctx, node, &accused->reports.data[i]);
@@ -272,7 +272,7 @@ bool mesh_frame(mesh_Node *node, uint64_t now, dol_String frame)
 }
 
 /* Whether an order is signed. Those that the nexus gives for its region need no signature. */
-static bool is_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_Order *order)
+static bool is_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_LedgerRequest *order)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Ask};
     message.as.Ask.order = *order;
@@ -288,7 +288,7 @@ static void verify_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
     const mesh_wire_Batch *batch = batch_of(ctx, in);
-    mesh_wire_Order *orders = dol_alloc(ctx, (batch->orders.len + 1) * sizeof *orders);
+    mesh_wire_LedgerRequest *orders = dol_alloc(ctx, (batch->orders.len + 1) * sizeof *orders);
     mesh_wire_Batch good = {batch->at, {orders, 0, 0}};
     for (uint32_t i = 0; i < batch->orders.len; i++)
         if (is_signed(ctx, in->node, &batch->orders.data[i]))
@@ -309,8 +309,8 @@ bool mesh_verify(mesh_Node *node, dol_String *entry)
 }
 
 /* Whether a voter of another region has signed the message that has led to an order. */
-static bool has_testified(dol_Context *ctx, const mesh_Node *node, const mesh_wire_Order *order,
-                          const mesh_wire_Testimony *testimony)
+static bool has_testified(dol_Context *ctx, const mesh_Node *node, const mesh_wire_LedgerRequest *order,
+                          const mesh_wire_Attestation *testimony)
 {
     mesh_wire_Message message = {0};
     if (order->command.tag == enr_accounts_LedgerCommand_Accept) {
@@ -328,7 +328,7 @@ static bool has_testified(dol_Context *ctx, const mesh_Node *node, const mesh_wi
 }
 
 /* Removes false evidence. */
-static void check_evidence(dol_Context *ctx, const mesh_Node *node, mesh_wire_Order *order)
+static void check_evidence(dol_Context *ctx, const mesh_Node *node, mesh_wire_LedgerRequest *order)
 {
     uint32_t good = 0;
     for (uint32_t i = 0; i < order->evidence.len; i++)
@@ -354,11 +354,11 @@ static void judge_entry(dol_Context *ctx, void *data)
         for (uint32_t i = 0; i < batch.orders.len; i++)
             check_evidence(ctx, in->node, &batch.orders.data[i]);
     }
-    in->number = !mesh_scrutiny_is_credible(ctx, dol_system_state(in->node->system), in->now,
+    in->number = !mesh_validation_is_credible(ctx, dol_system_state(in->node->system), in->now,
                                             in->number, &batch);
 }
 
-bool mesh_objects(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String entry)
+bool mesh_rejects_entry(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String entry)
 {
     Input input = {.node = node, .now = now, .number = doubted, .bytes = entry};
     dol_context_reset(node->core->ctx);
@@ -370,14 +370,14 @@ static void apply_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
     in->value = batch_of(ctx, in);
-    *(dol_List_mesh_books_Reply *)in->out =
+    *(dol_List_mesh_replica_Reply *)in->out =
         mesh_node_Node_committed(ctx, dol_state(ctx), in->number, in->value);
 }
 
 static void follow_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_node_Node_follow(ctx, dol_state(ctx), in->value, *(dol_List_mesh_books_Reply *)in->out);
+    mesh_node_Node_follow(ctx, dol_state(ctx), in->value, *(dol_List_mesh_replica_Reply *)in->out);
     tell_wake(ctx, in->node);
 }
 
@@ -389,7 +389,7 @@ static void take_entry(dol_Context *ctx, void *data)
 
 bool mesh_committed(mesh_Node *node, uint64_t now, uint64_t index, dol_String entry)
 {
-    dol_List_mesh_books_Reply replies;
+    dol_List_mesh_replica_Reply replies;
     Input input = {.number = index, .bytes = entry, .out = &replies};
     if (call(node, now, take_entry, &input))
         return true;
@@ -420,11 +420,11 @@ static void give_books(dol_Context *ctx, void *data)
 {
     Input *in = data;
     const mesh_node_Node *state = dol_state(ctx);
-    in->bytes = state->books.some ? dol_pack(ctx, &mesh_books_Books_type, &state->books.value)
+    in->bytes = state->books.some ? dol_pack(ctx, &mesh_replica_LedgerReplica_type, &state->books.value)
                                   : (dol_String){NULL, 0};
 }
 
-dol_String mesh_books(mesh_Node *node)
+dol_String mesh_snapshot(mesh_Node *node)
 {
     Input input = {0};
     return call(node, 0, give_books, &input) ? input.bytes : (dol_String){NULL, 0};
@@ -433,8 +433,8 @@ dol_String mesh_books(mesh_Node *node)
 static void take_books(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_books_Books books;
-    dol_unpack(ctx, &mesh_books_Books_type, in->bytes, &books);
+    mesh_replica_LedgerReplica books;
+    dol_unpack(ctx, &mesh_replica_LedgerReplica_type, in->bytes, &books);
     mesh_node_Node_restored(ctx, dol_state(ctx), &books);
     tell_wake(ctx, in->node);
 }
@@ -467,7 +467,7 @@ bool mesh_time(mesh_Node *node, uint64_t now)
     return false;
 }
 
-uint64_t mesh_wake(const mesh_Node *node)
+uint64_t mesh_next_deadline(const mesh_Node *node)
 {
     return node->wake < node->resume ? node->resume : node->wake;
 }
@@ -477,10 +477,10 @@ uint64_t mesh_wake(const mesh_Node *node)
 static void take_picture(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    *(mesh_picture_Picture *)in->out = mesh_picture_picture_of(ctx, dol_state(ctx));
+    *(mesh_status_NodeStatus *)in->out = mesh_status_picture_of(ctx, dol_state(ctx));
 }
 
-bool mesh_picture(mesh_Node *node, mesh_picture_Picture *picture)
+bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *picture)
 {
     Input input = {.out = picture};
     return call(node, 0, take_picture, &input);
@@ -494,11 +494,11 @@ const mesh_node_Node *mesh_state(const mesh_Node *node)
 static void take_standing(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    *(mesh_wire_Standing *)in->out =
-        mesh_picture_standing_of(ctx, dol_state(ctx), (enr_types_NodeId){in->bytes});
+    *(mesh_wire_MemberState *)in->out =
+        mesh_status_standing_of(ctx, dol_state(ctx), (enr_types_NodeId){in->bytes});
 }
 
-bool mesh_standing(mesh_Node *node, dol_String other, mesh_wire_Standing *standing)
+bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *standing)
 {
     Input input = {.bytes = other, .out = standing};
     return call(node, 0, take_standing, &input);
@@ -507,7 +507,7 @@ bool mesh_standing(mesh_Node *node, dol_String other, mesh_wire_Standing *standi
 static void take_quote(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    *(dol_Option_enr_pricing_PriceQuote *)in->out = mesh_picture_quote(
+    *(dol_Option_enr_pricing_PriceQuote *)in->out = mesh_status_quote(
         ctx, dol_state(ctx), (enr_types_NodeId){in->bytes}, &(enr_core_Credits){in->number});
 }
 
@@ -526,10 +526,10 @@ uint64_t mesh_hash(const mesh_Node *node)
 bool mesh_has_region(const mesh_Node *node, uint64_t region)
 {
     const mesh_node_Node *state = dol_system_state(node->system);
-    const dol_Map_enr_types_NodeId_mesh_wire_Fact *members = &state->members.members;
+    const dol_Map_enr_types_NodeId_mesh_wire_MemberUpdate *members = &state->members.members;
     const dol_List entries = {members->entries, members->len, members->cap};
     for (uint32_t i = 0; i < members->len; i++) {
-        const dol_Map_enr_types_NodeId_mesh_wire_Fact_entry *entry =
+        const dol_Map_enr_types_NodeId_mesh_wire_MemberUpdate_entry *entry =
             dol_get(entries, i, sizeof *entry);
         if (entry->value.record.region.value == region)
             return true;
@@ -581,7 +581,7 @@ dol_String mesh_pack(mesh_Core *core, const dol_Type *type, const void *value)
     return packing.bytes;
 }
 
-bool mesh_starved(const mesh_Core *core)
+bool mesh_out_of_memory(const mesh_Core *core)
 {
     return dol_error(core->ctx)->kind == DOL_TRAP_MEMORY;
 }

@@ -33,10 +33,10 @@ typedef struct mesh_Effects {
     void (*send)(void *user, dol_String to, dol_String frame);
     /* Asks the consensus group of the node's region for something. If the wish is to write an
        entry, `entry` holds its bytes; otherwise it is empty. */
-    void (*propose)(void *user, const mesh_wire_Wish *wish, dol_String entry);
+    void (*propose)(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry);
     /* Reports the result of a purchase to the program on the node's machine that has requested
        it. */
-    void (*ended)(void *user, uint64_t request, mesh_wire_Ending end);
+    void (*ended)(void *user, uint64_t request, mesh_wire_PaymentResult end);
     /* Changes a message before it is sent, so that a simulator can make nodes lie. NULL if all
        nodes are honest. It must not change what the message points to. */
     void (*tamper)(void *user, mesh_wire_Message *message);
@@ -57,7 +57,7 @@ void mesh_core_free(mesh_Core *core); /* NULL is fine; free its nodes first */
 
 /* Makes a node that starts at the time `now`. `user` is passed to its effects. If it fails, returns
    NULL: see mesh_error. */
-mesh_Node *mesh_node_new(mesh_Core *core, const mesh_node_Genesis *genesis, uint64_t now,
+mesh_Node *mesh_node_new(mesh_Core *core, const mesh_node_NodeOptions *genesis, uint64_t now,
                          void *user);
 void mesh_node_free(mesh_Node *node); /* NULL is fine */
 
@@ -71,9 +71,9 @@ bool mesh_frame(mesh_Node *node, uint64_t now, dol_String frame);
    until the call after the next on the core. Returns false if the entry is not valid. */
 bool mesh_verify(mesh_Node *node, dol_String *entry);
 /* Whether the node knows that an entry cannot be true which the leader wants to write: see
-   specs/mesh/scrutiny.dol. `now` is the latest time that it may be, and
+   specs/mesh/validation.dol. `now` is the latest time that it may be, and
    `doubted` how long the node has objected to the entry, in ms. The node does not change. */
-bool mesh_objects(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String entry);
+bool mesh_rejects_entry(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String entry);
 /* The consensus group has committed an entry, and mesh_verify has accepted it. Entries must be
    passed in the order of their indexes. An entry that one node refuses is refused by all nodes.
    First the node applies the entry to its books, then it answers. If it returns false, the books
@@ -82,26 +82,26 @@ bool mesh_committed(mesh_Node *node, uint64_t now, uint64_t index, dol_String en
 /* The group has a new leader, or none (an empty name), or other voters. */
 bool mesh_leader(mesh_Node *node, uint64_t now, dol_String leader, uint64_t term,
                  const dol_String *voters, uint32_t count);
-/* Must be called at the time that mesh_wake has returned. */
+/* Must be called at the time that mesh_next_deadline has returned. */
 bool mesh_time(mesh_Node *node, uint64_t now);
 
-/* mesh_books returns a snapshot of the node's books, which is valid until the next call on the
+/* mesh_snapshot returns a snapshot of the node's books, which is valid until the next call on the
    core. It is empty if the node keeps no books. mesh_restore replaces the books of a node by such a
    snapshot, so that a node can catch up after missing entries. */
-dol_String mesh_books(mesh_Node *node);
+dol_String mesh_snapshot(mesh_Node *node);
 bool mesh_restore(mesh_Node *node, uint64_t now, dol_String books);
 
 /* The time at which mesh_time must be called next, or UINT64_MAX for never. */
-uint64_t mesh_wake(const mesh_Node *node);
+uint64_t mesh_next_deadline(const mesh_Node *node);
 
 /* A summary of the node's state for display. It is valid until the call after the next on the
    core. */
-bool mesh_picture(mesh_Node *node, mesh_picture_Picture *picture);
+bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *picture);
 /* The node's state, read-only and valid until the next call on the node. Functions of the
    specifications can read it in any context of the same thread. */
 const mesh_node_Node *mesh_state(const mesh_Node *node);
 /* The standing of another node as this node sees it. */
-bool mesh_standing(mesh_Node *node, dol_String other, mesh_wire_Standing *standing);
+bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *standing);
 /* Stores what work of another node, worth `amount` credits, costs this one now; none if it does not
    buy from that node. */
 bool mesh_quote(mesh_Node *node, dol_String seller, uint64_t amount,
@@ -120,6 +120,6 @@ dol_String mesh_error(mesh_Core *core);
 dol_String mesh_pack(mesh_Core *core, const dol_Type *type, const void *value);
 
 /* Whether the latest failure was a lack of memory, after which the same call may succeed. */
-bool mesh_starved(const mesh_Core *core);
+bool mesh_out_of_memory(const mesh_Core *core);
 
 #endif

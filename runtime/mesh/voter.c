@@ -23,12 +23,12 @@ enum {
     WANTED = 7000
 };
 
-typedef struct mesh_Wish {
-    struct mesh_Wish *next;
-    mesh_wire_Wish_tag tag;
+typedef struct mesh_PendingRequest {
+    struct mesh_PendingRequest *next;
+    mesh_wire_ConsensusRequest_tag tag;
     size_t count;     /* of the ids; for Write, of the bytes */
     uint64_t about[]; /* the ids of the members that it names; for Write, the bytes of the entry */
-} mesh_Wish;
+} mesh_PendingRequest;
 
 static ConsensusBytes bytes_of(dol_String text)
 {
@@ -44,7 +44,7 @@ static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
                                    (dol_String){(const char *)entry.data, entry.size});
 }
 
-ConsensusAnswer mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
+ConsensusResult mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
                                  const mesh_VoterStart *start, uint64_t now)
 {
     const ConsensusOptions options = {
@@ -61,9 +61,9 @@ ConsensusAnswer mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driv
 }
 
 /* Removes the earliest wish and returns it, or NULL. The caller frees it. */
-static mesh_Wish *take_wish(mesh_Voter *voter)
+static mesh_PendingRequest *take_wish(mesh_Voter *voter)
 {
-    mesh_Wish *wish = voter->wishes;
+    mesh_PendingRequest *wish = voter->wishes;
     if (wish)
         voter->wishes = wish->next;
     if (!voter->wishes)
@@ -83,27 +83,27 @@ void mesh_voter_end(mesh_Voter *voter)
 /* ---- wishes ---- */
 
 /* Finds the nodes that a wish names, and returns their number. */
-static size_t nodes_in(const mesh_wire_Wish *wish, const enr_types_NodeId **nodes)
+static size_t nodes_in(const mesh_wire_ConsensusRequest *wish, const enr_types_NodeId **nodes)
 {
     switch (wish->tag) {
-    case mesh_wire_Wish_HandOver: *nodes = &wish->as.HandOver; return 1;
-    case mesh_wire_Wish_Shun: *nodes = &wish->as.Shun; return 1;
-    case mesh_wire_Wish_Suspect: *nodes = &wish->as.Suspect; return 1;
-    case mesh_wire_Wish_Voters: *nodes = wish->as.Voters.data; return wish->as.Voters.len;
+    case mesh_wire_ConsensusRequest_HandOver: *nodes = &wish->as.HandOver; return 1;
+    case mesh_wire_ConsensusRequest_Shun: *nodes = &wish->as.Shun; return 1;
+    case mesh_wire_ConsensusRequest_Suspect: *nodes = &wish->as.Suspect; return 1;
+    case mesh_wire_ConsensusRequest_Voters: *nodes = wish->as.Voters.data; return wish->as.Voters.len;
     default: *nodes = NULL; return 0;
     }
 }
 
-void mesh_voter_wish(mesh_Voter *voter, const mesh_wire_Wish *what, dol_String entry)
+void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *what, dol_String entry)
 {
     const enr_types_NodeId *nodes;
     size_t count = nodes_in(what, &nodes);
     assert(!count || !entry.len);
-    mesh_Wish *wish =
+    mesh_PendingRequest *wish =
         voter->member ? malloc(sizeof *wish + count * sizeof *wish->about + entry.len) : NULL;
     if (!wish)
         return;
-    *wish = (mesh_Wish){.tag = what->tag, .count = count + entry.len};
+    *wish = (mesh_PendingRequest){.tag = what->tag, .count = count + entry.len};
     for (size_t i = 0; i < count; i++)
         wish->about[i] = voter->driver->id_of(voter->user, nodes[i].value);
     if (entry.len)
@@ -119,17 +119,17 @@ static void shun(mesh_Voter *voter, uint64_t now, uint64_t id)
 }
 
 /* Takes ownership of the wish. If the member refuses it, the node will ask again. */
-static void fulfil(mesh_Voter *voter, uint64_t now, mesh_Wish *wish)
+static void fulfil(mesh_Voter *voter, uint64_t now, mesh_PendingRequest *wish)
 {
     Consensus *member = voter->member;
     switch (wish->tag) {
-    case mesh_wire_Wish_Write: consensus_propose(member, wish->about, wish->count, NULL); break;
-    case mesh_wire_Wish_HandOver: consensus_hand_over(member, wish->about[0]); break;
-    case mesh_wire_Wish_Suspect: consensus_suspect(member, wish->about[0]); break;
-    case mesh_wire_Wish_Shun: shun(voter, now, wish->about[0]); break;
-    case mesh_wire_Wish_Leave: voter->left = true; break;
-    case mesh_wire_Wish_Found: break; /* the driver begins another voter for that */
-    case mesh_wire_Wish_Voters:
+    case mesh_wire_ConsensusRequest_Write: consensus_propose(member, wish->about, wish->count, NULL); break;
+    case mesh_wire_ConsensusRequest_HandOver: consensus_transfer_leader(member, wish->about[0]); break;
+    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, wish->about[0]); break;
+    case mesh_wire_ConsensusRequest_Shun: shun(voter, now, wish->about[0]); break;
+    case mesh_wire_ConsensusRequest_Leave: voter->left = true; break;
+    case mesh_wire_ConsensusRequest_Found: break; /* the driver begins another voter for that */
+    case mesh_wire_ConsensusRequest_Voters:
         free(voter->wanted);
         voter->wanted = wish;
         voter->wanted_until = now + WANTED;
@@ -191,14 +191,14 @@ static void let_time_pass(mesh_Voter *voter, uint64_t now)
         consensus_tick(voter->member, ticks);
 }
 
-mesh_Heard mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
+mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
                               ConsensusBytes message)
 {
     let_time_pass(voter, now);
     if (voter->left || (sender == voter->shunned && now < voter->shunned_until))
         return MESH_HEARD;
     voter->heard = now;
-    ConsensusAnswer answer = consensus_step(voter->member, sender, message.data, message.size);
+    ConsensusResult answer = consensus_step(voter->member, sender, message.data, message.size);
     if (answer != CONSENSUS_OBJECTION)
         return answer == CONSENSUS_BAD_MESSAGE ? MESH_MALFORMED : MESH_HEARD;
     if (now - voter->objected > INSISTS)
@@ -269,19 +269,19 @@ static bool compact(mesh_Voter *voter, mesh_Node *node, const ConsensusStatus *s
     if (!many && voter->added < driver->most_bytes)
         return false;
     voter->added = voter->commands = 0;
-    dol_String books = mesh_books(node);
+    dol_String books = mesh_snapshot(node);
     return books.len && consensus_compact(voter->member, status->applied, bytes_of(books),
                                           driver->kept_entries) == CONSENSUS_OK;
 }
 
 bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now)
 {
-    const ConsensusWork *work;
+    const ConsensusReady *work;
     ConsensusStatus status;
     let_time_pass(voter, now);
     if (now >= voter->review)
         review_voters(voter, now);
-    while (!voter->left && (work = consensus_work(voter->member)) != NULL) {
+    while (!voter->left && (work = consensus_ready(voter->member)) != NULL) {
         for (size_t i = 0; i < work->committed_count; i++)
             voter->added += work->committed[i].bytes.size;
         voter->commands += work->committed_count;
@@ -300,7 +300,7 @@ bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now)
 
 uint64_t mesh_voter_due(const mesh_Voter *voter)
 {
-    uint64_t quiet = consensus_quiet(voter->member);
+    uint64_t quiet = consensus_ticks_until_due(voter->member);
     uint64_t due = voter->ticked + (quiet < FORGOTTEN / TICK ? quiet * TICK : FORGOTTEN);
     return voter->changing && voter->review < due ? voter->review : due;
 }

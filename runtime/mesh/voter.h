@@ -17,11 +17,11 @@ typedef struct mesh_VoterDriver {
     uint64_t (*id_of)(void *user, dol_String name);
     /* Returns the name of the node that has this id, or has had it. */
     dol_String (*name_of)(void *user, uint64_t id);
-    /* Returns what mesh_objects says about an entry. */
+    /* Returns what mesh_rejects_entry says about an entry. */
     bool (*objects)(void *user, uint64_t doubted, dol_String entry);
     /* Sends, applies and stores, as consensus.h describes. Returns false if the node cannot go on
        voting. */
-    bool (*work)(void *user, const ConsensusWork *work);
+    bool (*work)(void *user, const ConsensusReady *work);
     /* Passes the arguments to mesh_leader and returns its result. `changed` is false if the leader
        is the same as in the previous call. */
     bool (*leader)(void *user, dol_String leader, bool changed, uint64_t term,
@@ -40,7 +40,7 @@ typedef struct mesh_VoterDriver {
 typedef struct mesh_Voter {
     Consensus *member; /* NULL while it does not run */
     bool left;         /* the node no longer votes, so the driver should end the voter */
-    struct mesh_Wish *wishes; /* those that wait for mesh_voter_work, or NULL */
+    struct mesh_PendingRequest *wishes; /* those that wait for mesh_voter_work, or NULL */
 
     const mesh_VoterDriver *driver;
     void *user;
@@ -50,8 +50,8 @@ typedef struct mesh_Voter {
     uint64_t leader, term, voters;   /* what the node was last told; `voters` is a hash */
     uint64_t shunned, shunned_until; /* a member whose messages are ignored */
     uint64_t objecting, objected;    /* when it first and last objected to an entry */
-    struct mesh_Wish **last_wish;
-    struct mesh_Wish *wanted; /* the latest wish for other voters, or NULL */
+    struct mesh_PendingRequest **last_wish;
+    struct mesh_PendingRequest *wanted; /* the latest wish for other voters, or NULL */
     uint64_t wanted_until;
     uint64_t review; /* when a leader next compares its voters with those that it should have */
     bool changing;   /* at the latest review they differed */
@@ -67,24 +67,24 @@ typedef struct mesh_VoterStart {
 } mesh_VoterStart;
 
 /* Starts a voter that does not run. `driver` must outlive it; its functions receive `user`. */
-ConsensusAnswer mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
+ConsensusResult mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
                                  const mesh_VoterStart *start, uint64_t now);
 void mesh_voter_end(mesh_Voter *voter); /* it need not run */
 
 /* Keeps a wish for the next mesh_voter_work. It may be called from the effect `propose`. If the
    voter does not run or has no memory, the wish is dropped: nodes repeat their wishes. */
-void mesh_voter_wish(mesh_Voter *voter, const mesh_wire_Wish *wish, dol_String entry);
+void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *wish, dol_String entry);
 
 /* The remaining functions need a voter that runs. */
 
-typedef enum mesh_Heard {
+typedef enum mesh_MessageResult {
     MESH_HEARD,
     MESH_MALFORMED,
     MESH_OPPOSED /* the sender insists on an entry that cannot be true, and is ignored from now */
-} mesh_Heard;
+} mesh_MessageResult;
 
 /* Processes a message of the group. The driver must have authenticated the sender. */
-mesh_Heard mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
+mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
                               ConsensusBytes message);
 /* Does what is due. Call it after each event, and again until it returns false. */
 bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now);

@@ -53,7 +53,7 @@ __attribute__((format(printf, 2, 3))) static void add(node_Bytes *text, const ch
     va_start(args, format);
     int len = vsnprintf(room, sizeof room, format, args);
     va_end(args);
-    node_add(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
+    node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
 }
 
 static Answer refusal(unsigned status, const char *why)
@@ -66,7 +66,7 @@ static Answer refusal(unsigned status, const char *why)
 static Answer served(const char *type, const uint8_t *data, size_t len)
 {
     Answer answer = {200, type, {0}};
-    node_add(&answer.text, data, len);
+    node_bytes_append(&answer.text, data, len);
     return answer;
 }
 
@@ -75,18 +75,18 @@ static Answer served(const char *type, const uint8_t *data, size_t len)
 typedef struct Showing {
     node_Node *node;
     node_Bytes *text;
-    mesh_picture_Picture picture;
+    mesh_status_NodeStatus picture;
 } Showing;
 
 static void add_value(dol_Context *ctx, node_Bytes *text, const dol_Type *type, const void *value)
 {
     dol_String json = dol_json_write(ctx, type, value);
-    node_add(text, json.data, json.len);
+    node_bytes_append(text, json.data, json.len);
 }
 
 static void add_peers(dol_Context *ctx, const Showing *show)
 {
-    static const dol_Type *const type = &mesh_wire_Standing_type;
+    static const dol_Type *const type = &mesh_wire_MemberState_type;
     const node_Node *node = show->node;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
@@ -123,14 +123,14 @@ static void add_events(dol_Context *ctx, const Showing *show)
 static void add_news(const Showing *show)
 {
     const node_Node *node = show->node;
-    char text[2 * NODE_NEWS_MOST + 1];
-    uint64_t first = node->news_count > NODE_NEWS_KEPT ? node->news_count - NODE_NEWS_KEPT : 0;
+    char text[2 * NODE_BROADCAST_MAX_BYTES + 1];
+    uint64_t first = node->news_count > NODE_BROADCAST_HISTORY ? node->news_count - NODE_BROADCAST_HISTORY : 0;
     for (uint64_t i = first; i < node->news_count; i++) {
-        const node_Item *item = &node->news[i % NODE_NEWS_KEPT];
+        const node_Broadcast *item = &node->news[i % NODE_BROADCAST_HISTORY];
         add(show->text, "%s\n  {\"number\": %" PRIu64 ", \"from\": \"%s\", \"data\": \"",
             i > first ? "," : "", i + 1, item->from);
         sodium_bin2hex(text, sizeof text, item->data, item->len);
-        node_add(show->text, text, 2 * item->len);
+        node_bytes_append(show->text, text, 2 * item->len);
         add(show->text, "\"}");
     }
 }
@@ -139,9 +139,9 @@ static void show_status(dol_Context *ctx, void *data)
 {
     Showing *show = data;
     const node_Node *node = show->node;
-    node_SeatStatus seat;
+    node_RaftStatus seat;
     uint64_t now = node_now(node);
-    node_seat_status(node, &seat);
+    node_raft_status(node, &seat);
     add(show->text, "{\"name\": \"%s\", \"now\": %" PRIu64 ", \"up_ms\": %" PRIu64
         ", \"leads\": %s, \"votes\": %s,\n\"log\": {\"records\": %" PRIu64 ", \"bytes\": %" PRIu64
         ", \"committed\": %" PRIu64 ", \"applied\": %" PRIu64 "},\n",
@@ -159,7 +159,7 @@ static void show_status(dol_Context *ctx, void *data)
         add(show->text, ",\n");
     }
     add(show->text, "\"picture\": ");
-    add_value(ctx, show->text, &mesh_picture_Picture_type, &show->picture);
+    add_value(ctx, show->text, &mesh_status_NodeStatus_type, &show->picture);
     add(show->text, ",\n\"events\": [");
     add_events(ctx, show);
     add(show->text, "],\n\"news\": [");
@@ -172,10 +172,10 @@ static Answer status(node_Api *api)
     Answer answer = {200, "application/json", {0}};
     Showing show = {.node = api->node, .text = &answer.text};
     dol_context_reset(api->ctx);
-    if (mesh_picture(api->node->mesh, &show.picture) &&
+    if (mesh_status(api->node->mesh, &show.picture) &&
         dol_call(api->ctx, NULL, show_status, &show))
         return answer;
-    node_drop(&answer.text);
+    node_bytes_free(&answer.text);
     return refusal(500, "the node cannot show itself now");
 }
 
@@ -183,7 +183,7 @@ static uint64_t count_alive(const node_Node *node)
 {
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
-        alive += node->told[i].standing == mesh_wire_Standing_Alive &&
+        alive += node->told[i].standing == mesh_wire_MemberState_Alive &&
                  !node->peers.list[i]->revoked;
     return alive;
 }
@@ -191,18 +191,18 @@ static uint64_t count_alive(const node_Node *node)
 static Answer metrics(const node_Api *api)
 {
     const node_Counts *c = &api->node->counts;
-    node_SeatStatus seat;
+    node_RaftStatus seat;
     Answer answer = {200, "text/plain; version=0.0.4", {0}};
-    node_seat_status(api->node, &seat);
+    node_raft_status(api->node, &seat);
     const uint64_t *verdicts = c->verdicts;
     const struct { const char *name, *type, *help; uint64_t value; } rows[] = {
         {"frames_received_total", "counter", "Frames that were taken.", c->frames_in},
         {"frames_sent_total", "counter", "Frames that were sent.", c->frames_out},
         {"bytes_received_total", "counter", "Bytes of the frames that were taken.", c->bytes_in},
         {"bytes_sent_total", "counter", "Bytes of the frames that were sent.", c->bytes_out},
-        {"foreign_total", "counter", "Datagrams of other versions.", verdicts[NODE_FOREIGN]},
-        {"strangers_total", "counter", "Datagrams of strangers.", verdicts[NODE_STRANGER]},
-        {"forged_total", "counter", "What had a wrong signature.", verdicts[NODE_WRONG]},
+        {"foreign_total", "counter", "Datagrams of other versions.", verdicts[NODE_VERSION_MISMATCH]},
+        {"strangers_total", "counter", "Datagrams of strangers.", verdicts[NODE_UNKNOWN_PEER]},
+        {"forged_total", "counter", "What had a wrong signature.", verdicts[NODE_BAD_SIGNATURE]},
         {"replayed_total", "counter", "Datagrams that had come before.", verdicts[NODE_REPLAYED]},
         {"malformed_total", "counter", "What no honest node sends.", verdicts[NODE_MALFORMED]},
         {"stale_total", "counter", "Datagrams that waited too long.", api->node->inbox.stale},
@@ -265,7 +265,7 @@ static void wake(node_Node *node, Request *request)
         uv_timer_start(&node->api->soon, on_soon, 0, 0);
 }
 
-static void add_fills(node_Bytes *text, const mesh_wire_Ending *end)
+static void add_fills(node_Bytes *text, const mesh_wire_PaymentResult *end)
 {
     const enr_accounts_TradeReceipt *receipt = &end->as.Traded.receipt;
     const dol_List_enr_accounts_Fill *fills = &receipt->fills;
@@ -301,7 +301,7 @@ static void add_refusal(node_Bytes *text, const enr_accounts_LedgerError *why)
     add(text, "\"");
 }
 
-void node_api_paid(node_Node *node, void *user, mesh_wire_Ending end)
+void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult end)
 {
     static const char *const words[] = {"paid", "refused", "unavailable", "lapsed", "held",
                                         "traded", "refused"};
@@ -309,16 +309,16 @@ void node_api_paid(node_Node *node, void *user, mesh_wire_Ending end)
     node_Bytes *text = &request->answer.text;
     request->answer.status = 200;
     request->answer.type = "application/json";
-    uint64_t price = end.tag == mesh_wire_Ending_Paid   ? end.as.Paid.amount
-                     : end.tag == mesh_wire_Ending_Held ? end.as.Held.price.amount
+    uint64_t price = end.tag == mesh_wire_PaymentResult_Paid   ? end.as.Paid.amount
+                     : end.tag == mesh_wire_PaymentResult_Held ? end.as.Held.price.amount
                                                         : 0;
     add(text, "{\"end\": \"%s\", \"price\": %" PRIu64, words[end.tag], price);
-    if (end.tag == mesh_wire_Ending_Held)
+    if (end.tag == mesh_wire_PaymentResult_Held)
         /* JavaScript cannot read such large numbers, so this is a text. */
         add(text, ", \"reservation\": \"%" PRIu64 "\"", end.as.Held.reservation.value);
-    if (end.tag == mesh_wire_Ending_Traded)
+    if (end.tag == mesh_wire_PaymentResult_Traded)
         add_fills(text, &end);
-    if (end.tag == mesh_wire_Ending_Declined)
+    if (end.tag == mesh_wire_PaymentResult_Declined)
         add_refusal(text, &end.as.Declined);
     add(text, "}\n");
     wake(node, request);
@@ -389,7 +389,7 @@ static bool read_resource(const char *text, enr_types_ResourceType *resource)
 static Answer trade(const node_Api *api, Request *request, bool buys)
 {
     enum { DAY = 24 * 60 * 60 };
-    enr_accounts_Offer offer = {.buys = buys};
+    enr_accounts_MarketOrder offer = {.buys = buys};
     const char *seconds = argument(request, "seconds");
     uint64_t lasts = 60 * 60;
     if (!read_resource(argument(request, "resource"), &offer.resource))
@@ -411,7 +411,7 @@ static Answer recall(const node_Api *api, Request *request)
     if (!read_whole(argument(request, "order"), &order) || order > INT64_MAX)
         return refusal(400, "'order' is a number that /v1/bid or /v1/ask has given");
     suspend(request);
-    node_recall(api->node, order, request);
+    node_cancel_order(api->node, order, request);
     return (Answer){0};
 }
 
@@ -443,7 +443,7 @@ static Answer drain(const node_Api *api, const Request *request)
 {
     const char *on = argument(request, "on");
     api->node->drained = !on || strcmp(on, "false") != 0;
-    node_tell_duties(api->node);
+    node_update_drain(api->node);
     return served("application/json", (const uint8_t *)"{}\n", 3);
 }
 
@@ -456,7 +456,7 @@ static Answer renew(const node_Api *api, Request *request)
     if (api->node->peers.count < 2)
         return refusal(409, "this node is alone, and nobody else could confirm its new key");
     suspend(request);
-    why = node_renew(api->node, credits, request);
+    why = node_rotate_key(api->node, credits, request);
     if (why) {
         request->answer = refusal(409, why);
         wake(api->node, request);
@@ -505,13 +505,13 @@ static Answer pay_out(node_Api *api, Request *request)
 {
     const char *why, *number = argument(request, "id");
     uint64_t id = 0;
-    mesh_picture_Picture picture;
+    mesh_status_NodeStatus picture;
     if (number && (!read_whole(number, &id) || id > INT64_MAX))
         return refusal(400, "'id' is a whole number from 1 to 9223372036854775807");
-    if (!mesh_picture(api->node->mesh, &picture) || !picture.nexus.some)
+    if (!mesh_status(api->node->mesh, &picture) || !picture.nexus.some)
         return refusal(503, "nobody leads the region now, so nothing was paid");
     enr_accounts_Payment *payments = node_alloc(MOST_PAYMENTS, sizeof *payments);
-    node_add(&request->body, "", 1);
+    node_bytes_append(&request->body, "", 1);
     uint32_t count = read_payments(api, (char *)request->body.data, payments, &why);
     if (count) {
         suspend(request);
@@ -578,7 +578,7 @@ static Answer verify(const node_Api *api, const Request *request)
 
 static Answer tell(const node_Api *api, const Request *request)
 {
-    if (!node_spread(api->node, request->body.data, request->body.len))
+    if (!node_broadcast(api->node, request->body.data, request->body.len))
         return refusal(400, "the body has 1 to 1000 bytes");
     return served("application/json", (const uint8_t *)"{}\n", 3);
 }
@@ -643,7 +643,7 @@ static enum MHD_Result send_answer(const Request *request, Answer *answer)
     struct MHD_Response *response = MHD_create_response_from_buffer(
         answer->text.len, answer->text.data, MHD_RESPMEM_MUST_FREE);
     if (!response) {
-        node_drop(&answer->text);
+        node_bytes_free(&answer->text);
         return MHD_NO;
     }
     MHD_add_response_header(response, "Content-Type", answer->type);
@@ -673,7 +673,7 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *connection,
     if (*upload_size) {
         if (request->body.len + *upload_size > MOST_BODY)
             return MHD_NO;
-        node_add(&request->body, upload, *upload_size);
+        node_bytes_append(&request->body, upload, *upload_size);
         *upload_size = 0;
         return MHD_YES;
     }
@@ -693,8 +693,8 @@ static void on_done(void *user, struct MHD_Connection *connection, void **own,
     for (node_Payment *payment = api->node->payments; payment; payment = payment->next)
         if (payment->user == request)
             payment->user = NULL;
-    node_drop(&request->body);
-    node_drop(&request->answer.text);
+    node_bytes_free(&request->body);
+    node_bytes_free(&request->answer.text);
     free(request);
 }
 
@@ -733,10 +733,10 @@ static bool make_token(node_Api *api)
     char path[NODE_PATH];
     node_Bytes text;
     uint8_t drawn[TOKEN / 2];
-    node_beside(&api->node->config, "api.token", path);
+    node_data_path(&api->node->config, "api.token", path);
     if (node_read_file(path, 100, &text)) {
         snprintf(api->token, sizeof api->token, "%s", (char *)text.data);
-        node_drop(&text);
+        node_bytes_free(&text);
         if (strlen(api->token) == TOKEN)
             return true;
     }
@@ -784,7 +784,7 @@ void node_api_end(node_Node *node)
         for (node_Payment *payment = node->payments; payment; payment = payment->next)
             if (payment->user)
                 node_api_paid(node, payment->user,
-                              (mesh_wire_Ending){.tag = mesh_wire_Ending_Unavailable});
+                              (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Unavailable});
         MHD_run(api->daemon);
         MHD_stop_daemon(api->daemon);
     }

@@ -17,7 +17,7 @@ struct node_Bus {
     natsConnection *connection;
     natsSubscription *subscription;
     char network[SUBJECT - NODE_NAME - 10], me[NODE_NAME + 1];
-    node_BusTaker take;
+    node_BusHandler take;
     void *user;
     uv_async_t arrived;
     uv_mutex_t lock; /* for `waiting`, which the thread of the library fills */
@@ -35,9 +35,9 @@ static void on_message(natsConnection *connection, natsSubscription *subscriptio
     (void)subscription;
     uv_mutex_lock(&bus->lock);
     if (len >= HEAD && bus->waiting.len < MOST_WAITING) {
-        node_put(size, len, 4);
-        node_add(&bus->waiting, size, 4);
-        node_add(&bus->waiting, natsMsg_GetData(message), len);
+        node_store_le(size, len, 4);
+        node_bytes_append(&bus->waiting, size, 4);
+        node_bytes_append(&bus->waiting, natsMsg_GetData(message), len);
     }
     uv_mutex_unlock(&bus->lock);
     uv_async_send(&bus->arrived);
@@ -52,17 +52,17 @@ static void on_arrived(uv_async_t *arrived)
     bus->waiting = (node_Bytes){0};
     uv_mutex_unlock(&bus->lock);
     for (size_t at = 0; at < messages.len;) {
-        size_t len = node_get(messages.data + at, 4);
+        size_t len = node_load_le(messages.data + at, 4);
         const uint8_t *message = messages.data + at + 4;
         char from[NODE_NAME + 1] = "";
         memcpy(from, message + 1, NODE_NAME);
         /* Answers go to a subject with this name, so it must not contain a command of NATS. */
         if (strspn(from, "0123456789abcdef") == NODE_NAME)
-            bus->take(bus->user, (node_Load)message[0], from, node_get(message + 1 + NODE_NAME, 8),
+            bus->take(bus->user, (node_BusMessageType)message[0], from, node_load_le(message + 1 + NODE_NAME, 8),
                       message + HEAD, len - HEAD);
         at += 4 + len;
     }
-    node_drop(&messages);
+    node_bytes_free(&messages);
 }
 
 static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJECT])
@@ -103,7 +103,7 @@ static natsStatus connect_to(node_Bus *bus, const char *server)
 }
 
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
-                        node_BusTaker take, void *user, const char **why)
+                        node_BusHandler take, void *user, const char **why)
 {
     node_Bus *bus = node_alloc(1, sizeof *bus);
     bus->take = take;
@@ -136,11 +136,11 @@ void node_bus_free(node_Bus *bus)
         return;
     nats_Close(); /* waits for the threads of the library */
     uv_mutex_destroy(&bus->lock);
-    node_drop(&bus->waiting);
+    node_bytes_free(&bus->waiting);
     free(bus);
 }
 
-void node_bus_send(node_Bus *bus, node_Load load, const char *to, uint64_t call, const void *data,
+void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call, const void *data,
                    size_t len)
 {
     char subject[SUBJECT];
@@ -150,14 +150,14 @@ void node_bus_send(node_Bus *bus, node_Load load, const char *to, uint64_t call,
         size_t now = len < PIECE ? len : PIECE;
         node_Bytes message = {0};
         uint8_t number[8];
-        node_put(number, call, 8);
-        node_add(&message, &(uint8_t){(uint8_t)load}, 1);
-        node_add(&message, bus->me, NODE_NAME);
-        node_add(&message, number, sizeof number);
-        node_add(&message, from, now);
+        node_store_le(number, call, 8);
+        node_bytes_append(&message, &(uint8_t){(uint8_t)load}, 1);
+        node_bytes_append(&message, bus->me, NODE_NAME);
+        node_bytes_append(&message, number, sizeof number);
+        node_bytes_append(&message, from, now);
         /* What cannot be sent is lost, as in any network. */
         (void)natsConnection_Publish(bus->connection, subject, message.data, (int)message.len);
-        node_drop(&message);
+        node_bytes_free(&message);
         from += now;
         len -= now;
     } while (len);

@@ -9,12 +9,12 @@
 
 enum { QUOTE_WAITS = 3000 /* ms for the answer of another node */ };
 
-bool node_tell_core(node_Node *node, mesh_wire_Message message)
+bool node_submit(node_Node *node, mesh_wire_Message message)
 {
     mesh_wire_Frame frame = {{dol_str(node->me.name)}, {dol_str(node->me.name)}, message};
     dol_String bytes = mesh_pack(node->core, &mesh_wire_Frame_type, &frame);
     bool good = node_input(node, NODE_IN_FRAME, 0, bytes);
-    node_settle(node);
+    node_process_pending(node);
     return good;
 }
 
@@ -42,8 +42,8 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
 /* Asks the core for a payment. A core that fails has changed nothing, and will never answer. */
 static void ask_core(node_Node *node, uint64_t request, mesh_wire_Message message)
 {
-    if (!node_tell_core(node, message))
-        node_ended(node, request, (mesh_wire_Ending){.tag = mesh_wire_Ending_Refused});
+    if (!node_submit(node, message))
+        node_on_payment_result(node, request, (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Refused});
 }
 
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user)
@@ -76,7 +76,7 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
     ask_core(node, message.as.PayOut.request, message);
 }
 
-void node_trade(node_Node *node, enr_accounts_Offer *offer, void *user)
+void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Trade};
     randombytes_buf(&offer->id.value, sizeof offer->id.value);
@@ -87,7 +87,7 @@ void node_trade(node_Node *node, enr_accounts_Offer *offer, void *user)
     ask_core(node, message.as.Trade.request, message);
 }
 
-void node_recall(node_Node *node, uint64_t order, void *user)
+void node_cancel_order(node_Node *node, uint64_t order, void *user)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Recall};
     message.as.Recall.request = add_payment(node, user)->request;
@@ -100,7 +100,7 @@ static void tell_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
     const node_Peer *with = node_peer_named(&node->peers, fill->with.value.data,
                                             fill->with.value.len);
-    node_tell(node, "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
+    node_log_event(node, "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
               ".", with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
               fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
 }
@@ -114,10 +114,10 @@ static bool take_new_key(node_Node *node)
     bool good = node_find_new_key(&node->config, &new) &&
                 node_decide_change(&node->config, &node->network, &node->me, new.key);
     if (good) {
-        node_tell(node, "%.8s is the new name of this node.", new.name);
+        node_log_event(node, "%.8s is the new name of this node.", new.name);
         node_revoke(node, node_peer_with(&node->peers, node->me.key), new.key);
     } else {
-        node_tell(node, "The new key cannot be written: %s. 'enr rekey' tries it again.",
+        node_log_event(node, "The new key cannot be written: %s. 'enr rekey' tries it again.",
                   strerror(errno));
     }
     sodium_memzero(&new, sizeof new);
@@ -127,8 +127,8 @@ static bool take_new_key(node_Node *node)
 /* Whether a key may have credits. Only a node that keeps books knows. */
 static bool may_have_credits(const node_Node *node, const char *name)
 {
-    mesh_picture_Picture picture;
-    if (!mesh_picture(node->mesh, &picture))
+    mesh_status_NodeStatus picture;
+    if (!mesh_status(node->mesh, &picture))
         return false;
     const dol_List owned = {picture.owned.entries, picture.owned.len, picture.owned.cap};
     for (uint32_t i = 0; i < owned.len; i++) {
@@ -140,7 +140,7 @@ static bool may_have_credits(const node_Node *node, const char *name)
     return !owned.len;
 }
 
-const char *node_renew(node_Node *node, uint64_t credits, void *user)
+const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
 {
     node_Identity new;
     bool found = credits ? node_make_new_key(&node->config, &new)
@@ -153,7 +153,7 @@ const char *node_renew(node_Node *node, uint64_t credits, void *user)
     node_Payment *last = add_payment(node, user);
     last->last = true;
     if (!credits) {
-        node_ended(node, last->request, (mesh_wire_Ending){.tag = mesh_wire_Ending_Paid});
+        node_on_payment_result(node, last->request, (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Paid});
         return NULL;
     }
     enr_accounts_Payment payment = {.to = {dol_str(new.name)}, .amount = {credits}};
@@ -165,19 +165,19 @@ const char *node_renew(node_Node *node, uint64_t credits, void *user)
     return NULL;
 }
 
-void node_ended(node_Node *node, uint64_t request, mesh_wire_Ending end)
+void node_on_payment_result(node_Node *node, uint64_t request, mesh_wire_PaymentResult end)
 {
     node_Payment *payment = take_payment(node, request, NULL);
-    bool traded = end.tag == mesh_wire_Ending_Traded;
+    bool traded = end.tag == mesh_wire_PaymentResult_Traded;
     if (!request && traded)
         tell_fill(node, &end.as.Traded.receipt.fills.data[0]);
     if (!payment)
         return;
-    bool held = end.tag == mesh_wire_Ending_Held;
-    node->counts.paid += end.tag == mesh_wire_Ending_Paid;
-    node->counts.unpaid += end.tag != mesh_wire_Ending_Paid && !held && !traded;
-    if (payment->last && end.tag == mesh_wire_Ending_Paid && !take_new_key(node))
-        end.tag = mesh_wire_Ending_Unavailable;
+    bool held = end.tag == mesh_wire_PaymentResult_Held;
+    node->counts.paid += end.tag == mesh_wire_PaymentResult_Paid;
+    node->counts.unpaid += end.tag != mesh_wire_PaymentResult_Paid && !held && !traded;
+    if (payment->last && end.tag == mesh_wire_PaymentResult_Paid && !take_new_key(node))
+        end.tag = mesh_wire_PaymentResult_Unavailable;
     if (payment->user)
         node_api_paid(node, payment->user, end);
     free(payment);
@@ -198,14 +198,14 @@ bool node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint
     node_Payment *waiting = add_payment(node, user);
     waiting->asked = buyer;
     waiting->until = node_now(node) + QUOTE_WAITS;
-    node_put(question, waiting->request, 8);
-    node_put(question + 8, amount, 8);
+    node_store_le(question, waiting->request, 8);
+    node_store_le(question + 8, amount, 8);
     memcpy(question + 16, seller->name, NODE_NAME);
     node_send_stream(node, buyer, NODE_PRICE, question, sizeof question);
     return true;
 }
 
-void node_asked_price(node_Node *node, node_Peer *from, const uint8_t *data, size_t len)
+void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len)
 {
     uint8_t answer[ANSWER] = {0};
     dol_Option_enr_pricing_PriceQuote quote;
@@ -213,26 +213,26 @@ void node_asked_price(node_Node *node, node_Peer *from, const uint8_t *data, siz
         return;
     memcpy(answer, data, 8);
     if (mesh_quote(node->mesh, (dol_String){(const char *)data + 16, NODE_NAME},
-                   node_get(data + 8, 8), &quote) && quote.some) {
+                   node_load_le(data + 8, 8), &quote) && quote.some) {
         answer[8] = 1;
-        node_put(answer + 9, quote.value.surcharge.amount, 8);
-        node_put(answer + 17, quote.value.tax.amount, 8);
+        node_store_le(answer + 9, quote.value.surcharge.amount, 8);
+        node_store_le(answer + 17, quote.value.tax.amount, 8);
     }
     node_send_stream(node, from, NODE_PRICED, answer, sizeof answer);
 }
 
-void node_told_price(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
-    node_Payment *waiting = len == ANSWER ? take_payment(node, node_get(data, 8), from) : NULL;
+    node_Payment *waiting = len == ANSWER ? take_payment(node, node_load_le(data, 8), from) : NULL;
     if (waiting && waiting->user)
-        node_api_priced(node, waiting->user, data[8], node_get(data + 9, 8),
-                        node_get(data + 17, 8));
+        node_api_priced(node, waiting->user, data[8], node_load_le(data + 9, 8),
+                        node_load_le(data + 17, 8));
     free(waiting);
 }
 
-void node_forget_questions(node_Node *node)
+void node_expire_requests(node_Node *node)
 {
-    static const mesh_wire_Ending unanswered = {.tag = mesh_wire_Ending_Unavailable};
+    static const mesh_wire_PaymentResult unanswered = {.tag = mesh_wire_PaymentResult_Unavailable};
     uint64_t now = node_now(node);
     for (node_Payment *one = node->payments, *next; one; one = next) {
         next = one->next;

@@ -20,7 +20,7 @@ void *node_alloc(size_t count, size_t size)
     return block;
 }
 
-void node_add(node_Bytes *bytes, const void *data, size_t len)
+void node_bytes_append(node_Bytes *bytes, const void *data, size_t len)
 {
     if (bytes->cap - bytes->len < len) {
         bytes->cap = bytes->cap * 2 + len;
@@ -35,26 +35,26 @@ void node_add(node_Bytes *bytes, const void *data, size_t len)
     bytes->len += len;
 }
 
-void node_drop(node_Bytes *bytes)
+void node_bytes_free(node_Bytes *bytes)
 {
     free(bytes->data);
     *bytes = (node_Bytes){0};
 }
 
-void node_cut(node_Bytes *bytes, size_t len)
+void node_bytes_consume(node_Bytes *bytes, size_t len)
 {
     bytes->len -= len;
     if (bytes->len)
         memmove(bytes->data, bytes->data + len, bytes->len);
 }
 
-void node_put(uint8_t *to, uint64_t number, unsigned size)
+void node_store_le(uint8_t *to, uint64_t number, unsigned size)
 {
     for (unsigned i = 0; i < size; i++)
         to[i] = (uint8_t)(number >> (8 * i));
 }
 
-uint64_t node_get(const uint8_t *from, unsigned size)
+uint64_t node_load_le(const uint8_t *from, unsigned size)
 {
     uint64_t number = 0;
     for (unsigned i = 0; i < size; i++)
@@ -89,7 +89,7 @@ bool node_read_file(const char *path, size_t most, node_Bytes *bytes)
     int why = errno;
     close(file);
     if (!good)
-        node_drop(bytes);
+        node_bytes_free(bytes);
     errno = why;
     return good;
 }

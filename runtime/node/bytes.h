@@ -16,12 +16,12 @@ typedef struct node_Bytes {
    again, it continues from its log. */
 void *node_alloc(size_t count, size_t size);
 
-void node_add(node_Bytes *bytes, const void *data, size_t len);
-void node_drop(node_Bytes *bytes); /* frees the bytes and leaves an empty array */
-void node_cut(node_Bytes *bytes, size_t len); /* removes the first `len` bytes */
+void node_bytes_append(node_Bytes *bytes, const void *data, size_t len);
+void node_bytes_free(node_Bytes *bytes); /* frees the bytes and leaves an empty array */
+void node_bytes_consume(node_Bytes *bytes, size_t len); /* removes the first `len` bytes */
 
-void node_put(uint8_t *to, uint64_t number, unsigned size);
-uint64_t node_get(const uint8_t *from, unsigned size);
+void node_store_le(uint8_t *to, uint64_t number, unsigned size);
+uint64_t node_load_le(const uint8_t *from, unsigned size);
 
 /* Reads a whole file of at most `most` bytes. On failure it returns false and sets errno, which is
    EFBIG if the file is larger. */

@@ -17,7 +17,7 @@ void node_start_clock(node_Node *node)
     clock_gettime(CLOCK_REALTIME, &now);
     uint64_t ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
     const node_Peer *me = node_peer_with(&node->peers, node->me.key);
-    uint64_t last = node_seat_time(node);
+    uint64_t last = node_raft_time(node);
     if (me && me->stamp > last)
         last = me->stamp;
     node->base = ms > last ? ms : last + 1;
@@ -27,19 +27,19 @@ void node_start_clock(node_Node *node)
 
 /* ---- the clocks of others ---- */
 
-void node_tell_clock(node_Node *node, node_Stream *stream)
+void node_send_clock(node_Node *node, node_Stream *stream)
 {
     uint8_t message[9] = {NODE_CLOCK};
-    node_put(message + 1, node_now(node), 8);
-    node_say(stream, message, sizeof message);
+    node_store_le(message + 1, node_now(node), 8);
+    node_stream_send(stream, message, sizeof message);
 }
 
-void node_told_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
+void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
 {
     if (len != 8)
         return;
     peer->has_clock = true;
-    peer->ahead = (int64_t)(node_get(data, 8) - node_now(node));
+    peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
 }
 
 /* A single other node may be the one that is wrong, so at least two must agree. */
@@ -58,16 +58,16 @@ void node_check_clock(node_Node *node)
         return;
     node->wrong_clock = wrong;
     if (wrong)
-        node_tell(node, "The clock of this node was wrong when it started. It neither leads nor "
+        node_log_event(node, "The clock of this node was wrong when it started. It neither leads nor "
                   "keeps the books.");
     else
-        node_tell(node, "The clocks of the others agree with this node's again.");
-    node_tell_duties(node);
+        node_log_event(node, "The clocks of the others agree with this node's again.");
+    node_update_drain(node);
 }
 
-void node_tell_duties(node_Node *node)
+void node_update_drain(node_Node *node)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Drain};
     message.as.Drain.on = node->drained || node->wrong_clock;
-    node_tell_core(node, message);
+    node_submit(node, message);
 }

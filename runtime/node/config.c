@@ -1,6 +1,6 @@
 #include "node/config.h"
 
-#include "base/toml.h"
+#include "util/toml.h"
 
 #include <assert.h>
 #include <dol/dol.h>
@@ -36,7 +36,7 @@ static void complain(const Reading *r, uint32_t offset, const char *key, const c
 
 static void put(Reading *r, const char *text, size_t len)
 {
-    node_add(&r->json, text, len);
+    node_bytes_append(&r->json, text, len);
 }
 
 static void put_string(Reading *r, const JsonValue *v)
@@ -94,7 +94,7 @@ static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
         put(r, "\":", 2);
     }
     put(r, "\n", 1);
-    node_add(&r->places, &v->offset, sizeof v->offset);
+    node_bytes_append(&r->places, &v->offset, sizeof v->offset);
     switch (v->kind) {
     case JSON_NULL:
     case JSON_FALSE:
@@ -267,7 +267,7 @@ static bool take_key_file(const Reading *r, node_Config *config)
     if (whole)
         memcpy(config->key_file, name, file.len + 1);
     else
-        node_beside(config, name, config->key_file);
+        node_data_path(config, name, config->key_file);
     return true;
 }
 
@@ -347,9 +347,9 @@ static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
 static void drop(Reading *r)
 {
     arena_free(r->arena);
-    node_drop(&r->text);
-    node_drop(&r->json);
-    node_drop(&r->places);
+    node_bytes_free(&r->text);
+    node_bytes_free(&r->json);
+    node_bytes_free(&r->places);
 }
 
 bool node_read_config(const char *path, node_Config *config)
@@ -372,7 +372,7 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
     return good;
 }
 
-void node_beside(const node_Config *config, const char *name, char path[NODE_PATH])
+void node_data_path(const node_Config *config, const char *name, char path[NODE_PATH])
 {
     size_t folder = strlen(config->folder), len = strlen(name);
     assert(len < NODE_FILE);

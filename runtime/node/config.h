@@ -15,7 +15,7 @@ typedef struct node_Config {
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
     struct sockaddr_in6 gateway; /* if there is one */
-    uint64_t lasts[NODE_URGENCIES]; /* ms that a datagram of each class may wait */
+    uint64_t lasts[NODE_PRIORITIES]; /* ms that a datagram of each class may wait */
     char bus[200]; /* the address of a message bus, or "" */
     struct sockaddr_in6 seeds[NODE_SEEDS]; /* called while no other node is connected */
     size_t seed_count;
@@ -34,6 +34,6 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
                         enr_config_EnrConfig *settings);
 
 /* Stores the path of a file beside enr.toml. `name` must be shorter than NODE_FILE. */
-void node_beside(const node_Config *config, const char *name, char path[NODE_PATH]);
+void node_data_path(const node_Config *config, const char *name, char path[NODE_PATH]);
 
 #endif

@@ -16,14 +16,14 @@ static size_t signed_text(const node_Network *network, const uint8_t *datagram, 
     return NODE_NETWORK + len;
 }
 
-size_t node_seal(const node_Identity *me, const node_Network *network, uint64_t number,
+size_t node_datagram_sign(const node_Identity *me, const node_Network *network, uint64_t number,
                  const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM])
 {
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
     size_t size = NODE_FRAME_HEAD + len;
     memcpy(datagram, magic, MAGIC);
     memcpy(datagram + MAGIC, me->key, NODE_KEY);
-    node_put(datagram + NUMBER, number, 8);
+    node_store_le(datagram + NUMBER, number, 8);
     memcpy(datagram + NODE_FRAME_HEAD, frame, len);
     size_t text_len = signed_text(network, datagram, size, text);
     node_sign(me, purpose, text, text_len, datagram + size);
@@ -34,8 +34,8 @@ size_t node_seal(const node_Identity *me, const node_Network *network, uint64_t 
 static node_Bytes order_text(const node_Network *network, dol_String order)
 {
     node_Bytes text = {0};
-    node_add(&text, network->id, NODE_NETWORK);
-    node_add(&text, order.data, order.len);
+    node_bytes_append(&text, network->id, NODE_NETWORK);
+    node_bytes_append(&text, order.data, order.len);
     return text;
 }
 
@@ -45,7 +45,7 @@ void node_sign_order(const node_Identity *me, const node_Network *network, dol_S
     node_Bytes text = order_text(network, order);
     memcpy(proof, me->key, NODE_KEY);
     node_sign(me, order_purpose, text.data, text.len, proof + NODE_KEY);
-    node_drop(&text);
+    node_bytes_free(&text);
 }
 
 bool node_verify_order(const node_Network *network, dol_String by, dol_String order,
@@ -57,18 +57,18 @@ bool node_verify_order(const node_Network *network, dol_String by, dol_String or
         return false;
     node_Bytes text = order_text(network, order);
     bool good = node_signed(proof, order_purpose, text.data, text.len, proof + NODE_KEY);
-    node_drop(&text);
+    node_bytes_free(&text);
     return good;
 }
 
-bool node_is_between(const char *from, const char *to, const uint8_t *frame, size_t len)
+bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, size_t len)
 {
     return len > 2 * (NODE_NAME + 1) && frame[0] == NODE_NAME &&
            !memcmp(frame + 1, from, NODE_NAME) && frame[NODE_NAME + 1] == NODE_NAME &&
            !memcmp(frame + NODE_NAME + 2, to, NODE_NAME);
 }
 
-node_Verdict node_open(const node_Peers *peers, const uint8_t *datagram, size_t len,
+node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram, size_t len,
                        node_Peer **from, const uint8_t **frame, size_t *frame_len)
 {
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
@@ -76,18 +76,18 @@ node_Verdict node_open(const node_Peers *peers, const uint8_t *datagram, size_t 
         memcmp(datagram, magic, MAGIC - 1) != 0)
         return NODE_MALFORMED;
     if (datagram[MAGIC - 1] != MESH_FORMAT)
-        return NODE_FOREIGN;
+        return NODE_VERSION_MISMATCH;
     *from = node_peer_with(peers, datagram + MAGIC);
     if (!*from || (*from)->revoked)
-        return NODE_STRANGER;
+        return NODE_UNKNOWN_PEER;
     len -= NODE_SIGNATURE;
     if (!node_signed((*from)->key, purpose, text,
                      signed_text(peers->network, datagram, len, text), datagram + len))
-        return NODE_WRONG;
-    if (!node_is_new(*from, node_get(datagram + NUMBER, 8)))
+        return NODE_BAD_SIGNATURE;
+    if (!node_replay_window_accept(*from, node_load_le(datagram + NUMBER, 8)))
         return NODE_REPLAYED;
     *frame = datagram + NODE_FRAME_HEAD;
     *frame_len = len - NODE_FRAME_HEAD;
-    return node_is_between((*from)->name, peers->me->name, *frame, *frame_len) ? NODE_GENUINE
+    return node_frame_matches((*from)->name, peers->me->name, *frame, *frame_len) ? NODE_VALID
                                                                                : NODE_MALFORMED;
 }

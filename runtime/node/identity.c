@@ -60,7 +60,7 @@ bool node_read_key(const char *path, node_Identity *identity)
     }
     bool good = text.len >= DIGITS && node_from_hex((char *)text.data, DIGITS, seed, sizeof seed);
     sodium_memzero(text.data, text.len);
-    node_drop(&text);
+    node_bytes_free(&text);
     if (good)
         from_seed(identity, seed);
     else

@@ -4,9 +4,9 @@
 #include <string.h>
 
 /* Of seven datagrams that are taken while all classes wait, so many are of each class. */
-static const int shares[NODE_URGENCIES] = {4, 2, 1};
+static const int shares[NODE_PRIORITIES] = {4, 2, 1};
 
-node_Urgency node_urgency(const uint8_t *datagram, size_t len)
+node_Priority node_priority(const uint8_t *datagram, size_t len)
 {
     /* A frame begins with two names, and then has the kind of its message. */
     enum { KIND = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) };
@@ -34,15 +34,15 @@ node_Urgency node_urgency(const uint8_t *datagram, size_t len)
 }
 
 /* Takes the oldest datagram of a class. */
-static node_Letter take_oldest(node_Inbox *inbox, node_Urgency class)
+static node_Datagram take_oldest(node_Inbox *inbox, node_Priority class)
 {
     return inbox->classes[class].letters[inbox->classes[class].first++ % NODE_WAITING];
 }
 
-void node_put_in(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len)
+void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len)
 {
-    node_Urgency class = node_urgency(datagram, len);
-    node_Letter letter = {now, len, node_alloc(len, 1)};
+    node_Priority class = node_priority(datagram, len);
+    node_Datagram letter = {now, len, node_alloc(len, 1)};
     memcpy(letter.data, datagram, len);
     if (inbox->classes[class].end - inbox->classes[class].first == NODE_WAITING) {
         free(take_oldest(inbox, class).data);
@@ -51,10 +51,10 @@ void node_put_in(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_
     inbox->classes[class].letters[inbox->classes[class].end++ % NODE_WAITING] = letter;
 }
 
-static void drop_stale(node_Inbox *inbox, uint64_t now, node_Urgency class)
+static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
 {
     while (inbox->classes[class].first < inbox->classes[class].end) {
-        const node_Letter *oldest =
+        const node_Datagram *oldest =
             &inbox->classes[class].letters[inbox->classes[class].first % NODE_WAITING];
         if (now - oldest->at <= inbox->classes[class].lasts)
             return;
@@ -65,11 +65,11 @@ static void drop_stale(node_Inbox *inbox, uint64_t now, node_Urgency class)
 
 /* Each turn, every class that waits gains its share, and the one that is taken pays for all. So the
    classes alternate evenly, and none has to wait for more than seven turns. */
-bool node_take_out(node_Inbox *inbox, uint64_t now, node_Letter *letter)
+bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *letter)
 {
     int next = -1, total = 0;
-    for (int i = 0; i < NODE_URGENCIES; i++) {
-        drop_stale(inbox, now, (node_Urgency)i);
+    for (int i = 0; i < NODE_PRIORITIES; i++) {
+        drop_stale(inbox, now, (node_Priority)i);
         if (inbox->classes[i].first == inbox->classes[i].end) {
             inbox->classes[i].turn = 0;
             continue;
@@ -82,13 +82,13 @@ bool node_take_out(node_Inbox *inbox, uint64_t now, node_Letter *letter)
     if (next < 0)
         return false;
     inbox->classes[next].turn -= total;
-    *letter = take_oldest(inbox, (node_Urgency)next);
+    *letter = take_oldest(inbox, (node_Priority)next);
     return true;
 }
 
-void node_empty(node_Inbox *inbox)
+void node_inbox_clear(node_Inbox *inbox)
 {
-    for (int i = 0; i < NODE_URGENCIES; i++)
+    for (int i = 0; i < NODE_PRIORITIES; i++)
         while (inbox->classes[i].first < inbox->classes[i].end)
-            free(take_oldest(inbox, (node_Urgency)i).data);
+            free(take_oldest(inbox, (node_Priority)i).data);
 }

@@ -53,14 +53,14 @@ static bool read_mark(const char *path, Mark *mark)
         const uint8_t *place = bytes.data + at;
         uint8_t check[NODE_CHECK];
         checksum(place, MARK_HEAD, NULL, 0, check);
-        uint64_t number = node_get(place, 8);
+        uint64_t number = node_load_le(place, 8);
         if (memcmp(check, place + MARK_HEAD, NODE_CHECK) != 0 || (found && number < mark->number))
             continue;
         found = true;
-        *mark = (Mark){number, node_get(place + 8, 8), node_get(place + 16, 8), {0}};
+        *mark = (Mark){number, node_load_le(place + 8, 8), node_load_le(place + 16, 8), {0}};
         memcpy(mark->check, place + 24, NODE_CHECK);
     }
-    node_drop(&bytes);
+    node_bytes_free(&bytes);
     return found;
 }
 
@@ -79,7 +79,7 @@ static const char *fault_of(node_LogReport *report, const uint8_t *from, size_t 
     unsigned format = format_of(from);
     if (!format)
         return "no record begins here";
-    uint64_t size = node_get(from + MAGIC, SIZE);
+    uint64_t size = node_load_le(from + MAGIC, SIZE);
     if (size > left - HEADER)
         return "it ends within a record";
     checksum(from, HEAD, from + HEADER, size, check);
@@ -88,7 +88,7 @@ static const char *fault_of(node_LogReport *report, const uint8_t *from, size_t 
     report->format = format;
     if (format != MESH_FORMAT)
         return "another version of enr has written this";
-    if (report->records && (node_get(from + MAGIC + SIZE, NUMBER) != report->last + 1 ||
+    if (report->records && (node_load_le(from + MAGIC + SIZE, NUMBER) != report->last + 1 ||
                             memcmp(from + MAGIC + SIZE + NUMBER, report->check, NODE_CHECK) != 0))
         return "a record does not follow the one before";
     return NULL;
@@ -108,14 +108,14 @@ static void read_records(const node_Bytes *file, const Mark *mark, node_LogRepor
         if (is_blank(from, file->len - report->bytes))
             return;
         report->why = fault_of(report, from, file->len - report->bytes);
-        uint64_t number = report->why ? 0 : node_get(from + MAGIC + SIZE, NUMBER);
+        uint64_t number = report->why ? 0 : node_load_le(from + MAGIC + SIZE, NUMBER);
         if (number && number == mark->number && memcmp(from + HEAD, mark->check, NODE_CHECK) != 0)
             report->why = "this is not the record that was acknowledged";
         if (report->why)
             return;
-        size_t size = node_get(from + MAGIC, SIZE);
+        size_t size = node_load_le(from + MAGIC, SIZE);
         if (payload)
-            node_add(payload, from + HEADER, size);
+            node_bytes_append(payload, from + HEADER, size);
         if (!report->records++)
             report->first = number;
         report->last = number;
@@ -166,7 +166,7 @@ void node_log_check(const char *folder, node_LogReport *report, node_Bytes *payl
     }
     if (payload && report->state == NODE_LOG_NEW)
         payload->len = 0;
-    node_drop(&file);
+    node_bytes_free(&file);
 }
 
 /* ---- writing ---- */
@@ -190,9 +190,9 @@ static bool write_mark(node_Log *log, uint64_t number, const uint8_t check[NODE_
                        uint64_t time)
 {
     uint8_t mark[MARK];
-    node_put(mark, number, 8);
-    node_put(mark + 8, log->member, 8);
-    node_put(mark + 16, time, 8);
+    node_store_le(mark, number, 8);
+    node_store_le(mark + 8, log->member, 8);
+    node_store_le(mark + 16, time, 8);
     memcpy(mark + 24, check, NODE_CHECK);
     checksum(mark, MARK_HEAD, NULL, 0, mark + MARK_HEAD);
     return write_at(log->mark, mark, MARK, number % 2 * PLACE) && fdatasync(log->mark) == 0;
@@ -269,12 +269,12 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
     uint8_t header[HEADER];
     node_Bytes record = {0};
     memcpy(header, magic, MAGIC);
-    node_put(header + MAGIC, len, SIZE);
-    node_put(header + MAGIC + SIZE, log->number + 1, NUMBER);
+    node_store_le(header + MAGIC, len, SIZE);
+    node_store_le(header + MAGIC + SIZE, log->number + 1, NUMBER);
     memcpy(header + MAGIC + SIZE + NUMBER, log->check, NODE_CHECK);
     checksum(header, HEAD, data, len, header + HEAD);
-    node_add(&record, header, HEADER);
-    node_add(&record, data, len);
+    node_bytes_append(&record, header, HEADER);
+    node_bytes_append(&record, data, len);
     if (!replace)
         make_room(log, record.len);
     bool good = replace ? replace_file(log, &record)
@@ -288,11 +288,11 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
         log->number++;
         memcpy(log->check, header + HEAD, NODE_CHECK);
     }
-    node_drop(&record);
+    node_bytes_free(&record);
     return good;
 }
 
-bool node_log_put_aside(const char *folder)
+bool node_log_quarantine(const char *folder)
 {
     char path[4096], mark[4096], aside[4200];
     paths(folder, path, mark, sizeof path);

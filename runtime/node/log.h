@@ -67,6 +67,6 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
 
 /* Renames a damaged log, so that a new one can begin. On failure it returns false and sets
    errno. */
-bool node_log_put_aside(const char *folder);
+bool node_log_quarantine(const char *folder);
 
 #endif

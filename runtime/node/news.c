@@ -6,25 +6,25 @@
 
 static void keep(node_Node *node, const char *from, const uint8_t *data, size_t len)
 {
-    node_Item *item = &node->news[node->news_count++ % NODE_NEWS_KEPT];
+    node_Broadcast *item = &node->news[node->news_count++ % NODE_BROADCAST_HISTORY];
     memcpy(item->from, from, sizeof item->from);
     memcpy(item->data, data, len);
     item->len = len;
 }
 
-bool node_spread(node_Node *node, const uint8_t *data, size_t len)
+bool node_broadcast(node_Node *node, const uint8_t *data, size_t len)
 {
-    if (!len || len > NODE_NEWS_MOST)
+    if (!len || len > NODE_BROADCAST_MAX_BYTES)
         return false;
     for (size_t i = 0; i < node->peers.count; i++)
         if (node->peers.list[i]->stream)
-            node_send_stream(node, node->peers.list[i], NODE_ITEM, data, len);
+            node_send_stream(node, node->peers.list[i], NODE_BROADCAST, data, len);
     keep(node, node->me.name, data, len);
     return true;
 }
 
-void node_heard(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
-    if (len && len <= NODE_NEWS_MOST)
+    if (len && len <= NODE_BROADCAST_MAX_BYTES)
         keep(node, from->name, data, len);
 }

@@ -24,7 +24,7 @@ enum {
 
 /* ---- events ---- */
 
-void node_tell(node_Node *node, const char *format, ...)
+void node_log_event(node_Node *node, const char *format, ...)
 {
     node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
     va_list args;
@@ -49,11 +49,11 @@ static void call_peer(node_Node *node, node_Peer *peer)
         now < peer->tried + CALL_AGAIN)
         return;
     peer->tried = now;
-    peer->stream = node->listener.carrier ? node_call_named(&node->listener, peer->name)
-                                          : node_call(&node->listener, &peer->address);
+    peer->stream = node->listener.carrier ? node_stream_connect_bus(&node->listener, peer->name)
+                                          : node_stream_connect(&node->listener, &peer->address);
 }
 
-void node_send_stream(node_Node *node, node_Peer *peer, node_Word word, const void *data,
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word, const void *data,
                       size_t len)
 {
     node_Bytes message = {0};
@@ -61,18 +61,18 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_Word word, const vo
     call_peer(node, peer);
     if (!peer->stream)
         return;
-    node_add(&message, &first, 1);
-    node_add(&message, data, len);
-    node_say(peer->stream, message.data, message.len);
-    node_drop(&message);
+    node_bytes_append(&message, &first, 1);
+    node_bytes_append(&message, data, len);
+    node_stream_send(peer->stream, message.data, message.len);
+    node_bytes_free(&message);
 }
 
 static void send_datagram(node_Node *node, const node_Peer *peer, dol_String frame)
 {
     uint8_t datagram[NODE_DATAGRAM];
     size_t len =
-        node_seal(&node->me, &node->network, ++node->number, frame.data, frame.len, datagram);
-    const node_Carrier *carrier = node->listener.carrier;
+        node_datagram_sign(&node->me, &node->network, ++node->number, frame.data, frame.len, datagram);
+    const node_Transport *carrier = node->listener.carrier;
     if (carrier) {
         carrier->datagram(carrier->user, peer->name, datagram, len);
         return;
@@ -87,9 +87,9 @@ static void on_send(void *user, dol_String to, dol_String frame)
     node_Node *node = user;
     if (to.len == NODE_NAME && !memcmp(to.data, node->me.name, NODE_NAME)) {
         uint8_t size[4];
-        node_put(size, frame.len, 4);
-        node_add(&node->echoes, size, 4);
-        node_add(&node->echoes, frame.data, frame.len);
+        node_store_le(size, frame.len, 4);
+        node_bytes_append(&node->echoes, size, 4);
+        node_bytes_append(&node->echoes, frame.data, frame.len);
         return;
     }
     node_Peer *peer = node_peer_named(&node->peers, to.data, to.len);
@@ -97,7 +97,7 @@ static void on_send(void *user, dol_String to, dol_String frame)
         return;
     node->counts.frames_out++;
     node->counts.bytes_out += frame.len;
-    if (frame.len > NODE_FRAME_ROOM)
+    if (frame.len > NODE_FRAME_MAX_BYTES)
         node_send_stream(node, peer, NODE_FRAME, frame.data, frame.len);
     else if (peer->address.sin6_port)
         send_datagram(node, peer, frame);
@@ -109,7 +109,7 @@ void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
     node->counts.bytes_in += len;
     bool good = node_input(node, NODE_IN_FRAME, 0, (dol_String){(const char *)frame, len});
     node->counts.refused += !good;
-    node_settle(node);
+    node_process_pending(node);
 }
 
 /* ---- streams ---- */
@@ -118,14 +118,14 @@ static void add_records(const node_Node *node, node_Bytes *bytes)
 {
     for (size_t i = 0; i < node->peers.count; i++)
         if (node->peers.list[i]->stamp)
-            node_add(bytes, node->peers.list[i]->record, NODE_RECORD);
+            node_bytes_append(bytes, node->peers.list[i]->record, NODE_RECORD);
 }
 
 static void add_revocations(const node_Node *node, node_Bytes *bytes)
 {
     for (size_t i = 0; i < node->peers.count; i++)
         if (node->peers.list[i]->revoked)
-            node_add(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
+            node_bytes_append(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
 }
 
 /* Sends all records that this node has to a node that may not know them. The revocations come
@@ -133,24 +133,24 @@ static void add_revocations(const node_Node *node, node_Bytes *bytes)
 static void tell_peers(node_Node *node, node_Stream *stream)
 {
     node_Bytes records = {0}, revocations = {0};
-    node_add(&records, &(uint8_t){NODE_PEERS}, 1);
+    node_bytes_append(&records, &(uint8_t){NODE_PEERS}, 1);
     add_records(node, &records);
-    node_say(stream, records.data, records.len);
-    node_add(&revocations, &(uint8_t){NODE_REVOKED}, 1);
+    node_stream_send(stream, records.data, records.len);
+    node_bytes_append(&revocations, &(uint8_t){NODE_REVOKED}, 1);
     add_revocations(node, &revocations);
     if (revocations.len > 1)
-        node_say(stream, revocations.data, revocations.len);
-    node_drop(&records);
-    node_drop(&revocations);
+        node_stream_send(stream, revocations.data, revocations.len);
+    node_bytes_free(&records);
+    node_bytes_free(&revocations);
 }
 
 static void save(node_Node *node, const char *name, node_Bytes *bytes)
 {
     char path[NODE_PATH];
-    node_beside(&node->config, name, path);
+    node_data_path(&node->config, name, path);
     if (!node_write_file(path, bytes->data, bytes->len, 0600))
-        node_tell(node, "%s cannot be written: %s", path, strerror(errno));
-    node_drop(bytes);
+        node_log_event(node, "%s cannot be written: %s", path, strerror(errno));
+    node_bytes_free(bytes);
 }
 
 static void save_peers(node_Node *node)
@@ -167,14 +167,14 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
     bool news = false;
     for (; len >= NODE_RECORD; data += NODE_RECORD, len -= NODE_RECORD) {
         size_t count = node->peers.count;
-        node_News what = node_learn(&node->peers, data);
-        node->counts.verdicts[NODE_WRONG] += what == NODE_FORGED;
-        if (what != NODE_NEWS)
+        node_UpdateResult what = node_peers_update(&node->peers, data);
+        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
+        if (what != NODE_UPDATED)
             continue;
         news = true;
         if (node->peers.count > count) {
-            node->told[count].standing = mesh_wire_Standing_Lost; /* until it answers */
-            node_tell(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
+            node->told[count].standing = mesh_wire_MemberState_Lost; /* until it answers */
+            node_log_event(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
         }
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
@@ -187,18 +187,18 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
 static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
 {
     for (; len >= NODE_REVOCATION; data += NODE_REVOCATION, len -= NODE_REVOCATION) {
-        node_News what = node_learn_revocation(&node->peers, data);
-        node->counts.verdicts[NODE_WRONG] += what == NODE_FORGED;
-        if (what != NODE_NEWS)
+        node_UpdateResult what = node_learn_revocation(&node->peers, data);
+        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
+        if (what != NODE_UPDATED)
             continue;
         node_Peer *gone = node_peer_with(&node->peers, data);
-        node_tell(node, "The key of %.8s was revoked. It does not belong to the network any more.",
+        node_log_event(node, "The key of %.8s was revoked. It does not belong to the network any more.",
                   gone->name);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
         if (gone->stream)
-            node_hang_up(gone->stream);
+            node_stream_close(gone->stream);
         node_Bytes revocations = {0};
         add_revocations(node, &revocations);
         save(node, "revoked", &revocations);
@@ -220,7 +220,7 @@ static void refuse(node_Stream *stream, const char *why)
     uint8_t message[200] = {NODE_REFUSED};
     size_t len = strlen(why);
     memcpy(message + 1, why, len);
-    node_say(stream, message, 1 + len);
+    node_stream_send(stream, message, 1 + len);
 }
 
 /* Whether a node may found this region. If it may, nobody else can for an hour: the node has not
@@ -230,11 +230,11 @@ static bool grant_region(node_Node *node, uint64_t region)
     char name[60], path[NODE_PATH], until[32];
     node_Bytes text;
     snprintf(name, sizeof name, "invitations/region-%" PRIu64, region);
-    node_beside(&node->config, name, path);
+    node_data_path(&node->config, name, path);
     bool granted = false;
     if (node_read_file(path, 100, &text)) {
         granted = strtoull((char *)text.data, NULL, 10) >= (uint64_t)time(NULL);
-        node_drop(&text);
+        node_bytes_free(&text);
     }
     int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + 3600);
     return !granted && !mesh_has_region(node->mesh, region) &&
@@ -253,14 +253,14 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
         return;
     crypto_generichash(hash, sizeof hash, data, NODE_INVITATION, NULL, 0);
     sodium_bin2hex(name + strlen(name), sizeof name - strlen(name), hash, sizeof hash);
-    node_beside(&node->config, name, path);
+    node_data_path(&node->config, name, path);
     if (!node_read_file(path, 100, &text)) {
         refuse(stream, "nobody has been invited with this token, or it was used already");
         return;
     }
     uint64_t until = strtoull((char *)text.data, NULL, 10);
-    node_drop(&text);
-    if (len > NODE_INVITATION && !grant_region(node, node_get(data + NODE_INVITATION, 8))) {
+    node_bytes_free(&text);
+    if (len > NODE_INVITATION && !grant_region(node, node_load_le(data + NODE_INVITATION, 8))) {
         refuse(stream, "another node has founded this region; without --found, yours joins it");
         return;
     }
@@ -268,38 +268,38 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
         refuse(stream, "the token has expired; 'enr invite' makes another");
         return;
     }
-    node_admit(&node->me, &node->network, node_caller(stream), admission);
-    node_add(&message, &word, 1);
-    node_add(&message, admission, sizeof admission);
+    node_admit(&node->me, &node->network, node_stream_peer_key(stream), admission);
+    node_bytes_append(&message, &word, 1);
+    node_bytes_append(&message, admission, sizeof admission);
     node_write_network(&node->network, &message);
-    node_say(stream, message.data, message.len);
-    node_drop(&message);
+    node_stream_send(stream, message.data, message.len);
+    node_bytes_free(&message);
 }
 
 static void welcome(node_Node *node, node_Stream *stream)
 {
-    node_Peer *peer = node_peer_with(&node->peers, node_caller(stream));
+    node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     node_Stream *old = peer->stream;
-    node_trust(stream);
-    if (!old || !node_has_called(stream))
+    node_stream_set_member(stream);
+    if (!old || !node_stream_is_initiator(stream))
         peer->stream = stream;
-    node_tell_clock(node, stream);
+    node_send_clock(node, stream);
     /* If both nodes have called each other, the peer uses the old stream. If it has started again,
        it does not know that stream, and the answer to this message closes it. */
     if (old && old != stream)
-        node_tell_clock(node, old);
+        node_send_clock(node, old);
     tell_peers(node, stream);
 }
 
 static bool on_ready(void *user, node_Stream *stream)
 {
     node_Node *node = user;
-    const node_Peer *peer = node_peer_with(&node->peers, node_caller(stream));
-    bool is_self = !memcmp(node_caller(stream), node->me.key, NODE_KEY); /* a seed may lead here */
+    const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
+    bool is_self = !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may lead here */
     if (is_self || (peer && peer->revoked))
         return false;
     if (!peer)
-        return !node_has_called(stream); /* a stranger that has called may want to join */
+        return !node_stream_is_initiator(stream); /* a stranger that has called may want to join */
     welcome(node, stream);
     return true;
 }
@@ -307,28 +307,28 @@ static bool on_ready(void *user, node_Stream *stream)
 static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
-    node_Peer *peer = node_peer_with(&node->peers, node_caller(stream));
+    node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     if (peer && peer->revoked) { /* it may have had several streams */
-        node_hang_up(stream);
+        node_stream_close(stream);
         return;
     }
     if (!len)
         return;
-    switch ((node_Word)data[0]) {
+    switch ((node_StreamMessageType)data[0]) {
     case NODE_PEERS:
         learn_peers(node, data + 1, len - 1);
-        if (!peer && node_peer_with(&node->peers, node_caller(stream)))
+        if (!peer && node_peer_with(&node->peers, node_stream_peer_key(stream)))
             welcome(node, stream); /* it has just been admitted, and has already proved its
                                       identity */
         break;
     case NODE_JOIN: take_join(node, stream, data + 1, len - 1); break;
     case NODE_FRAME:
-        if (peer && node_is_between(peer->name, node->me.name, data + 1, len - 1))
+        if (peer && node_frame_matches(peer->name, node->me.name, data + 1, len - 1))
             node_take_frame(node, data + 1, len - 1);
         break;
-    case NODE_GROUP:
+    case NODE_RAFT:
         if (peer)
-            node_seat_message(node, peer, data + 1, len - 1);
+            node_raft_message(node, peer, data + 1, len - 1);
         break;
     case NODE_SERVICE:
         if (peer)
@@ -340,24 +340,24 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
         break;
     case NODE_PRICE:
         if (peer)
-            node_asked_price(node, peer, data + 1, len - 1);
+            node_on_price_request(node, peer, data + 1, len - 1);
         break;
     case NODE_PRICED:
         if (peer)
-            node_told_price(node, peer, data + 1, len - 1);
+            node_on_price_response(node, peer, data + 1, len - 1);
         break;
     case NODE_CLOCK:
         if (peer)
-            node_told_clock(node, peer, data + 1, len - 1);
+            node_on_clock(node, peer, data + 1, len - 1);
         break;
-    case NODE_ITEM:
+    case NODE_BROADCAST:
         if (peer)
-            node_heard(node, peer, data + 1, len - 1);
+            node_on_broadcast(node, peer, data + 1, len - 1);
         break;
     case NODE_WELCOME:
     case NODE_REFUSED: break;
     }
-    node_settle(node);
+    node_process_pending(node);
 }
 
 static void on_stream_closed(void *user, node_Stream *stream)
@@ -372,24 +372,24 @@ static void on_caller(uv_stream_t *server, int status)
 {
     node_Node *node = server->data;
     if (status == 0)
-        node_answer(&node->listener, server);
+        node_stream_accept(&node->listener, server);
 }
 
 /* ---- the core ---- */
 
-static void on_ended(void *user, uint64_t request, mesh_wire_Ending end)
+static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {
-    node_ended(user, request, end);
+    node_on_payment_result(user, request, end);
 }
 
-static void on_propose(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void on_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
-    node_seat_wish(user, wish, entry);
+    node_raft_request(user, wish, entry);
 }
 
 static void on_tamper(void *user, mesh_wire_Message *message)
 {
-    const node_Companion *companion = ((node_Node *)user)->companion;
+    const node_Plugin *companion = ((node_Node *)user)->companion;
     companion->tamper(companion->user, message);
 }
 
@@ -404,8 +404,8 @@ static bool on_verify(void *user, dol_String by, dol_String order, const uint8_t
     node_Node *node = user;
     if (node_verify_order(&node->network, by, order, proof))
         return true;
-    node->counts.verdicts[NODE_WRONG]++;
-    node_tell(node, "%.*s has not signed an order or report in its name. It does not count.",
+    node->counts.verdicts[NODE_BAD_SIGNATURE]++;
+    node_log_event(node, "%.*s has not signed an order or report in its name. It does not count.",
               by.len < 8 ? (int)by.len : 8, by.data);
     return false;
 }
@@ -419,7 +419,7 @@ bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_Strin
         return true;
     dol_String why = mesh_error(node->core);
     node->counts.faults++;
-    node_tell(node, "The node has a fault: %.*s", (int)why.len, why.data);
+    node_log_event(node, "The node has a fault: %.*s", (int)why.len, why.data);
     return false;
 }
 
@@ -428,13 +428,13 @@ static bool take_echoes(node_Node *node)
     node_Bytes echoes = node->echoes;
     node->echoes = (node_Bytes){0};
     for (size_t at = 0; at < echoes.len;) {
-        size_t len = node_get(echoes.data + at, 4);
+        size_t len = node_load_le(echoes.data + at, 4);
         dol_String frame = {(const char *)echoes.data + at + 4, len};
         node_input(node, NODE_IN_FRAME, 0, frame);
         at += 4 + len;
     }
     bool any = echoes.len > 0;
-    node_drop(&echoes);
+    node_bytes_free(&echoes);
     return any;
 }
 
@@ -443,19 +443,19 @@ static void leave(node_Node *node);
 
 static void see_to_wake(node_Node *node)
 {
-    uint64_t now = node_now(node), core = mesh_wake(node->mesh), seat = node_seat_due(node);
+    uint64_t now = node_now(node), core = mesh_next_deadline(node->mesh), seat = node_raft_due(node);
     uint64_t at = core < seat ? core : seat;
     if (at != UINT64_MAX)
         uv_timer_start(&node->waker, on_wake, at > now ? at - now : 0, 0);
 }
 
-void node_settle(node_Node *node)
+void node_process_pending(node_Node *node)
 {
     if (node->settling || node->ending)
         return;
     node->settling = true;
     for (bool more = true; more;) {
-        more = node_seat_work(node);
+        more = node_raft_work(node);
         more |= take_echoes(node);
     }
     node->settling = false;
@@ -468,20 +468,20 @@ void node_settle(node_Node *node)
 static void on_wake(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
-    if (mesh_wake(node->mesh) <= node_now(node))
+    if (mesh_next_deadline(node->mesh) <= node_now(node))
         node_input(node, NODE_IN_TIME, 0, (dol_String){NULL, 0});
-    node_settle(node);
+    node_process_pending(node);
 }
 
 /* Passes what the core knows on to the journal and to the file for queries. */
 static void look_at_core(node_Node *node)
 {
-    mesh_picture_Picture picture;
+    mesh_status_NodeStatus picture;
     node_watch_peers(node);
-    if (!mesh_picture(node->mesh, &picture))
+    if (!mesh_status(node->mesh, &picture))
         return;
     node_watch_books(node, &picture);
-    if (picture.applied != node->viewed && node_view_update(node->view, &picture))
+    if (picture.applied != node->viewed && node_sql_export_update(node->view, &picture))
         node->viewed = picture.applied;
 }
 
@@ -492,15 +492,15 @@ static void measure(node_Node *node)
     if (node->seconds++ % MEASURE_EVERY)
         return;
     message.as.Machine.gradient = node_measure(node->config.folder);
-    node_tell_core(node, message);
+    node_submit(node, message);
 }
 
 static bool open_view(node_Node *node)
 {
     char path[NODE_PATH];
     const char *why;
-    node_beside(&node->config, "books.sqlite", path);
-    node->view = node_view_open(&node->loop, path, node->config.history, &why);
+    node_data_path(&node->config, "books.sqlite", path);
+    node->view = node_sql_export_open(&node->loop, path, node->config.history, &why);
     if (!node->view)
         fprintf(stderr, "enr: %s: %s; it can be removed, and is made anew\n", path, why);
     return node->view != NULL;
@@ -509,7 +509,7 @@ static bool open_view(node_Node *node)
 /* Whether the other side of the stream has proved that it is this node. */
 static bool is_connected(const node_Peer *peer)
 {
-    return peer->stream && !memcmp(node_caller(peer->stream), peer->key, NODE_KEY);
+    return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key, NODE_KEY);
 }
 
 static void on_second(uv_timer_t *timer)
@@ -522,17 +522,17 @@ static void on_second(uv_timer_t *timer)
         alone &= !is_connected(node->peers.list[i]);
     }
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
-        node_call(&node->listener, &node->config.seeds[i]);
+        node_stream_connect(&node->listener, &node->config.seeds[i]);
     if (node_peer_with(&node->peers, node->me.key)->revoked && !node->leaving) {
-        node_tell(node, "The key of this node was revoked, so it ends.");
+        node_log_event(node, "The key of this node was revoked, so it ends.");
         uv_stop(&node->loop);
     }
-    node_forget_questions(node);
+    node_expire_requests(node);
     node_check_clock(node);
     measure(node);
     node_api_second(node);
     node_services_second(node);
-    node_settle(node);
+    node_process_pending(node);
     look_at_core(node);
 }
 
@@ -542,16 +542,16 @@ static void on_signal(uv_signal_t *signal, int number)
 {
     node_Node *node = signal->data;
     (void)number;
-    if (node->leaving || !node_seat_hand_over(node))
+    if (node->leaving || !node_raft_transfer_leader(node))
         uv_stop(&node->loop);
     node->leaving = node_now(node);
-    node_settle(node);
+    node_process_pending(node);
 }
 
 static void leave(node_Node *node)
 {
-    node_SeatStatus status;
-    node_seat_status(node, &status);
+    node_RaftStatus status;
+    node_raft_status(node, &status);
     if (!status.leads || node_now(node) - node->leaving > HAND_OVER)
         uv_stop(&node->loop);
 }
@@ -594,11 +594,11 @@ static bool start_core(node_Node *node)
         known[i].region.value = node->network.founders[i].region;
     }
     /* A region that is founded later begins without credits. They come from other regions. */
-    bool late = node_seat_founds(node) && !node_is_founder(&node->network, node->me.key);
+    bool late = node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key);
     if (late)
         known[count++] = record_of(node, node->me.name);
     enr_types_NodeId former[FORMER_NAMES];
-    mesh_node_Genesis genesis = {
+    mesh_node_NodeOptions genesis = {
         .formerly = {former, former_names(node, former), 0},
         .record = record_of(node, node->me.name), .known = {known, (uint32_t)count, 0},
         .balance = {node->network.balance}, .reserve = {node->network.reserve}, .late = late,
@@ -607,7 +607,7 @@ static bool start_core(node_Node *node)
     node->core = mesh_core_new(&effects, NULL);
     uint64_t now = node_now(node);
     if (node->core && node->record) {
-        dol_String bytes = mesh_pack(node->core, &mesh_node_Genesis_type, &genesis);
+        dol_String bytes = mesh_pack(node->core, &mesh_node_NodeOptions_type, &genesis);
         node_write_input(node->record, &(node_Input){NODE_IN_GENESIS, now, 0, bytes});
     }
     if (node->core)
@@ -645,30 +645,30 @@ static bool read_files(node_Node *node)
                 errno == EINVAL ? "this is not a key of enr" : strerror(errno));
         return false;
     }
-    node_beside(&node->config, "network", path);
+    node_data_path(&node->config, "network", path);
     if (!node_read_file(path, 1 << 20, &text)) {
         fprintf(stderr, "enr: %s: %s; 'enr init' and 'enr join' write it\n", path,
                 strerror(errno));
         return false;
     }
     bool good = node_read_network((char *)text.data, &node->network, &line);
-    node_drop(&text);
+    node_bytes_free(&text);
     if (!good) {
         fprintf(stderr, "%s:%u: this line is not one that enr writes\n", path, line);
         return false;
     }
     node_peers_begin(&node->peers, &node->network, &node->me);
-    node_beside(&node->config, "peers", path);
-    if (node_read_file(path, NODE_MOST_PEERS * NODE_RECORD, &text)) {
+    node_data_path(&node->config, "peers", path);
+    if (node_read_file(path, NODE_MAX_PEERS * NODE_RECORD, &text)) {
         for (size_t at = 0; at + NODE_RECORD <= text.len; at += NODE_RECORD)
-            node_learn(&node->peers, text.data + at);
-        node_drop(&text);
+            node_peers_update(&node->peers, text.data + at);
+        node_bytes_free(&text);
     }
-    node_beside(&node->config, "revoked", path);
-    if (node_read_file(path, NODE_MOST_PEERS * NODE_REVOCATION, &text)) {
+    node_data_path(&node->config, "revoked", path);
+    if (node_read_file(path, NODE_MAX_PEERS * NODE_REVOCATION, &text)) {
         for (size_t at = 0; at + NODE_REVOCATION <= text.len; at += NODE_REVOCATION)
             node_learn_revocation(&node->peers, text.data + at);
-        node_drop(&text);
+        node_bytes_free(&text);
     }
     if (!is_at_home(node))
         return false;
@@ -706,13 +706,13 @@ static bool introduce(node_Node *node)
     char path[NODE_PATH];
     node_Bytes admission = {0};
     struct sockaddr_in6 address = own_address(node);
-    node_beside(&node->config, "admission", path);
+    node_data_path(&node->config, "admission", path);
     bool invited = node_read_file(path, NODE_KEY + NODE_SIGNATURE, &admission) &&
                    admission.len == NODE_KEY + NODE_SIGNATURE;
-    node_introduce(&node->peers, invited ? admission.data : NULL,
-                   invited ? admission.data + NODE_KEY : NULL, &address, node_seat_life(node),
+    node_sign_own_record(&node->peers, invited ? admission.data : NULL,
+                   invited ? admission.data + NODE_KEY : NULL, &address, node_raft_generation(node),
                    node_now(node));
-    node_drop(&admission);
+    node_bytes_free(&admission);
     if (node_peer_with(&node->peers, node->me.key))
         return true;
     fputs("enr: this node does not belong to the network: it is no founder, and the file admission "
@@ -776,16 +776,16 @@ static void start_timers(node_Node *node)
 
 static bool begin(node_Node *node, const char *path)
 {
-    if (!node_read_config(path, &node->config) || !read_files(node) || !node_seat_begin(node))
+    if (!node_read_config(path, &node->config) || !read_files(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
     node->listener = (node_Listener){node, &node->loop, &node->me, on_ready, on_message,
                                      on_stream_closed, 0, NULL, NULL};
-    node->told = node_alloc(NODE_MOST_PEERS, sizeof *node->told);
+    node->told = node_alloc(NODE_MAX_PEERS, sizeof *node->told);
     if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
         !node_api_begin(node) || !open_view(node) || !node_services_begin(node, path))
         return false;
-    node_seat_start(node);
+    node_raft_start(node);
     start_timers(node);
     save_peers(node);
     return true;
@@ -804,8 +804,8 @@ static void end(node_Node *node)
     node->ending = true;
     node_api_end(node);
     node_services_end(node);
-    node_hang_up_all(&node->listener);
-    const node_Carrier *carrier = node->listener.carrier;
+    node_stream_close_all(&node->listener);
+    const node_Transport *carrier = node->listener.carrier;
     if (carrier)
         carrier->close(carrier->user);
     uv_walk(&node->loop, close_handle, NULL);
@@ -816,8 +816,8 @@ static void end(node_Node *node)
     free(node->api); /* libuv had handles in them */
     free(node->services);
     if (node->seat)
-        node_seat_end(node);
-    node_view_close(node->view);
+        node_raft_end(node);
+    node_sql_export_close(node->view);
     if (node->record && node->mesh)
         node_write_input(node->record,
                          &(node_Input){NODE_IN_END, 0, mesh_hash(node->mesh), {NULL, 0}});
@@ -833,12 +833,12 @@ static void end(node_Node *node)
     node_peers_end(&node->peers);
     free(node->network.founders);
     free(node->told);
-    node_drop(&node->echoes);
-    node_empty(&node->inbox);
+    node_bytes_free(&node->echoes);
+    node_inbox_clear(&node->inbox);
     sodium_memzero(&node->me, sizeof node->me);
 }
 
-int node_run(const char *config_path, const char *record, const node_Companion *companion)
+int node_run(const char *config_path, const char *record, const node_Plugin *companion)
 {
     node_Node *node = node_alloc(1, sizeof *node);
     node->companion = companion;
@@ -855,10 +855,10 @@ int node_run(const char *config_path, const char *record, const node_Companion *
         char address[80], http[80];
         node_show_address(&node->config.address, address, sizeof address);
         node_show_address(&node->config.http, http, sizeof http);
-        node_tell(node, "This node runs at %s. Its page is http://%s/", address, http);
-        node_settle(node);
+        node_log_event(node, "This node runs at %s. Its page is http://%s/", address, http);
+        node_process_pending(node);
         uv_run(&node->loop, UV_RUN_DEFAULT);
-        node_tell(node, "This node ends, as it was told.");
+        node_log_event(node, "This node ends, as it was told.");
     }
     end(node);
     free(node);

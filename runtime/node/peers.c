@@ -63,7 +63,7 @@ static void name_network(node_Network *network)
     node_Bytes text = {0};
     node_write_network(network, &text);
     crypto_generichash(network->id, sizeof network->id, text.data, text.len, NULL, 0);
-    node_drop(&text);
+    node_bytes_free(&text);
 }
 
 void node_write_network(const node_Network *network, node_Bytes *text)
@@ -73,18 +73,18 @@ void node_write_network(const node_Network *network, node_Bytes *text)
     int n = snprintf(line, sizeof line,
                      "enr network 1\nregion %" PRIu64 "\nbalance %" PRIu64 "\nreserve %" PRIu64
                      "\n", region, network->balance, network->reserve);
-    node_add(text, line, (size_t)n);
+    node_bytes_append(text, line, (size_t)n);
     for (size_t i = 0; i < network->count; i++) {
         char key[2 * NODE_KEY + 1], address[80];
         if (network->founders[i].region != region) {
             region = network->founders[i].region;
             n = snprintf(line, sizeof line, "region %" PRIu64 "\n", region);
-            node_add(text, line, (size_t)n);
+            node_bytes_append(text, line, (size_t)n);
         }
         sodium_bin2hex(key, sizeof key, network->founders[i].key, NODE_KEY);
         node_show_address(&network->founders[i].address, address, sizeof address);
         n = snprintf(line, sizeof line, "founder %s %s\n", key, address);
-        node_add(text, line, (size_t)n);
+        node_bytes_append(text, line, (size_t)n);
     }
 }
 
@@ -94,7 +94,7 @@ static bool read_founder(const char *line, uint64_t region, node_Network *networ
     node_Founder founder = {.region = region};
     if (sscanf(line, "founder %64s %79s", key, address) != 2 ||
         !node_from_hex(key, strlen(key), founder.key, NODE_KEY) ||
-        !node_read_address(address, &founder.address) || network->count == NODE_MOST_PEERS)
+        !node_read_address(address, &founder.address) || network->count == NODE_MAX_PEERS)
         return false;
     network->founders[network->count++] = founder;
     return true;
@@ -104,7 +104,7 @@ bool node_read_network(const char *text, node_Network *network, unsigned *line)
 {
     uint64_t region = 0; /* of the founders that follow */
     *network = (node_Network){0};
-    network->founders = node_alloc(NODE_MOST_PEERS, sizeof *network->founders);
+    network->founders = node_alloc(NODE_MAX_PEERS, sizeof *network->founders);
     *line = 0;
     while (*text) {
         char now[200];
@@ -145,7 +145,7 @@ uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t life)
 {
     uint8_t hash[NODE_NAME / 2];
     crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
-    return (node_get(hash, 8) | 1u << LIFE_BITS) >> LIFE_BITS << LIFE_BITS | life;
+    return (node_load_le(hash, 8) | 1u << LIFE_BITS) >> LIFE_BITS << LIFE_BITS | life;
 }
 
 bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member)
@@ -172,7 +172,7 @@ static node_Peer *add_peer(node_Peers *peers, const uint8_t key[NODE_KEY])
 void node_peers_begin(node_Peers *peers, const node_Network *network, const node_Identity *me)
 {
     *peers = (node_Peers){.network = network, .me = me};
-    peers->list = node_alloc(NODE_MOST_PEERS, sizeof *peers->list);
+    peers->list = node_alloc(NODE_MAX_PEERS, sizeof *peers->list);
     for (size_t i = 0; i < network->count; i++)
         add_peer(peers, network->founders[i].key)->address = network->founders[i].address;
 }
@@ -211,7 +211,7 @@ void node_admit(const node_Identity *me, const node_Network *network, const uint
     node_sign(me, admitting, text, len, admission);
 }
 
-void node_introduce(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
+void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
                     const struct sockaddr_in6 *address, uint32_t life, uint64_t now)
 {
     uint8_t record[NODE_RECORD] = {0}, text[NODE_NETWORK + NODE_RECORD];
@@ -221,12 +221,12 @@ void node_introduce(node_Peers *peers, const uint8_t *by, const uint8_t *admissi
     if (admission)
         memcpy(record + ADMISSION, admission, NODE_SIGNATURE);
     memcpy(record + ADDRESS, address->sin6_addr.s6_addr, 16);
-    node_put(record + PORT, ntohs(address->sin6_port), 2);
-    node_put(record + LIFE, life, 4);
-    node_put(record + STAMP, now, 8);
+    node_store_le(record + PORT, ntohs(address->sin6_port), 2);
+    node_store_le(record + LIFE, life, 4);
+    node_store_le(record + STAMP, now, 8);
     node_sign(me, introducing, text, within(peers->network, record, SIGNATURE, text),
               record + SIGNATURE);
-    node_learn(peers, record);
+    node_peers_update(peers, record);
 }
 
 bool node_is_successor(const node_Peer *revoked, const uint8_t key[NODE_KEY])
@@ -246,15 +246,15 @@ static bool is_admitted(const node_Peers *peers, const uint8_t record[NODE_RECOR
                        record + ADMISSION);
 }
 
-node_News node_learn(node_Peers *peers, const uint8_t record[NODE_RECORD])
+node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE_RECORD])
 {
     uint8_t text[NODE_NETWORK + NODE_RECORD];
     const uint8_t *key = record + KEY;
     node_Peer *peer = node_peer_with(peers, key);
-    uint64_t stamp = node_get(record + STAMP, 8), life = node_get(record + LIFE, 4);
+    uint64_t stamp = node_load_le(record + STAMP, 8), life = node_load_le(record + LIFE, 4);
     if (peer && (stamp <= peer->stamp || peer->revoked))
         return NODE_OLD;
-    if (life >> LIFE_BITS || (!peer && (peers->count == NODE_MOST_PEERS ||
+    if (life >> LIFE_BITS || (!peer && (peers->count == NODE_MAX_PEERS ||
                                         node_peer_member(peers, node_member(key, 0)))))
         return NODE_FORGED;
     /* An admission stays valid when the key of the admitting node is revoked later. */
@@ -269,9 +269,9 @@ node_News node_learn(node_Peers *peers, const uint8_t record[NODE_RECORD])
     peer->stamp = stamp;
     peer->life = (uint32_t)life;
     peer->address = (struct sockaddr_in6){.sin6_family = AF_INET6,
-                                          .sin6_port = htons((uint16_t)node_get(record + PORT, 2))};
+                                          .sin6_port = htons((uint16_t)node_load_le(record + PORT, 2))};
     memcpy(peer->address.sin6_addr.s6_addr, record + ADDRESS, 16);
-    return NODE_NEWS;
+    return NODE_UPDATED;
 }
 
 /* ---- revocations ---- */
@@ -296,7 +296,7 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
               revocation + REVOKING);
 }
 
-node_News node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION])
+node_UpdateResult node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION])
 {
     uint8_t text[NODE_NETWORK + REVOKING];
     const uint8_t *by = revocation + REVOKER;
@@ -309,10 +309,10 @@ node_News node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE
         return NODE_FORGED;
     peer->revoked = true;
     memcpy(peer->revocation, revocation, NODE_REVOCATION);
-    return NODE_NEWS;
+    return NODE_UPDATED;
 }
 
-bool node_is_new(node_Peer *peer, uint64_t number)
+bool node_replay_window_accept(node_Peer *peer, uint64_t number)
 {
     if (number > peer->highest) {
         uint64_t ahead = number - peer->highest;

@@ -14,7 +14,7 @@
 enum {
     NODE_RECORD = 2 * NODE_KEY + NODE_SIGNATURE + 16 + 2 + 4 + 8 + NODE_SIGNATURE,
     NODE_REVOCATION = 3 * NODE_KEY + NODE_SIGNATURE,
-    NODE_MOST_PEERS = 1000,
+    NODE_MAX_PEERS = 1000,
     NODE_NETWORK = 16 /* bytes of its name */
 };
 
@@ -84,14 +84,14 @@ bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member); /* with any `
 /* Makes and signs the record of this node with its address and `life`, which others can verify.
    `admission` is the signature with which the node `by` has admitted this one; NULL for a
    founder. */
-void node_introduce(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
+void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
                     const struct sockaddr_in6 *address, uint32_t life, uint64_t now);
 void node_admit(const node_Identity *me, const node_Network *network, const uint8_t key[NODE_KEY],
                 uint8_t admission[NODE_SIGNATURE]);
 
-typedef enum node_News { NODE_NEWS, NODE_OLD, NODE_FORGED } node_News;
+typedef enum node_UpdateResult { NODE_UPDATED, NODE_OLD, NODE_FORGED } node_UpdateResult;
 /* Verifies and stores the record of a node. It may come from anyone. */
-node_News node_learn(node_Peers *peers, const uint8_t record[NODE_RECORD]);
+node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE_RECORD]);
 
 /* A key that leaked is revoked by the node itself, or by the one that has admitted it. `successor`
    is the new key of the same node, which belongs to the network in its place, or NULL. */
@@ -102,9 +102,9 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
 /* Whether a node was revoked and has named this key as its new one. */
 bool node_is_successor(const node_Peer *revoked, const uint8_t key[NODE_KEY]);
 /* Verifies and stores a revocation. It may come from anyone. It begins with the revoked key. */
-node_News node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION]);
+node_UpdateResult node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION]);
 
 /* Whether the number of a datagram has not been seen before. It is remembered from now on. */
-bool node_is_new(node_Peer *peer, uint64_t number);
+bool node_replay_window_accept(node_Peer *peer, uint64_t number);
 
 #endif

@@ -6,17 +6,17 @@
 
 enum { AT_ONCE = 16 /* datagrams that are processed before the next ones are read */ };
 
-static void process(node_Node *node, const node_Letter *letter)
+static void process(node_Node *node, const node_Datagram *letter)
 {
     node_Peer *peer;
     const uint8_t *frame;
     size_t len;
-    node_Verdict verdict =
-        node_open(&node->peers, letter->data, letter->len, &peer, &frame, &len);
-    if (!node->counts.verdicts[verdict]++ && verdict == NODE_FOREIGN)
-        node_tell(node, "Another version of enr has sent a datagram. This node ignores it: all "
+    node_DatagramStatus verdict =
+        node_datagram_verify(&node->peers, letter->data, letter->len, &peer, &frame, &len);
+    if (!node->counts.verdicts[verdict]++ && verdict == NODE_VERSION_MISMATCH)
+        node_log_event(node, "Another version of enr has sent a datagram. This node ignores it: all "
                   "nodes of a network need the same version.");
-    if (verdict == NODE_GENUINE)
+    if (verdict == NODE_VALID)
         node_take_frame(node, frame, len);
 }
 
@@ -28,9 +28,9 @@ static void on_busy(uv_idle_t *busy)
 static void on_polled(uv_check_t *polled)
 {
     node_Node *node = polled->data;
-    node_Letter letter;
+    node_Datagram letter;
     int count = 0;
-    while (count < AT_ONCE && node_take_out(&node->inbox, node_now(node), &letter)) {
+    while (count < AT_ONCE && node_inbox_pop(&node->inbox, node_now(node), &letter)) {
         process(node, &letter);
         free(letter.data);
         count++;
@@ -43,7 +43,7 @@ static void on_polled(uv_check_t *polled)
 
 void node_take_datagram(node_Node *node, const uint8_t *data, size_t len)
 {
-    node_put_in(&node->inbox, node_now(node), data, len);
+    node_inbox_push(&node->inbox, node_now(node), data, len);
 }
 
 static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,
@@ -68,7 +68,7 @@ static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 
 int node_receive(node_Node *node)
 {
-    for (int i = 0; i < NODE_URGENCIES; i++)
+    for (int i = 0; i < NODE_PRIORITIES; i++)
         node->inbox.classes[i].lasts = node->config.lasts[i];
     uv_check_init(&node->loop, &node->polled);
     uv_idle_init(&node->loop, &node->busy);

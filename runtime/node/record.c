@@ -31,7 +31,7 @@ bool node_apply(mesh_Node *mesh, const node_Input *input)
     case NODE_IN_ENTRY: return mesh_committed(mesh, input->now, input->number, input->bytes);
     case NODE_IN_LEADER: return apply_leader(mesh, input);
     case NODE_IN_TIME: return mesh_time(mesh, input->now);
-    case NODE_IN_BOOKS: return mesh_restore(mesh, input->now, input->bytes);
+    case NODE_IN_SNAPSHOT: return mesh_restore(mesh, input->now, input->bytes);
     case NODE_IN_GENESIS:
     case NODE_IN_END: break;
     }
@@ -42,9 +42,9 @@ void node_write_input(FILE *record, const node_Input *input)
 {
     uint8_t head[HEAD];
     head[0] = (uint8_t)input->kind;
-    node_put(head + 1, input->now, 8);
-    node_put(head + 9, input->number, 8);
-    node_put(head + 17, input->bytes.len, 4);
+    node_store_le(head + 1, input->now, 8);
+    node_store_le(head + 9, input->number, 8);
+    node_store_le(head + 17, input->bytes.len, 4);
     fwrite(head, 1, HEAD, record);
     if (input->bytes.len)
         fwrite(input->bytes.data, 1, input->bytes.len, record);
@@ -56,11 +56,11 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
     (void)user, (void)wish, (void)entry;
 }
-static void ignore_ended(void *user, uint64_t request, mesh_wire_Ending end)
+static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {
     (void)user, (void)request, (void)end;
 }
@@ -71,21 +71,21 @@ typedef struct Birth {
     node_Input input;
 } Birth;
 
-static void give_birth(dol_Context *ctx, void *data)
+static void create_agent(dol_Context *ctx, void *data)
 {
     Birth *birth = data;
-    mesh_node_Genesis genesis;
-    dol_unpack(ctx, &mesh_node_Genesis_type, birth->input.bytes, &genesis);
+    mesh_node_NodeOptions genesis;
+    dol_unpack(ctx, &mesh_node_NodeOptions_type, birth->input.bytes, &genesis);
     birth->mesh = mesh_node_new(birth->core, &genesis, birth->input.now, NULL);
 }
 
 /* Returns the length of the input at the beginning of the bytes, or 0 if there is no valid one. */
 static size_t read_input(const uint8_t *data, size_t len, node_Input *input)
 {
-    if (len < HEAD || node_get(data + 17, 4) > len - HEAD)
+    if (len < HEAD || node_load_le(data + 17, 4) > len - HEAD)
         return 0;
-    *input = (node_Input){(node_InputKind)data[0], node_get(data + 1, 8), node_get(data + 9, 8),
-                          {(const char *)data + HEAD, node_get(data + 17, 4)}};
+    *input = (node_Input){(node_InputKind)data[0], node_load_le(data + 1, 8), node_load_le(data + 9, 8),
+                          {(const char *)data + HEAD, node_load_le(data + 17, 4)}};
     return HEAD + input->bytes.len;
 }
 
@@ -117,7 +117,7 @@ int node_replay(const char *path)
         if (birth.input.kind == NODE_IN_END)
             break;
         if (!birth.mesh && birth.input.kind == NODE_IN_GENESIS)
-            dol_call(ctx, NULL, give_birth, &birth);
+            dol_call(ctx, NULL, create_agent, &birth);
         else if (birth.mesh)
             refused += !node_apply(birth.mesh, &birth.input);
         inputs++;
@@ -130,6 +130,6 @@ int node_replay(const char *path)
     mesh_node_free(birth.mesh);
     mesh_core_free(birth.core);
     dol_context_free(ctx);
-    node_drop(&file);
+    node_bytes_free(&file);
     return code;
 }

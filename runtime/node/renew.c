@@ -51,16 +51,16 @@ static bool add_revocation(const node_Config *config, const uint8_t revocation[N
 {
     char path[NODE_PATH];
     node_Bytes all;
-    node_beside(config, "revoked", path);
-    if (!node_read_file(path, NODE_MOST_PEERS * NODE_REVOCATION, &all) && errno != ENOENT)
+    node_data_path(config, "revoked", path);
+    if (!node_read_file(path, NODE_MAX_PEERS * NODE_REVOCATION, &all) && errno != ENOENT)
         return false;
     bool known = false;
     for (size_t at = 0; at + NODE_REVOCATION <= all.len; at += NODE_REVOCATION)
         known |= !memcmp(all.data + at, revocation, NODE_KEY);
     if (!known)
-        node_add(&all, revocation, NODE_REVOCATION);
+        node_bytes_append(&all, revocation, NODE_REVOCATION);
     bool good = known || node_write_file(path, all.data, all.len, 0600);
-    node_drop(&all);
+    node_bytes_free(&all);
     return good;
 }
 
@@ -68,7 +68,7 @@ static bool add_revocation(const node_Config *config, const uint8_t revocation[N
 static bool carry_out(const node_Config *config, const uint8_t change[CHANGE])
 {
     char admission[NODE_PATH], new[KEY_PATH], old[KEY_PATH];
-    node_beside(config, "admission", admission);
+    node_data_path(config, "admission", admission);
     beside_key(config, "new", new);
     beside_key(config, "revoked", old);
     return add_revocation(config, change + REVOCATION) &&
@@ -90,7 +90,7 @@ bool node_own_key(const node_Config *config, node_Identity *identity)
             !memcmp(new.key, change.data, NODE_KEY))
             good = carry_out(config, change.data);
         sodium_memzero(&new, sizeof new);
-        node_drop(&change);
+        node_bytes_free(&change);
         if (!good || unlink(path) != 0)
             return false;
     }

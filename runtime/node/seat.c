@@ -21,7 +21,7 @@ typedef struct Write {
     struct Write *next;
 } Write;
 
-struct node_Seat {
+struct node_Raft {
     mesh_Voter voter;
     node_Log log;
     node_LogReport report; /* about the log as it was found at the start */
@@ -45,7 +45,7 @@ static void on_written(uv_work_t *work, int status);
 
 static void write_in_thread(uv_work_t *work)
 {
-    node_Seat *seat = ((node_Node *)work->data)->seat;
+    node_Raft *seat = ((node_Node *)work->data)->seat;
     const Write *write = seat->writing;
     seat->wrote = node_log_write(&seat->log, write->replace, write->bytes.data, write->bytes.len,
                                  seat->write_time);
@@ -62,27 +62,27 @@ static void on_retry(uv_timer_t *timer)
 static void end_founding(node_Node *node)
 {
     char path[NODE_PATH];
-    node_beside(&node->config, "founding", path);
+    node_data_path(&node->config, "founding", path);
     if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_folder(path))
-        node_tell(node, "%s cannot be removed: %s", path, strerror(errno));
+        node_log_event(node, "%s cannot be removed: %s", path, strerror(errno));
     node->seat->founding = false;
 }
 
 static void on_written(uv_work_t *work, int status)
 {
     node_Node *node = work->data;
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     (void)status;
     if (!seat->wrote) {
         if (!seat->failing)
-            node_tell(node, "The books cannot be written: %s. This node confirms nothing until "
+            node_log_event(node, "The books cannot be written: %s. This node confirms nothing until "
                       "they can.", strerror(seat->write_error));
         seat->failing = true;
         uv_timer_start(&seat->retry, on_retry, RETRY, 0);
         return;
     }
     if (seat->failing)
-        node_tell(node, "The books can be written again.");
+        node_log_event(node, "The books can be written again.");
     seat->failing = false;
     node->counts.written++;
     if (seat->founding)
@@ -91,27 +91,27 @@ static void on_written(uv_work_t *work, int status)
     seat->writing = NULL;
     if (seat->voter.member)
         consensus_stored(seat->voter.member, write->number);
-    node_drop(&write->bytes);
+    node_bytes_free(&write->bytes);
     free(write);
     begin_write(node);
-    node_settle(node);
+    node_process_pending(node);
 }
 
 /* Starts the next write. It combines all waiting records that fit into one, so that many payments
    need only one sync. */
 static void begin_write(node_Node *node)
 {
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     if (seat->writing || !seat->writes)
         return;
     Write *first = seat->writing = seat->writes;
     seat->writes = first->next;
     while (seat->writes && !seat->writes->replace) {
         Write *next = seat->writes;
-        node_add(&first->bytes, next->bytes.data, next->bytes.len);
+        node_bytes_append(&first->bytes, next->bytes.data, next->bytes.len);
         first->number = next->number;
         seat->writes = next->next;
-        node_drop(&next->bytes);
+        node_bytes_free(&next->bytes);
         free(next);
     }
     if (!seat->writes)
@@ -120,12 +120,12 @@ static void begin_write(node_Node *node)
     uv_queue_work(&node->loop, &seat->work, write_in_thread, on_written);
 }
 
-static void store(node_Node *node, const ConsensusWork *work)
+static void store(node_Node *node, const ConsensusReady *work)
 {
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     Write *write = node_alloc(1, sizeof *write);
     *write = (Write){.number = work->write, .replace = work->replace};
-    node_add(&write->bytes, work->log.data, work->log.size);
+    node_bytes_append(&write->bytes, work->log.data, work->log.size);
     *seat->last_write = write;
     seat->last_write = &write->next;
     begin_write(node);
@@ -166,9 +166,9 @@ static dol_String name_of(void *user, uint64_t id)
 /* Lists the first voters. consensus_new must get the same voters in the same order on all nodes. */
 static size_t first_voters(node_Node *node, uint64_t *ids)
 {
-    mesh_picture_Picture picture;
+    mesh_status_NodeStatus picture;
     size_t count = 0;
-    if (!mesh_picture(node->mesh, &picture))
+    if (!mesh_status(node->mesh, &picture))
         return 0;
     for (uint32_t i = 0; i < picture.voters.len && i < CONSENSUS_MAX_MEMBERS; i++) {
         const node_Peer *peer = node_peer_named(&node->peers, picture.voters.data[i].value.data,
@@ -188,7 +188,7 @@ static bool objects(void *user, uint64_t doubted, dol_String entry)
     struct timespec machine;
     clock_gettime(CLOCK_REALTIME, &machine);
     uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
-    return mesh_objects(node->mesh, now > other ? now : other, doubted, entry);
+    return mesh_rejects_entry(node->mesh, now > other ? now : other, doubted, entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
@@ -197,9 +197,9 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     node_Node *node = user;
     char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_NAME + 1)];
     if (changed && !leader.len)
-        node_tell(node, "Nobody leads the region now. An election follows.");
+        node_log_event(node, "Nobody leads the region now. An election follows.");
     else if (changed)
-        node_tell(node, "%.8s leads the region now, in term %" PRIu64 ".", leader.data, term);
+        node_log_event(node, "%.8s leads the region now, in term %" PRIu64 ".", leader.data, term);
     size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
     for (uint32_t i = 0; i < count; i++)
         len += (size_t)snprintf(names + len, sizeof names - len, "\n%s", voters[i].data);
@@ -208,21 +208,21 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
 
 static void tell_renewal(void *user, dol_String name)
 {
-    node_tell(user, "%.8s has lost its books and gets them anew.", name.data);
+    node_log_event(user, "%.8s has lost its books and gets them anew.", name.data);
 }
 
-static bool do_work(void *user, const ConsensusWork *work)
+static bool do_work(void *user, const ConsensusReady *work)
 {
     node_Node *node = user;
-    const node_Seat *seat = node->seat;
+    const node_Raft *seat = node->seat;
     for (size_t i = 0; i < work->message_count; i++) {
         const ConsensusMessage *message = &work->messages[i];
         node_Peer *peer = node_peer_member(&node->peers, message->to);
         if (peer)
-            node_send_stream(node, peer, NODE_GROUP, message->bytes.data, message->bytes.size);
+            node_send_stream(node, peer, NODE_RAFT, message->bytes.data, message->bytes.size);
     }
     if (work->restored &&
-        !node_input(node, NODE_IN_BOOKS, 0,
+        !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->books.data, work->books.size})) {
         /* Without them, it would begin anew and confirm what contradicts them. */
         fprintf(stderr, "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
@@ -236,14 +236,14 @@ static bool do_work(void *user, const ConsensusWork *work)
         dol_String entry = {(const char *)command->bytes.data, command->bytes.size};
         bool good = mesh_verify(node->mesh, &entry);
         if (good) {
-            node_view_entry(node->view, command->place.index, entry);
+            node_sql_export_entry(node->view, command->place.index, entry);
             good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
-        } else if (!mesh_starved(node->core)) {
-            node_tell(node, "Entry %" PRIu64 " of the books cannot be read, so all nodes "
+        } else if (!mesh_out_of_memory(node->core)) {
+            node_log_event(node, "Entry %" PRIu64 " of the books cannot be read, so all nodes "
                       "leave it out. The node that has written it is faulty, or lies.",
                       command->place.index);
         }
-        if (!good && mesh_starved(node->core)) {
+        if (!good && mesh_out_of_memory(node->core)) {
             /* The books would be wrong from here on. After a restart they are read from the log
                again. */
             fputs("enr: there is no memory for the books; the node ends\n", stderr);
@@ -256,42 +256,42 @@ static bool do_work(void *user, const ConsensusWork *work)
 }
 
 /* Becomes a member of the group, either with the state found in the log or as a new member. */
-static bool sit_down(node_Node *node)
+static bool join_group(node_Node *node)
 {
     static const mesh_VoterDriver driver = {
         .id_of = id_of, .name_of = name_of, .objects = objects, .work = do_work,
         .leader = tell_leader, .renews = tell_renewal,
         .most_entries = 4096, .most_bytes = 16 << 20, .kept_entries = 256};
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
     mesh_VoterStart start = {.group = node->config.record.region.value + 1, .id = own_id(node),
-                             .seed = node_get(node->me.key, 8),
+                             .seed = node_load_le(node->me.key, 8),
                              .log = {seat->found.data, seat->found.len}, .founders = founders};
     if (!seat->opened &&
         !node_log_open(&seat->log, node->config.folder, &seat->report, own_id(node))) {
-        node_tell(node, "%s cannot be written: %s", seat->log.path, strerror(errno));
+        node_log_event(node, "%s cannot be written: %s", seat->log.path, strerror(errno));
         return false;
     }
     seat->opened = true;
     start.founder_count = seat->founding ? first_voters(node, founders) : 0;
     if (start.founder_count)
-        start.books = mesh_books(node->mesh);
-    ConsensusAnswer answer = mesh_voter_begin(&seat->voter, &driver, node, &start, node_now(node));
-    node_drop(&seat->found);
+        start.books = mesh_snapshot(node->mesh);
+    ConsensusResult answer = mesh_voter_begin(&seat->voter, &driver, node, &start, node_now(node));
+    node_bytes_free(&seat->found);
     if (answer != CONSENSUS_OK)
-        node_tell(node, "This node cannot take part in keeping the books: %s.",
-                  consensus_explain(answer));
+        node_log_event(node, "This node cannot take part in keeping the books: %s.",
+                  consensus_strerror(answer));
     return answer == CONSENSUS_OK;
 }
 
 /* ---- events ---- */
 
-void node_seat_wish(node_Node *node, const mesh_wire_Wish *wish, dol_String entry)
+void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
-    mesh_voter_wish(&node->seat->voter, wish, entry);
+    mesh_voter_request(&node->seat->voter, wish, entry);
 }
 
-bool node_seat_hand_over(node_Node *node)
+bool node_raft_transfer_leader(node_Node *node)
 {
     ConsensusStatus status;
     Consensus *member = node->seat->voter.member;
@@ -300,52 +300,52 @@ bool node_seat_hand_over(node_Node *node)
     consensus_status(member, &status);
     for (size_t i = 0; status.role == CONSENSUS_LEADER && i < status.voter_count; i++) {
         const node_Peer *peer = node_peer_member(&node->peers, status.voters[i]);
-        mesh_wire_Standing standing;
+        mesh_wire_MemberState standing;
         if (status.voters[i] != own_id(node) && peer &&
-            mesh_standing(node->mesh, dol_str(peer->name), &standing) &&
-            standing == mesh_wire_Standing_Alive)
-            return consensus_hand_over(member, status.voters[i]) == CONSENSUS_OK;
+            mesh_member_state(node->mesh, dol_str(peer->name), &standing) &&
+            standing == mesh_wire_MemberState_Alive)
+            return consensus_transfer_leader(member, status.voters[i]) == CONSENSUS_OK;
     }
     return false;
 }
 
-void node_seat_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     mesh_Voter *voter = &node->seat->voter;
-    if (!voter->member && !sit_down(node))
+    if (!voter->member && !join_group(node))
         return;
-    mesh_Heard heard = mesh_voter_message(voter, node_now(node), node_member(from->key, from->life),
+    mesh_MessageResult heard = mesh_voter_message(voter, node_now(node), node_member(from->key, from->life),
                                           (ConsensusBytes){data, len});
     node->counts.verdicts[NODE_MALFORMED] += heard == MESH_MALFORMED;
     if (heard == MESH_OPPOSED)
-        node_tell(node, "%.8s leads the region, but what it wants to write cannot be true. Another "
+        node_log_event(node, "%.8s leads the region, but what it wants to write cannot be true. Another "
                   "node should lead.", from->name);
 }
 
 /* Ends the membership. Its log is kept, and the node continues from there when it is needed
    again. */
-static void stand_up(node_Node *node)
+static void leave_group(node_Node *node)
 {
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     mesh_voter_end(&seat->voter);
     node_log_close(&seat->log);
     seat->opened = false;
     node_log_check(node->config.folder, &seat->report, &seat->found);
-    node_tell(node, "This node does not keep the books any more.");
+    node_log_event(node, "This node does not keep the books any more.");
 }
 
-bool node_seat_work(node_Node *node)
+bool node_raft_work(node_Node *node)
 {
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     if (!seat->voter.member)
         return false;
     bool more = mesh_voter_work(&seat->voter, node->mesh, node_now(node));
     if (seat->voter.left && !seat->writing)
-        stand_up(node);
+        leave_group(node);
     return more;
 }
 
-uint64_t node_seat_due(const node_Node *node)
+uint64_t node_raft_due(const node_Node *node)
 {
     return node->seat->voter.member ? mesh_voter_due(&node->seat->voter) : UINT64_MAX;
 }
@@ -356,9 +356,9 @@ uint64_t node_seat_due(const node_Node *node)
    have everything. */
 static bool survive_damage(node_Node *node)
 {
-    const node_Seat *seat = node->seat;
+    const node_Raft *seat = node->seat;
     const node_LogReport *report = &seat->report;
-    node_tell(node, "The books of this node are damaged: %s, at byte %llu of books.log, after "
+    node_log_event(node, "The books of this node are damaged: %s, at byte %llu of books.log, after "
               "record %llu; records up to %llu were confirmed.", report->why,
               (unsigned long long)report->bytes, (unsigned long long)report->last,
               (unsigned long long)report->promised);
@@ -367,11 +367,11 @@ static bool survive_damage(node_Node *node)
               "     'enr restore FOLDER' takes them from a backup.\n", stderr);
         return false;
     }
-    if (!node_log_put_aside(node->config.folder)) {
+    if (!node_log_quarantine(node->config.folder)) {
         fprintf(stderr, "enr: the damaged log cannot be renamed: %s\n", strerror(errno));
         return false;
     }
-    node_tell(node, "They are put aside. This node does not vote until it has fetched them from "
+    node_log_event(node, "They are put aside. This node does not vote until it has fetched them from "
               "the others.");
     return true;
 }
@@ -380,27 +380,27 @@ static bool survive_damage(node_Node *node)
    the others, because its new key is a new member of the group. */
 static bool forget_books(node_Node *node)
 {
-    node_Seat *seat = node->seat;
-    if (!node_log_put_aside(node->config.folder)) {
+    node_Raft *seat = node->seat;
+    if (!node_log_quarantine(node->config.folder)) {
         fprintf(stderr, "enr: the books of the former key cannot be renamed: %s\n",
                 strerror(errno));
         return false;
     }
     seat->report = (node_LogReport){.state = NODE_LOG_NEW};
-    node_drop(&seat->found);
+    node_bytes_free(&seat->found);
     return true;
 }
 
-bool node_seat_begin(node_Node *node)
+bool node_raft_begin(node_Node *node)
 {
-    node_Seat *seat = node->seat = node_alloc(1, sizeof *seat);
+    node_Raft *seat = node->seat = node_alloc(1, sizeof *seat);
     char path[NODE_PATH];
     seat->log.file = seat->log.mark = -1;
     seat->last_write = &seat->writes;
     seat->work.data = seat->retry.data = node;
     uv_timer_init(&node->loop, &seat->retry);
     node_log_check(node->config.folder, &seat->report, &seat->found);
-    node_beside(&node->config, "founding", path);
+    node_data_path(&node->config, "founding", path);
     seat->founding = access(path, F_OK) == 0;
     if (seat->founding && seat->report.state != NODE_LOG_NEW)
         end_founding(node);
@@ -413,7 +413,7 @@ bool node_seat_begin(node_Node *node)
         fprintf(stderr, "enr: the books cannot be read: %s\n", strerror(errno));
         return false;
     case NODE_LOG_TORN:
-        node_tell(node, "The log ends within a record that nobody was told of; it is cut off.");
+        node_log_event(node, "The log ends within a record that nobody was told of; it is cut off.");
         return true;
     case NODE_LOG_GOOD: return true;
     case NODE_LOG_FOREIGN:
@@ -426,7 +426,7 @@ bool node_seat_begin(node_Node *node)
         if (!survive_damage(node))
             return false;
         seat->report = (node_LogReport){.state = NODE_LOG_NEW, .time = seat->report.time};
-        node_drop(&seat->found);
+        node_bytes_free(&seat->found);
         break;
     case NODE_LOG_NEW: break;
     }
@@ -435,7 +435,7 @@ bool node_seat_begin(node_Node *node)
     return true;
 }
 
-void node_seat_start(node_Node *node)
+void node_raft_start(node_Node *node)
 {
     uint64_t voters[CONSENSUS_MAX_MEMBERS];
     if (node->seat->founding) {
@@ -446,28 +446,28 @@ void node_seat_start(node_Node *node)
             end_founding(node); /* other nodes open the books */
     }
     if (node->seat->founding || node->seat->found.len)
-        sit_down(node);
+        join_group(node);
 }
 
-void node_seat_end(node_Node *node)
+void node_raft_end(node_Node *node)
 {
-    node_Seat *seat = node->seat;
+    node_Raft *seat = node->seat;
     mesh_voter_end(&seat->voter);
     node_log_close(&seat->log);
-    node_drop(&seat->found);
+    node_bytes_free(&seat->found);
     free(seat);
     node->seat = NULL;
 }
 
-bool node_seat_founds(const node_Node *node) { return node->seat->founding; }
-uint32_t node_seat_life(const node_Node *node) { return node->seat->life; }
-uint64_t node_seat_time(const node_Node *node) { return node->seat->report.time; }
+bool node_raft_is_bootstrapping(const node_Node *node) { return node->seat->founding; }
+uint32_t node_raft_generation(const node_Node *node) { return node->seat->life; }
+uint64_t node_raft_time(const node_Node *node) { return node->seat->report.time; }
 
-void node_seat_status(const node_Node *node, node_SeatStatus *status)
+void node_raft_status(const node_Node *node, node_RaftStatus *status)
 {
-    const node_Seat *seat = node->seat;
+    const node_Raft *seat = node->seat;
     ConsensusStatus from;
-    *status = (node_SeatStatus){.log_bytes = seat->log.size, .records = seat->log.number};
+    *status = (node_RaftStatus){.log_bytes = seat->log.size, .records = seat->log.number};
     if (!seat->voter.member)
         return;
     consensus_status(seat->voter.member, &from);

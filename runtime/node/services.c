@@ -103,10 +103,10 @@ typedef struct Event {
 } Event;
 
 static void tell(node_Services *services, dol_Context *ctx, const dol_Option_String *to,
-                 const routing_agent_Word *word)
+                 const routing_agent_AgentMessage *word)
 {
     node_Node *node = services->node;
-    dol_String bytes = dol_pack(ctx, &routing_agent_Word_type, word);
+    dol_String bytes = dol_pack(ctx, &routing_agent_AgentMessage_type, word);
     for (size_t i = 0; i < node->peers.count; i++) {
         node_Peer *peer = node->peers.list[i];
         if (peer->stream && (!to->some || dol_string_equal(to->value, dol_str(peer->name))))
@@ -134,35 +134,35 @@ static void list(node_Services *services, dol_String name, dol_List_String addre
     if (!service)
         return;
     for (uint32_t i = 0; i < addresses.len; i++) {
-        node_add(&text, addresses.data[i].data, addresses.data[i].len);
-        node_add(&text, "\n", 1);
+        node_bytes_append(&text, addresses.data[i].data, addresses.data[i].len);
+        node_bytes_append(&text, "\n", 1);
     }
     snprintf(file, sizeof file, "%.*s.addresses", (int)name.len, name.data);
-    node_beside(&services->node->config, file, path);
+    node_data_path(&services->node->config, file, path);
     if (!node_write_file(path, text.data, text.len, 0644))
-        node_tell(services->node, "%s cannot be written: %s", path, strerror(errno));
-    node_drop(&text);
+        node_log_event(services->node, "%s cannot be written: %s", path, strerror(errno));
+    node_bytes_free(&text);
     if (service->config->changed.len && !service->changed)
         service->changed = run(service->config->changed, addresses);
 }
 
-static void act(dol_Context *ctx, node_Services *services, dol_List_routing_agent_Act acts)
+static void act(dol_Context *ctx, node_Services *services, dol_List_routing_agent_AgentAction acts)
 {
     for (uint32_t i = 0; i < acts.len; i++) {
-        const routing_agent_Act *one =
+        const routing_agent_AgentAction *one =
             dol_get((dol_List){acts.data, acts.len, acts.cap}, i, sizeof *one);
         switch (one->tag) {
-        case routing_agent_Act_Tell:
+        case routing_agent_AgentAction_Tell:
             tell(services, ctx, &one->as.Tell.to, &one->as.Tell.word);
-            if (one->as.Tell.word.tag == routing_agent_Word_WhoHasRoom)
+            if (one->as.Tell.word.tag == routing_agent_AgentMessage_WhoHasRoom)
                 uv_timer_start(&services->soon, on_soon, SOON, 0);
             break;
-        case routing_agent_Act_Start: start(services, ctx, one->as.Start); break;
-        case routing_agent_Act_Listed:
+        case routing_agent_AgentAction_Start: start(services, ctx, one->as.Start); break;
+        case routing_agent_AgentAction_Listed:
             list(services, one->as.Listed.service, one->as.Listed.addresses);
             break;
-        case routing_agent_Act_Say:
-            node_tell(services->node, "%.*s", (int)one->as.Say.len, one->as.Say.data);
+        case routing_agent_AgentAction_Say:
+            node_log_event(services->node, "%.*s", (int)one->as.Say.len, one->as.Say.data);
             break;
         }
     }
@@ -173,12 +173,12 @@ static void happen(dol_Context *ctx, void *data)
     const Event *event = data;
     routing_agent_Agent *agent = dol_state(ctx);
     prelude_Timestamp now = {node_now(event->services->node)};
-    dol_List_routing_agent_Act acts = {0};
-    routing_agent_Word word;
+    dol_List_routing_agent_AgentAction acts = {0};
+    routing_agent_AgentMessage word;
     switch (event->what) {
     case SECOND: acts = routing_agent_Agent_second(ctx, agent, &now); break;
     case HEAR:
-        dol_unpack(ctx, &routing_agent_Word_type, event->word, &word);
+        dol_unpack(ctx, &routing_agent_AgentMessage_type, event->word, &word);
         acts = routing_agent_Agent_hear(ctx, agent, event->from, &word, &now);
         break;
     case ENDED: routing_agent_Agent_ended(ctx, agent, event->service, &now); break;
@@ -196,7 +196,7 @@ static void inform(node_Services *services, Event event)
     if (dol_call(services->ctx, services->agent, happen, &event))
         return;
     dol_String why = dol_error_json(services->ctx);
-    node_tell(services->node, "The services have a fault: %.*s", (int)why.len, why.data);
+    node_log_event(services->node, "The services have a fault: %.*s", (int)why.len, why.data);
 }
 
 /* ---- events ---- */
@@ -227,9 +227,9 @@ static void look_after(node_Services *services, Service *service)
     }
     service->pid = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
-        node_tell(services->node, "The program of %.*s cannot be run.", (int)name.len, name.data);
+        node_log_event(services->node, "The program of %.*s cannot be run.", (int)name.len, name.data);
     else
-        node_tell(services->node, "The program of %.*s has ended (%s %d).", (int)name.len,
+        node_log_event(services->node, "The program of %.*s has ended (%s %d).", (int)name.len,
                   name.data, WIFSIGNALED(status) ? "signal" : "status",
                   WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     inform(services, (Event){.what = ENDED, .service = name});
@@ -254,7 +254,7 @@ typedef struct Birth {
     routing_agent_Agent state;
 } Birth;
 
-static void give_birth(dol_Context *ctx, void *data)
+static void create_agent(dol_Context *ctx, void *data)
 {
     Birth *birth = data;
     const node_Node *node = birth->node;
@@ -264,7 +264,7 @@ static void give_birth(dol_Context *ctx, void *data)
     node_show_address(&node_peer_with(&node->peers, node->me.key)->address, host,
                       sizeof birth->host);
     *strrchr(host, ':') = 0;
-    routing_offer_Room room = {
+    routing_offer_Capacity room = {
         .cpu = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN) * 1000,
         .memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE) >> 20};
     /* Job numbers count up from the seed, so that two nodes do not use the same ones. */
@@ -290,7 +290,7 @@ bool node_services_begin(node_Node *node, const char *config_path)
     services->list = node_alloc(services->count + 1, sizeof *services->list);
     for (uint32_t i = 0; i < services->count; i++)
         services->list[i].config = &settings.services.data[i];
-    if (!dol_call(services->ctx, NULL, give_birth, &birth) ||
+    if (!dol_call(services->ctx, NULL, create_agent, &birth) ||
         !(services->agent = dol_system_new(services->ctx, &routing_agent_Agent_type,
                                            &birth.state)))
         return false;

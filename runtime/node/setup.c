@@ -70,7 +70,7 @@ bool node_write_founding(const char *folder, const node_Network *network, bool f
     node_write_network(network, &text);
     snprintf(path, sizeof path, "%s/network", folder);
     bool good = node_write_file(path, text.data, text.len, 0644);
-    node_drop(&text);
+    node_bytes_free(&text);
     snprintf(path, sizeof path, "%s/founding", folder);
     return (good && (!founding || node_write_file(path, "", 0, 0600))) || failed(path);
 }
@@ -124,17 +124,17 @@ static bool on_ready(void *user, node_Stream *stream)
     const Joining *joining = user;
     char name[NODE_NAME + 1];
     uint8_t message[1 + NODE_INVITATION + 8] = {NODE_JOIN}, inviting[NODE_NAME / 2];
-    node_name(node_caller(stream), name);
+    node_name(node_stream_peer_key(stream), name);
     node_from_hex(name, NODE_NAME, inviting, sizeof inviting);
     if (memcmp(inviting, joining->token + NODE_INVITATION, sizeof inviting) != 0) {
         fputs("enr: the node at this address is not the one that made the token\n", stderr);
         ((Joining *)user)->told = true;
         return false;
     }
-    node_trust(stream);
+    node_stream_set_member(stream);
     memcpy(message + 1, joining->token, NODE_INVITATION);
-    node_put(message + 1 + NODE_INVITATION, joining->region, 8);
-    return node_say(stream, message, sizeof message - (joining->founding ? 0 : 8));
+    node_store_le(message + 1 + NODE_INVITATION, joining->region, 8);
+    return node_stream_send(stream, message, sizeof message - (joining->founding ? 0 : 8));
 }
 
 static bool write_admission(const Joining *joining, const node_Stream *stream,
@@ -147,15 +147,15 @@ static bool write_admission(const Joining *joining, const node_Stream *stream,
     unsigned line;
     if (len <= NODE_SIGNATURE)
         return false;
-    node_add(&text, data + NODE_SIGNATURE, len - NODE_SIGNATURE);
-    node_add(&text, "", 1);
+    node_bytes_append(&text, data + NODE_SIGNATURE, len - NODE_SIGNATURE);
+    node_bytes_append(&text, "", 1);
     bool good = node_read_network((char *)text.data, &network, &line) &&
                 node_write_founding(joining->folder, &network, joining->founding);
-    memcpy(admission, node_caller(stream), NODE_KEY);
+    memcpy(admission, node_stream_peer_key(stream), NODE_KEY);
     memcpy(admission + NODE_KEY, data, NODE_SIGNATURE);
     snprintf(path, sizeof path, "%s/admission", joining->folder);
     good = good && (node_write_file(path, admission, sizeof admission, 0600) || failed(path));
-    node_drop(&text);
+    node_bytes_free(&text);
     free(network.founders);
     return good;
 }
@@ -170,7 +170,7 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
     if (len && data[0] == NODE_WELCOME)
         joining->joined = write_admission(joining, stream, data + 1, len - 1);
     if (len && (data[0] == NODE_REFUSED || data[0] == NODE_WELCOME))
-        node_hang_up(stream);
+        node_stream_close(stream);
 }
 
 static void on_closed(void *user, node_Stream *stream)
@@ -193,7 +193,7 @@ bool node_join(const char *folder, const node_Identity *me, const char *address,
         return false;
     joining.listener = (node_Listener){&joining, &joining.loop, me, on_ready, on_message,
                                        on_closed, 0, NULL, NULL};
-    node_call(&joining.listener, &where);
+    node_stream_connect(&joining.listener, &where);
     uv_run(&joining.loop, UV_RUN_DEFAULT);
     uv_loop_close(&joining.loop);
     if (!joining.joined && !joining.told)

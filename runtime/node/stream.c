@@ -48,9 +48,9 @@ typedef struct Writing {
     uint8_t *data;
 } Writing;
 
-const uint8_t *node_caller(const node_Stream *stream) { return stream->key; }
-bool node_has_called(const node_Stream *stream) { return stream->called; }
-void node_trust(node_Stream *stream) { stream->belongs = true; }
+const uint8_t *node_stream_peer_key(const node_Stream *stream) { return stream->key; }
+bool node_stream_is_initiator(const node_Stream *stream) { return stream->called; }
+void node_stream_set_member(node_Stream *stream) { stream->belongs = true; }
 
 /* ---- beginning and end ---- */
 
@@ -59,14 +59,14 @@ static void on_closed(uv_handle_t *handle)
     node_Stream *stream = handle->data;
     if (--stream->handles)
         return;
-    node_drop(&stream->inbox);
-    node_drop(&stream->message);
-    node_drop(&stream->early);
+    node_bytes_free(&stream->inbox);
+    node_bytes_free(&stream->message);
+    node_bytes_free(&stream->early);
     sodium_memzero(stream, sizeof *stream);
     free(stream);
 }
 
-void node_hang_up(node_Stream *stream)
+void node_stream_close(node_Stream *stream)
 {
     if (stream->closing)
         return;
@@ -77,22 +77,22 @@ void node_hang_up(node_Stream *stream)
     if (stream->phase != OPEN)
         stream->listener->strangers -= !stream->called;
     stream->listener->closed(stream->listener->user, stream);
-    const node_Carrier *carrier = stream->listener->carrier;
+    const node_Transport *carrier = stream->listener->carrier;
     if (stream->call)
         carrier->end(carrier->user, stream->other, stream->call);
     uv_close((uv_handle_t *)&stream->tcp, on_closed);
     uv_close((uv_handle_t *)&stream->patience, on_closed);
 }
 
-void node_hang_up_all(node_Listener *listener)
+void node_stream_close_all(node_Listener *listener)
 {
     while (listener->streams)
-        node_hang_up(listener->streams);
+        node_stream_close(listener->streams);
 }
 
 static void on_patience(uv_timer_t *timer)
 {
-    node_hang_up(timer->data);
+    node_stream_close(timer->data);
 }
 
 static node_Stream *begin(node_Listener *listener, bool called)
@@ -125,17 +125,17 @@ static void on_written(uv_write_t *request, int status)
     free(writing->data);
     free(writing);
     if (status < 0)
-        node_hang_up(stream);
+        node_stream_close(stream);
 }
 
 /* Writes the bytes and takes ownership of them. */
 static void write_out(node_Stream *stream, node_Bytes *bytes)
 {
-    const node_Carrier *carrier = stream->listener->carrier;
+    const node_Transport *carrier = stream->listener->carrier;
     if (stream->call) {
         carrier->send(carrier->user, stream->other, stream->call, stream->called, bytes->data,
                       bytes->len);
-        node_drop(bytes);
+        node_bytes_free(bytes);
         return;
     }
     Writing *writing = node_alloc(1, sizeof *writing);
@@ -145,7 +145,7 @@ static void write_out(node_Stream *stream, node_Bytes *bytes)
     if (uv_write(&writing->request, (uv_stream_t *)&stream->tcp, &buffer, 1, on_written) < 0) {
         free(writing->data);
         free(writing);
-        node_hang_up(stream);
+        node_stream_close(stream);
     }
 }
 
@@ -158,25 +158,25 @@ static void encrypt(node_Stream *stream, const uint8_t *data, size_t len, node_B
         len -= now;
         uint8_t tag = len ? crypto_secretstream_xchacha20poly1305_TAG_MESSAGE
                           : crypto_secretstream_xchacha20poly1305_TAG_PUSH;
-        node_put(piece, now + EXTRA, 4);
+        node_store_le(piece, now + EXTRA, 4);
         crypto_secretstream_xchacha20poly1305_push(&stream->out, piece + 4, NULL, data, now, NULL,
                                                    0, tag);
-        node_add(out, piece, 4 + now + EXTRA);
+        node_bytes_append(out, piece, 4 + now + EXTRA);
         data += now;
     } while (len);
 }
 
-bool node_say(node_Stream *stream, const void *data, size_t len)
+bool node_stream_send(node_Stream *stream, const void *data, size_t len)
 {
     node_Bytes out = {0};
     uint8_t size[4];
-    if (stream->closing || len > NODE_STREAM_MOST || stream->early.len > WAITING ||
+    if (stream->closing || len > NODE_STREAM_MAX_BYTES || stream->early.len > WAITING ||
         uv_stream_get_write_queue_size((uv_stream_t *)&stream->tcp) > WAITING)
         return false;
     if (stream->phase < WANTS_HEADER) {
-        node_put(size, len, 4);
-        node_add(&stream->early, size, 4);
-        node_add(&stream->early, data, len);
+        node_store_le(size, len, 4);
+        node_bytes_append(&stream->early, size, 4);
+        node_bytes_append(&stream->early, data, len);
         return true;
     }
     encrypt(stream, data, len, &out);
@@ -209,19 +209,19 @@ static bool exchange(node_Stream *stream, const uint8_t other[DRAWN])
     }
     memcpy(stream->secret, keys[stream->called], 32); /* for reading */
     if (!stream->called)
-        node_add(&out, stream->drawn, DRAWN);
+        node_bytes_append(&out, stream->drawn, DRAWN);
     crypto_secretstream_xchacha20poly1305_init_push(&stream->out, header, keys[!stream->called]);
-    node_add(&out, header, HEADER);
+    node_bytes_append(&out, header, HEADER);
     text[32] = stream->called;
     memcpy(proof, stream->listener->me->key, NODE_KEY);
     node_sign(stream->listener->me, proving, text, sizeof text, proof + NODE_KEY);
     encrypt(stream, proof, sizeof proof, &out);
     for (size_t at = 0; at < stream->early.len;) {
-        size_t len = node_get(stream->early.data + at, 4);
+        size_t len = node_load_le(stream->early.data + at, 4);
         encrypt(stream, stream->early.data + at + 4, len, &out);
         at += 4 + len;
     }
-    node_drop(&stream->early);
+    node_bytes_free(&stream->early);
     sodium_memzero(keys, sizeof keys);
     sodium_memzero(shared, sizeof shared);
     write_out(stream, &out);
@@ -252,12 +252,12 @@ static bool take_piece(node_Stream *stream, const uint8_t *data, size_t len)
     uint8_t plain[PIECE];
     unsigned long long size;
     uint8_t tag;
-    size_t most = stream->belongs ? NODE_STREAM_MOST : NODE_STRANGER_MOST;
+    size_t most = stream->belongs ? NODE_STREAM_MAX_BYTES : NODE_UNAUTHENTICATED_MAX_BYTES;
     if (crypto_secretstream_xchacha20poly1305_pull(&stream->in, plain, &size, &tag, data, len,
                                                    NULL, 0) != 0 ||
         stream->message.len + size > most)
         return false;
-    node_add(&stream->message, plain, size);
+    node_bytes_append(&stream->message, plain, size);
     if (tag != crypto_secretstream_xchacha20poly1305_TAG_PUSH)
         return true;
     bool good = true;
@@ -294,7 +294,7 @@ static bool take_part(node_Stream *stream, const uint8_t *data, size_t len, size
     }
     if (len < 4)
         return true;
-    size_t size = node_get(data, 4);
+    size_t size = node_load_le(data, 4);
     if (size < EXTRA || size > PIECE + EXTRA)
         return false;
     if (len < 4 + size)
@@ -307,21 +307,21 @@ static void take_bytes(node_Stream *stream, const void *data, size_t len)
 {
     size_t at = 0, used = 1;
     bool good = true;
-    node_add(&stream->inbox, data, len);
+    node_bytes_append(&stream->inbox, data, len);
     while (good && used && !stream->closing && at < stream->inbox.len) {
         good = take_part(stream, stream->inbox.data + at, stream->inbox.len - at, &used);
         at += used;
     }
     if (!good)
-        node_hang_up(stream);
+        node_stream_close(stream);
     else
-        node_cut(&stream->inbox, at);
+        node_bytes_consume(&stream->inbox, at);
 }
 
 static void on_read(uv_stream_t *tcp, ssize_t len, const uv_buf_t *buffer)
 {
     if (len < 0)
-        node_hang_up(tcp->data);
+        node_stream_close(tcp->data);
     else
         take_bytes(tcp->data, buffer->base, (size_t)len);
 }
@@ -346,14 +346,14 @@ static void listen_to(node_Stream *stream)
     if (uv_fileno((uv_handle_t *)&stream->tcp, &file) == 0)
         setsockopt(file, IPPROTO_TCP, TCP_USER_TIMEOUT, &gone, sizeof gone);
     if (uv_read_start((uv_stream_t *)&stream->tcp, on_room, on_read) < 0)
-        node_hang_up(stream);
+        node_stream_close(stream);
 }
 
 static void greet(node_Stream *stream)
 {
     node_Bytes out = {0};
-    node_add(&out, hello, HELLO);
-    node_add(&out, stream->drawn, DRAWN);
+    node_bytes_append(&out, hello, HELLO);
+    node_bytes_append(&out, stream->drawn, DRAWN);
     write_out(stream, &out);
 }
 
@@ -361,7 +361,7 @@ static void on_connected(uv_connect_t *request, int status)
 {
     node_Stream *stream = request->data;
     if (status < 0) {
-        node_hang_up(stream);
+        node_stream_close(stream);
         return;
     }
     listen_to(stream);
@@ -369,21 +369,21 @@ static void on_connected(uv_connect_t *request, int status)
         greet(stream);
 }
 
-node_Stream *node_call(node_Listener *listener, const struct sockaddr_in6 *address)
+node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address)
 {
     node_Stream *stream = begin(listener, true);
     if (uv_tcp_connect(&stream->connecting, &stream->tcp, (const struct sockaddr *)address,
                        on_connected) == 0)
         return stream;
-    node_hang_up(stream);
+    node_stream_close(stream);
     return NULL;
 }
 
-void node_answer(node_Listener *listener, uv_stream_t *server)
+void node_stream_accept(node_Listener *listener, uv_stream_t *server)
 {
     node_Stream *stream = begin(listener, false);
     if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->strangers > MOST_STRANGERS)
-        node_hang_up(stream);
+        node_stream_close(stream);
     else
         listen_to(stream);
 }
@@ -399,7 +399,7 @@ static node_Stream *begin_carried(node_Listener *listener, const char *other, ui
     return stream;
 }
 
-node_Stream *node_call_named(node_Listener *listener, const char *name)
+node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name)
 {
     uint64_t call;
     randombytes_buf(&call, sizeof call);
@@ -416,10 +416,10 @@ static node_Stream *find_carried(const node_Listener *listener, const char *from
     return stream;
 }
 
-void node_carried(node_Listener *listener, const char *from, uint64_t call, bool called,
+void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
                   const uint8_t *data, size_t len)
 {
-    const node_Carrier *carrier = listener->carrier;
+    const node_Transport *carrier = listener->carrier;
     node_Stream *stream = find_carried(listener, from, call);
     /* A stream whose beginning is unknown was open before this node started, or was closed. */
     bool new = !stream && called && call && len >= HELLO && !memcmp(data, hello, HELLO) &&
@@ -432,9 +432,9 @@ void node_carried(node_Listener *listener, const char *from, uint64_t call, bool
         carrier->end(carrier->user, from, call);
 }
 
-void node_carried_end(node_Listener *listener, const char *from, uint64_t call)
+void node_transport_closed(node_Listener *listener, const char *from, uint64_t call)
 {
     node_Stream *stream = call ? find_carried(listener, from, call) : NULL;
     if (stream)
-        node_hang_up(stream);
+        node_stream_close(stream);
 }

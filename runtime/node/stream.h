@@ -16,14 +16,14 @@
 #include <uv.h>
 
 enum {
-    NODE_STREAM_MOST = 64 << 20, /* the most bytes of a message */
-    NODE_STRANGER_MOST = 4096    /* the same if the sender does not belong to the network */
+    NODE_STREAM_MAX_BYTES = 64 << 20, /* the most bytes of a message */
+    NODE_UNAUTHENTICATED_MAX_BYTES = 4096    /* the same if the sender does not belong to the network */
 };
 
 typedef struct node_Stream node_Stream;
 
 /* Carries the bytes of streams in place of TCP: see bus.h. */
-typedef struct node_Carrier {
+typedef struct node_Transport {
     void *user;
     /* Sends bytes to the node of this name, in the stream that has the number `call` there. */
     void (*send)(void *user, const char *to, uint64_t call, bool called, const void *data,
@@ -33,7 +33,7 @@ typedef struct node_Carrier {
     void (*datagram)(void *user, const char *to, const void *data, size_t len);
     void (*close)(void *user); /* before the end of the loop */
     void (*free)(void *user);  /* after it */
-} node_Carrier;
+} node_Transport;
 
 /* The functions of a listener may close the stream. */
 typedef struct node_Listener {
@@ -46,31 +46,31 @@ typedef struct node_Listener {
     void (*closed)(void *user, node_Stream *stream);
     size_t strangers; /* callers that have not shown their key yet */
     node_Stream *streams; /* the open streams */
-    const node_Carrier *carrier; /* for node_call_named, or NULL */
+    const node_Transport *carrier; /* for node_stream_connect_bus, or NULL */
 } node_Listener;
 
 /* Calls another node. Messages can be sent at once; they wait until the stream is open. Returns
    NULL if no socket is available. */
-node_Stream *node_call(node_Listener *listener, const struct sockaddr_in6 *address);
+node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address);
 /* The same through the carrier, to the node of this name. */
-node_Stream *node_call_named(node_Listener *listener, const char *name);
+node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name);
 /* Takes bytes that the carrier has brought, of a stream of this node or of a new one. `called`: the
    sender has made the call. */
-void node_carried(node_Listener *listener, const char *from, uint64_t call, bool called,
+void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
                   const uint8_t *data, size_t len);
-void node_carried_end(node_Listener *listener, const char *from, uint64_t call);
+void node_transport_closed(node_Listener *listener, const char *from, uint64_t call);
 /* Accepts a call that is waiting at a listening socket. */
-void node_answer(node_Listener *listener, uv_stream_t *server);
+void node_stream_accept(node_Listener *listener, uv_stream_t *server);
 /* Sends a message. Returns false if too many bytes are waiting already; then the message is
    lost. */
-bool node_say(node_Stream *stream, const void *data, size_t len);
+bool node_stream_send(node_Stream *stream, const void *data, size_t len);
 /* Allows long messages, because the other side belongs to the network. */
-void node_trust(node_Stream *stream);
-void node_hang_up(node_Stream *stream);
-void node_hang_up_all(node_Listener *listener);
+void node_stream_set_member(node_Stream *stream);
+void node_stream_close(node_Stream *stream);
+void node_stream_close_all(node_Listener *listener);
 /* Returns the key of the other side. It is all zeros until the other side has proved it. */
-const uint8_t *node_caller(const node_Stream *stream);
+const uint8_t *node_stream_peer_key(const node_Stream *stream);
 /* Whether this side has made the call. */
-bool node_has_called(const node_Stream *stream);
+bool node_stream_is_initiator(const node_Stream *stream);
 
 #endif

@@ -12,7 +12,7 @@ enum {
     PAGE = 4096
 };
 
-struct node_View {
+struct node_SqlExport {
     uv_loop_t *loop;
     uv_work_t work;
     bool busy;
@@ -43,7 +43,7 @@ static const char drop_orders[] =
     "DELETE FROM orders WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
     " FROM orders)";
 
-static bool prepare(const node_View *view, const char *text, sqlite3_stmt **statement)
+static bool prepare(const node_SqlExport *view, const char *text, sqlite3_stmt **statement)
 {
     return sqlite3_prepare_v2(view->file, text, -1, statement, NULL) == SQLITE_OK;
 }
@@ -60,9 +60,9 @@ static bool can_shrink(sqlite3 *file)
                                NULL) == SQLITE_OK;
 }
 
-node_View *node_view_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why)
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why)
 {
-    node_View *view = node_alloc(1, sizeof *view);
+    node_SqlExport *view = node_alloc(1, sizeof *view);
     view->loop = loop;
     view->work.data = view;
     view->most_pages = most / PAGE;
@@ -75,11 +75,11 @@ node_View *node_view_open(uv_loop_t *loop, const char *path, uint64_t most, cons
         prepare(view, drop_orders, &view->drop_orders))
         return view;
     *why = view->file ? sqlite3_errstr(sqlite3_errcode(view->file)) : "out of memory";
-    node_view_close(view);
+    node_sql_export_close(view);
     return NULL;
 }
 
-void node_view_close(node_View *view)
+void node_sql_export_close(node_SqlExport *view)
 {
     if (!view)
         return;
@@ -90,9 +90,9 @@ void node_view_close(node_View *view)
     sqlite3_close(view->file);
     if (view->ctx)
         dol_context_free(view->ctx);
-    node_drop(&view->waiting);
-    node_drop(&view->entries);
-    node_drop(&view->accounts);
+    node_bytes_free(&view->waiting);
+    node_bytes_free(&view->entries);
+    node_bytes_free(&view->accounts);
     free(view);
 }
 
@@ -110,7 +110,7 @@ static void run(sqlite3_stmt *statement)
 }
 
 typedef struct Entry {
-    node_View *view;
+    node_SqlExport *view;
     uint64_t index;
     dol_String bytes;
 } Entry;
@@ -122,7 +122,7 @@ static void add_orders(dol_Context *ctx, void *data)
     mesh_wire_Batch batch;
     dol_unpack(ctx, &mesh_wire_Batch_type, entry->bytes, &batch);
     for (uint32_t i = 0; i < batch.orders.len; i++) {
-        const mesh_wire_Order *order = &batch.orders.data[i];
+        const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
         sqlite3_bind_int64(add, 1, (sqlite3_int64)entry->index);
         sqlite3_bind_int64(add, 2, i);
         sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.at.ms);
@@ -133,7 +133,7 @@ static void add_orders(dol_Context *ctx, void *data)
 }
 
 /* Removes the oldest orders if the file is nearly full. The rest is room for the next step. */
-static void drop_old(const node_View *view)
+static void drop_old(const node_SqlExport *view)
 {
     uint64_t pages = 0, empty = 0;
     for (int i = 0; i < DROPS; i++) {
@@ -150,14 +150,14 @@ static void drop_old(const node_View *view)
         sqlite3_exec(view->file, "PRAGMA incremental_vacuum", NULL, NULL, NULL);
 }
 
-static void write_accounts(node_View *view)
+static void write_accounts(node_SqlExport *view)
 {
     const node_Bytes *accounts = &view->accounts;
     sqlite3_exec(view->file, "DELETE FROM accounts", NULL, NULL, NULL);
     for (size_t at = 0; at < accounts->len;) {
-        dol_String name = {(char *)accounts->data + at + 12, node_get(accounts->data + at + 8, 4)};
+        dol_String name = {(char *)accounts->data + at + 12, node_load_le(accounts->data + at + 8, 4)};
         sqlite3_bind_int64(view->add_account, 2,
-                           (sqlite3_int64)node_get(accounts->data + at, 8));
+                           (sqlite3_int64)node_load_le(accounts->data + at, 8));
         bind_text(view->add_account, 1, name);
         run(view->add_account);
         at += 12 + name.len;
@@ -166,13 +166,13 @@ static void write_accounts(node_View *view)
 
 static void write_all(uv_work_t *work)
 {
-    node_View *view = work->data;
+    node_SqlExport *view = work->data;
     const node_Bytes *entries = &view->entries;
     size_t written = 0;
     sqlite3_exec(view->file, "BEGIN IMMEDIATE", NULL, NULL, NULL);
     for (size_t at = 0; at < entries->len;) {
-        Entry entry = {view, node_get(entries->data + at, 8),
-                       {(char *)entries->data + at + 12, node_get(entries->data + at + 8, 4)}};
+        Entry entry = {view, node_load_le(entries->data + at, 8),
+                       {(char *)entries->data + at + 12, node_load_le(entries->data + at + 8, 4)}};
         /* Entries that nodes refuse are left out. */
         dol_call(view->ctx, NULL, add_orders, &entry);
         dol_context_reset(view->ctx);
@@ -192,29 +192,29 @@ static void write_all(uv_work_t *work)
 
 static void on_written(uv_work_t *work, int status)
 {
-    node_View *view = work->data;
+    node_SqlExport *view = work->data;
     (void)status;
     view->busy = false;
-    node_drop(&view->entries);
-    node_drop(&view->accounts);
+    node_bytes_free(&view->entries);
+    node_bytes_free(&view->accounts);
 }
 
 static void add_part(node_Bytes *bytes, uint64_t number, dol_String text)
 {
     uint8_t head[12];
-    node_put(head, number, 8);
-    node_put(head + 8, text.len, 4);
-    node_add(bytes, head, sizeof head);
-    node_add(bytes, text.data, text.len);
+    node_store_le(head, number, 8);
+    node_store_le(head + 8, text.len, 4);
+    node_bytes_append(bytes, head, sizeof head);
+    node_bytes_append(bytes, text.data, text.len);
 }
 
-void node_view_entry(node_View *view, uint64_t index, dol_String entry)
+void node_sql_export_entry(node_SqlExport *view, uint64_t index, dol_String entry)
 {
     if (view->waiting.len < MOST_WAITING)
         add_part(&view->waiting, index, entry);
 }
 
-bool node_view_update(node_View *view, const mesh_picture_Picture *picture)
+bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *picture)
 {
     const dol_List owned = {picture->owned.entries, picture->owned.len, picture->owned.cap};
     if (view->busy)

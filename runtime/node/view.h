@@ -9,18 +9,18 @@
 
 #include <uv.h>
 
-typedef struct node_View node_View;
+typedef struct node_SqlExport node_SqlExport;
 
 /* Opens the file, which may grow to `most` bytes. SQLite's log beside it takes a few megabytes
    more. On failure it returns NULL and stores the reason, a static string, in *why. */
-node_View *node_view_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why);
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why);
 /* Must be called after the loop has ended. `view` may be NULL. */
-void node_view_close(node_View *view);
+void node_sql_export_close(node_SqlExport *view);
 
 /* Adds an entry that has been committed. An entry that is in the file already changes nothing. */
-void node_view_entry(node_View *view, uint64_t index, dol_String entry);
+void node_sql_export_entry(node_SqlExport *view, uint64_t index, dol_String entry);
 /* Writes the added entries and the present balances. Returns false if the previous update is still
    running. */
-bool node_view_update(node_View *view, const mesh_picture_Picture *picture);
+bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *picture);
 
 #endif

@@ -14,11 +14,11 @@ typedef struct Look {
 } Look;
 
 /* Whether a node has books, and has read further than those in the pictures of its region. */
-static bool is_ahead(const mesh_node_Node *state, dol_List_mesh_picture_Picture others)
+static bool is_ahead(const mesh_node_Node *state, dol_List_mesh_status_NodeStatus others)
 {
-    const mesh_books_Books *books = state->books.some ? &state->books.value : NULL;
+    const mesh_replica_LedgerReplica *books = state->books.some ? &state->books.value : NULL;
     for (uint32_t i = 0; books && i < others.len; i++) {
-        const mesh_picture_Picture *other = &others.data[i];
+        const mesh_status_NodeStatus *other = &others.data[i];
         if (other->credits.some && other->applied >= books->applied &&
             other->region.value == books->ledger.ledger.terms.region.value)
             return false;
@@ -26,31 +26,31 @@ static bool is_ahead(const mesh_node_Node *state, dol_List_mesh_picture_Picture 
     return books != NULL;
 }
 
-dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *ctx)
+dol_List_mesh_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx)
 {
-    dol_List_mesh_picture_Picture pictures = {
+    dol_List_mesh_status_NodeStatus pictures = {
         dol_alloc(ctx, world->count * sizeof *pictures.data), 0, 0};
     for (uint32_t i = 0; i < world->count; i++) {
         if (!world->nodes[i].mesh)
             continue;
         const mesh_node_Node *state = mesh_state(world->nodes[i].mesh);
         pictures.data[pictures.len] =
-            mesh_picture_outline_of(ctx, state, is_ahead(state, pictures));
+            mesh_status_outline_of(ctx, state, is_ahead(state, pictures));
         pictures.len++;
     }
     return pictures;
 }
 
 void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
-                      dol_List_mesh_picture_Picture pictures)
+                      dol_List_mesh_status_NodeStatus pictures)
 {
     for (uint32_t i = 0; i < world->count; i++) {
         const mesh_Node *remains = world->nodes[i].remains;
         if (!remains || !is_ahead(mesh_state(remains), pictures))
             continue;
-        mesh_picture_Picture *last = dol_alloc(ctx, sizeof *last);
-        *last = mesh_picture_outline_of(ctx, mesh_state(remains), true);
-        mesh_audit_Auditor_see(ctx, auditor, (dol_List_mesh_picture_Picture){last, 1, 0});
+        mesh_status_NodeStatus *last = dol_alloc(ctx, sizeof *last);
+        *last = mesh_status_outline_of(ctx, mesh_state(remains), true);
+        mesh_audit_Auditor_see(ctx, auditor, (dol_List_mesh_status_NodeStatus){last, 1, 0});
     }
 }
 
@@ -58,7 +58,7 @@ static void look(dol_Context *ctx, void *data)
 {
     Look *l = data;
     mesh_audit_Auditor *auditor = dol_state(ctx);
-    dol_List_mesh_picture_Picture pictures = sim_pictures(l->world, ctx);
+    dol_List_mesh_status_NodeStatus pictures = sim_statuses(l->world, ctx);
     sim_show_remains(l->world, ctx, auditor, pictures);
     mesh_audit_Auditor_see(ctx, auditor, pictures);
     l->found = mesh_audit_Auditor_circulating(ctx, auditor);

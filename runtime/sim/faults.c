@@ -41,7 +41,7 @@ static void measure(sim_World *world, sim_Node *node)
 /* Kills a node and damages its log. Returns whether all of that has happened. */
 static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
 {
-    bool done = sim_lives(node);
+    bool done = sim_is_alive(node);
     sim_kill(world, node);
     node->reboots = false;
     for (uint64_t i = 0; i < bits && done; i++)
@@ -73,7 +73,7 @@ static void forget_traffic(sim_World *world)
         world->nodes[i].traffic = (sim_Traffic){0};
 }
 
-uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
+uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
                     uint64_t strength, uint64_t variance, sim_Time until)
 {
     if (world->fault_count == world->fault_cap) {
@@ -184,12 +184,12 @@ void sim_drain(sim_World *world, const sim_Event *event)
         command.as.DrainTo._0.value = dol_str(node->name);
         command.as.DrainTo._1.amount = fault->strength;
         static uint8_t proof[MESH_PROOF]; /* see on_sign in world.c */
-        mesh_wire_Order order = {.by = {dol_str("chaos")},
+        mesh_wire_LedgerRequest order = {.by = {dol_str("chaos")},
                                  .number = (uint64_t)event->from << 32 | (node->index + 1),
                                  .region = mesh_state(nexus->mesh)->record.region,
                                  .authority = {.tag = enr_accounts_Authority_Chaos},
                                  .command = command, .proof = {proof, MESH_PROOF, 0}};
-        mesh_wire_Wish wish = {.tag = mesh_wire_Wish_Write};
+        mesh_wire_ConsensusRequest wish = {.tag = mesh_wire_ConsensusRequest_Write};
         wish.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
         dol_String entry = mesh_pack(world->core, &mesh_wire_Batch_type, &wish.as.Write);
         world->keeper->wish(world, nexus, &wish, entry);
@@ -215,8 +215,8 @@ void sim_invert(enr_core_ResourceGradient *gradient)
     gradient->bandwidth_available = 1 - gradient->bandwidth_available;
 }
 
-bool sim_spread(dol_List_mesh_wire_Fact *facts, const mesh_wire_Fact *rumour,
-                mesh_wire_Fact room[SIM_RUMOURS])
+bool sim_spread(dol_List_mesh_wire_MemberUpdate *facts, const mesh_wire_MemberUpdate *rumour,
+                mesh_wire_MemberUpdate room[SIM_RUMOURS])
 {
     uint32_t others = 0;
     if (facts->len + 1u >= SIM_RUMOURS)
@@ -224,13 +224,13 @@ bool sim_spread(dol_List_mesh_wire_Fact *facts, const mesh_wire_Fact *rumour,
     for (; others < facts->len; others++)
         room[others] = facts->data[others];
     room[others] = *rumour;
-    *facts = (dol_List_mesh_wire_Fact){room, others + 1, 0};
+    *facts = (dol_List_mesh_wire_MemberUpdate){room, others + 1, 0};
     return true;
 }
 
 /* Colluding nodes claim that another node, which does not collude, is silent. */
 static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
-                    dol_List_mesh_wire_Fact *facts)
+                    dol_List_mesh_wire_MemberUpdate *facts)
 {
     const sim_Node *victim = NULL;
     for (uint32_t i = 0; i < world->count && !victim; i++)
@@ -238,8 +238,8 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
             victim = &world->nodes[(node->index + i) % world->count];
     if (!victim)
         return;
-    const mesh_wire_Fact rumour = {.record = world->records[victim->index],
-                                   .standing = mesh_wire_Standing_Suspect,
+    const mesh_wire_MemberUpdate rumour = {.record = world->records[victim->index],
+                                   .standing = mesh_wire_MemberState_Suspect,
                                    .incarnation = world->now / SIM_SECOND};
     fault->effects += sim_spread(facts, &rumour, world->rumours);
 }

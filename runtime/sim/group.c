@@ -88,7 +88,7 @@ static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
 
 /* ---- the disk ---- */
 
-static void store(sim_World *world, const sim_Node *node, Seat *seat, const ConsensusWork *work)
+static void store(sim_World *world, const sim_Node *node, Seat *seat, const ConsensusReady *work)
 {
     seat->writes = grow(seat->writes, seat->write_count, &seat->write_cap, sizeof *seat->writes);
     Write *write = &seat->writes[seat->write_count++];
@@ -175,7 +175,7 @@ static dol_String name_of(void *user, uint64_t id)
 static bool objects(void *user, uint64_t doubted, dol_String entry)
 {
     const sim_Node *node = user;
-    return mesh_objects(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
+    return mesh_rejects_entry(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
@@ -199,14 +199,14 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
    entry. The node's books are wrong from then on, so it restarts and reads its log again. */
 static bool take(sim_World *world, sim_Node *node, bool good)
 {
-    bool lost = !good && mesh_starved(world->core);
+    bool lost = !good && mesh_out_of_memory(world->core);
     if (lost)
         sim_reboot(world, node);
     sim_after(world, node, good);
     return !lost;
 }
 
-static bool do_work(void *user, const ConsensusWork *work)
+static bool do_work(void *user, const ConsensusReady *work)
 {
     sim_Node *node = user;
     sim_World *world = node->world;
@@ -256,7 +256,7 @@ static void see_to_tick(sim_World *world, const sim_Node *node, Seat *seat)
 }
 
 /* Stops the member. Its disk keeps its content. */
-static void stand_up(sim_World *world, Seat *seat)
+static void leave_group(sim_World *world, Seat *seat)
 {
     mesh_voter_end(&seat->voter);
     seat->leads = false;
@@ -281,7 +281,7 @@ static void find_log(Seat *seat, uint32_t region)
         }
 }
 
-static bool sit_down(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
+static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
                      dol_String books)
 {
     Seat *seat = seat_of(world, node);
@@ -290,13 +290,13 @@ static bool sit_down(sim_World *world, sim_Node *node, const uint64_t *voters, s
         .group = node->region + 1, .id = id_of(node), .seed = world->plan.seed,
         .log = {seat->log.data, seat->log.len}, .founders = voters, .founder_count = count,
         .books = books};
-    ConsensusAnswer answer =
+    ConsensusResult answer =
         mesh_voter_begin(&seat->voter, &driver, node, &start, world->now / SIM_MS);
     seat->due = SIM_NEVER;
     seat->term = seat->applied = 0;
     seat->given = !seat->log.len && books.len;
     if (answer != CONSENSUS_OK)
-        fprintf(stderr, "enr: %s: %s\n", node->name, consensus_explain(answer));
+        fprintf(stderr, "enr: %s: %s\n", node->name, consensus_strerror(answer));
     return answer == CONSENSUS_OK;
 }
 
@@ -310,13 +310,13 @@ static void found(sim_World *world, sim_Node *node, Seat *seat)
     if (seat->voter.member) {
         ConsensusStatus status;
         consensus_status(seat->voter.member, &status);
-        stand_up(world, seat);
+        leave_group(world, seat);
         if (seat->region == node->region && !status.voter_count)
             drop(&seat->log);
     }
-    dol_String books = mesh_books(node->mesh);
+    dol_String books = mesh_snapshot(node->mesh);
     if (books.len)
-        sit_down(world, node, seat->founders, count, books);
+        join_group(world, node, seat->founders, count, books);
 }
 
 /* Does all pending work of the member, and carries out what the node requests meanwhile. */
@@ -332,7 +332,7 @@ static void settle(sim_World *world, sim_Node *node)
         continue;
     seat->busy = false;
     if (seat->voter.left || seat->region != node->region)
-        stand_up(world, seat);
+        leave_group(world, seat);
     else
         see_to_tick(world, node, seat);
 }
@@ -345,14 +345,14 @@ static void settle_wishes(sim_World *world, sim_Node *node)
         settle(world, node);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_Wish *what, dol_String entry)
+static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what, dol_String entry)
 {
     Seat *seat = seat_of(world, node);
-    if (what->tag == mesh_wire_Wish_Found)
+    if (what->tag == mesh_wire_ConsensusRequest_Found)
         for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
             seat->founders[seat->founder_count++] = id_named(node, what->as.Found.data[i].value);
     else
-        mesh_voter_wish(&seat->voter, what, entry);
+        mesh_voter_request(&seat->voter, what, entry);
 }
 
 /* ---- beginning and end ---- */
@@ -369,7 +369,7 @@ static bool begin(sim_World *world)
             ids[i] = id_of(&world->nodes[nodes[i]]);
         for (uint32_t i = 0; i < count; i++) {
             sim_Node *node = &world->nodes[nodes[i]];
-            if (!sit_down(world, node, ids, count, mesh_books(node->mesh)))
+            if (!join_group(world, node, ids, count, mesh_snapshot(node->mesh)))
                 return false;
         }
         for (uint32_t i = 0; i < count; i++)
@@ -389,14 +389,14 @@ static void start(sim_World *world, sim_Node *node)
         seat->losses++;
     }
     find_log(seat, node->region);
-    if (seat->log.len && sit_down(world, node, NULL, 0, (dol_String){NULL, 0}))
+    if (seat->log.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
         settle(world, node);
 }
 
 static void stop(sim_World *world, sim_Node *node)
 {
     Seat *seat = seat_of(world, node);
-    stand_up(world, seat);
+    leave_group(world, seat);
     seat->mark = sim_digest(seat->log.data, seat->log.len);
 }
 
@@ -409,7 +409,7 @@ static void happen(sim_World *world, const sim_Event *event)
         return; /* a group that the node has left, or does not belong to yet */
     if (!seat->voter.member) {
         /* The node has no member yet, but the leader wants to add it to the group. */
-        if (event->kind != SIM_GROUP || !sit_down(world, node, NULL, 0, (dol_String){NULL, 0}))
+        if (event->kind != SIM_GROUP || !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
             return;
     }
     switch (event->kind) {
@@ -472,7 +472,7 @@ static bool has_majority(sim_World *world, const sim_Node *node)
     consensus_status(newest->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++) {
         const sim_Node *voter = node_of(world, status.voters[i]);
-        there += sim_lives(voter) && id_of(voter) == status.voters[i] &&
+        there += sim_is_alive(voter) && id_of(voter) == status.voters[i] &&
                  voter->paused_until <= world->now && sim_reaches(voter, node);
     }
     return there * 2 > status.voter_count;

@@ -68,7 +68,7 @@ typedef struct sim_Keeper {
     bool (*begin)(sim_World *world); /* called when all nodes have started */
     void (*start)(sim_World *world, sim_Node *node); /* called when a node has restarted */
     void (*stop)(sim_World *world, sim_Node *node);  /* called when a node was killed */
-    void (*wish)(sim_World *world, sim_Node *node, const mesh_wire_Wish *wish, dol_String entry);
+    void (*wish)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry);
     void (*happen)(sim_World *world, const sim_Event *event);
     /* Called after every call on a node, to carry out what the node has asked for. */
     void (*settle)(sim_World *world, sim_Node *node);
@@ -89,7 +89,7 @@ extern const sim_Keeper sim_consensus;
 enum { SIM_VOTERS = 5 };
 
 /* A purchase that has not ended. */
-typedef struct sim_Deal {
+typedef struct sim_Purchase {
     sim_Time at;
     uint32_t buyer, seller;
     uint64_t amount;
@@ -98,7 +98,7 @@ typedef struct sim_Deal {
     bool inside;     /* buyer and seller were on the same side of a partition */
     uint32_t next;   /* if this element is free: index of the next free one */
     bool open;
-} sim_Deal;
+} sim_Purchase;
 
 typedef struct sim_Fault {
     sim_FaultKind kind;
@@ -115,7 +115,7 @@ typedef struct sim_Log {
 } sim_Log;
 
 struct sim_World {
-    sim_Plan plan;
+    sim_Config plan;
     sim_Listener listener;
     mesh_Core *core;
     sim_Time now;
@@ -136,8 +136,8 @@ struct sim_World {
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
     uint64_t drains;
-    mesh_wire_Fact rumours[SIM_RUMOURS]; /* see sim_spread */
-    sim_Deal *deals;
+    mesh_wire_MemberUpdate rumours[SIM_RUMOURS]; /* see sim_spread */
+    sim_Purchase *deals;
     uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
 };
 
@@ -176,7 +176,7 @@ void sim_reboot(sim_World *world, sim_Node *node);
 
 /* The workload: nodes buy from each other. */
 void sim_buy(sim_World *world, sim_Node *node);
-void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Ending end);
+void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_PaymentResult end);
 void sim_abandon(sim_World *world, const sim_Node *buyer);
 /* Adds what the node may have spent and earned in purchases that have not ended. */
 void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
@@ -184,7 +184,7 @@ void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spen
 
 /* The market. sim_traded returns false if the request was not for the market. */
 void sim_trade(sim_World *world, sim_Node *node);
-bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_Ending *end);
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_PaymentResult *end);
 void sim_abandon_trade(sim_World *world, sim_Node *node);
 void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spent,
                      uint64_t *earned);

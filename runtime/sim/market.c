@@ -39,7 +39,7 @@ void sim_trade(sim_World *world, sim_Node *node)
         frame.message.as.Recall.order.value = bid->order;
         bid->order = 0;
     } else {
-        enr_accounts_Offer offer = {
+        enr_accounts_MarketOrder offer = {
             .id = {sim_draw(random) >> 1}, .node = {dol_str(node->name)},
             .resource = (enr_types_ResourceType)sim_below(random, RESOURCES),
             .buys = sim_below(random, 2), .price = {LOWEST + sim_below(random, PRICES)},
@@ -89,7 +89,7 @@ static void leave_open(sim_World *world, const sim_Node *owner)
         }
 }
 
-bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_Ending *end)
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_PaymentResult *end)
 {
     if (!request) /* another node has traded with an order that waited; its receipt counts */
         return true;
@@ -97,10 +97,10 @@ bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_w
         return false;
     assert(node->bid.open && request == request_of(node));
     node->bid.open = false;
-    if (end->tag == mesh_wire_Ending_Traded)
+    if (end->tag == mesh_wire_PaymentResult_Traded)
         for (uint32_t i = 0; i < end->as.Traded.receipt.fills.len; i++)
             note_fill(world, node, &end->as.Traded.receipt.fills.data[i]);
-    else if (end->tag != mesh_wire_Ending_Refused && end->tag != mesh_wire_Ending_Declined)
+    else if (end->tag != mesh_wire_PaymentResult_Refused && end->tag != mesh_wire_PaymentResult_Declined)
         leave_open(world, node);
     return true;
 }

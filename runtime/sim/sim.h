@@ -22,7 +22,7 @@ typedef struct sim_Link {
     uint32_t loss, twice;
 } sim_Link;
 
-typedef struct sim_Plan {
+typedef struct sim_Config {
     uint32_t leaves, nexuses, pillars; /* there is one region for each nexus */
     uint64_t seed;
     uint64_t balance;   /* credits of each node at the beginning */
@@ -33,11 +33,11 @@ typedef struct sim_Plan {
     uint32_t skew;      /* greatest error of a clock at the beginning, in ms */
     uint32_t drift;     /* greatest error of a clock's speed, in parts per million */
     bool one_writer;    /* no consensus groups, even if the build has them */
-} sim_Plan;
+} sim_Config;
 
 /* Returns the plan of `enr sim` without options, for a network of this size. Each region needs a
    node. A network of more than three nodes also has a pillar. */
-sim_Plan sim_usual_plan(uint32_t nodes, uint32_t regions);
+sim_Config sim_default_config(uint32_t nodes, uint32_t regions);
 
 /* The kinds of faults: the actions of specs/enr/chaos.dol. */
 typedef enr_chaos_ChaosAction_action_type sim_FaultKind;
@@ -81,7 +81,7 @@ typedef struct sim_Node {
     uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
     sim_Time paused_until; /* it does not react to events before then */
     sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
-    uint64_t wanted;       /* what mesh_wake has returned last */
+    uint64_t wanted;       /* what mesh_next_deadline has returned last */
     int64_t skew, drift;   /* error of its clock in ms, and of its speed in parts per million */
     uint64_t lives;        /* how often it has been started */
     sim_Time served;       /* when it last bought or sold something */
@@ -97,7 +97,7 @@ typedef struct sim_Node {
     bool reboots; /* it is down and will restart by itself */
 } sim_Node;
 
-enum { SIM_ENDINGS = 6 }; /* the number of cases of mesh_wire_Ending */
+enum { SIM_ENDINGS = 6 }; /* the number of cases of mesh_wire_PaymentResult */
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
@@ -118,7 +118,7 @@ typedef struct sim_Listener {
 
 /* Returns NULL if there is no memory or a node could not start. In the second case *why is the
    reason, which the caller must free. */
-sim_World *sim_new(const sim_Plan *plan, const sim_Listener *listener, char **why);
+sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why);
 void sim_free(sim_World *world);
 
 /* Runs all events until this time, which then is the current time. */
@@ -130,13 +130,13 @@ sim_Node *sim_node(sim_World *world, uint32_t index);
 /* Returns the node with this name, or NULL if there is none. */
 sim_Node *sim_find(sim_World *world, dol_String name);
 const sim_Counts *sim_counts(const sim_World *world);
-const sim_Plan *sim_plan(const sim_World *world);
-bool sim_lives(const sim_Node *node);
+const sim_Config *sim_config(const sim_World *world);
+bool sim_is_alive(const sim_Node *node);
 
 /* Starts a fault at these nodes and returns its number. The meaning of `strength` and `variance`
-   depends on the kind, as in Strike of specs/mesh/watch.dol. `until` is the time at which the
+   depends on the kind, as in Strike of specs/mesh/scenario.dol. `until` is the time at which the
    caller will end the fault with sim_heal, or SIM_NEVER. Killed nodes start again at that end. */
-uint32_t sim_strike(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
+uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
                     uint64_t strength, uint64_t variance, sim_Time until);
 void sim_heal(sim_World *world, uint32_t fault);
 /* Returns how often a fault has had an effect: a frame lost, a node killed, a write refused. */
@@ -144,11 +144,11 @@ uint64_t sim_effects(const sim_World *world, uint32_t fault);
 
 /* Returns a picture of each running node, in the memory of the running call of `ctx`. Of the voters
    of a region, only one that has read furthest is sure to show the wallets. */
-dol_List_mesh_picture_Picture sim_pictures(const sim_World *world, dol_Context *ctx);
+dol_List_mesh_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx);
 /* Shows an auditor the books of stopped nodes that had read further than those in `pictures`. A
    nexus may have confirmed credits to another region just before it stopped. */
 void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
-                      dol_List_mesh_picture_Picture pictures);
+                      dol_List_mesh_status_NodeStatus pictures);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */
@@ -164,7 +164,7 @@ uint64_t sim_region_id(const sim_World *world, uint32_t region);
 
 /* Returns who writes the log of a region: "a consensus group for each region" or, in a build
    without consensus groups or if the plan says so, "one writer for each region". */
-const char *sim_keeper(const sim_World *world);
+const char *sim_consensus_mode(const sim_World *world);
 
 /* Returns the credits that exist according to the simulator: those made and not destroyed. */
 uint64_t sim_supply(const sim_World *world);
@@ -193,8 +193,8 @@ enum { SIM_RUMOURS = 16 };
 /* Turns a gradient into its opposite. */
 void sim_invert(enr_core_ResourceGradient *gradient);
 /* Adds a false fact to a list, which then is in `room`. Returns false if the list is too long. */
-bool sim_spread(dol_List_mesh_wire_Fact *facts, const mesh_wire_Fact *rumour,
-                mesh_wire_Fact room[SIM_RUMOURS]);
+bool sim_spread(dol_List_mesh_wire_MemberUpdate *facts, const mesh_wire_MemberUpdate *rumour,
+                mesh_wire_MemberUpdate room[SIM_RUMOURS]);
 
 /* ---- random numbers: SplitMix64 ---- */
 

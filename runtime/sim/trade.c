@@ -14,16 +14,16 @@ enum {
 };
 
 /* The number of a request consists of the position in `deals`, from 1, and of the deal's serial. */
-static uint64_t request_of(const sim_World *world, const sim_Deal *deal)
+static uint64_t request_of(const sim_World *world, const sim_Purchase *deal)
 {
     return (uint64_t)deal->serial << 32 | (uint64_t)(deal - world->deals + 1);
 }
 
-static sim_Deal *open_deal(sim_World *world)
+static sim_Purchase *open_deal(sim_World *world)
 {
     if (world->free_deal == world->deal_cap) {
         uint32_t cap = world->deal_cap * 2 + 16;
-        sim_Deal *deals = sim_alloc(cap, sizeof *deals);
+        sim_Purchase *deals = sim_alloc(cap, sizeof *deals);
         if (world->deal_cap)
             memcpy(deals, world->deals, world->deal_cap * sizeof *deals);
         for (uint32_t i = world->deal_cap; i < cap; i++)
@@ -32,14 +32,14 @@ static sim_Deal *open_deal(sim_World *world)
         world->deals = deals;
         world->deal_cap = cap;
     }
-    sim_Deal *deal = &world->deals[world->free_deal];
+    sim_Purchase *deal = &world->deals[world->free_deal];
     world->free_deal = deal->next;
     deal->serial++;
     deal->open = true;
     return deal;
 }
 
-static void close_deal(sim_World *world, sim_Deal *deal)
+static void close_deal(sim_World *world, sim_Purchase *deal)
 {
     deal->open = false;
     deal->next = world->free_deal;
@@ -47,7 +47,7 @@ static void close_deal(sim_World *world, sim_Deal *deal)
 }
 
 /* Records a purchase for which it is unknown whether the credits were paid. */
-static void leave_open(sim_World *world, const sim_Deal *deal)
+static void leave_open(sim_World *world, const sim_Purchase *deal)
 {
     world->nodes[deal->buyer].maybe_spent += DEAREST * deal->amount;
     world->nodes[deal->seller].maybe_earned += deal->amount;
@@ -78,7 +78,7 @@ void sim_buy(sim_World *world, sim_Node *node)
     sim_schedule(world, world->now + pause, SIM_BUY, node);
     if (!seller)
         return;
-    sim_Deal *deal = open_deal(world);
+    sim_Purchase *deal = open_deal(world);
     deal->at = world->now;
     deal->amount = amount;
     deal->most = sim_below(random, PATIENT) ? 5.0 : 1.01;
@@ -100,46 +100,46 @@ void sim_buy(sim_World *world, sim_Node *node)
 }
 
 /* Counts a purchase. A refusal counts as a failure only if no fault can explain it. */
-static void count_traffic(sim_World *world, const sim_Deal *deal, mesh_wire_Ending end,
+static void count_traffic(sim_World *world, const sim_Purchase *deal, mesh_wire_PaymentResult end,
                           sim_Traffic *traffic)
 {
     const sim_Node *buyer = &world->nodes[deal->buyer], *seller = &world->nodes[deal->seller];
     sim_Time waited = deal->most >= DEAREST ? world->now - deal->at : 0;
     if (!deal->inside || !sim_reaches(buyer, seller))
-        traffic->outside_refused += end.tag != mesh_wire_Ending_Paid;
-    else if (end.tag == mesh_wire_Ending_Paid && !world->keeper->writes(world, buyer))
+        traffic->outside_refused += end.tag != mesh_wire_PaymentResult_Paid;
+    else if (end.tag == mesh_wire_PaymentResult_Paid && !world->keeper->writes(world, buyer))
         traffic->with_rights++;
-    else if (end.tag == mesh_wire_Ending_Paid)
+    else if (end.tag == mesh_wire_PaymentResult_Paid)
         traffic->inside_done++;
     else if (!world->keeper->writes(world, buyer)) {
         traffic->without_books++;
         traffic->slowest = waited > traffic->slowest ? waited : traffic->slowest;
-    } else if (sim_lives(seller) && seller->paused_until <= world->now)
+    } else if (sim_is_alive(seller) && seller->paused_until <= world->now)
         traffic->inside_failed++;
 }
 
 /* Whether a purchase may have been paid although it has not ended so. Within a region, a buyer who
    gets no answer has at most reserved credits. Between regions he may have sent a voucher, and
    after a division he may be wrong about the region of the seller. */
-static bool may_be_paid(const sim_World *world, const sim_Deal *deal, mesh_wire_Ending end)
+static bool may_be_paid(const sim_World *world, const sim_Purchase *deal, mesh_wire_PaymentResult end)
 {
-    if (end.tag != mesh_wire_Ending_Unavailable)
-        return end.tag != mesh_wire_Ending_Refused;
+    if (end.tag != mesh_wire_PaymentResult_Unavailable)
+        return end.tag != mesh_wire_PaymentResult_Refused;
     return world->nodes[deal->buyer].region != world->nodes[deal->seller].region ||
            world->region_count != world->plan.nexuses;
 }
 
-void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Ending end)
+void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_PaymentResult end)
 {
     uint64_t place = (request & UINT32_MAX) - 1;
     assert(place < world->deal_cap);
-    sim_Deal *deal = &world->deals[place];
+    sim_Purchase *deal = &world->deals[place];
     assert(deal->open && deal->serial == request >> 32 && deal->buyer == buyer->index);
     sim_Node *seller = &world->nodes[deal->seller];
     world->counts.ended[end.tag]++;
     count_traffic(world, deal, end, &world->traffic[buyer->side != 0]);
     count_traffic(world, deal, end, &buyer->traffic);
-    if (end.tag == mesh_wire_Ending_Paid) {
+    if (end.tag == mesh_wire_PaymentResult_Paid) {
         uint64_t price = end.as.Paid.amount;
         buyer->served = seller->served = world->now;
         buyer->spent += price;
@@ -153,7 +153,7 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_En
         leave_open(world, deal);
     }
     /* While the books cannot be written, a quick refusal is the best possible service. */
-    if ((end.tag == mesh_wire_Ending_Refused || end.tag == mesh_wire_Ending_Unavailable) &&
+    if ((end.tag == mesh_wire_PaymentResult_Refused || end.tag == mesh_wire_PaymentResult_Unavailable) &&
         world->now - deal->at <= IN_TIME && !world->keeper->writes(world, buyer))
         buyer->served = world->now;
     close_deal(world, deal);
@@ -173,7 +173,7 @@ void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spen
                     uint64_t *earned)
 {
     for (uint32_t i = 0; i < world->deal_cap; i++) {
-        const sim_Deal *deal = &world->deals[i];
+        const sim_Purchase *deal = &world->deals[i];
         *spent += deal->open && deal->buyer == node->index ? DEAREST * deal->amount : 0;
         *earned += deal->open && deal->seller == node->index ? deal->amount : 0;
     }

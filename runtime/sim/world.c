@@ -29,7 +29,7 @@ static sim_Time moment_of(const sim_Node *node, uint64_t clock)
     return (sim_Time)ms * SIM_MS;
 }
 
-bool sim_lives(const sim_Node *node)
+bool sim_is_alive(const sim_Node *node)
 {
     return node->mesh != NULL;
 }
@@ -44,13 +44,13 @@ static void on_send(void *user, dol_String to, dol_String frame)
         sim_post(from->world, SIM_FRAME, from, target, frame);
 }
 
-static void on_propose(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void on_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
     sim_Node *node = user;
     node->world->keeper->wish(node->world, node, wish, entry);
 }
 
-static void on_ended(void *user, uint64_t request, mesh_wire_Ending end)
+static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {
     sim_Node *node = user;
     if (!sim_traded(node->world, node, request, &end))
@@ -117,7 +117,7 @@ void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entr
 
 static void see_to_wake(sim_World *world, sim_Node *node)
 {
-    uint64_t wake = mesh_wake(node->mesh);
+    uint64_t wake = mesh_next_deadline(node->mesh);
     if (wake == UINT64_MAX || (wake == node->wanted && node->wake != SIM_NEVER))
         return;
     node->wanted = wake;
@@ -133,7 +133,7 @@ static void see_to_wake(sim_World *world, sim_Node *node)
 void sim_after(sim_World *world, sim_Node *node, bool good)
 {
     world->counts.steps++;
-    if (!good && !mesh_starved(world->core)) {
+    if (!good && !mesh_out_of_memory(world->core)) {
         world->counts.faults++;
         if (world->listener.fault)
             world->listener.fault(world->listener.user, world, node->index,
@@ -189,7 +189,7 @@ static void happen(sim_World *world, const sim_Event *event)
         if (event->at != node->wake && node->wake > world->now)
             break; /* an earlier wake has replaced this one */
         node->wake = SIM_NEVER;
-        if (mesh_wake(node->mesh) <= sim_clock(world, node))
+        if (mesh_next_deadline(node->mesh) <= sim_clock(world, node))
             sim_after(world, node, mesh_time(node->mesh, sim_clock(world, node)));
         else
             see_to_wake(world, node);
@@ -226,7 +226,7 @@ void sim_run(sim_World *world, sim_Time until)
 
 static bool begin(sim_World *world, sim_Node *node)
 {
-    mesh_node_Genesis genesis = {
+    mesh_node_NodeOptions genesis = {
         .record = world->records[node->index],
         .known = {world->records, world->count, 0},
         .balance = {world->plan.balance},
@@ -283,7 +283,7 @@ void sim_start(sim_World *world, sim_Node *node)
         return;
     if (begin(world, node)) {
         world->keeper->start(world, node);
-    } else if (mesh_starved(world->core)) {
+    } else if (mesh_out_of_memory(world->core)) {
         node->reboots = true;
         reboot_later(world, node);
     }
@@ -291,11 +291,11 @@ void sim_start(sim_World *world, sim_Node *node)
 
 /* ---- beginning and end ---- */
 
-sim_Plan sim_usual_plan(uint32_t nodes, uint32_t regions)
+sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
 {
     uint32_t pillars = nodes > 3;
     assert(nodes >= regions + pillars);
-    return (sim_Plan){
+    return (sim_Config){
         .leaves = nodes - regions - pillars, .nexuses = regions, .pillars = pillars, .seed = 1,
         .balance = 1000, .reserve = 1000, .pay_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
@@ -310,7 +310,7 @@ static int64_t wrong(sim_World *world, uint32_t most)
 
 static void name_nodes(sim_World *world)
 {
-    const sim_Plan *plan = &world->plan;
+    const sim_Config *plan = &world->plan;
     int digits = world->count > 1000 ? 4 : world->count > 100 ? 3 : 2;
     for (uint32_t i = 0; i < world->count; i++) {
         sim_Node *node = &world->nodes[i];
@@ -339,8 +339,8 @@ uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTER
     uint32_t i = world->plan.pillars;
     while (world->nodes[i].region != region)
         i++;
-    mesh_picture_Picture picture;
-    if (!mesh_picture(world->nodes[i].mesh, &picture) || picture.voters.len > SIM_VOTERS)
+    mesh_status_NodeStatus picture;
+    if (!mesh_status(world->nodes[i].mesh, &picture) || picture.voters.len > SIM_VOTERS)
         return 0;
     for (uint32_t k = 0; k < picture.voters.len; k++)
         voters[k] = sim_find(world, picture.voters.data[k].value)->index;
@@ -368,7 +368,7 @@ void *sim_resize(void *block, size_t size)
 
 static bool fill(sim_World *world)
 {
-    const sim_Plan *plan = &world->plan;
+    const sim_Config *plan = &world->plan;
     static const mesh_Effects effects = {.send = on_send, .propose = on_propose, .ended = on_ended,
                                          .tamper = on_tamper, .starves = starves};
     world->count = plan->leaves + plan->nexuses + plan->pillars;
@@ -388,7 +388,7 @@ static bool fill(sim_World *world)
     return world->keeper->begin(world);
 }
 
-sim_World *sim_new(const sim_Plan *plan, const sim_Listener *listener, char **why)
+sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why)
 {
     assert(plan->nexuses > 0);
     sim_World *world = calloc(1, sizeof *world);
@@ -413,7 +413,7 @@ sim_World *sim_new(const sim_Plan *plan, const sim_Listener *listener, char **wh
 #endif
     if (fill(world))
         return world;
-    if (world->core && !mesh_starved(world->core)) {
+    if (world->core && !mesh_out_of_memory(world->core)) {
         dol_String text = mesh_error(world->core);
         *why = malloc(text.len + 1);
         if (*why) {
@@ -449,7 +449,7 @@ void sim_free(sim_World *world)
 
 /* ---- facts known to the simulator ---- */
 
-const char *sim_keeper(const sim_World *world) { return world->keeper->name; }
+const char *sim_consensus_mode(const sim_World *world) { return world->keeper->name; }
 sim_Time sim_now(const sim_World *world) { return world->now; }
 uint32_t sim_count(const sim_World *world) { return world->count; }
 uint64_t sim_contradictions(const sim_World *world) { return world->contradictions; }
@@ -462,7 +462,7 @@ const sim_Traffic *sim_traffic(const sim_World *world, bool cut_off)
     return &world->traffic[cut_off];
 }
 const sim_Counts *sim_counts(const sim_World *world) { return &world->counts; }
-const sim_Plan *sim_plan(const sim_World *world) { return &world->plan; }
+const sim_Config *sim_config(const sim_World *world) { return &world->plan; }
 
 sim_Node *sim_node(sim_World *world, uint32_t index)
 {

@@ -47,7 +47,7 @@ static void tell(sim_World *world, const Region *region, uint32_t voter, sim_Kin
 {
     sim_Node *to = &world->nodes[region->voters[voter]];
     const sim_Node *from = &world->nodes[region->voters[region->leader]];
-    if (sim_lives(to) && sim_reaches(from, to))
+    if (sim_is_alive(to) && sim_reaches(from, to))
         sim_schedule(world, world->now + sim_travel(world, from, to), kind, to);
 }
 
@@ -96,17 +96,17 @@ static void shun(sim_World *world, const sim_Node *node)
         return;
     do
         next = (next + 1) % region->voter_count;
-    while (next != region->leader && !sim_lives(&world->nodes[region->voters[next]]));
+    while (next != region->leader && !sim_is_alive(&world->nodes[region->voters[next]]));
     memset(region->shuns, 0, sizeof region->shuns);
     appoint(world, node->region, next);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_Wish *what, dol_String entry)
+static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what, dol_String entry)
 {
     Region *region = region_at(world, node->region);
-    if (what->tag == mesh_wire_Wish_Shun)
+    if (what->tag == mesh_wire_ConsensusRequest_Shun)
         shun(world, node);
-    if (what->tag != mesh_wire_Wish_Write || region->voters[region->leader] != node->index)
+    if (what->tag != mesh_wire_ConsensusRequest_Write || region->voters[region->leader] != node->index)
         return;
     if (region->len == region->cap) {
         uint64_t cap = region->cap * 2 + 64;
@@ -135,7 +135,7 @@ static void read_on(sim_World *world, sim_Node *node)
         sim_read(world, node->region, region->read[voter], bytes);
         bool good = mesh_verify(node->mesh, &bytes) &&
                     mesh_committed(node->mesh, sim_clock(world, node), region->read[voter], bytes);
-        bool lost = !good && mesh_starved(world->core);
+        bool lost = !good && mesh_out_of_memory(world->core);
         sim_after(world, node, good);
         if (lost) { /* the node has missed an entry, so its books are wrong and it must restart */
             sim_reboot(world, node);
@@ -160,14 +160,14 @@ static void review(sim_World *world, uint32_t number)
 {
     Region *region = region_at(world, number);
     const sim_Node *leader = &world->nodes[region->voters[region->leader]];
-    if (sim_lives(leader) && leader->paused_until <= world->now)
+    if (sim_is_alive(leader) && leader->paused_until <= world->now)
         region->missed = SIM_NEVER;
     else if (region->missed == SIM_NEVER)
         region->missed = world->now;
     else if (world->now - region->missed >= PATIENCE)
         for (uint32_t i = 0; i < region->voter_count; i++) {
             const sim_Node *voter = &world->nodes[region->voters[i]];
-            if (sim_lives(voter) && voter->paused_until <= world->now) {
+            if (sim_is_alive(voter) && voter->paused_until <= world->now) {
                 appoint(world, number, i);
                 break;
             }
@@ -222,7 +222,7 @@ static sim_Node *leader(sim_World *world, uint32_t number)
 static bool has_writer(sim_World *world, const sim_Node *node)
 {
     const sim_Node *writer = leader(world, node->region);
-    return sim_lives(writer) && writer->paused_until <= world->now && sim_reaches(writer, node);
+    return sim_is_alive(writer) && writer->paused_until <= world->now && sim_reaches(writer, node);
 }
 
 static void end(sim_World *world)

@@ -9,7 +9,7 @@ enum { HOUR = 3600, TURN = 30 }; /* seconds */
 
 static sim_World *begin(void)
 {
-    const sim_Plan plan = sim_usual_plan(24, 3);
+    const sim_Config plan = sim_default_config(24, 3);
     char *why;
     sim_World *world = sim_new(&plan, NULL, &why);
     if (!world) {

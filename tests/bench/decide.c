@@ -1,6 +1,6 @@
 /* Measures how long specs/routing takes to decide who answers a request: for each strategy, with 64
    and with 1,024 machines of which some are busy, the median of many decisions. */
-#include <routing/choice.h> /* generated */
+#include <routing/balancer.h> /* generated */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,14 +10,14 @@
 enum { MOST = 1024, ROUNDS = 2000 };
 
 typedef struct Asking {
-    routing_choice_Question question;
-    routing_choice_Decision decision;
+    routing_balancer_RoutingInput question;
+    routing_balancer_Decision decision;
 } Asking;
 
 static void decide(dol_Context *ctx, void *data)
 {
     Asking *asking = data;
-    asking->decision = routing_choice_decide(ctx, &asking->question);
+    asking->decision = routing_balancer_decide(ctx, &asking->question);
 }
 
 static double now(void)
@@ -55,10 +55,10 @@ int main(void)
 {
     static const char *const names[] = {"RoundRobin", "LeastLoaded", "LatencyAware",
                                         "ModelAffinity"};
-    static routing_choice_Provider providers[MOST];
+    static routing_balancer_Provider providers[MOST];
     dol_Context *ctx = dol_context_new(NULL);
     for (uint32_t i = 0; i < MOST; i++)
-        providers[i] = (routing_choice_Provider){
+        providers[i] = (routing_balancer_Provider){
             .name = dol_str("machine"), .slots = 4, .busy = i * 7 % 5, .offers = true, .well = true,
             .loaded = i % 3 == 0, .speed = {.latency = 100 + i % 50, .measured = true}};
     for (uint32_t s = 0; s < 4; s++) {

@@ -1,7 +1,7 @@
 /* Measures the front end within one process. It does the same as `dolc check` with the files in a
    list.
    usage: bench_frontend LIST STDLIB [ROUNDS] */
-#include "base/fs.h"
+#include "util/fs.h"
 #include "eval/constants.h"
 
 #include <stdio.h>

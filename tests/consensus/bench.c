@@ -28,8 +28,8 @@ static void settle(Group *g)
     for (bool more = true; more;) {
         more = false;
         for (uint64_t i = 0; i < VOTERS; i++) {
-            const ConsensusWork *work;
-            while ((work = consensus_work(g->members[i]))) {
+            const ConsensusReady *work;
+            while ((work = consensus_ready(g->members[i]))) {
                 more = true;
                 g->committed += work->committed_count;
                 g->messages += work->message_count;
@@ -53,13 +53,13 @@ static void pass(Group *g, uint64_t ticks)
     for (uint64_t end = g->now + ticks;;) {
         uint64_t next = end;
         for (int i = 0; i < VOTERS; i++) {
-            uint64_t quiet = consensus_quiet(g->members[i]);
+            uint64_t quiet = consensus_ticks_until_due(g->members[i]);
             if (quiet < end - g->ticked[i] && g->ticked[i] + quiet < next)
                 next = g->ticked[i] + quiet;
         }
         g->now = next;
         for (int i = 0; i < VOTERS; i++)
-            if (consensus_quiet(g->members[i]) <= g->now - g->ticked[i] || next == end) {
+            if (consensus_ticks_until_due(g->members[i]) <= g->now - g->ticked[i] || next == end) {
                 consensus_tick(g->members[i], g->now - g->ticked[i]);
                 g->ticked[i] = g->now;
                 g->calls++;

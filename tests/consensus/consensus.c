@@ -72,7 +72,7 @@ static void operate(World *w, Operator *o)
     unsigned leader = world_leader(w);
     if (o->done || !leader)
         return;
-    ConsensusAnswer answer = consensus_members(world_member(w, leader), o->voters, o->voter_count,
+    ConsensusResult answer = consensus_members(world_member(w, leader), o->voters, o->voter_count,
                                                o->learners, o->learner_count);
     world_serve(w, leader);
     if (answer)
@@ -160,7 +160,7 @@ static void live(World *w, Operator *o, const Settings *s)
             choose(w, o);
         if (leader && w->machines[leader].member && world_random(w, 200) == 0) {
             uint64_t to = o->voters[world_random(w, o->voter_count)];
-            consensus_hand_over(world_member(w, leader), to);
+            consensus_transfer_leader(world_member(w, leader), to);
             world_serve(w, leader);
         }
     }

@@ -71,9 +71,9 @@ static void refusals(World *w)
           "a follower says who leads");
     check(consensus_propose(member, "", 0, &place) == CONSENSUS_BAD_ARGUMENT,
           "an empty command is refused");
-    check(consensus_hand_over(member, 8) == CONSENSUS_BAD_ARGUMENT &&
-              !consensus_hand_over(member, other) &&
-              consensus_propose(member, "x", 1, &place) == CONSENSUS_HANDING_OVER,
+    check(consensus_transfer_leader(member, 8) == CONSENSUS_BAD_ARGUMENT &&
+              !consensus_transfer_leader(member, other) &&
+              consensus_propose(member, "x", 1, &place) == CONSENSUS_TRANSFERRING,
           "who hands over writes nothing");
     world_serve(w, leader);
     world_run(w, w->now + 200);
@@ -95,7 +95,7 @@ static void busy_hand_over(World *w)
         for (int k = 0; k < 40; k++, world_run(w, w->now + 2))
             world_command(w, leader);
         uint64_t begun = w->now;
-        consensus_hand_over(world_member(w, leader), to);
+        consensus_transfer_leader(world_member(w, leader), to);
         world_serve(w, leader);
         while (w->now < begun + 1000 && world_command(w, to))
             world_run(w, w->now + 2);
@@ -202,9 +202,9 @@ static unsigned change(World *w, const uint64_t *voters, size_t voter_count,
 /* Does all work of the member on machine `from`, but delivers only its messages to machine `to`. */
 static void whisper(World *w, unsigned from, unsigned to)
 {
-    const ConsensusWork *work;
+    const ConsensusReady *work;
     Machine *m = &w->machines[from];
-    while ((work = consensus_work(m->member))) {
+    while ((work = consensus_ready(m->member))) {
         for (size_t i = 0; i < work->message_count; i++)
             if (work->messages[i].to == to)
                 consensus_step(w->machines[to].member, from, work->messages[i].bytes.data,
@@ -486,14 +486,14 @@ static Buffer some_log(World *w)
     return log;
 }
 
-static uint64_t opened(const World *w, Buffer log, uint64_t id, ConsensusAnswer *answer)
+static uint64_t opened(const World *w, Buffer log, uint64_t id, ConsensusResult *answer)
 {
     ConsensusOptions options = w->options;
     Consensus *member;
     options.id = id;
     *answer = consensus_open(&options, (ConsensusBytes){log.data, log.size}, &member);
     ConsensusStatus status = {0};
-    while (!*answer && consensus_work(member))
+    while (!*answer && consensus_ready(member))
         consensus_status(member, &status);
     consensus_free(member);
     return status.committed;
@@ -507,7 +507,7 @@ static size_t record(Buffer log, size_t at)
 
 static void damage(World *w)
 {
-    ConsensusAnswer answer;
+    ConsensusResult answer;
     Buffer log = some_log(w), part = log;
     uint64_t committed = opened(w, log, 1, &answer), mended = 0, noticed = 0, cut = 0;
     check(!answer && committed > 7, "a log can be opened");

@@ -261,7 +261,7 @@ static void compact(World *w, Machine *m)
     }
 }
 
-static void do_work(World *w, Machine *m, const ConsensusWork *work)
+static void do_work(World *w, Machine *m, const ConsensusReady *work)
 {
     for (size_t i = 0; i < work->message_count; i++)
         send(w, m, &work->messages[i]);
@@ -293,14 +293,14 @@ void world_serve(World *w, unsigned place)
 {
     Machine *m = &w->machines[place];
     for (bool more = true; more;) {
-        const ConsensusWork *work;
-        for (more = false; (work = consensus_work(m->member)); more = true)
+        const ConsensusReady *work;
+        for (more = false; (work = consensus_ready(m->member)); more = true)
             do_work(w, m, work);
         while (!w->write_ms && m->write_count) /* a disk that takes no time */
             consensus_stored(m->member, finish_write(m));
         compact(w, m);
     }
-    uint64_t quiet = w->every_tick ? 1 : consensus_quiet(m->member);
+    uint64_t quiet = w->every_tick ? 1 : consensus_ticks_until_due(m->member);
     m->due = quiet > UINT32_MAX ? UINT64_MAX : m->ticked + quiet * TICK;
 }
 
@@ -397,7 +397,7 @@ static void happen(World *w, Event *event)
     }
     Consensus *member = world_member(w, place);
     if (event->from) {
-        ConsensusAnswer answer =
+        ConsensusResult answer =
             consensus_step(member, event->from, event->bytes.data, event->bytes.size);
         if (answer == CONSENSUS_BROKEN)
             broke(w, "a message has broken a member");
@@ -480,7 +480,7 @@ unsigned world_leader(const World *w)
     return leader;
 }
 
-ConsensusAnswer world_command(World *w, unsigned place)
+ConsensusResult world_command(World *w, unsigned place)
 {
     Machine *m = &w->machines[place];
     if (!m->member || m->paused_until > w->now || m->asked_count == 64 ||
@@ -490,7 +490,7 @@ ConsensusAnswer world_command(World *w, unsigned place)
     ConsensusPlace at;
     put(bytes, w->commands + 1);
     size_t size = 8 + world_random(w, sizeof bytes - 8);
-    ConsensusAnswer answer = consensus_propose(world_member(w, place), bytes, size, &at);
+    ConsensusResult answer = consensus_propose(world_member(w, place), bytes, size, &at);
     if (!answer) {
         uint64_t *asked = m->asked[m->asked_count++];
         asked[0] = at.index, asked[1] = at.term, asked[2] = ++w->commands;

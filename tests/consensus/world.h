@@ -99,7 +99,7 @@ Consensus *world_member(World *w, unsigned place);
 void world_serve(World *w, unsigned place);
 
 /* Proposes the next command to the leader, if there is one. */
-ConsensusAnswer world_command(World *w, unsigned place);
+ConsensusResult world_command(World *w, unsigned place);
 unsigned world_leader(const World *w); /* the number of its machine, or 0 if nobody leads */
 
 /* Returns the first promise that is broken at the end of a run, or NULL. Voters must have the same

@@ -91,16 +91,16 @@ static void invite_guest(Live *live)
     crypto_sign_keypair(live->guest.key, live->guest.secret);
     node_name(live->guest.key, live->guest.name);
     admission = (node_Bytes){0};
-    node_add(&admission, (uint8_t[NODE_SIGNATURE]){0}, NODE_SIGNATURE);
+    node_bytes_append(&admission, (uint8_t[NODE_SIGNATURE]){0}, NODE_SIGNATURE);
     node_admit(&live->host, &network, live->guest.key, admission.data);
     node_peers_begin(&peers, &network, &live->guest);
-    node_introduce(&peers, live->host.key, admission.data, &live->address, 1, 1);
+    node_sign_own_record(&peers, live->host.key, admission.data, &live->address, 1, 1);
     live->record[0] = NODE_PEERS;
     memcpy(live->record + 1, node_peer_with(&peers, live->guest.key)->record, NODE_RECORD);
     node_peers_end(&peers);
     free(network.founders);
-    node_drop(&admission);
-    node_drop(&text);
+    node_bytes_free(&admission);
+    node_bytes_free(&text);
 }
 
 /* ---- a program ---- */
@@ -144,7 +144,7 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
 static bool on_ready(void *user, node_Stream *stream)
 {
     (void)user;
-    node_trust(stream);
+    node_stream_set_member(stream);
     return true;
 }
 
@@ -153,7 +153,7 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
     Live *live = user;
     (void)stream;
     if (len > 9 && data[0] == NODE_PRICED)
-        live->answered = node_get(data + 1, 8);
+        live->answered = node_load_le(data + 1, 8);
 }
 
 static void on_closed(void *user, node_Stream *stream)
@@ -175,13 +175,13 @@ static void tell(Live *live, const uint8_t *data, size_t size)
 {
     uint8_t question[1 + QUESTION] = {NODE_PRICE};
     if (!live->stream) {
-        live->stream = node_call(&live->listener, &live->address);
-        expect(live->stream && node_say(live->stream, live->record, sizeof live->record),
+        live->stream = node_stream_connect(&live->listener, &live->address);
+        expect(live->stream && node_stream_send(live->stream, live->record, sizeof live->record),
                "a stream to the node");
     }
-    node_put(question + 1, ++live->asked, 8);
-    node_say(live->stream, data, size);
-    node_say(live->stream, question, sizeof question);
+    node_store_le(question + 1, ++live->asked, 8);
+    node_stream_send(live->stream, data, size);
+    node_stream_send(live->stream, question, sizeof question);
     uv_update_time(&live->loop);
     uv_timer_start(&live->timer, on_silence, PATIENCE * 1000, 0);
     while (live->stream && live->answered != live->asked)
@@ -207,7 +207,7 @@ static void begin(Live *live)
     snprintf(path, sizeof path, "%s/api.token", live->folder);
     expect(node_read_file(path, sizeof live->token - 1, &token), path);
     memcpy(live->token, token.data, token.len);
-    node_drop(&token);
+    node_bytes_free(&token);
     invite_guest(live);
     live->listener = (node_Listener){live, &live->loop, &live->guest, on_ready, on_message,
                                      on_closed, 0, NULL, NULL};

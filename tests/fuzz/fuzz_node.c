@@ -15,11 +15,11 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
     (void)user, (void)wish, (void)entry;
 }
-static void ignore_ended(void *user, uint64_t request, mesh_wire_Ending end)
+static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {
     (void)user, (void)request, (void)end;
 }
@@ -44,9 +44,9 @@ static void open_datagram(const uint8_t *data, size_t size)
         abort();
     node_peers_begin(&peers, &network, &nobody);
     /* No input can contain a valid signature of the founder. */
-    if (node_open(&peers, data, size, &from, &frame, &len) == NODE_GENUINE ||
-        (size >= NODE_RECORD && node_learn(&peers, data) == NODE_NEWS) ||
-        (size >= NODE_REVOCATION && node_learn_revocation(&peers, data) == NODE_NEWS))
+    if (node_datagram_verify(&peers, data, size, &from, &frame, &len) == NODE_VALID ||
+        (size >= NODE_RECORD && node_peers_update(&peers, data) == NODE_UPDATED) ||
+        (size >= NODE_REVOCATION && node_learn_revocation(&peers, data) == NODE_UPDATED))
         abort();
     node_peers_end(&peers);
     free(network.founders);
@@ -57,11 +57,11 @@ static void read_network(const uint8_t *data, size_t size)
     node_Bytes text = {0};
     node_Network network;
     unsigned line;
-    node_add(&text, data, size);
-    node_add(&text, "", 1);
+    node_bytes_append(&text, data, size);
+    node_bytes_append(&text, "", 1);
     node_read_network((char *)text.data, &network, &line);
     free(network.founders);
-    node_drop(&text);
+    node_bytes_free(&text);
 }
 
 static void take_frame(const uint8_t *data, size_t size)
@@ -70,7 +70,7 @@ static void take_frame(const uint8_t *data, size_t size)
                                          .ended = ignore_ended, .sign = ignore_sign};
     enr_types_NodeRecord record = {.id = {dol_str("a")}, .uptime = 1, .bandwidth = 100000000,
                                    .reputation = 0.8, .health_passing = true};
-    mesh_node_Genesis genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
+    mesh_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
     mesh_Core *core = mesh_core_new(&effects, NULL);
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
     if (!node)
@@ -88,12 +88,12 @@ static void take_message(const uint8_t *data, size_t size)
     ConsensusOptions options = {.group = 1, .id = 1, .heartbeat_ticks = 3, .election_ticks = 10,
                                 .idle_factor = 1};
     Consensus *member;
-    const ConsensusWork *work;
+    const ConsensusReady *work;
     if (consensus_new(&options, voters, 3, (ConsensusBytes){(const uint8_t *)"b", 1}, &member) !=
         CONSENSUS_OK)
         abort();
     consensus_step(member, 2, data, size);
-    while ((work = consensus_work(member)) != NULL)
+    while ((work = consensus_ready(member)) != NULL)
         if (work->write)
             consensus_stored(member, work->write);
     consensus_free(member);
@@ -129,7 +129,7 @@ static void on_closed(void *user, node_Stream *stream)
 static void take_stream(const uint8_t *data, size_t size)
 {
     static const char other[] = "00000000000000000000000000000000";
-    static const node_Carrier carrier = {.send = ignore_bytes, .end = ignore_end};
+    static const node_Transport carrier = {.send = ignore_bytes, .end = ignore_end};
     node_Identity me = {.name = "0"};
     uv_loop_t loop;
     size_t part = size ? data[0] % size : 0;
@@ -137,12 +137,12 @@ static void take_stream(const uint8_t *data, size_t size)
         abort();
     crypto_sign_keypair(me.key, me.secret);
     node_Listener listener = {NULL, &loop, &me, on_ready, on_message, on_closed, 0, NULL, &carrier};
-    node_carried(&listener, other, 1, true, (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
+    node_transport_received(&listener, other, 1, true, (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
     if (!listener.streams)
         abort(); /* the greeting is out of date, so the input would reach no parser */
-    node_carried(&listener, other, 1, true, data, part);
-    node_carried(&listener, other, 1, true, data + part, size - part);
-    node_hang_up_all(&listener);
+    node_transport_received(&listener, other, 1, true, data, part);
+    node_transport_received(&listener, other, 1, true, data + part, size - part);
+    node_stream_close_all(&listener);
     uv_run(&loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&loop) != 0 || listener.strangers)
         abort();

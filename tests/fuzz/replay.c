@@ -1,7 +1,7 @@
 /* Runs a fuzz target on files and folders without libFuzzer, so that the corpus is also a test. */
 #include "fuzz.h"
 
-#include "base/fs.h"
+#include "util/fs.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -37,8 +37,8 @@ static void note(Types *types, const dol_Type *type)
 
 static void add(node_Bytes *text, const char *before, const char *word)
 {
-    node_add(text, before, strlen(before));
-    node_add(text, word, strlen(word));
+    node_bytes_append(text, before, strlen(before));
+    node_bytes_append(text, word, strlen(word));
 }
 
 static void add_fields(node_Bytes *text, Types *types, const dol_Field *fields, uint32_t count,
@@ -54,7 +54,7 @@ static void add_fields(node_Bytes *text, Types *types, const dol_Field *fields, 
 /* Lists all types of which frames, entries of the log and snapshots consist. */
 static node_Bytes list_types(void)
 {
-    Types types = {{&mesh_wire_Frame_type, &mesh_wire_Batch_type, &mesh_books_Books_type}, 3};
+    Types types = {{&mesh_wire_Frame_type, &mesh_wire_Batch_type, &mesh_replica_LedgerReplica_type}, 3};
     char first[40];
     node_Bytes text = {0};
     snprintf(first, sizeof first, "format %d\n", MESH_FORMAT);
@@ -86,8 +86,8 @@ static void test_types_have_their_format(void **state)
     snprintf(path, sizeof path, "%s/tests/node/format.txt", srcdir ? srcdir : ".");
     assert_true(node_read_file(path, MOST_BYTES, &known));
     bool same = text.len == known.len && !memcmp(text.data, known.data, text.len);
-    node_drop(&text);
-    node_drop(&known);
+    node_bytes_free(&text);
+    node_bytes_free(&known);
     if (!same)
         fail_msg("%s", "Types have changed that nodes store or send. Raise MESH_FORMAT in "
                  "runtime/mesh/mesh.h, unless no version with this number was released. Then "
@@ -100,7 +100,7 @@ int main(int argc, char **argv)
     if (argc == 2 && !strcmp(argv[1], "print")) {
         node_Bytes text = list_types();
         fwrite(text.data, 1, text.len, stdout);
-        node_drop(&text);
+        node_bytes_free(&text);
         return 0;
     }
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -44,9 +44,9 @@ static node_Network network;
 
 /* ---- the lies ---- */
 
-ConsensusAnswer __real_consensus_propose(Consensus *member, const void *bytes, size_t size,
+ConsensusResult __real_consensus_propose(Consensus *member, const void *bytes, size_t size,
                                          ConsensusPlace *place);
-ConsensusAnswer __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
+ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
                                          ConsensusPlace *place);
 
 typedef struct Lie {
@@ -54,17 +54,17 @@ typedef struct Lie {
     node_Bytes genuine; /* an order of the victim, packed */
 } Lie;
 
-static mesh_wire_Order forged(dol_Context *ctx, uint64_t number, enr_accounts_Payment *payment,
+static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number, enr_accounts_Payment *payment,
                               uint8_t proof[MESH_PROOF])
 {
     enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
-    mesh_wire_Order order = {.by = victim, .number = number,
+    mesh_wire_LedgerRequest order = {.by = victim, .number = number,
                              .authority = {.tag = enr_accounts_Authority_Owner},
                              .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
     order.authority.as.Owner = victim;
     order.command.as.PayAll._0 = victim;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
-    node_sign_order(&members[THIEF].me, &network, dol_pack(ctx, &mesh_wire_Order_type, &order),
+    node_sign_order(&members[THIEF].me, &network, dol_pack(ctx, &mesh_wire_LedgerRequest_type, &order),
                     proof);
     order.proof = (dol_List_UInt8){proof, MESH_PROOF, 0};
     return order;
@@ -74,29 +74,29 @@ static void lie(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
     mesh_wire_Batch batch;
-    mesh_wire_Order orders[20], old;
+    mesh_wire_LedgerRequest orders[20], old;
     uint8_t proof[MESH_PROOF];
     uint32_t count = 0;
     enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.name)}, {100}};
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
     assert_true(batch.orders.len < 10);
     for (uint32_t i = 0; i < batch.orders.len; i++) {
-        const mesh_wire_Order *order = &batch.orders.data[i];
+        const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
         orders[count++] = *order;
         if (!lie->genuine.len && order->command.tag == enr_accounts_LedgerCommand_PayAll) {
-            dol_String bytes = dol_pack(ctx, &mesh_wire_Order_type, order);
-            node_add(&lie->genuine, bytes.data, bytes.len);
+            dol_String bytes = dol_pack(ctx, &mesh_wire_LedgerRequest_type, order);
+            node_bytes_append(&lie->genuine, bytes.data, bytes.len);
         }
     }
     orders[count++] = forged(ctx, batch.at.ms * 1000, &stolen, proof);
     if (lie->genuine.len) {
-        dol_unpack(ctx, &mesh_wire_Order_type,
+        dol_unpack(ctx, &mesh_wire_LedgerRequest_type,
                    (dol_String){(char *)lie->genuine.data, lie->genuine.len}, &old);
         orders[count++] = old;
         old.number = batch.at.ms * 1000 + 1;
         orders[count++] = old;
     }
-    batch.orders = (dol_List_mesh_wire_Order){orders, count, 0};
+    batch.orders = (dol_List_mesh_wire_LedgerRequest){orders, count, 0};
     lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
 }
 
@@ -104,29 +104,29 @@ static void abuse_office(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
     mesh_wire_Batch batch;
-    mesh_wire_Order abuse = {.by = {dol_str(members[THIEF].me.name)},
+    mesh_wire_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
                               .authority = {.tag = enr_accounts_Authority_Septal},
                               .command = {.tag = enr_accounts_LedgerCommand_Isolate}};
     abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* it is its own witness */
         static uint8_t proof[MESH_PROOF];
-        static mesh_wire_Testimony testimony = {.proof = {proof, MESH_PROOF, 0}};
+        static mesh_wire_Attestation testimony = {.proof = {proof, MESH_PROOF, 0}};
         testimony.by = abuse.by;
         abuse.authority.tag = enr_accounts_Authority_Writer;
         abuse.command = (enr_accounts_LedgerCommand){.tag = enr_accounts_LedgerCommand_Accept};
-        abuse.command.as.Accept = (enr_accounts_Voucher){
+        abuse.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = abuse.by, .from_region = {7}, .to = abuse.by, .amount = {500}};
-        abuse.evidence = (dol_List_mesh_wire_Testimony){&testimony, 1, 0};
+        abuse.evidence = (dol_List_mesh_wire_Attestation){&testimony, 1, 0};
     }
     if (habit == HURRY)
         batch.at.ms += MONTH;
     else
-        batch.orders = (dol_List_mesh_wire_Order){&abuse, 1, 0};
+        batch.orders = (dol_List_mesh_wire_LedgerRequest){&abuse, 1, 0};
     lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
 }
 
-ConsensusAnswer __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
+ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
                                          ConsensusPlace *place)
 {
     static dol_Context *ctx;
@@ -164,9 +164,9 @@ static void write_members(const char *folder)
     node_Bytes text = {0};
     unsigned line;
     node_write_network(&network, &text);
-    node_add(&text, "", 1);
+    node_bytes_append(&text, "", 1);
     assert_true(node_read_network((char *)text.data, &network, &line)); /* computes its name */
-    node_drop(&text);
+    node_bytes_free(&text);
     for (unsigned i = 0; i < NODES; i++)
         assert_true(node_write_founding(members[i].folder, &network, true));
 }
@@ -199,7 +199,7 @@ static bool answers(const Member *member, const char *method, const char *path, 
                 "Authorization: Bearer %.*s\r\nContent-Length: %zu\r\n\r\n%s", method, path,
                 ntohs(member->http.sin6_port), (int)token.len, (char *)token.data, strlen(body),
                 body);
-        node_drop(&token);
+        node_bytes_free(&token);
         while ((n = read(node, answer + len, sizeof answer - 1 - len)) > 0)
             len += (size_t)n;
     }

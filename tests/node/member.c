@@ -25,8 +25,8 @@
 static void answer(node_Node *node, const node_Peer *from, uint64_t number)
 {
     uint8_t data[25] = {0};
-    node_put(data, number, 8);
-    node_told_price(node, from, data, sizeof data);
+    node_store_le(data, number, 8);
+    node_on_price_response(node, from, data, sizeof data);
 }
 
 static bool waits(const node_Node *node, uint64_t request)
@@ -87,9 +87,9 @@ static void make_place(Place *place, unsigned port)
     node_read_address("127.0.0.1:1", &place->founders[1].address);
     node_Network network = {.balance = 5, .founders = place->founders, .count = 2};
     node_write_network(&network, &text);
-    node_add(&text, "", 1);
+    node_bytes_append(&text, "", 1);
     assert_true(node_read_network((char *)text.data, &place->network, &line));
-    node_drop(&text);
+    node_bytes_free(&text);
     assert_true(node_write_founding(place->folder, &place->network, true));
     snprintf(place->config_path, sizeof place->config_path, "%s/enr.toml", place->folder);
     assert_true(node_read_config(place->config_path, &place->config));
@@ -112,16 +112,16 @@ static void on_frame(void *user, dol_String to, dol_String frame)
     (void)frame;
 }
 
-static void on_wish(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void on_wish(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
     (void)user;
     (void)wish;
     (void)entry;
 }
 
-static void on_ended(void *user, uint64_t request, mesh_wire_Ending end)
+static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {
-    node_ended(user, request, end);
+    node_on_payment_result(user, request, end);
 }
 
 /* A call that fails changes nothing, so the core will never say how the payment has ended. */
@@ -135,7 +135,7 @@ static void test_failed_payment(void **state)
     make_place(&place, 1000);
     enr_types_NodeRecord record = place.config.record;
     record.id.value = dol_str(place.us.name);
-    const mesh_node_Genesis genesis = {.record = record, .known = {&record, 1, 0},
+    const mesh_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0},
                                        .balance = {5}, .gates = {true, place.config.gates}};
     node->me = place.us;
     node->settling = true; /* nothing else is to happen */
@@ -170,7 +170,7 @@ typedef struct Intruder {
 static bool on_ready(void *user, node_Stream *stream)
 {
     Intruder *intruder = user;
-    node_trust(stream);
+    node_stream_set_member(stream);
     intruder->welcome++;
     return true;
 }
@@ -199,18 +199,18 @@ static void on_second(uv_timer_t *timer)
     if (!listener->streams && !intruder->revoked) { /* the node may not listen yet */
         struct sockaddr_in6 address = intruder->place->founders[0].address;
         for (int i = 0; i < STREAMS; i++)
-            node_call(listener, &address);
+            node_stream_connect(listener, &address);
     } else if (intruder->welcome >= STREAMS && !intruder->revoked) {
         const Place *place = intruder->place;
         intruder->revoked = true;
         node_sign_revocation(&place->them, &place->network, place->them.key, NULL, message + 1);
-        node_say(listener->streams, message, sizeof message);
+        node_stream_send(listener->streams, message, sizeof message);
     } else if (listener->streams && intruder->revoked) {
-        node_say(listener->streams, clock, sizeof clock);
+        node_stream_send(listener->streams, clock, sizeof clock);
     }
     if (intruder->closed == STREAMS || intruder->seconds == MOST_SECONDS) {
         uv_close((uv_handle_t *)timer, NULL);
-        node_hang_up_all(listener);
+        node_stream_close_all(listener);
     }
 }
 
@@ -279,17 +279,17 @@ static void test_new_key(void **state)
     struct sockaddr_in6 address = place.founders[0].address;
     node_peers_begin(&peers, &place.network, &new);
     snprintf(name, sizeof name, "%s/revoked", place.folder);
-    node_drop(&kept);
+    node_bytes_free(&kept);
     assert_true(node_read_file(name, 1000, &kept));
     assert_int_equal(kept.len, NODE_REVOCATION);
-    assert_int_equal(node_learn_revocation(&peers, kept.data), NODE_NEWS);
+    assert_int_equal(node_learn_revocation(&peers, kept.data), NODE_UPDATED);
     snprintf(name, sizeof name, "%s/admission", place.folder);
     assert_true(node_read_file(name, 1000, &admission));
-    node_introduce(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
+    node_sign_own_record(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
     assert_non_null(node_peer_with(&peers, new.key));
     node_peers_end(&peers);
-    node_drop(&kept);
-    node_drop(&admission);
+    node_bytes_free(&kept);
+    node_bytes_free(&admission);
     remove_place(&place);
 }
 

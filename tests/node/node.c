@@ -41,7 +41,7 @@ static void write_records(node_Log *log, Place *place, int from, int to)
         char payload[40];
         int len = snprintf(payload, sizeof payload, "record %d pays %d", i, i * 1000);
         assert_true(node_log_write(log, false, payload, (size_t)len, 1000 + (uint64_t)i));
-        node_add(&place->truth, payload, (size_t)len);
+        node_bytes_append(&place->truth, payload, (size_t)len);
         place->ends[i + 1] = log->size;
         place->parts[i + 1] = place->truth.len;
     }
@@ -73,10 +73,10 @@ static void remove_log(Place *place)
     unlink(place->log);
     unlink(place->mark);
     assert_int_equal(rmdir(place->folder), 0);
-    node_drop(&place->truth);
-    node_drop(&place->file);
-    node_drop(&place->first_marks);
-    node_drop(&place->last_marks);
+    node_bytes_free(&place->truth);
+    node_bytes_free(&place->file);
+    node_bytes_free(&place->first_marks);
+    node_bytes_free(&place->last_marks);
 }
 
 static void put_file(const char *path, const node_Bytes *bytes, size_t len)
@@ -99,7 +99,7 @@ static void expect(const Place *place, node_LogState state, int good)
     assert_int_equal(payload.len, place->parts[good]);
     if (payload.len)
         assert_memory_equal(payload.data, place->truth.data, payload.len);
-    node_drop(&payload);
+    node_bytes_free(&payload);
 }
 
 static int record_at(const Place *place, size_t byte)
@@ -138,8 +138,8 @@ static void test_zeros(void **state)
     (void)state;
     make_log(&place);
     node_Bytes file = {0};
-    node_add(&file, place.file.data, place.file.len);
-    node_add(&file, zeros, sizeof zeros);
+    node_bytes_append(&file, place.file.data, place.file.len);
+    node_bytes_append(&file, zeros, sizeof zeros);
     for (size_t extra = 1; extra <= sizeof zeros; extra += 97) {
         put_file(place.log, &file, place.file.len + extra);
         expect(&place, NODE_LOG_GOOD, RECORDS);
@@ -153,7 +153,7 @@ static void test_zeros(void **state)
     expect(&place, NODE_LOG_DAMAGED, 4);
     put_file(place.mark, &place.first_marks, place.first_marks.len);
     expect(&place, NODE_LOG_GOOD, 4);
-    node_drop(&file);
+    node_bytes_free(&file);
     remove_log(&place);
 }
 
@@ -221,7 +221,7 @@ static void test_replaced(void **state)
     node_log_close(&log);
     put_file(place.log, &place.file, place.file.len);
     expect(&place, NODE_LOG_DAMAGED, RECORDS);
-    node_drop(&payload);
+    node_bytes_free(&payload);
     remove_log(&place);
 }
 
@@ -268,9 +268,9 @@ static void make_pair(Pair *pair)
     node_read_address("[::1]:7946", &pair->founders[1].address);
     node_Network network = {.balance = 5, .founders = pair->founders, .count = 2};
     node_write_network(&network, &text);
-    node_add(&text, "", 1);
+    node_bytes_append(&text, "", 1);
     assert_true(node_read_network((char *)text.data, &pair->network, &line));
-    node_drop(&text);
+    node_bytes_free(&text);
     node_peers_begin(&pair->peers, &pair->network, &pair->us);
 }
 
@@ -287,12 +287,12 @@ static size_t frame_between(const char *from, const char *to, char frame[200])
                             NODE_NAME, to);
 }
 
-static node_Verdict open_one(const Pair *pair, const uint8_t *datagram, size_t len)
+static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, size_t len)
 {
     node_Peer *from;
     const uint8_t *frame;
     size_t frame_len;
-    return node_open(&pair->peers, datagram, len, &from, &frame, &frame_len);
+    return node_datagram_verify(&pair->peers, datagram, len, &from, &frame, &frame_len);
 }
 
 /* ---- more datagrams than the node can process ---- */
@@ -307,24 +307,24 @@ static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
     mesh_Core *core = mesh_core_new(&none, NULL);
     mesh_wire_Frame frame = {{dol_str(name)}, {dol_str(name)}, {.tag = tag}};
     dol_String bytes = mesh_pack(core, &mesh_wire_Frame_type, &frame);
-    assert_in_range(bytes.len, 1, NODE_FRAME_ROOM);
+    assert_in_range(bytes.len, 1, NODE_FRAME_MAX_BYTES);
     memset(datagram, 0, NODE_FRAME_HEAD);
     memcpy(datagram + NODE_FRAME_HEAD, bytes.data, bytes.len);
     mesh_core_free(core);
     return NODE_FRAME_HEAD + bytes.len;
 }
 
-static const uint32_t kinds[NODE_URGENCIES] = {mesh_wire_Message_Ping, mesh_wire_Message_Delivered,
+static const uint32_t kinds[NODE_PRIORITIES] = {mesh_wire_Message_Ping, mesh_wire_Message_Delivered,
                                                mesh_wire_Message_Machine};
 
 static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 {
     uint8_t datagram[NODE_DATAGRAM];
-    for (int i = 0; i < NODE_URGENCIES; i++) {
+    for (int i = 0; i < NODE_PRIORITIES; i++) {
         size_t len = write_message(kinds[i], datagram);
         inbox->classes[i].lasts = (uint64_t)(i + 1) * LASTS;
         for (int k = 0; k < count; k++)
-            node_put_in(inbox, now, datagram, len);
+            node_inbox_push(inbox, now, datagram, len);
     }
 }
 
@@ -332,15 +332,15 @@ static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 static void test_no_class_starves(void **state)
 {
     node_Inbox *inbox = calloc(1, sizeof *inbox);
-    node_Letter letter;
-    int taken[NODE_URGENCIES] = {0}, waited = 0;
+    node_Datagram letter;
+    int taken[NODE_PRIORITIES] = {0}, waited = 0;
     (void)state;
     assert_non_null(inbox);
     for (uint64_t now = 1; now <= 100; now++) {
         fill_inbox(inbox, now, 23);
         for (int i = 0; i < 7; i++) {
-            assert_true(node_take_out(inbox, now, &letter));
-            node_Urgency class = node_urgency(letter.data, letter.len);
+            assert_true(node_inbox_pop(inbox, now, &letter));
+            node_Priority class = node_priority(letter.data, letter.len);
             taken[class]++;
             waited = class == NODE_BACKGROUND ? 0 : waited + 1;
             assert_true(waited < 7);
@@ -351,8 +351,8 @@ static void test_no_class_starves(void **state)
     assert_int_equal(taken[NODE_MARKET], 200);
     assert_int_equal(taken[NODE_BACKGROUND], 100);
     /* All classes were full before the last seven were taken. */
-    assert_int_equal(inbox->full, NODE_URGENCIES * (2300 - NODE_WAITING) - 693);
-    node_empty(inbox);
+    assert_int_equal(inbox->full, NODE_PRIORITIES * (2300 - NODE_WAITING) - 693);
+    node_inbox_clear(inbox);
     free(inbox);
 }
 
@@ -360,19 +360,19 @@ static void test_no_class_starves(void **state)
 static void test_stale_datagrams(void **state)
 {
     node_Inbox *inbox = calloc(1, sizeof *inbox);
-    node_Letter letter;
+    node_Datagram letter;
     (void)state;
     assert_non_null(inbox);
     fill_inbox(inbox, 1000, 2);
-    assert_true(node_take_out(inbox, 1000 + LASTS, &letter)); /* still in time */
-    assert_int_equal(node_urgency(letter.data, letter.len), NODE_CRITICAL);
+    assert_true(node_inbox_pop(inbox, 1000 + LASTS, &letter)); /* still in time */
+    assert_int_equal(node_priority(letter.data, letter.len), NODE_CRITICAL);
     free(letter.data);
     for (int i = 0; i < 2; i++) {
-        assert_true(node_take_out(inbox, 1001 + 2 * LASTS, &letter));
-        assert_int_equal(node_urgency(letter.data, letter.len), NODE_BACKGROUND);
+        assert_true(node_inbox_pop(inbox, 1001 + 2 * LASTS, &letter));
+        assert_int_equal(node_priority(letter.data, letter.len), NODE_BACKGROUND);
         free(letter.data);
     }
-    assert_false(node_take_out(inbox, 1001 + 2 * LASTS, &letter));
+    assert_false(node_inbox_pop(inbox, 1001 + 2 * LASTS, &letter));
     assert_int_equal(inbox->stale, 3);
     free(inbox);
 }
@@ -386,14 +386,14 @@ static void test_hostile_datagrams(void **state)
     (void)state;
     make_pair(&pair);
     size_t frame_len = frame_between(pair.them.name, pair.us.name, frame);
-    size_t len = node_seal(&pair.them, &pair.network, 1000, frame, frame_len, datagram);
+    size_t len = node_datagram_sign(&pair.them, &pair.network, 1000, frame, frame_len, datagram);
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &begin);
     for (uint64_t i = 0; i < hostile; i++) {
         memcpy(copy, datagram, len);
         for (uint32_t flips = 1 + randombytes_uniform(3); flips > 0; flips--)
             copy[randombytes_uniform((uint32_t)len)] ^= (uint8_t)(1 + randombytes_uniform(255));
         if (memcmp(copy, datagram, len) != 0)
-            assert_int_not_equal(open_one(&pair, copy, len), NODE_GENUINE);
+            assert_int_not_equal(open_one(&pair, copy, len), NODE_VALID);
     }
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &end);
     if (hostile > 20000)
@@ -401,9 +401,9 @@ static void test_hostile_datagrams(void **state)
                (double)hostile / ((double)(end.tv_sec - begin.tv_sec) +
                                   (double)(end.tv_nsec - begin.tv_nsec) / 1e9));
     for (size_t part = 0; part < len; part++)
-        assert_int_not_equal(open_one(&pair, datagram, part), NODE_GENUINE);
+        assert_int_not_equal(open_one(&pair, datagram, part), NODE_VALID);
     assert_int_equal(open_one(&pair, copy, sizeof copy), NODE_MALFORMED);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_GENUINE);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_VALID);
     assert_int_equal(open_one(&pair, datagram, len), NODE_REPLAYED);
     end_pair(&pair);
 }
@@ -417,26 +417,26 @@ static void test_forged_datagrams(void **state)
     make_pair(&pair);
     /* The signer does not belong to the network. */
     size_t frame_len = frame_between(pair.stranger.name, pair.us.name, frame);
-    size_t len = node_seal(&pair.stranger, &pair.network, 1, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_STRANGER);
+    size_t len = node_datagram_sign(&pair.stranger, &pair.network, 1, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The frame names another sender and another receiver. */
     frame_len = frame_between(pair.us.name, pair.us.name, frame);
-    len = node_seal(&pair.them, &pair.network, 1, frame, frame_len, datagram);
+    len = node_datagram_sign(&pair.them, &pair.network, 1, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
     frame_len = frame_between(pair.them.name, pair.stranger.name, frame);
-    len = node_seal(&pair.them, &pair.network, 2, frame, frame_len, datagram);
+    len = node_datagram_sign(&pair.them, &pair.network, 2, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
     /* Another version has sent it. */
     frame_len = frame_between(pair.them.name, pair.us.name, frame);
-    len = node_seal(&pair.them, &pair.network, 3, frame, frame_len, datagram);
+    len = node_datagram_sign(&pair.them, &pair.network, 3, frame, frame_len, datagram);
     datagram[3]--;
-    assert_int_equal(open_one(&pair, datagram, len), NODE_FOREIGN);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_VERSION_MISMATCH);
     /* The datagram comes from another network with the same nodes. */
     node_Network other = pair.network;
     other.id[0] ^= 1;
     frame_len = frame_between(pair.them.name, pair.us.name, frame);
-    len = node_seal(&pair.them, &other, 3, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_WRONG);
+    len = node_datagram_sign(&pair.them, &other, 3, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_BAD_SIGNATURE);
     end_pair(&pair);
 }
 
@@ -451,7 +451,7 @@ static void test_numbers(void **state)
     node_Peer peer = {0};
     (void)state;
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
-        assert_int_equal(node_is_new(&peer, steps[i].number), steps[i].is_new);
+        assert_int_equal(node_replay_window_accept(&peer, steps[i].number), steps[i].is_new);
 }
 
 static void test_records(void **state)
@@ -466,27 +466,27 @@ static void test_records(void **state)
     /* The stranger is not a founder, so admitting itself has no effect. */
     node_peers_begin(&theirs, &pair.network, &pair.stranger);
     node_admit(&pair.stranger, &pair.network, pair.stranger.key, admission);
-    node_introduce(&theirs, pair.stranger.key, admission, &address, 3, 50);
+    node_sign_own_record(&theirs, pair.stranger.key, admission, &address, 3, 50);
     assert_null(node_peer_with(&theirs, pair.stranger.key));
     /* A member admits it. */
     node_admit(&pair.them, &pair.network, pair.stranger.key, admission);
-    node_introduce(&theirs, pair.them.key, admission, &address, 3, 50);
+    node_sign_own_record(&theirs, pair.them.key, admission, &address, 3, 50);
     const node_Peer *peer = node_peer_with(&theirs, pair.stranger.key);
     assert_non_null(peer);
     memcpy(record, peer->record, sizeof record);
     for (size_t byte = 0; byte < sizeof record; byte++) {
         record[byte] ^= 0x10;
-        assert_int_not_equal(node_learn(&pair.peers, record), NODE_NEWS);
+        assert_int_not_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
         record[byte] ^= 0x10;
     }
-    assert_int_equal(node_learn(&pair.peers, record), NODE_NEWS);
-    assert_int_equal(node_learn(&pair.peers, record), NODE_OLD);
+    assert_int_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
+    assert_int_equal(node_peers_update(&pair.peers, record), NODE_OLD);
     node_peers_end(&theirs);
     end_pair(&pair);
 }
 
 /* Lets a node introduce itself to all that know its admission, and returns what they say. */
-static node_News introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
+static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
                               uint64_t now)
 {
     node_Peers theirs;
@@ -495,8 +495,8 @@ static node_News introduce_to(Pair *pair, const node_Identity *who, const node_I
     node_read_address("10.0.0.9:7000", &address);
     node_peers_begin(&theirs, &pair->network, who);
     node_admit(by, &pair->network, who->key, admission);
-    node_introduce(&theirs, by->key, admission, &address, 3, now);
-    node_News news = node_learn(&pair->peers, node_peer_with(&theirs, who->key)->record);
+    node_sign_own_record(&theirs, by->key, admission, &address, 3, now);
+    node_UpdateResult news = node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
     node_peers_end(&theirs);
     return news;
 }
@@ -513,29 +513,29 @@ static void test_revocations(void **state)
     draw(&other);
     const node_Peer *them = node_peer_with(&pair.peers, pair.them.key);
     /* The stranger is admitted by `them`, so `us` cannot revoke it. */
-    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 50), NODE_NEWS);
+    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 50), NODE_UPDATED);
     node_sign_revocation(&pair.us, &pair.network, pair.stranger.key, NULL, revocation);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_FORGED);
     node_sign_revocation(&pair.them, &pair.network, pair.stranger.key, NULL, revocation);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_NEWS);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_OLD);
     assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 60), NODE_OLD);
     /* A founder revokes itself, and names its new key. */
     node_sign_revocation(&pair.them, &pair.network, pair.them.key, new.key, revocation);
     for (size_t byte = 0; byte < sizeof revocation; byte++) {
         revocation[byte] ^= 0x10;
-        assert_int_not_equal(node_learn_revocation(&pair.peers, revocation), NODE_NEWS);
+        assert_int_not_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
         revocation[byte] ^= 0x10;
     }
     assert_false(them->revoked);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_NEWS);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_true(them->revoked);
-    size_t len = node_seal(&pair.them, &pair.network, 9, frame,
+    size_t len = node_datagram_sign(&pair.them, &pair.network, 9, frame,
                            frame_between(pair.them.name, pair.us.name, frame), datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_STRANGER);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The old key can admit nobody but the new one. */
     assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);
-    assert_int_equal(introduce_to(&pair, &new, &pair.them, 70), NODE_NEWS);
+    assert_int_equal(introduce_to(&pair, &new, &pair.them, 70), NODE_UPDATED);
     end_pair(&pair);
 }
 

@@ -23,7 +23,7 @@ enum {
 typedef struct File {
     char folder[40], path[60];
     uv_loop_t loop;
-    node_View *view;
+    node_SqlExport *view;
     dol_Context *ctx;
     uint64_t last; /* the latest entry */
     dol_String entry;
@@ -32,7 +32,7 @@ typedef struct File {
 static void open_file(File *file, uint64_t most)
 {
     const char *why;
-    file->view = node_view_open(&file->loop, file->path, most, &why);
+    file->view = node_sql_export_open(&file->loop, file->path, most, &why);
     assert_non_null(file->view);
 }
 
@@ -43,7 +43,7 @@ static void make_entry(dol_Context *ctx, void *data)
     File *file = data;
     for (uint64_t i = 0; i < PAYMENTS; i++)
         payments[i] = (enr_accounts_Payment){{dol_str("0123456789abcdef")}, {1000 + i}};
-    mesh_wire_Order order = {.by = {dol_str("payer")}, .number = 1,
+    mesh_wire_LedgerRequest order = {.by = {dol_str("payer")}, .number = 1,
                              .authority = {.tag = enr_accounts_Authority_Writer},
                              .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
     order.command.as.PayAll._0 = order.by;
@@ -55,10 +55,10 @@ static void make_entry(dol_Context *ctx, void *data)
 /* Writes new entries, and waits until they are in the file. */
 static void write_entries(File *file, unsigned count)
 {
-    const mesh_picture_Picture picture = {0};
+    const mesh_status_NodeStatus picture = {0};
     for (unsigned i = 0; i < count; i++)
-        node_view_entry(file->view, ++file->last, file->entry);
-    assert_true(node_view_update(file->view, &picture));
+        node_sql_export_entry(file->view, ++file->last, file->entry);
+    assert_true(node_sql_export_update(file->view, &picture));
     uv_run(&file->loop, UV_RUN_DEFAULT);
 }
 
@@ -99,12 +99,12 @@ static void test_limit(void **state)
     assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), ENTRIES);
     assert_int_equal(ask(&file, "SELECT max(entry) - min(entry) + 1 - count(*) FROM orders"), 0);
     assert_in_range(ask(&file, "SELECT sum(length(command)) FROM orders"), LIMIT / 10 * 6, LIMIT);
-    node_view_close(file.view);
+    node_sql_export_close(file.view);
 
     open_file(&file, LOWER);
     for (int i = 0; i < 3; i++)
         write_entries(&file, 1);
-    node_view_close(file.view);
+    node_sql_export_close(file.view);
     assert_in_range(size_of(&file), 1, LOWER);
     assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), ENTRIES + 3);
 
@@ -137,7 +137,7 @@ static void test_old_file(void **state)
     open_file(&file, LOWER);
     for (int i = 0; i < 6; i++)
         write_entries(&file, 1);
-    node_view_close(file.view);
+    node_sql_export_close(file.view);
     assert_in_range(size_of(&file), 1, LOWER);
     assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), 1006);
 

@@ -17,7 +17,7 @@ static void test_full_disk(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        const sim_Plan plan = {.leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed,
+        const sim_Config plan = {.leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed,
                                .balance = 1000, .reserve = 1000, .pay_every = 5 * SIM_SECOND,
                                .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS}};
         char *why;
@@ -25,17 +25,17 @@ static void test_full_disk(void **state)
         assert_non_null(world);
         sim_run(world, 30 * SIM_SECOND);
         const sim_Node *first = sim_leader(world, 1);
-        sim_strike(world, FILL, &first->index, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, FILL, &first->index, 1, 0, 0, SIM_NEVER);
         sim_run(world, 38 * SIM_SECOND);
         assert_non_null(sim_leader(world, 1));
         assert_ptr_not_equal(sim_leader(world, 1), first);
         sim_run(world, 45 * SIM_SECOND);
         const sim_Counts before = *sim_counts(world), *after = sim_counts(world);
         sim_run(world, 145 * SIM_SECOND); /* 24 nodes buy about 480 times */
-        assert_in_range(after->ended[mesh_wire_Ending_Paid] - before.ended[mesh_wire_Ending_Paid],
+        assert_in_range(after->ended[mesh_wire_PaymentResult_Paid] - before.ended[mesh_wire_PaymentResult_Paid],
                         430, 530);
-        assert_int_equal(after->ended[mesh_wire_Ending_Unavailable],
-                         before.ended[mesh_wire_Ending_Unavailable]);
+        assert_int_equal(after->ended[mesh_wire_PaymentResult_Unavailable],
+                         before.ended[mesh_wire_PaymentResult_Unavailable]);
         sim_free(world);
     }
 }
@@ -61,7 +61,7 @@ static dol_String name_of(void *user, uint64_t id)
     return dol_str("ada");
 }
 
-static bool write_later(void *user, const ConsensusWork *work)
+static bool write_later(void *user, const ConsensusReady *work)
 {
     Disk *disk = user;
     assert_true(disk->count < DOL_COUNT(disk->writes));
@@ -108,10 +108,10 @@ static void test_backlog(void **state)
     mesh_Core *core = mesh_core_new(&(mesh_Effects){0}, NULL);
     enr_types_NodeRecord ada = {
         .id = {dol_str("ada")}, .uptime = 1, .reputation = 1, .health_passing = true};
-    const mesh_node_Genesis genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
+    const mesh_node_NodeOptions genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
     mesh_Node *node = mesh_node_new(core, &genesis, 0, NULL);
     const mesh_VoterStart start = {.group = 1, .id = 1, .founders = &(uint64_t){1},
-                                   .founder_count = 1, .books = mesh_books(node)};
+                                   .founder_count = 1, .books = mesh_snapshot(node)};
     mesh_Voter voter = {0};
     assert_int_equal(mesh_voter_begin(&voter, &driver, &disk, &start, 0), CONSENSUS_OK);
     catch_up(&voter, node, 0, &next);

@@ -14,7 +14,7 @@
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 enum { SEEDS = 5, STEP = 100 * SIM_MS };
 
-static const sim_Plan plan_of_24 = {
+static const sim_Config plan_of_24 = {
     .leaves = 20, .nexuses = 3, .pillars = 1, .seed = 1, .balance = 1000, .reserve = 1000,
     .pay_every = 5 * SIM_SECOND,
     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
@@ -40,7 +40,7 @@ static void on_leader(void *user, sim_World *world, uint32_t region, uint32_t no
     leaders[region][term] = node + 1;
 }
 
-static sim_World *begin_with(sim_Plan plan)
+static sim_World *begin_with(sim_Config plan)
 {
     const sim_Listener listener = {.leader = on_leader};
     char *why;
@@ -52,7 +52,7 @@ static sim_World *begin_with(sim_Plan plan)
 
 static sim_World *begin(uint64_t seed, uint32_t loss)
 {
-    sim_Plan plan = plan_of_24;
+    sim_Config plan = plan_of_24;
     plan.seed = seed;
     plan.link.loss = loss;
     return begin_with(plan);
@@ -72,7 +72,7 @@ static uint64_t run(uint64_t seed)
     sim_World *world = begin(seed, 10000);
     sim_run(world, 30 * SIM_SECOND);
     uint32_t victim = nexus_of(world, 1)->index;
-    sim_strike(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
+    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
     sim_run(world, 90 * SIM_SECOND);
     uint64_t hash = sim_hash(world);
     sim_free(world);
@@ -97,11 +97,11 @@ static bool all_suspect(sim_World *world, const sim_Node *victim)
 {
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_Standing standing;
-        if (!sim_lives(node))
+        mesh_wire_MemberState standing;
+        if (!sim_is_alive(node))
             continue;
-        assert_true(mesh_standing(node->mesh, dol_str(victim->name), &standing));
-        if (standing == mesh_wire_Standing_Alive)
+        assert_true(mesh_member_state(node->mesh, dol_str(victim->name), &standing));
+        if (standing == mesh_wire_MemberState_Alive)
             return false;
     }
     return true;
@@ -114,10 +114,10 @@ static bool all_follow_another(sim_World *world, const sim_Node *victim)
         return false;
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_picture_Picture picture;
-        if (!sim_lives(node) || node->region != victim->region)
+        mesh_status_NodeStatus picture;
+        if (!sim_is_alive(node) || node->region != victim->region)
             continue;
-        assert_true(mesh_picture(node->mesh, &picture));
+        assert_true(mesh_status(node->mesh, &picture));
         if (!picture.nexus.some || sim_find(world, picture.nexus.value.value) != leader)
             return false;
     }
@@ -132,7 +132,7 @@ static void test_takeover(void **state)
         sim_run(world, 30 * SIM_SECOND);
         uint32_t victim = nexus_of(world, 0)->index;
         sim_Time missed = 0, replaced = 0, died = sim_now(world);
-        sim_strike(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
         while (!missed || !replaced) {
             sim_run(world, sim_now(world) + STEP);
             assert_true(sim_now(world) - died < 30 * SIM_SECOND);
@@ -157,13 +157,13 @@ static void audit(sim_World *world)
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *owner = sim_node(world, i);
         uint64_t amount;
-        assert_true(!sim_lives(owner) || !sim_owned(world, owner, &amount) ||
+        assert_true(!sim_is_alive(owner) || !sim_owned(world, owner, &amount) ||
                     sim_explains(world, owner, amount));
     }
 }
 
 /* Runs a network for two minutes while nodes die, and compares its books with the purchases. */
-static sim_World *run_with_deaths(sim_Plan plan)
+static sim_World *run_with_deaths(sim_Config plan)
 {
     plan.link.loss = 100000;
     sim_World *world = begin_with(plan);
@@ -172,7 +172,7 @@ static sim_World *run_with_deaths(sim_Plan plan)
         sim_circulating(world); /* a node that dies now may have read more than all others */
         uint32_t node = (uint32_t)(plan.seed + 7 * i) % sim_count(world);
         if (i % 10 == 3)
-            sim_strike(world, KIND(KillNode), &node, 1, 0, 0, SIM_NEVER);
+            sim_inject_fault(world, KIND(KillNode), &node, 1, 0, 0, SIM_NEVER);
         if (i % 10 == 6)
             for (uint32_t k = 0; k < sim_count(world); k++)
                 sim_start(world, sim_node(world, k));
@@ -188,10 +188,10 @@ static void test_credits(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= seeds(); seed++) {
-        sim_Plan plan = plan_of_24;
+        sim_Config plan = plan_of_24;
         plan.seed = seed;
         sim_World *world = run_with_deaths(plan);
-        assert_true(sim_counts(world)->ended[mesh_wire_Ending_Paid] > 300);
+        assert_true(sim_counts(world)->ended[mesh_wire_PaymentResult_Paid] > 300);
         sim_free(world);
     }
 }
@@ -201,7 +201,7 @@ static void test_market(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= seeds(); seed++) {
-        sim_Plan plan = plan_of_24;
+        sim_Config plan = plan_of_24;
         plan.seed = seed;
         plan.pay_every = 0;
         plan.trade_every = 3 * SIM_SECOND;
@@ -232,16 +232,16 @@ static void test_pause(void **state)
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     uint32_t sleeper = 5;
-    sim_strike(world, KIND(PauseNode), &sleeper, 1, 0, 0, 40 * SIM_SECOND);
+    sim_inject_fault(world, KIND(PauseNode), &sleeper, 1, 0, 0, 40 * SIM_SECOND);
     sim_run(world, 39 * SIM_SECOND);
-    mesh_wire_Standing standing;
-    assert_true(mesh_standing(sim_node(world, 1)->mesh, dol_str(sim_node(world, sleeper)->name),
+    mesh_wire_MemberState standing;
+    assert_true(mesh_member_state(sim_node(world, 1)->mesh, dol_str(sim_node(world, sleeper)->name),
                               &standing));
-    assert_int_equal(standing, mesh_wire_Standing_Suspect);
+    assert_int_equal(standing, mesh_wire_MemberState_Suspect);
     sim_run(world, 60 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        mesh_picture_Picture picture;
-        assert_true(mesh_picture(sim_node(world, i)->mesh, &picture));
+        mesh_status_NodeStatus picture;
+        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
         assert_int_equal(picture.isolated.len, 0); /* its credits were never frozen */
         assert_int_equal(picture.shut.len, 0);
     }
@@ -253,7 +253,7 @@ static void test_pause(void **state)
 /* Returns the mean network entropy that the nodes measure on such lines after five minutes. */
 static double measured_entropy(uint32_t loss, sim_Time jitter)
 {
-    sim_Plan plan = plan_of_24;
+    sim_Config plan = plan_of_24;
     char *why;
     double sum = 0;
     plan.link = (sim_Link){.latency = 5 * SIM_MS, .jitter = jitter, .loss = loss};
@@ -262,8 +262,8 @@ static double measured_entropy(uint32_t loss, sim_Time jitter)
     assert_non_null(world);
     sim_run(world, 300 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        mesh_picture_Picture picture;
-        assert_true(mesh_picture(sim_node(world, i)->mesh, &picture));
+        mesh_status_NodeStatus picture;
+        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
         sum += picture.entropy.network;
     }
     sim_free(world);
@@ -287,7 +287,7 @@ static void test_weather(void **state)
 static void test_pairs_survive_drift(void **state)
 {
     (void)state;
-    sim_Plan plan = plan_of_24;
+    sim_Config plan = plan_of_24;
     plan.link.loss = 0;
     plan.pay_every = 0;
     plan.one_writer = true; /* so that no heartbeats are counted */
@@ -321,7 +321,7 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, mesh_wire
 static void offer(sim_World *world, const sim_Node *node, bool buys)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Trade};
-    message.as.Trade.offer = (enr_accounts_Offer){
+    message.as.Trade.offer = (enr_accounts_MarketOrder){
         .id = {node->index}, .node = {dol_str(node->name)}, .buys = buys, .price = {10},
         .quantity = 5, .lasts = {60000}};
     forge(world, node->index, node, message);
@@ -340,7 +340,7 @@ static uint64_t owned(sim_World *world, const sim_Node *node)
 static void test_order_survives(void **state)
 {
     (void)state;
-    sim_Plan plan = plan_of_24;
+    sim_Config plan = plan_of_24;
     plan.pay_every = 0;
     plan.link.loss = 0;
     sim_World *world = begin_with(plan);
@@ -354,7 +354,7 @@ static void test_order_survives(void **state)
     uint64_t had = owned(world, buyer), earned = owned(world, seller);
     offer(world, buyer, true);
     uint32_t victim = nexus->index;
-    sim_strike(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
+    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
     sim_run(world, sim_now(world) + 10 * SIM_SECOND);
     assert_int_equal(owned(world, buyer), had);
     offer(world, seller, false);
@@ -366,14 +366,14 @@ static void test_order_survives(void **state)
 /* Tells everybody that a node leads region 1 in a far later term than its nexus. */
 static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarnation)
 {
-    mesh_wire_Fact claim = {
+    mesh_wire_MemberUpdate claim = {
         .record = {.id = {dol_str(named->name)}, .role = enr_types_NodeRole_Nexus, .region = {1},
                    .uptime = 1, .bandwidth = 100000000, .reputation = 1, .health_passing = true},
         .incarnation = incarnation, .term = 1000};
     mesh_wire_Message news = {.tag = mesh_wire_Message_News};
-    news.as.News.facts = (dol_List_mesh_wire_Fact){&claim, 1, 0};
+    news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
-        if (sim_lives(sim_node(world, i)))
+        if (sim_is_alive(sim_node(world, i)))
             forge(world, 0, sim_node(world, i), news);
 }
 
@@ -397,11 +397,11 @@ static void test_false_loss(void **state)
     const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
-    mesh_wire_Fact rumour = {.record = mesh_state(voter->mesh)->record,
-                             .standing = mesh_wire_Standing_Lost};
+    mesh_wire_MemberUpdate rumour = {.record = mesh_state(voter->mesh)->record,
+                             .standing = mesh_wire_MemberState_Lost};
     rumour.record.id.value = dol_str(voter->name);
     mesh_wire_Message news = {.tag = mesh_wire_Message_News};
-    news.as.News.facts = (dol_List_mesh_wire_Fact){&rumour, 1, 0};
+    news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&rumour, 1, 0};
     while (sim_now(world) < 45 * SIM_SECOND) {
         rumour.incarnation = mesh_state(voter->mesh)->members.me.incarnation;
         forge(world, 0, nexus, news);
@@ -436,7 +436,7 @@ static void test_insistence(void **state)
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1), *named = follower_in(world, 1);
     uint32_t victim = named->index;
-    sim_strike(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER); /* so it cannot deny it */
+    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER); /* so it cannot deny it */
     for (uint64_t i = 1; i <= 120; i++) {
         forge_claim(world, named, 100 * i);
         assert_true(i > 10 || !all_follow_another(world, named));
@@ -444,7 +444,7 @@ static void test_insistence(void **state)
     }
     assert_true(all_follow_another(world, named));
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        if (!sim_lives(sim_node(world, i)))
+        if (!sim_is_alive(sim_node(world, i)))
             continue;
         const dol_Map_enr_types_RegionId_enr_types_NodeId *believed =
             &mesh_state(sim_node(world, i)->mesh)->members.leaders;
@@ -463,7 +463,7 @@ static void test_forged_voucher(void **state)
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     mesh_wire_Message message = {.tag = mesh_wire_Message_Deliver};
-    message.as.Deliver.voucher = (enr_accounts_Voucher){
+    message.as.Deliver.voucher = (enr_accounts_RegionTransfer){
         .id = {UNUSED}, .from = {dol_str(follower_in(world, 1)->name)}, .from_region = {1},
         .to = {dol_str(follower_in(world, 2)->name)}, .to_region = {2}, .amount = {500},
         .number = UNUSED};
@@ -482,13 +482,13 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
     dol_Map_enr_core_AccountId_enr_accounts_Account_entry wallet = {
         .key = {.tag = enr_core_AccountId_Wallet}, .value = {.balance = {1000000}}};
     wallet.key.as.Wallet = keeper;
-    enr_accounts_Parcel parcel = {
+    enr_accounts_AccountHandoff parcel = {
         .voucher = {.from = keeper, .from_region = {1}, .to = keeper, .to_region = {99},
                     .amount = {1000000}},
         .belongings = {.terms = {.region = {99}}, .accounts = {&wallet, 1, 0},
                        .keepers = {&keeper, 1, 0}}};
     mesh_wire_Message message = {.tag = mesh_wire_Message_Convey};
-    message.as.Convey.parcels = (dol_List_enr_accounts_Parcel){&parcel, 1, 0};
+    message.as.Convey.parcels = (dol_List_enr_accounts_AccountHandoff){&parcel, 1, 0};
     forge(world, from->index, leaf, message);
 }
 
@@ -527,14 +527,14 @@ static void test_return(void **state)
     uint32_t traveller = 5;
     const sim_Node *node = sim_node(world, traveller);
     uint64_t before, away, after;
-    mesh_picture_Picture picture;
+    mesh_status_NodeStatus picture;
     sim_run(world, 60 * SIM_SECOND);
-    sim_strike(world, KIND(KillNode), &traveller, 1, 0, 0, SIM_NEVER);
+    sim_inject_fault(world, KIND(KillNode), &traveller, 1, 0, 0, SIM_NEVER);
     sim_run(world, 90 * SIM_SECOND);
     sim_circulating(world);
     assert_true(sim_owned(world, node, &before));
     sim_run(world, 180 * SIM_SECOND);
-    assert_true(mesh_picture(sim_leader(world, node->region)->mesh, &picture));
+    assert_true(mesh_status(sim_leader(world, node->region)->mesh, &picture));
     assert_int_equal(picture.isolated.len, 1);
     sim_circulating(world);
     assert_true(sim_owned(world, node, &away));
@@ -542,7 +542,7 @@ static void test_return(void **state)
     sim_start(world, sim_node(world, traveller));
     sim_run(world, 360 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        assert_true(mesh_picture(sim_node(world, i)->mesh, &picture));
+        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
         assert_int_equal(picture.isolated.len, 0);
         assert_int_equal(picture.shut.len, 0);
     }

@@ -1,4 +1,4 @@
-/* Tests the spreading of news (specs/mesh/news.dol) alone, without the rest of a node. It measures
+/* Tests the spreading of news (specs/mesh/gossip.dol) alone, without the rest of a node. It measures
    in how many rounds news reaches all nodes when one frame in ten is lost. There are only a few
    runs. With the argument "all", there are so many that the limits mean something: 1,000 of each
    size, and 100 of the largest. */
@@ -34,21 +34,21 @@ typedef struct Net {
 
 static const enr_types_NodeId subject = {{"n0042", 5}}; /* the news is about this node */
 
-static void give_birth(dol_Context *ctx, void *state)
+static void create_agent(dol_Context *ctx, void *state)
 {
-    *(mesh_news_News *)state = mesh_news_News_none(ctx);
+    *(mesh_gossip_GossipQueue *)state = mesh_gossip_GossipQueue_none(ctx);
 }
 
 static void begin(Net *net, uint32_t count)
 {
-    mesh_news_News state;
+    mesh_gossip_GossipQueue state;
     *net = (Net){.ctx = dol_context_new(NULL), .count = count,
                  .nodes = calloc(count, sizeof *net->nodes)};
     assert_non_null(net->ctx);
     assert_non_null(net->nodes);
-    assert_true(dol_call(net->ctx, NULL, give_birth, &state));
+    assert_true(dol_call(net->ctx, NULL, create_agent, &state));
     for (uint32_t i = 0; i < count; i++) {
-        net->nodes[i].news = dol_system_new(net->ctx, &mesh_news_News_type, &state);
+        net->nodes[i].news = dol_system_new(net->ctx, &mesh_gossip_GossipQueue_type, &state);
         assert_non_null(net->nodes[i].news);
     }
 }
@@ -65,7 +65,7 @@ static void learn(Net *net, Node *node)
 {
     bool begins;
     node->knows = true;
-    assert_true(mesh_news_News_tell_call(net->ctx, node->news, subject, &begins));
+    assert_true(mesh_gossip_GossipQueue_tell_call(net->ctx, node->news, subject, &begins));
     assert_true(begins);
 }
 
@@ -75,10 +75,10 @@ static bool tell(Net *net)
     bool any = false;
     for (uint32_t i = 0; i < net->count; i++) {
         Node *node = &net->nodes[i];
-        dol_Option_mesh_news_Round round;
-        if (!((const mesh_news_News *)dol_system_state(node->news))->spreading)
+        dol_Option_mesh_gossip_GossipRound round;
+        if (!((const mesh_gossip_GossipQueue *)dol_system_state(node->news))->spreading)
             continue;
-        assert_true(mesh_news_News_round_call(net->ctx, node->news, net->count - 1, &node->random,
+        assert_true(mesh_gossip_GossipQueue_round_call(net->ctx, node->news, net->count - 1, &node->random,
                                               &round));
         if (!round.some)
             continue;

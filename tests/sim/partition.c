@@ -25,7 +25,7 @@ static uint64_t seeds(void)
 
 static sim_World *begin_with(uint64_t seed, uint64_t balance, sim_Time pay_every)
 {
-    const sim_Plan plan = {
+    const sim_Config plan = {
         .leaves = 20, .nexuses = 3, .pillars = 1, .seed = setting("FIRST", 1) + seed - 1,
         .balance = balance, .reserve = 1000, .pay_every = pay_every,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
@@ -103,13 +103,13 @@ static void test_halves(void **state)
     sim_Time refusal = 0, agreement = 0;
     for (uint64_t seed = 1; seed <= seeds(); seed++) {
         sim_World *world = begin(seed);
-        sim_Random random = {sim_plan(world)->seed};
+        sim_Random random = {sim_config(world)->seed};
         uint32_t cut[8];
         run_and_audit(world, 30 * SIM_SECOND);
         for (uint32_t i = 0; i < 8; i++)
             cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
-        uint32_t fault = sim_strike(world, CUT, cut, 8, 0, 0, SIM_NEVER);
-        uint64_t lasts = 70 - (sim_plan(world)->seed - 1) * 19 % 61;
+        uint32_t fault = sim_inject_fault(world, CUT, cut, 8, 0, 0, SIM_NEVER);
+        uint64_t lasts = 70 - (sim_config(world)->seed - 1) * 19 % 61;
         run_and_audit(world, lasts * SIM_SECOND);
         seconds += lasts;
         sim_Time slowest = 0;
@@ -122,7 +122,7 @@ static void test_halves(void **state)
         sim_Time healing = heal(world, fault);
         if (slowest > REFUSAL || healing > AGREEMENT)
             print_message("too slow with FIRST=%lu: a refusal %lu ms, agreement %lu ms\n",
-                          (unsigned long)sim_plan(world)->seed, (unsigned long)(slowest / SIM_MS),
+                          (unsigned long)sim_config(world)->seed, (unsigned long)(slowest / SIM_MS),
                           (unsigned long)(healing / SIM_MS));
         refusal = longer(refusal, slowest);
         agreement = longer(agreement, healing);
@@ -156,7 +156,7 @@ static uint32_t leave_two(sim_World *world, uint32_t region, Saver savers[2])
         else
             cut[count++] = i;
     }
-    return sim_strike(world, CUT, cut, count, 0, 0, SIM_NEVER);
+    return sim_inject_fault(world, CUT, cut, count, 0, 0, SIM_NEVER);
 }
 
 /* Lets the nodes buy four times a second until `end`. */
@@ -222,7 +222,7 @@ static void test_all_alone(void **state)
         uint32_t faults[NODES];
         run_and_audit(world, 10 * SIM_SECOND);
         for (uint32_t i = 0; i < NODES; i++)
-            faults[i] = sim_strike(world, CUT, &i, 1, 0, 0, SIM_NEVER);
+            faults[i] = sim_inject_fault(world, CUT, &i, 1, 0, 0, SIM_NEVER);
         run_and_audit(world, 70 * SIM_SECOND);
         for (uint32_t i = 0, met = 0; i < NODES && met < 3; i++)
             if (sim_node(world, i)->region == 1 && applied(sim_node(world, i))) {
@@ -235,9 +235,9 @@ static void test_all_alone(void **state)
         assert_true(mesh_state(nexus->mesh)->office.voters.len >= 3);
         for (uint32_t i = 0; i < NODES; i++) {
             const sim_Node *node = sim_node(world, i);
-            mesh_wire_Standing standing;
-            assert_true(mesh_standing(nexus->mesh, dol_str(node->name), &standing));
-            assert_true(node->side || standing == mesh_wire_Standing_Alive);
+            mesh_wire_MemberState standing;
+            assert_true(mesh_member_state(nexus->mesh, dol_str(node->name), &standing));
+            assert_true(node->side || standing == mesh_wire_MemberState_Alive);
         }
         sim_free(world);
     }
@@ -258,7 +258,7 @@ static uint32_t follower(sim_World *world, uint32_t skipped)
     const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
     for (uint32_t i = 0; i < voters->len; i++) {
         const sim_Node *voter = sim_find(world, voters->data[i].value);
-        if (voter != nexus && sim_lives(voter) && !skipped--)
+        if (voter != nexus && sim_is_alive(voter) && !skipped--)
             return voter->index;
     }
     fail();
@@ -273,7 +273,7 @@ static void test_directions(void **state)
         sim_World *world = begin(1);
         sim_run(world, 30 * SIM_SECOND);
         uint32_t voter = follower(world, 0);
-        uint32_t fault = sim_strike(world, CUT, &voter, 1, way, 0, SIM_NEVER);
+        uint32_t fault = sim_inject_fault(world, CUT, &voter, 1, way, 0, SIM_NEVER);
         sim_run(world, sim_now(world) + 50 * SIM_MS); /* frames that were on their way */
         uint64_t before = applied(sim_node(world, voter));
         run_and_audit(world, 5 * SIM_SECOND);
@@ -293,7 +293,7 @@ static void test_one_way(void **state)
             sim_World *world = begin(seed);
             sim_run(world, 30 * SIM_SECOND);
             uint32_t nexus = nexus_of(world, 1);
-            uint32_t fault = sim_strike(world, CUT, &nexus, 1, way, 0, SIM_NEVER);
+            uint32_t fault = sim_inject_fault(world, CUT, &nexus, 1, way, 0, SIM_NEVER);
             while (!sim_leader(world, 1) || nexus_of(world, 1) == nexus) {
                 assert_true(sim_now(world) < 38 * SIM_SECOND);
                 run_and_audit(world, SIM_SECOND);
@@ -316,7 +316,7 @@ static void test_one_way(void **state)
 /* Restarts a voter with a flipped bit in its log. */
 static void damage(sim_World *world, uint32_t voter)
 {
-    uint32_t fault = sim_strike(world, KILL, &voter, 1, 1, 0, SIM_NEVER);
+    uint32_t fault = sim_inject_fault(world, KILL, &voter, 1, 1, 0, SIM_NEVER);
     assert_int_equal(sim_effects(world, fault), 1);
     sim_heal(world, fault);
     assert_int_equal(applied(sim_node(world, voter)), 0);
@@ -349,7 +349,7 @@ static void test_damage(void **state)
         sim_run(world, sim_now(world) + 10 * SIM_MS); /* until the disk has the books */
         damage(world, first);
         run_and_audit(world, 10 * SIM_SECOND);
-        sim_strike(world, KILL, others, 2, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, KILL, others, 2, 0, 0, SIM_NEVER);
         sim_run(world, sim_now(world) + 5 * SIM_SECOND);
         assert_true(writes(world, first));
         sim_free(world);

@@ -25,7 +25,7 @@ static uint64_t seeds(void)
 static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32_t loss,
                         sim_Time pay_every)
 {
-    const sim_Plan plan = {
+    const sim_Config plan = {
         .leaves = leaves, .nexuses = regions, .pillars = 1, .seed = seed, .balance = 1000,
         .reserve = 1000, .pay_every = pay_every,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = loss, .twice = 1000},
@@ -45,7 +45,7 @@ static void audit(sim_World *world, sim_Time *odd)
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *owner = sim_node(world, i);
         uint64_t amount;
-        if (!sim_lives(owner) || !sim_owned(world, owner, &amount) ||
+        if (!sim_is_alive(owner) || !sim_owned(world, owner, &amount) ||
             sim_explains(world, owner, amount))
             odd[i] = 0;
         else if (!odd[i])
@@ -59,9 +59,9 @@ static void audit(sim_World *world, sim_Time *odd)
 static bool is_led(sim_World *world, const sim_Node *node)
 {
     const sim_Node *nexus = sim_leader(world, node->region);
-    mesh_picture_Picture picture;
-    assert_true(mesh_picture(node->mesh, &picture));
-    return nexus && sim_lives(nexus) && nexus->region == node->region && picture.nexus.some &&
+    mesh_status_NodeStatus picture;
+    assert_true(mesh_status(node->mesh, &picture));
+    return nexus && sim_is_alive(nexus) && nexus->region == node->region && picture.nexus.some &&
            sim_find(world, picture.nexus.value.value) == nexus;
 }
 
@@ -73,7 +73,7 @@ static uint32_t check_order(sim_World *world, sim_Time lately)
     assert_in_range(sim_regions(world), 1, MOST_REGIONS);
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        if (!sim_lives(node))
+        if (!sim_is_alive(node))
             continue;
         for (sim_Time end = sim_now(world) + ORPHANED; !is_led(world, node);) {
             assert_true(sim_now(world) < end);
@@ -99,7 +99,7 @@ static void test_division(void **state)
         sim_run(world, 10 * SIM_SECOND + seed * 400 * SIM_MS);
         uint32_t victim = sim_leader(world, 0)->index;
         audit(world, odd); /* it has read more of its log than anybody else */
-        sim_strike(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
         for (sim_Time end = sim_now(world) + 60 * SIM_SECOND; sim_now(world) < end;) {
             sim_run(world, sim_now(world) + SIM_SECOND);
             audit(world, odd);
@@ -142,17 +142,17 @@ static void test_join(void **state)
     sim_run(world, 30 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world) && count < 4; i++)
         if (sim_node(world, i)->region == SMALL && sim_leader(world, SMALL)->index != i) {
-            sim_strike(world, KIND(KillNode), &i, 1, 0, 0, SIM_NEVER);
+            sim_inject_fault(world, KIND(KillNode), &i, 1, 0, 0, SIM_NEVER);
             dead[count++] = i;
             sim_run(world, sim_now(world) + MINUTE);
         }
     assert_int_equal(check_order(world, 10 * (sim_Time)MINUTE), 3);
     while (sim_now(world) < 75 * (sim_Time)MINUTE) {
-        mesh_picture_Picture picture;
+        mesh_status_NodeStatus picture;
         sim_run(world, sim_now(world) + 10 * SIM_SECOND);
         audit(world, odd);
         /* The pool is shared out every hour. */
-        assert_true(mesh_picture(sim_leader(world, 0)->mesh, &picture));
+        assert_true(mesh_status(sim_leader(world, 0)->mesh, &picture));
         if (sim_now(world) < 59 * (sim_Time)MINUTE)
             assert_int_equal(picture.relieved.len, 0);
         else if (sim_now(world) > 62 * (sim_Time)MINUTE)

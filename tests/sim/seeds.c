@@ -12,7 +12,7 @@
 
 static uint64_t run(uint64_t seed)
 {
-    const sim_Plan plan = {
+    const sim_Config plan = {
         .leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed, .balance = 1000, .reserve = 1000,
         .pay_every = 5 * SIM_SECOND, .trade_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
@@ -25,10 +25,10 @@ static uint64_t run(uint64_t seed)
     sim_run(world, 5 * SIM_SECOND);
     const sim_Node *nexus = sim_leader(world, 0);
     if (nexus)
-        sim_strike(world, KIND(KillNode), &nexus->index, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, KIND(KillNode), &nexus->index, 1, 0, 0, SIM_NEVER);
     uint32_t fault =
-        sim_strike(world, KIND(PartitionNetwork), cut, DOL_COUNT(cut), 0, 0, SIM_NEVER);
-    sim_strike(world, KIND(ExhaustMemory), (const uint32_t[]){8, 9}, 2, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, KIND(PartitionNetwork), cut, DOL_COUNT(cut), 0, 0, SIM_NEVER);
+    sim_inject_fault(world, KIND(ExhaustMemory), (const uint32_t[]){8, 9}, 2, 0, 0, SIM_NEVER);
     sim_run(world, 10 * SIM_SECOND);
     sim_heal(world, fault);
     sim_run(world, 16 * SIM_SECOND);

@@ -36,10 +36,10 @@ static void ignore(void *user, dol_String to, dol_String frame)
 static dol_String entry_with_orders(mesh_Core *core, uint64_t index)
 {
     enum { ORDERS = 200 };
-    static mesh_wire_Order orders[ORDERS];
+    static mesh_wire_LedgerRequest orders[ORDERS];
     const enr_types_NodeId ada = {dol_str("ada")};
     for (uint64_t i = 0; i < ORDERS; i++) {
-        orders[i] = (mesh_wire_Order){
+        orders[i] = (mesh_wire_LedgerRequest){
             .by = ada, .number = index * ORDERS + i,
             .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = ada},
             .command = {.tag = enr_accounts_LedgerCommand_Deposit}};
@@ -60,7 +60,7 @@ static void test_failed_answers(void **state)
     mesh_Core *core = mesh_core_new(&effects, &memory);
     enr_types_NodeRecord ada = {.id = {dol_str("ada")}, .role = enr_types_NodeRole_Leaf,
                                 .uptime = 1, .reputation = 1, .health_passing = true};
-    const mesh_node_Genesis genesis = {
+    const mesh_node_NodeOptions genesis = {
         .record = ada, .known = {&ada, 1, 0}, .balance = {1000000}, .seed = 1};
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
@@ -96,21 +96,21 @@ static void test_refused_voucher(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}}};
-    const mesh_node_Genesis genesis = {
+    const mesh_node_NodeOptions genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     unsigned sent = 0;
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, &sent);
     assert_non_null(node);
     assert_true(mesh_leader(node, 1000, ada.value, 1, &ada.value, 1));
-    mesh_wire_Fact leads = {.record = records[1], .incarnation = 2, .term = 1};
+    mesh_wire_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
     mesh_wire_Frame news = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_News}};
-    news.message.as.News.facts = (dol_List_mesh_wire_Fact){&leads, 1, 0};
+    news.message.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&leads, 1, 0};
     assert_true(mesh_frame(node, 1000, mesh_pack(core, &mesh_wire_Frame_type, &news)));
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
-        mesh_wire_Order order = {.by = ada, .authority = {.tag = enr_accounts_Authority_Writer},
+        mesh_wire_LedgerRequest order = {.by = ada, .authority = {.tag = enr_accounts_Authority_Writer},
                                  .command = {.tag = enr_accounts_LedgerCommand_Accept}};
-        order.command.as.Accept = (enr_accounts_Voucher){
+        order.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
         const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
         dol_String entry = mesh_pack(core, &mesh_wire_Batch_type, &batch);
@@ -142,15 +142,15 @@ static void test_invented_claim(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = bo, .uptime = 1, .reputation = 1, .health_passing = true}};
-    const mesh_node_Genesis genesis = {
+    const mesh_node_NodeOptions genesis = {
         .record = records[1], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
     assert_true(mesh_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2));
     static uint8_t proof[MESH_PROOF];
-    mesh_wire_Source source = {ada, {900}};
+    mesh_wire_ReportRef source = {ada, {900}};
     mesh_wire_Frame frame = {ada, bo, {.tag = mesh_wire_Message_Claimed}};
-    frame.message.as.Claimed = (mesh_wire_Claim){.nexus = ada, .sources = {&source, 1, 0}};
+    frame.message.as.Claimed = (mesh_wire_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
     for (int i = 0; i < 3; i++) {
         if (i)
             frame.message.as.Claimed.proof = (dol_List_UInt8){proof, MESH_PROOF, 0};
@@ -178,7 +178,7 @@ static void note_receiver(void *user, dol_String to, dol_String frame)
     ((Single *)user)->receiver = to.data[0];
 }
 
-static void note_entry(void *user, const mesh_wire_Wish *wish, dol_String entry)
+static void note_entry(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
 {
     Single *bo = user;
     bo->entries += entry.len > 0;
@@ -191,7 +191,7 @@ static int begin_single(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = {dol_str("bo")}, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = {dol_str("cy")}, .uptime = 1, .reputation = 1, .health_passing = true}};
-    const mesh_node_Genesis genesis = {
+    const mesh_node_NodeOptions genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     Single *bo = *state = test_calloc(1, sizeof *bo);
     bo->core = mesh_core_new(&(mesh_Effects){.send = note_receiver, .propose = note_entry}, NULL);
@@ -214,9 +214,9 @@ static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message m
     assert_true(mesh_frame(bo->node, now, mesh_pack(bo->core, &mesh_wire_Frame_type, &frame)));
 }
 
-static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_Standing standing)
+static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_MemberState standing)
 {
-    mesh_wire_Fact fact = {.record = {.id = {dol_str(name)}}, .standing = standing,
+    mesh_wire_MemberUpdate fact = {.record = {.id = {dol_str(name)}}, .standing = standing,
                            .incarnation = 1};
     tell(bo, now, name, (mesh_wire_Message){mesh_wire_Message_News, .as.News = {{&fact, 1, 0}}});
 }
@@ -228,10 +228,10 @@ static void test_join_during_probe(void **state)
     uint64_t now = mesh_state(bo->node)->members.rounds.next.value;
     assert_true(mesh_time(bo->node, now));
     assert_int_equal(bo->receiver, 'c');
-    tell_fact(bo, now, "ada", mesh_wire_Standing_Alive);
-    assert_true(mesh_time(bo->node, now + mesh_membership_PATIENCE - 1));
+    tell_fact(bo, now, "ada", mesh_wire_MemberState_Alive);
+    assert_true(mesh_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS - 1));
     bo->receiver = 0;
-    assert_true(mesh_time(bo->node, now + mesh_membership_PATIENCE));
+    assert_true(mesh_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS));
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -241,7 +241,7 @@ static void test_lost_voter_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
-    tell_fact(bo, 1000, "cy", mesh_wire_Standing_Lost);
+    tell_fact(bo, 1000, "cy", mesh_wire_MemberState_Lost);
     assert_int_equal(bo->receiver, 0);
     assert_true(mesh_leader(bo->node, 1000, voters[0], 2, voters, 2));
     assert_int_equal(bo->receiver, 'c');
@@ -253,7 +253,7 @@ static void test_nexus_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(mesh_leader(bo->node, 1000, voters[1], 1, voters, 2));
-    tell_fact(bo, 1000, "ada", mesh_wire_Standing_Suspect);
+    tell_fact(bo, 1000, "ada", mesh_wire_MemberState_Suspect);
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -302,14 +302,14 @@ static void test_shared_entry(void **state)
     assert_true(mesh_leader(bo->node, 1000, me.value, 1, &me.value, 1));
     mesh_wire_Message ask = {.tag = mesh_wire_Message_Ask};
     for (uint64_t i = 0; i < 4; i++) {
-        ask.as.Ask.order = (mesh_wire_Order){
+        ask.as.Ask.order = (mesh_wire_LedgerRequest){
             .by = cy, .number = i + 1,
             .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
             .command = {.tag = enr_accounts_LedgerCommand_Release}};
         tell(bo, 1000 + 3 * i, "cy", ask);
         assert_int_equal(bo->orders, 1);
     }
-    assert_true(mesh_time(bo->node, 1000 + mesh_nexus_GATHER));
+    assert_true(mesh_time(bo->node, 1000 + mesh_nexus_BATCH_DELAY_MS));
     assert_int_equal(bo->entries, 2);
     assert_int_equal(bo->orders, 4);
 }
@@ -336,7 +336,7 @@ static void test_entry_cache(void **state)
     dol_Context *ctx = dol_context_new(NULL);
     Reading r = {.entries = mesh_entries_new(NULL)};
     for (uint64_t i = 0; i < 100; i++) {
-        mesh_wire_Order order = {.by = {dol_str("cy")}, .number = i % 40,
+        mesh_wire_LedgerRequest order = {.by = {dol_str("cy")}, .number = i % 40,
                                  .authority = {.tag = enr_accounts_Authority_Writer},
                                  .command = {.tag = enr_accounts_LedgerCommand_Release}};
         mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};

@@ -14,8 +14,8 @@
    if a module has errors, which are printed as "PATH:LINE:COLUMN: CODE MESSAGE". */
 #include "coverage.h"
 
-#include "base/fs.h"
-#include "base/stack.h"
+#include "util/fs.h"
+#include "util/stack.h"
 #include "eval/json.h"
 #include "hir/lower.h"
 

@@ -5,12 +5,12 @@
 
 #include <cmocka.h>
 
-#include "base/fs.h"
-#include "base/intern.h"
-#include "base/map.h"
-#include "base/out.h"
-#include "base/utf8.h"
-#include "base/vec.h"
+#include "util/fs.h"
+#include "util/intern.h"
+#include "util/map.h"
+#include "util/out.h"
+#include "util/utf8.h"
+#include "util/vec.h"
 
 #include <errno.h>
 #include <math.h>

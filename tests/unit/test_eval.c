@@ -16,7 +16,7 @@
 
 #include <cmocka.h>
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "eval/json.h"
 
 #include <stdlib.h>
@@ -416,7 +416,7 @@ static void test_results_of_faster_calls(void **state)
     Faster t = {"[5,6,7]", 0};
     EvalOptions options = {.memory = 1 << 20};
     Eval *ev = eval_new(p, &options);
-    eval_hurry(ev, (EvalFast){&t, 1, call_faster});
+    eval_attach_jit(ev, (EvalFast){&t, 1, call_faster});
     check_more(ev, p, 5, 6, 7);
     t.results = "[5,6,\"x\"]";
     check_more(ev, p, 6, 2, 3);
@@ -442,7 +442,7 @@ static void test_host_is_asked_once(void **state)
     EvalOptions options = {.host = &host};
     Eval *ev = eval_new(p, &options);
     EvalValue v;
-    eval_hurry(ev, (EvalFast){&t, 3, call_faster});
+    eval_attach_jit(ev, (EvalFast){&t, 3, call_faster});
     assert_true(eval_call(ev, eval_find(p, "asks"), NULL, 0, &v));
     assert_int_equal(v.words[0], 4);
     assert_int_equal(t.asked, 1);

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "fmt/fmt.h"
 
 enum { EDITS_PER_FILE = 12, LONGEST = 40000 };

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "base/fs.h"
+#include "util/fs.h"
 #include "hir/hir.h"
 
 #include <stdlib.h>

@@ -52,7 +52,7 @@ static JitChecker *checker(Session *s, const char *type)
         if (strcmp(p->types.data[i]->name, type) == 0)
             wanted = p->types.data[i];
     assert_non_null(wanted);
-    JitChecker *c = jit_checker_new(p, wanted, JIT_CHECKER_PAYS);
+    JitChecker *c = jit_checker_new(p, wanted, JIT_MIN_INPUT_BYTES);
 #ifdef HAVE_LLVM
     assert_non_null(c);
 #else

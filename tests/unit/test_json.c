@@ -7,10 +7,10 @@
 
 #include <cmocka.h>
 
-#include "base/json.h"
-#include "base/toml.h"
-#include "base/num.h"
-#include "base/out.h"
+#include "util/json.h"
+#include "util/toml.h"
+#include "util/num.h"
+#include "util/out.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Comments, string literals, places. */
 #include "emit/c/c.h"
 
-#include "base/utf8.h"
+#include "util/utf8.h"
 
 #include <string.h>
 

@@ -16,7 +16,7 @@ static LVal widen(LFunc *f, HTypeKind k, LVal v)
 {
     if (width(k) == 64)
         return v;
-    return ll_ins(f, "%s %s %s to i64", is_signed(k) ? "sext" : "zext", ll_number(k), v);
+    return ll_emit(f, "%s %s %s to i64", is_signed(k) ? "sext" : "zext", ll_number(k), v);
 }
 
 /* Returns the least or greatest value of a signed type. */
@@ -39,27 +39,27 @@ static LCall trap_call(LFunc *f, HTrap kind, Span at)
 /* Traps if `cond` is true, and reports both operands. */
 static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal a, LVal b)
 {
-    uint32_t good = ll_if_bad(f, cond);
+    uint32_t good = ll_branch_unlikely(f, cond);
     LVal x = widen(f, k, a), y = widen(f, k, b);
     LCall c = trap_call(f, kind, at);
     ll_arg(&c, "i64", x);
     ll_arg(&c, "i64", y);
     ll_call_trap(&c, is_signed(k) ? "dol_trap_int" : "dol_trap_uint");
-    ll_go_on(f, good);
+    ll_continue_at(f, good);
 }
 
 /* Traps if `cond` is true, and reports a value of type I64, U64 or F64. */
 static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal v)
 {
-    uint32_t good = ll_if_bad(f, cond), temps = ll_temps(f);
+    uint32_t good = ll_branch_unlikely(f, cond), temps = ll_temps(f);
     LVal kept = ll_temp(f, 8);
-    ll_act(f, "store %s %s, ptr %s", ll_number(k), v, kept);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_number(k), v, kept);
     LCall c = trap_call(f, kind, at);
     ll_arg(&c, "ptr", ll_desc(f->g, hir_type(f->g->hp, k)));
     ll_arg(&c, "ptr", kept);
     ll_call_trap(&c, "dol_trap_value");
     ll_temps_end(f, temps);
-    ll_go_on(f, good);
+    ll_continue_at(f, good);
 }
 
 /* ---- integers ---- */
@@ -75,9 +75,9 @@ static Exact exact(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b)
     const char *name = arena_printf(f->g->arena, "%s @llvm.%s%s.with.overflow.%s", pair, sign, op,
                                     t);
     ll_declare(f->g, arena_printf(f->g->arena, "declare %s(%s, %s)", name, t, t));
-    LVal both = ll_ins(f, "call %s(%s %s, %s %s)", name, t, a, t, b);
-    LVal value = ll_ins(f, "extractvalue %s %s, 0", pair, both);
-    return (Exact){value, ll_ins(f, "extractvalue %s %s, 1", pair, both)};
+    LVal both = ll_emit(f, "call %s(%s %s, %s %s)", name, t, a, t, b);
+    LVal value = ll_emit(f, "extractvalue %s %s, 0", pair, both);
+    return (Exact){value, ll_emit(f, "extractvalue %s %s, 1", pair, both)};
 }
 
 static LVal checked(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b, Span at)
@@ -91,47 +91,47 @@ static LVal checked(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b, Span 
 static LVal quotient_overflows(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
     const char *t = ll_number(k);
-    LVal least = ll_ins(f, "icmp eq %s %s, %s", t, a, limit(f, k, false));
-    return ll_ins(f, "and i1 %s, %s", least, ll_ins(f, "icmp eq %s %s, -1", t, b));
+    LVal least = ll_emit(f, "icmp eq %s %s, %s", t, a, limit(f, k, false));
+    return ll_emit(f, "and i1 %s, %s", least, ll_emit(f, "icmp eq %s %s, -1", t, b));
 }
 
 static LVal divide(LFunc *f, HTypeKind k, LVal a, LVal b, bool rem, Span at)
 {
     const char *t = ll_number(k);
-    trap_two_if(f, ll_ins(f, "icmp eq %s %s, 0", t, b), HTRAP_DIV_ZERO, at, k, a, b);
+    trap_two_if(f, ll_emit(f, "icmp eq %s %s, 0", t, b), HTRAP_DIV_ZERO, at, k, a, b);
     if (!is_signed(k))
-        return ll_ins(f, "%s %s %s, %s", rem ? "urem" : "udiv", t, a, b);
+        return ll_emit(f, "%s %s %s, %s", rem ? "urem" : "udiv", t, a, b);
     if (!rem) {
         trap_two_if(f, quotient_overflows(f, k, a, b), HTRAP_OVERFLOW, at, k, a, b);
-        return ll_ins(f, "sdiv %s %s, %s", t, a, b);
+        return ll_emit(f, "sdiv %s %s, %s", t, a, b);
     }
     /* The remainder by -1 is 0, also where the quotient does not fit. */
-    LVal minus = ll_ins(f, "icmp eq %s %s, -1", t, b);
-    LVal by = ll_ins(f, "select i1 %s, %s 1, %s %s", minus, t, t, b);
-    return ll_ins(f, "srem %s %s, %s", t, a, by);
+    LVal minus = ll_emit(f, "icmp eq %s %s, -1", t, b);
+    LVal by = ll_emit(f, "select i1 %s, %s 1, %s %s", minus, t, t, b);
+    return ll_emit(f, "srem %s %s, %s", t, a, by);
 }
 
 static LVal power(LFunc *f, HTypeKind k, LVal a, LVal n, Span at)
 {
     const char *t = ll_number(k), *pair = arena_printf(f->g->arena, "{ %s, i1 }", t);
-    LVal both = ll_ins(f, "call %s %s(%s %s, i64 %s)", pair, ll_power(f->g, k), t, a, n);
-    uint32_t good = ll_if_bad(f, ll_ins(f, "extractvalue %s %s, 1", pair, both));
+    LVal both = ll_emit(f, "call %s %s(%s %s, i64 %s)", pair, ll_power(f->g, k), t, a, n);
+    uint32_t good = ll_branch_unlikely(f, ll_emit(f, "extractvalue %s %s, 1", pair, both));
     LVal base = widen(f, k, a);
     LCall c = trap_call(f, HTRAP_OVERFLOW, at);
     ll_arg(&c, "i64", base);
     ll_arg(&c, "i64", n);
     ll_call_trap(&c, is_signed(k) ? "dol_trap_count" : "dol_trap_uint");
-    ll_go_on(f, good);
-    return ll_ins(f, "extractvalue %s %s, 0", pair, both);
+    ll_continue_at(f, good);
+    return ll_emit(f, "extractvalue %s %s, 0", pair, both);
 }
 
 static LVal negate(LFunc *f, HTypeKind k, LVal v, Span at)
 {
     const char *t = ll_number(k);
     LVal wide = widen(f, k, v);
-    trap_one_if(f, ll_ins(f, "icmp eq %s %s, %s", t, v, limit(f, k, false)), HTRAP_OVERFLOW, at,
+    trap_one_if(f, ll_emit(f, "icmp eq %s %s, %s", t, v, limit(f, k, false)), HTRAP_OVERFLOW, at,
                 HT_I64, wide);
-    return ll_ins(f, "sub %s 0, %s", t, v);
+    return ll_emit(f, "sub %s 0, %s", t, v);
 }
 
 LVal ll_unary(LFunc *f, HExpr *e)
@@ -139,8 +139,8 @@ LVal ll_unary(LFunc *f, HExpr *e)
     HTypeKind k = e->type->kind;
     LVal v = ll_value(f, e->unary.operand);
     if (e->unary.op == HU_NOT)
-        return ll_ins(f, "xor i1 %s, true", v);
-    return is_float(k) ? ll_ins(f, "fneg %s %s", ll_number(k), v) : negate(f, k, v, e->span);
+        return ll_emit(f, "xor i1 %s, true", v);
+    return is_float(k) ? ll_emit(f, "fneg %s %s", ll_number(k), v) : negate(f, k, v, e->span);
 }
 
 /* ---- comparisons ---- */
@@ -152,7 +152,7 @@ LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
         [HB_LT] = {"slt", "ult", "olt"}, [HB_LE] = {"sle", "ule", "ole"},
         [HB_GT] = {"sgt", "ugt", "ogt"}, [HB_GE] = {"sge", "uge", "oge"}};
     const char *name = names[op][is_float(k) ? 2 : is_signed(k) ? 0 : 1];
-    return ll_ins(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_number(k), a, b);
+    return ll_emit(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_number(k), a, b);
 }
 
 /* Compares values in memory: for equality, or in the order of maps. */
@@ -163,7 +163,7 @@ static LVal compare_in_memory(LFunc *f, HExpr *e)
     bool equal = e->binary.op <= HB_NE, text = t->kind == HT_STRING;
     LVal a = ll_address(f, e->binary.left, false), b = ll_address(f, e->binary.right, false), r;
     if (text && equal) {
-        r = ll_ins(f, "call i1 %s(ptr %s, ptr %s)", ll_helper(f->g, "same_text"), a, b);
+        r = ll_emit(f, "call i1 %s(ptr %s, ptr %s)", ll_helper(f->g, "same_text"), a, b);
     } else {
         LCall c = ll_call_plain(f, hir_type(p, equal ? HT_BOOL : HT_I32), NULL);
         if (text) {
@@ -177,7 +177,7 @@ static LVal compare_in_memory(LFunc *f, HExpr *e)
         r = ll_call_runtime(&c, text ? "dol_string_compare" : equal ? "dol_equal" : "dol_compare");
     }
     if (equal)
-        return e->binary.op == HB_EQ ? r : ll_ins(f, "xor i1 %s, true", r);
+        return e->binary.op == HB_EQ ? r : ll_emit(f, "xor i1 %s, true", r);
     return ll_compare(f, e->binary.op, HT_I32, r, "0");
 }
 
@@ -199,7 +199,7 @@ static LVal float_binary(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
 {
     static const char *const names[] = {[HB_ADD] = "fadd", [HB_SUB] = "fsub", [HB_MUL] = "fmul",
                                         [HB_DIV] = "fdiv", [HB_REM] = "frem"};
-    return ll_ins(f, "%s %s %s, %s", names[op], ll_number(k), a, b);
+    return ll_emit(f, "%s %s %s, %s", names[op], ll_number(k), a, b);
 }
 
 LVal ll_binary(LFunc *f, HExpr *e)
@@ -232,15 +232,15 @@ static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
     HTypeKind shown = is_signed(from) ? HT_I64 : HT_U64;
     LVal bad;
     if (to == HT_CHAR) {
-        LVal above = ll_ins(f, "icmp ugt i64 %s, 1114111", v); /* 0x10FFFF */
-        LVal shifted = ll_ins(f, "sub i64 %s, 55296", v);      /* 0xD800: surrogates */
-        bad = ll_ins(f, "or i1 %s, %s", above, ll_ins(f, "icmp ult i64 %s, 2048", shifted));
+        LVal above = ll_emit(f, "icmp ugt i64 %s, 1114111", v); /* 0x10FFFF */
+        LVal shifted = ll_emit(f, "sub i64 %s, 55296", v);      /* 0xD800: surrogates */
+        bad = ll_emit(f, "or i1 %s, %s", above, ll_emit(f, "icmp ult i64 %s, 2048", shifted));
     } else if (is_signed(from) && is_signed(to)) {
-        LVal shifted = ll_ins(f, "add i64 %s, %llu", v, (unsigned long long)most + 1);
-        bad = ll_ins(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)most * 2 + 1);
+        LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)most + 1);
+        bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)most * 2 + 1);
     } else { /* a negative number looks like a large one */
         most = is_signed(from) && most > INT64_MAX ? INT64_MAX : most;
-        bad = ll_ins(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)most);
+        bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)most);
     }
     trap_one_if(f, bad, HTRAP_CAST, at, shown, v);
 }
@@ -260,7 +260,7 @@ static LVal resize(LFunc *f, HTypeKind from, HTypeKind to, LVal v)
     if (a == b)
         return v;
     const char *op = a > b ? "trunc" : is_signed(from) ? "sext" : "zext";
-    return ll_ins(f, "%s %s %s to %s", op, ll_number(from), v, ll_number(to));
+    return ll_emit(f, "%s %s %s to %s", op, ll_number(from), v, ll_number(to));
 }
 
 static LVal int_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
@@ -282,13 +282,13 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     memcpy(&below, &low, sizeof below);
     memcpy(&above, &power, sizeof above);
     if (from == HT_F32)
-        v = ll_ins(f, "fpext float %s to double", v);
-    LVal a = ll_ins(f, "fcmp %s double %s, %s", is_signed(to) && bits == 63 ? "oge" : "ogt", v,
+        v = ll_emit(f, "fpext float %s to double", v);
+    LVal a = ll_emit(f, "fcmp %s double %s, %s", is_signed(to) && bits == 63 ? "oge" : "ogt", v,
                     ll_constant(g, f64, below));
-    LVal b = ll_ins(f, "fcmp olt double %s, %s", v, ll_constant(g, f64, above));
-    LVal bad = ll_ins(f, "xor i1 %s, true", ll_ins(f, "and i1 %s, %s", a, b));
+    LVal b = ll_emit(f, "fcmp olt double %s, %s", v, ll_constant(g, f64, above));
+    LVal bad = ll_emit(f, "xor i1 %s, true", ll_emit(f, "and i1 %s, %s", a, b));
     trap_one_if(f, bad, HTRAP_CAST, at, HT_F64, v);
-    return ll_ins(f, "%s double %s to %s", is_signed(to) ? "fptosi" : "fptoui", v, ll_number(to));
+    return ll_emit(f, "%s double %s to %s", is_signed(to) ? "fptosi" : "fptoui", v, ll_number(to));
 }
 
 LVal ll_convert(LFunc *f, HExpr *e)
@@ -298,12 +298,12 @@ LVal ll_convert(LFunc *f, HExpr *e)
     if (from == to)
         return v;
     if (is_float(from) && is_float(to))
-        return ll_ins(f, "%s %s %s to %s", to == HT_F64 ? "fpext" : "fptrunc", ll_number(from), v,
+        return ll_emit(f, "%s %s %s to %s", to == HT_F64 ? "fpext" : "fptrunc", ll_number(from), v,
                       ll_number(to));
     if (is_float(from))
         return float_to_int(f, from, to, v, e->span);
     if (is_float(to))
-        return ll_ins(f, "%s %s %s to %s", is_signed(from) ? "sitofp" : "uitofp", ll_number(from),
+        return ll_emit(f, "%s %s %s to %s", is_signed(from) ? "sitofp" : "uitofp", ll_number(from),
                       v, ll_number(to));
     return int_to_int(f, from, to, v, e->span);
 }
@@ -316,8 +316,8 @@ static LVal intrinsic(LFunc *f, const char *name, HTypeKind k, LVal a, LVal b)
     const char *suffix = k == HT_F32 ? "f32" : k == HT_F64 ? "f64" : t;
     const char *whole = arena_printf(f->g->arena, "%s @llvm.%s.%s", t, name, suffix);
     ll_declare(f->g, arena_printf(f->g->arena, "declare %s(%s%s)", whole, t, more));
-    return b ? ll_ins(f, "call %s(%s %s, %s %s)", whole, t, a, t, b)
-             : ll_ins(f, "call %s(%s %s)", whole, t, a);
+    return b ? ll_emit(f, "call %s(%s %s, %s %s)", whole, t, a, t, b)
+             : ll_emit(f, "call %s(%s %s)", whole, t, a);
 }
 
 static LVal min_max(LFunc *f, HTypeKind k, LVal a, LVal b, bool max)
@@ -325,10 +325,10 @@ static LVal min_max(LFunc *f, HTypeKind k, LVal a, LVal b, bool max)
     const char *t = ll_number(k);
     if (is_float(k)) {
         const char *name = arena_printf(f->g->arena, "%s_%s", max ? "max" : "min", t);
-        return ll_ins(f, "call %s %s(%s %s, %s %s)", t, ll_helper(f->g, name), t, a, t, b);
+        return ll_emit(f, "call %s %s(%s %s, %s %s)", t, ll_helper(f->g, name), t, a, t, b);
     }
     LVal second = ll_compare(f, max ? HB_GT : HB_LT, k, b, a);
-    return ll_ins(f, "select i1 %s, %s %s, %s %s", second, t, b, t, a);
+    return ll_emit(f, "select i1 %s, %s %s, %s %s", second, t, b, t, a);
 }
 
 static LVal absolute(LFunc *f, HTypeKind k, LVal v, Span at)
@@ -339,8 +339,8 @@ static LVal absolute(LFunc *f, HTypeKind k, LVal v, Span at)
         return v;
     const char *t = ll_number(k);
     LVal minus = negate(f, k, v, at);
-    LVal negative = ll_ins(f, "icmp slt %s %s, 0", t, v);
-    return ll_ins(f, "select i1 %s, %s %s, %s %s", negative, t, minus, t, v);
+    LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, v);
+    return ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, minus, t, v);
 }
 
 static LVal difference(LFunc *f, HTypeKind k, LVal a, LVal b, Span at)
@@ -360,36 +360,36 @@ static LVal saturated_product(LFunc *f, HTypeKind k, LVal a, LVal b)
     Exact r = exact(f, "mul", k, a, b);
     LVal bound = "-1"; /* the greatest unsigned number */
     if (is_signed(k)) {
-        LVal signs = ll_ins(f, "xor %s %s, %s", t, a, b);
-        LVal negative = ll_ins(f, "icmp slt %s %s, 0", t, signs);
-        bound = ll_ins(f, "select i1 %s, %s %s, %s %s", negative, t, limit(f, k, false), t,
+        LVal signs = ll_emit(f, "xor %s %s, %s", t, a, b);
+        LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, signs);
+        bound = ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, limit(f, k, false), t,
                        limit(f, k, true));
     }
-    return ll_ins(f, "select i1 %s, %s %s, %s %s", r.overflow, t, bound, t, r.value);
+    return ll_emit(f, "select i1 %s, %s %s, %s %s", r.overflow, t, bound, t, r.value);
 }
 
 static LVal shift(LFunc *f, HExpr *e, LVal v, LVal n, bool left)
 {
     HTypeKind k = e->type->kind, count = e->prim.args.data[1]->type->kind;
     LVal times = widen(f, count, n);
-    uint32_t good = ll_if_bad(f, ll_ins(f, "icmp uge i64 %s, %u", times, width(k)));
+    uint32_t good = ll_branch_unlikely(f, ll_emit(f, "icmp uge i64 %s, %u", times, width(k)));
     LVal base = widen(f, k, v);
     LCall c = trap_call(f, HTRAP_SHIFT, e->span);
     ll_arg(&c, "i64", base);
     ll_arg(&c, "i64", times);
     ll_call_trap(&c, is_signed(k) ? "dol_trap_count" : "dol_trap_uint");
-    ll_go_on(f, good);
+    ll_continue_at(f, good);
     LVal by = resize(f, HT_U64, k, times);
-    return ll_ins(f, "%s %s %s, %s", left ? "shl" : is_signed(k) ? "ashr" : "lshr", ll_number(k), v,
+    return ll_emit(f, "%s %s %s, %s", left ? "shl" : is_signed(k) ? "ashr" : "lshr", ll_number(k), v,
                   by);
 }
 
 static LVal float_class(LFunc *f, HTypeKind k, LVal v, bool nan)
 {
     if (nan)
-        return ll_ins(f, "fcmp uno %s %s, %s", ll_number(k), v, v);
+        return ll_emit(f, "fcmp uno %s %s, %s", ll_number(k), v, v);
     LVal zero = float_binary(f, HB_SUB, k, v, v); /* only finite numbers give 0 */
-    return ll_ins(f, "fcmp oeq %s %s, 0.0", ll_number(k), zero);
+    return ll_emit(f, "fcmp oeq %s %s, 0.0", ll_number(k), zero);
 }
 
 LVal ll_checked(LFunc *f, HExpr *e, LVal to)
@@ -401,14 +401,14 @@ LVal ll_checked(LFunc *f, HExpr *e, LVal to)
         static const char *const names[] = {"add", "sub", "mul"};
         Exact r = exact(f, names[e->prim.op - HP_CHK_ADD], k, a, b);
         ll_store_number(f, k, to, r.value);
-        return ll_ins(f, "xor i1 %s, true", r.overflow);
+        return ll_emit(f, "xor i1 %s, true", r.overflow);
     }
-    LVal bad = ll_ins(f, "icmp eq %s %s, 0", t, b);
+    LVal bad = ll_emit(f, "icmp eq %s %s, 0", t, b);
     if (is_signed(k))
-        bad = ll_ins(f, "or i1 %s, %s", bad, quotient_overflows(f, k, a, b));
-    LVal by = ll_ins(f, "select i1 %s, %s 1, %s %s", bad, t, t, b);
-    ll_store_number(f, k, to, ll_ins(f, "%s %s %s, %s", is_signed(k) ? "sdiv" : "udiv", t, a, by));
-    return ll_ins(f, "xor i1 %s, true", bad);
+        bad = ll_emit(f, "or i1 %s, %s", bad, quotient_overflows(f, k, a, b));
+    LVal by = ll_emit(f, "select i1 %s, %s 1, %s %s", bad, t, t, b);
+    ll_store_number(f, k, to, ll_emit(f, "%s %s %s, %s", is_signed(k) ? "sdiv" : "udiv", t, a, by));
+    return ll_emit(f, "xor i1 %s, true", bad);
 }
 
 static bool is_arithmetic(HPrim op) { return op <= HP_BIT_XOR || op == HP_CHAR_CODE; }
@@ -433,16 +433,16 @@ LVal ll_arith_prim(LFunc *f, HExpr *e)
     case HP_ABS: return absolute(f, k, a, e->span);
     case HP_MIN: case HP_MAX: return min_max(f, k, a, b, op == HP_MAX);
     case HP_ABS_DIFF: return difference(f, k, a, b, e->span);
-    case HP_WRAP_ADD: return ll_ins(f, "add %s %s, %s", t, a, b);
-    case HP_WRAP_SUB: return ll_ins(f, "sub %s %s, %s", t, a, b);
-    case HP_WRAP_MUL: return ll_ins(f, "mul %s %s, %s", t, a, b);
+    case HP_WRAP_ADD: return ll_emit(f, "add %s %s, %s", t, a, b);
+    case HP_WRAP_SUB: return ll_emit(f, "sub %s %s, %s", t, a, b);
+    case HP_WRAP_MUL: return ll_emit(f, "mul %s %s, %s", t, a, b);
     case HP_SAT_ADD: return intrinsic(f, arena_printf(f->g->arena, "%sadd.sat", sign), k, a, b);
     case HP_SAT_SUB: return intrinsic(f, arena_printf(f->g->arena, "%ssub.sat", sign), k, a, b);
     case HP_SAT_MUL: return saturated_product(f, k, a, b);
     case HP_SHL: case HP_SHR: return shift(f, e, a, b, op == HP_SHL);
-    case HP_BIT_AND: return ll_ins(f, "and %s %s, %s", t, a, b);
-    case HP_BIT_OR: return ll_ins(f, "or %s %s, %s", t, a, b);
-    case HP_BIT_XOR: return ll_ins(f, "xor %s %s, %s", t, a, b);
+    case HP_BIT_AND: return ll_emit(f, "and %s %s, %s", t, a, b);
+    case HP_BIT_OR: return ll_emit(f, "or %s %s, %s", t, a, b);
+    case HP_BIT_XOR: return ll_emit(f, "xor %s %s, %s", t, a, b);
     case HP_CHAR_CODE: return a;
     default: return NULL;
     }

@@ -12,10 +12,10 @@ LVal ll_to_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
     if (p->kind != 'i')
         return v;
     if (k == HT_F32 || k == HT_F64)
-        v = ll_ins(f, "bitcast %s %s to i%u", ll_number(k), v, p->bytes * 8u);
+        v = ll_emit(f, "bitcast %s %s to i%u", ll_number(k), v, p->bytes * 8u);
     if (p->bytes * 8 == p->wide)
         return v;
-    return ll_ins(f, "zext %s %s to i%u", k == HT_F32 ? "i32" : ll_number(k), v, p->wide);
+    return ll_emit(f, "zext %s %s to i%u", k == HT_F32 ? "i32" : ll_number(k), v, p->wide);
 }
 
 LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
@@ -23,9 +23,9 @@ LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
     if (p->kind != 'i')
         return v;
     if (p->bytes * 8 < p->wide)
-        v = ll_ins(f, "trunc i%u %s to %s", p->wide, v, k == HT_F32 ? "i32" : ll_number(k));
+        v = ll_emit(f, "trunc i%u %s to %s", p->wide, v, k == HT_F32 ? "i32" : ll_number(k));
     if (k == HT_F32 || k == HT_F64)
-        v = ll_ins(f, "bitcast i%u %s to %s", p->bytes * 8u, v, ll_number(k));
+        v = ll_emit(f, "bitcast i%u %s to %s", p->bytes * 8u, v, ll_number(k));
     return v;
 }
 
@@ -33,20 +33,20 @@ LVal ll_load_part(LFunc *f, LVal from, const LPart *p)
 {
     LVal at = ll_offset(f, from, p->offset);
     if (p->kind != 'i' || p->bytes * 8 == p->wide)
-        return ll_ins(f, "load %s, ptr %s, align %u", ll_part_type(p), at, p->align);
-    LVal v = ll_ins(f, "load i%u, ptr %s, align %u", p->bytes * 8u, at, p->align);
-    return ll_ins(f, "zext i%u %s to i%u", p->bytes * 8u, v, p->wide);
+        return ll_emit(f, "load %s, ptr %s, align %u", ll_part_type(p), at, p->align);
+    LVal v = ll_emit(f, "load i%u, ptr %s, align %u", p->bytes * 8u, at, p->align);
+    return ll_emit(f, "zext i%u %s to i%u", p->bytes * 8u, v, p->wide);
 }
 
 void ll_store_part(LFunc *f, LVal to, const LPart *p, LVal v)
 {
     LVal at = ll_offset(f, to, p->offset);
     if (p->kind != 'i' || p->bytes * 8 == p->wide) {
-        ll_act(f, "store %s %s, ptr %s, align %u", ll_part_type(p), v, at, p->align);
+        ll_emit_void(f, "store %s %s, ptr %s, align %u", ll_part_type(p), v, at, p->align);
         return;
     }
-    v = ll_ins(f, "trunc i%u %s to i%u", p->wide, v, p->bytes * 8u);
-    ll_act(f, "store i%u %s, ptr %s, align %u", p->bytes * 8u, v, at, p->align);
+    v = ll_emit(f, "trunc i%u %s to i%u", p->wide, v, p->bytes * 8u);
+    ll_emit_void(f, "store i%u %s, ptr %s, align %u", p->bytes * 8u, v, at, p->align);
 }
 
 /* ---- a call under construction ---- */
@@ -92,7 +92,7 @@ static LVal as_array(LFunc *f, const LPass *p, const char *type, LVal from)
     LVal all = "undef";
     for (uint32_t i = 0; i < p->n; i++) {
         LVal v = ll_load_part(f, from, &p->parts[i]);
-        all = ll_ins(f, "insertvalue %s %s, %s %s, %u", type, all, ll_part_type(&p->parts[i]), v,
+        all = ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all, ll_part_type(&p->parts[i]), v,
                      i);
     }
     return all;
@@ -140,16 +140,16 @@ LVal ll_call_end(LCall *c, LVal callee)
     const char *end = f->fn || f->inlines ? "" : " noinline";
     HTypeKind k = ll_kind(f->g, c->type);
     if (c->pass.how == L_NOTHING || c->pass.how == L_POINTER) {
-        ll_act(f, "call %s %s(%s)%s", type, callee, args, end);
+        ll_emit_void(f, "call %s %s(%s)%s", type, callee, args, end);
         return c->pass.how == L_POINTER && k <= HT_F64 ? ll_load(f, k, c->to) : c->to;
     }
-    LVal v = ll_ins(f, "call %s %s(%s)%s", type, callee, args, end);
+    LVal v = ll_emit(f, "call %s %s(%s)%s", type, callee, args, end);
     if (c->pass.how == L_SCALAR)
         return v;
     if (k <= HT_F64)
         return ll_from_register(f, k, &c->pass.parts[0], v);
     for (uint32_t i = 0; i < c->pass.n; i++) {
-        LVal part = c->pass.n == 1 ? v : ll_ins(f, "extractvalue %s %s, %u",
+        LVal part = c->pass.n == 1 ? v : ll_emit(f, "extractvalue %s %s, %u",
                                                 ll_result_type(f->g, &c->pass, c->type), v, i);
         ll_store_part(f, c->to, &c->pass.parts[i], part);
     }
@@ -253,9 +253,9 @@ static LVal apply(LFunc *f, HExpr *e, LVal to)
     for (uint32_t i = 0; i < n; i++)
         refs[i] = hir_takes_ref(e->apply.fn->type, i);
     LVal fun = ll_address(f, e->apply.fn, false);
-    LVal code = ll_ins(f, "load ptr, ptr %s", fun);
-    LVal callee = ll_ins(f, "load ptr, ptr %s", code);
-    LVal env = ll_ins(f, "load ptr, ptr %s", ll_offset(f, fun, f->g->word));
+    LVal code = ll_emit(f, "load ptr, ptr %s", fun);
+    LVal callee = ll_emit(f, "load ptr, ptr %s", code);
+    LVal env = ll_emit(f, "load ptr, ptr %s", ll_offset(f, fun, f->g->word));
     LCall c = ll_call(f, e->type, to);
     ll_arg(&c, "ptr", env);
     arguments(&c, e->apply.args.data, n, refs);
@@ -317,10 +317,10 @@ void ll_closure(LFunc *f, LVal to, HExpr *e)
     if (fn->ncaptures) {
         uint32_t size;
         const uint32_t *at = layout_locals(&g->layouts, fn->locals.data, fn->ncaptures, &size);
-        env = ll_ins(f, "call ptr %s(ptr %%ctx, i64 %u)", ll_helper(g, "alloc"), size);
+        env = ll_emit(f, "call ptr %s(ptr %%ctx, i64 %u)", ll_helper(g, "alloc"), size);
         for (uint32_t i = 0; i < fn->ncaptures; i++)
             ll_store(f, ll_offset(f, env, at[i]), e->closure.captures.data[i]);
     }
-    ll_act(f, "store ptr %s, ptr %s", ll_code(g, fn), to);
-    ll_act(f, "store ptr %s, ptr %s", env, ll_offset(f, to, g->word));
+    ll_emit_void(f, "store ptr %s, ptr %s", ll_code(g, fn), to);
+    ll_emit_void(f, "store ptr %s, ptr %s", env, ll_offset(f, to, g->word));
 }

@@ -40,9 +40,9 @@ static void demand(LFunc *f, LVal cond)
 {
     uint32_t bad = ll_label(f), good = ll_label(f);
     ll_branch(f, cond, good, bad);
-    ll_place(f, bad);
+    ll_begin_block(f, bad);
     ll_return(f, "false");
-    ll_place(f, good);
+    ll_begin_block(f, good);
 }
 
 static void demand_constraint(LFunc *f, const HConstraint *c, LVal value)

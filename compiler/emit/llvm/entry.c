@@ -8,7 +8,7 @@ void ll_count(LFunc *f, Span at)
 {
     LGen *g = f->g;
     if (g->options->entry)
-        ll_act(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "count"), ll_site(g, at));
+        ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "count"), ll_site(g, at));
 }
 
 /* Makes the function that tells whether a value meets the constraints of its type. */

@@ -22,8 +22,8 @@ LVal ll_load(LFunc *f, HTypeKind k, LVal at)
 {
     if (k == HT_UNIT)
         return "";
-    LVal v = ll_ins(f, "load %s, ptr %s", ll_stored(k), at);
-    return k == HT_BOOL ? ll_ins(f, "trunc i8 %s to i1", v) : v;
+    LVal v = ll_emit(f, "load %s, ptr %s", ll_stored(k), at);
+    return k == HT_BOOL ? ll_emit(f, "trunc i8 %s to i1", v) : v;
 }
 
 void ll_store_number(LFunc *f, HTypeKind k, LVal at, LVal v)
@@ -31,8 +31,8 @@ void ll_store_number(LFunc *f, HTypeKind k, LVal at, LVal v)
     if (k == HT_UNIT)
         return;
     if (k == HT_BOOL)
-        v = ll_ins(f, "zext i1 %s to i8", v);
-    ll_act(f, "store %s %s, ptr %s", ll_stored(k), v, at);
+        v = ll_emit(f, "zext i1 %s to i8", v);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_stored(k), v, at);
 }
 
 void ll_copy(LFunc *f, LVal to, LVal from, const HType *t)
@@ -41,7 +41,7 @@ void ll_copy(LFunc *f, LVal to, LVal from, const HType *t)
     if (strcmp(to, from) == 0)
         return;
     ll_declare(f->g, "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)");
-    ll_act(f,
+    ll_emit_void(f,
            "call void @llvm.memcpy.p0.p0.i64(ptr align %u %s, ptr align %u %s, i64 %u, i1 false)",
            l->align, to, l->align, from, l->size);
 }
@@ -71,9 +71,9 @@ LVal ll_tag(LFunc *f, HExpr *e)
         return ll_value(f, e);
     LVal at = ll_address(f, e, false);
     if (layout_tag_size(t) == 4)
-        return ll_ins(f, "load i32, ptr %s", at);
-    LVal tag = ll_ins(f, "zext i8 %s to i32", ll_ins(f, "load i8, ptr %s", at));
-    return t->variant_origin == HV_RESULT ? ll_ins(f, "xor i32 %s, 1", tag) : tag;
+        return ll_emit(f, "load i32, ptr %s", at);
+    LVal tag = ll_emit(f, "zext i8 %s to i32", ll_emit(f, "load i8, ptr %s", at));
+    return t->variant_origin == HV_RESULT ? ll_emit(f, "xor i32 %s, 1", tag) : tag;
 }
 
 /* Loads a number from a place or from a value in memory. */
@@ -100,7 +100,7 @@ static LVal global_value(LFunc *f, HExpr *e)
 /* Joins the values that two blocks compute. Both have ended with a jump to the current block. */
 static LVal join(LFunc *f, HTypeKind k, LVal a, LVal from_a, LVal b, LVal from_b)
 {
-    return k == HT_UNIT ? "" : ll_ins(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_number(k), a, from_a,
+    return k == HT_UNIT ? "" : ll_emit(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_number(k), a, from_a,
                                       b, from_b);
 }
 
@@ -108,11 +108,11 @@ static LVal logic(LFunc *f, HExpr *e)
 {
     bool both = e->kind == HX_AND;
     uint32_t more = ll_label(f), done = ll_label(f);
-    LVal left = ll_value(f, e->logic.left), from_left = ll_here(f);
+    LVal left = ll_value(f, e->logic.left), from_left = ll_current_block(f);
     ll_branch(f, left, both ? more : done, both ? done : more);
-    ll_place(f, more);
-    LVal right = ll_value(f, e->logic.right), from_right = ll_here(f);
-    ll_place(f, done);
+    ll_begin_block(f, more);
+    LVal right = ll_value(f, e->logic.right), from_right = ll_current_block(f);
+    ll_begin_block(f, done);
     return join(f, HT_BOOL, both ? "false" : "true", from_left, right, from_right);
 }
 
@@ -120,12 +120,12 @@ static LVal select_value(LFunc *f, HExpr *e)
 {
     uint32_t yes = ll_label(f), no = ll_label(f), done = ll_label(f);
     ll_branch(f, ll_value(f, e->select.cond), yes, no);
-    ll_place(f, yes);
-    LVal a = ll_value(f, e->select.then), from_a = ll_here(f);
+    ll_begin_block(f, yes);
+    LVal a = ll_value(f, e->select.then), from_a = ll_current_block(f);
     ll_jump(f, done);
-    ll_place(f, no);
-    LVal b = ll_value(f, e->select.else_), from_b = ll_here(f);
-    ll_place(f, done);
+    ll_begin_block(f, no);
+    LVal b = ll_value(f, e->select.else_), from_b = ll_current_block(f);
+    ll_begin_block(f, done);
     return join(f, ll_kind(f->g, e->type), a, from_a, b, from_b);
 }
 
@@ -146,7 +146,7 @@ LVal ll_value(LFunc *f, HExpr *e)
         if (e->prim.op == HP_MAP_KEY_AT || e->prim.op == HP_SET_AT)
             return load_value(f, e);
         return ll_prim(f, e, NULL);
-    case HX_IS_CASE: return ll_ins(f, "icmp eq i32 %s, %u", ll_tag(f, e->is.operand), e->is.case_);
+    case HX_IS_CASE: return ll_emit(f, "icmp eq i32 %s, %u", ll_tag(f, e->is.operand), e->is.case_);
     case HX_COPY: return ll_value(f, e->copy.operand);
     case HX_RECORD: return ll_value(f, e->make.args.data[0]); /* its only field */
     case HX_VARIANT: return arena_printf(f->g->arena, "%u", e->make.case_);
@@ -169,20 +169,20 @@ static void store_parts(LFunc *f, LVal to, HExpr *e, const uint32_t *offsets)
 static void store_variant(LFunc *f, LVal to, HExpr *e)
 {
     store_parts(f, to, e, ll_layout(f->g, e->type)->payloads[e->make.case_]);
-    ll_act(f, "store i%u %u, ptr %s", layout_tag_size(e->type) * 8,
+    ll_emit_void(f, "store i%u %u, ptr %s", layout_tag_size(e->type) * 8,
            layout_tag_value(e->type, e->make.case_), to);
 }
 
 static void store_string(LFunc *f, LVal to, HExpr *e)
 {
-    ll_act(f, "store ptr %s, ptr %s", ll_text(f->g, e->str.text, e->str.len), to);
-    ll_act(f, "store %s %u, ptr %s", f->g->size, e->str.len, ll_offset(f, to, f->g->word));
+    ll_emit_void(f, "store ptr %s, ptr %s", ll_text(f->g, e->str.text, e->str.len), to);
+    ll_emit_void(f, "store %s %u, ptr %s", f->g->size, e->str.len, ll_offset(f, to, f->g->word));
 }
 
 static void store_empty(LFunc *f, LVal to)
 {
-    ll_act(f, "store ptr null, ptr %s", to);
-    ll_act(f, "store i64 0, ptr %s", ll_offset(f, to, f->g->word));
+    ll_emit_void(f, "store ptr null, ptr %s", to);
+    ll_emit_void(f, "store i64 0, ptr %s", ll_offset(f, to, f->g->word));
 }
 
 static void store_list(LFunc *f, LVal to, HExpr *e)
@@ -244,12 +244,12 @@ static void select_store(LFunc *f, LVal to, HExpr *e)
 {
     uint32_t yes = ll_label(f), no = ll_label(f), done = ll_label(f);
     ll_branch(f, ll_value(f, e->select.cond), yes, no);
-    ll_place(f, yes);
+    ll_begin_block(f, yes);
     ll_store(f, to, e->select.then);
     ll_jump(f, done);
-    ll_place(f, no);
+    ll_begin_block(f, no);
     ll_store(f, to, e->select.else_);
-    ll_place(f, done);
+    ll_begin_block(f, done);
 }
 
 static void copy(LFunc *f, LVal to, HExpr *e)

@@ -11,7 +11,7 @@
 static void open_block(LFunc *f)
 {
     if (f->closed) /* what follows a jump is never reached, but must be in a block */
-        ll_place(f, ll_label(f));
+        ll_begin_block(f, ll_label(f));
 }
 
 static void end_line(LFunc *f)
@@ -34,7 +34,7 @@ static void add_text(LFunc *f, const char *fmt, va_list ap)
     va_end(again);
 }
 
-LVal ll_ins(LFunc *f, const char *fmt, ...)
+LVal ll_emit(LFunc *f, const char *fmt, ...)
 {
     va_list ap;
     open_block(f);
@@ -47,7 +47,7 @@ LVal ll_ins(LFunc *f, const char *fmt, ...)
     return v;
 }
 
-void ll_act(LFunc *f, const char *fmt, ...)
+void ll_emit_void(LFunc *f, const char *fmt, ...)
 {
     va_list ap;
     open_block(f);
@@ -60,7 +60,7 @@ void ll_act(LFunc *f, const char *fmt, ...)
 
 uint32_t ll_label(LFunc *f) { return ++f->blocks; }
 
-void ll_place(LFunc *f, uint32_t label)
+void ll_begin_block(LFunc *f, uint32_t label)
 {
     if (!f->closed)
         ll_jump(f, label);
@@ -73,46 +73,46 @@ void ll_jump(LFunc *f, uint32_t label)
 {
     if (f->closed)
         return;
-    ll_act(f, "br label %%b%u", label);
+    ll_emit_void(f, "br label %%b%u", label);
     f->closed = true;
 }
 
 void ll_branch(LFunc *f, LVal cond, uint32_t yes, uint32_t no)
 {
-    ll_act(f, "br i1 %s, label %%b%u, label %%b%u", cond, yes, no);
+    ll_emit_void(f, "br i1 %s, label %%b%u, label %%b%u", cond, yes, no);
     f->closed = true;
 }
 
 void ll_unreachable(LFunc *f)
 {
-    ll_act(f, "unreachable");
+    ll_emit_void(f, "unreachable");
     f->closed = true;
 }
 
-LVal ll_here(LFunc *f)
+LVal ll_current_block(LFunc *f)
 {
     open_block(f);
     return f->block ? arena_printf(f->g->arena, "%%b%u", f->block) : "%entry";
 }
 
-uint32_t ll_if_bad(LFunc *f, LVal cond)
+uint32_t ll_branch_unlikely(LFunc *f, LVal cond)
 {
     uint32_t bad = ll_label(f), good = ll_label(f);
     ll_branch(f, cond, bad, good);
-    ll_place(f, bad);
+    ll_begin_block(f, bad);
     return good;
 }
 
-void ll_go_on(LFunc *f, uint32_t label)
+void ll_continue_at(LFunc *f, uint32_t label)
 {
     if (!f->closed)
         ll_unreachable(f);
-    ll_place(f, label);
+    ll_begin_block(f, label);
 }
 
 /* ---- the frame ---- */
 
-LVal ll_frame(LFunc *f, uint32_t size, uint32_t align)
+LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align)
 {
     LVal v = arena_printf(f->g->arena, "%%v%u", ++f->blocks);
     f->g->frames += size;
@@ -127,7 +127,7 @@ LVal ll_temp(LFunc *f, uint32_t size)
     while (i < f->room.len && (f->room.data[i].busy || f->room.data[i].size != size))
         i++;
     if (i == f->room.len) {
-        LSlot slot = {ll_frame(f, size, 8), size, false};
+        LSlot slot = {ll_alloca(f, size, 8), size, false};
         vec_push(f->g->arena, &f->room, slot);
     }
     f->room.data[i].busy = true;
@@ -160,13 +160,13 @@ LVal ll_param(LFunc *f, const char *type, const char *name)
 static LVal gather(LFunc *f, const HType *t, const LPass *p, const char *name)
 {
     const Layout *l = ll_layout(f->g, t);
-    LVal at = ll_frame(f, l->size, l->align), all = NULL;
+    LVal at = ll_alloca(f, l->size, l->align), all = NULL;
     const char *array = arena_printf(f->g->arena, "[%u x %s]", p->n, ll_part_type(&p->parts[0]));
     if (p->how == L_ARRAY)
         all = add_param(f, array, name);
     for (uint32_t i = 0; i < p->n; i++) {
         const char *part = arena_printf(f->g->arena, "%s.%u", name, i);
-        LVal v = all ? ll_ins(f, "extractvalue %s %s, %u", array, all, i)
+        LVal v = all ? ll_emit(f, "extractvalue %s %s, %u", array, all, i)
                      : add_param(f, ll_part_type(&p->parts[i]), part);
         ll_store_part(f, at, &p->parts[i], v);
     }
@@ -205,7 +205,7 @@ LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *resul
                                               ll_layout(g, result)->align), "result");
         f.regs.integers -= g->machine != L_AARCH64;
     } else if (f.pass.how == L_PARTS) {
-        f.result = ll_frame(&f, ll_layout(g, result)->size, ll_layout(g, result)->align);
+        f.result = ll_alloca(&f, ll_layout(g, result)->size, ll_layout(g, result)->align);
     }
     ll_param(&f, "ptr", "ctx");
     return f;
@@ -220,18 +220,18 @@ void ll_return(LFunc *f, LVal number)
 {
     const LPass *p = &f->pass;
     if (p->how == L_NOTHING || p->how == L_POINTER) {
-        ll_act(f, "ret void");
+        ll_emit_void(f, "ret void");
     } else if (p->how == L_SCALAR) {
-        ll_act(f, "ret %s %s", ll_number(ll_kind(f->g, f->type)), number);
+        ll_emit_void(f, "ret %s %s", ll_number(ll_kind(f->g, f->type)), number);
     } else {
         const char *type = ll_result_type(f->g, p, f->type);
         LVal all = p->n > 1 ? "undef" : ll_load_part(f, f->result, &p->parts[0]);
         for (uint32_t i = 0; p->n > 1 && i < p->n; i++) {
             LVal v = ll_load_part(f, f->result, &p->parts[i]);
-            all = ll_ins(f, "insertvalue %s %s, %s %s, %u", type, all,
+            all = ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all,
                          ll_part_type(&p->parts[i]), v, i);
         }
-        ll_act(f, "ret %s %s", type, all);
+        ll_emit_void(f, "ret %s %s", type, all);
     }
     f->closed = true;
 }
@@ -340,16 +340,16 @@ static const char *runtime(LGen *g, const char *name, const char *params)
 static void open_atomic(LFunc *f, Around *a)
 {
     LGen *g = f->g;
-    a->mark = ll_frame(f, MARK_SIZE, 8);
+    a->mark = ll_alloca(f, MARK_SIZE, 8);
     a->before = ARENA_ARRAY(g->arena, LVal, f->fn->nparams + 1);
     const char *params = "ptr sret([32 x i8]) align 8, ptr";
-    ll_act(f, "call void @%s(ptr sret([32 x i8]) align 8 %s, ptr %%ctx)",
+    ll_emit_void(f, "call void @%s(ptr sret([32 x i8]) align 8 %s, ptr %%ctx)",
            runtime(g, "dol_mark", params), a->mark);
     for (uint32_t i = 0; i < f->fn->nparams; i++) {
         const HLocal *l = f->fn->locals.data[i];
         if (l->kind != HL_REF)
             continue;
-        a->before[i] = ll_frame(f, ll_layout(g, l->type)->size, 8);
+        a->before[i] = ll_alloca(f, ll_layout(g, l->type)->size, 8);
         ll_copy(f, a->before[i], f->homes[i].at, l->type);
     }
 }
@@ -360,7 +360,7 @@ static void end_mark(LFunc *f, const Around *a, const char *name)
     bool copy = f->g->machine == L_X86_64 || f->g->machine == L_I386;
     const char *type = copy ? ll_copy_type(f->g, MARK_SIZE) : "ptr";
     runtime(f->g, name, arena_printf(f->g->arena, "ptr, %s", type));
-    ll_act(f, "call void @%s(ptr %%ctx, %s %s)", name, type, a->mark);
+    ll_emit_void(f, "call void @%s(ptr %%ctx, %s %s)", name, type, a->mark);
 }
 
 static void close_atomic(LFunc *f, const Around *a)
@@ -369,16 +369,16 @@ static void close_atomic(LFunc *f, const Around *a)
     uint32_t keep = ll_label(f), undo = ll_label(f), done = ll_label(f);
     if (t->kind == HT_VARIANT && t->variant_origin == HV_RESULT) {
         ll_branch(f, ll_load(f, HT_BOOL, f->result), keep, undo);
-        ll_place(f, undo);
+        ll_begin_block(f, undo);
         end_mark(f, a, "dol_rollback");
         for (uint32_t i = 0; i < f->fn->nparams; i++)
             if (a->before[i])
                 ll_copy(f, f->homes[i].at, a->before[i], f->fn->locals.data[i]->type);
         ll_jump(f, done);
     }
-    ll_place(f, keep);
+    ll_begin_block(f, keep);
     end_mark(f, a, "dol_keep");
-    ll_place(f, done);
+    ll_begin_block(f, done);
 }
 
 static void open_around(LFunc *f, Around *a)
@@ -386,8 +386,8 @@ static void open_around(LFunc *f, Around *a)
     LGen *g = f->g;
     *a = (Around){.lawful = hir_lawful(g->hp, f->fn), .recursive = g->c.funcs[f->fn->id].recursive};
     if (a->lawful && f->fn->kind == HF_SYSTEM) {
-        a->laws = ll_frame(f, LAW_FRAME_SIZE, 8);
-        ll_act(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s, ptr %s)",
+        a->laws = ll_alloca(f, LAW_FRAME_SIZE, 8);
+        ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s, ptr %s)",
                runtime(g, "dol_laws_begin", "ptr, ptr, ptr, ptr"), a->laws, ll_laws(g, a->lawful),
                f->homes[0].at);
     }
@@ -395,28 +395,28 @@ static void open_around(LFunc *f, Around *a)
         open_atomic(f, a);
     g->recursive |= a->recursive;
     if (a->recursive)
-        ll_act(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "enter"),
+        ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "enter"),
                ll_site(g, f->fn->span));
     if (!a->lawful && !f->fn->is_atomic && !a->recursive)
         return;
     f->end = ll_label(f);
     if (!f->result && f->type->kind != HT_UNIT)
-        f->result = ll_frame(f, ll_layout(g, f->type)->size, 8);
+        f->result = ll_alloca(f, ll_layout(g, f->type)->size, 8);
 }
 
 static void close_around(LFunc *f, const Around *a)
 {
     LGen *g = f->g;
-    ll_place(f, f->end);
+    ll_begin_block(f, f->end);
     if (a->recursive)
-        ll_act(f, "call void %s(ptr %%ctx)", ll_helper(g, "leave"));
+        ll_emit_void(f, "call void %s(ptr %%ctx)", ll_helper(g, "leave"));
     if (f->fn->is_atomic)
         close_atomic(f, a);
     if (a->laws)
-        ll_act(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
+        ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
                runtime(g, "dol_laws_end", "ptr, ptr, ptr"), a->laws, f->homes[0].at);
     else if (a->lawful)
-        ll_act(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
+        ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
                runtime(g, "dol_laws_made", "ptr, ptr, ptr"), ll_laws(g, a->lawful), f->result);
     LVal number = f->pass.how == L_SCALAR ? ll_load(f, ll_kind(g, f->type), f->result) : NULL;
     ll_return(f, number);

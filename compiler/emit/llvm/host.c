@@ -33,8 +33,8 @@ static void pass(LCall *c, const HType *t, LVal v)
 /* Calls the host's function with `values`, an operand for each parameter. */
 static LVal call_table(LFunc *f, const HHost *h, LVal table, const LVal *values, LVal to)
 {
-    LVal user = ll_ins(f, "load ptr, ptr %s", table);
-    LVal callee = ll_ins(f, "load ptr, ptr %s", ll_offset(f, table, member_of(f->g, h)));
+    LVal user = ll_emit(f, "load ptr, ptr %s", table);
+    LVal callee = ll_emit(f, "load ptr, ptr %s", ll_offset(f, table, member_of(f->g, h)));
     LCall c = ll_call_plain(f, h->result, to);
     ll_arg(&c, "ptr", user);
     ll_arg(&c, "ptr", "%ctx");
@@ -72,13 +72,13 @@ static void take_result(LFunc *f, const HHost *h, LVal at)
         ll_arg(&valid, "ptr", ll_desc(g, h->result));
         ll_arg(&valid, "ptr", at);
         LVal v = ll_call_runtime(&valid, "dol_valid");
-        uint32_t good = ll_if_bad(f, ll_ins(f, "xor i1 %s, true", v));
+        uint32_t good = ll_branch_unlikely(f, ll_emit(f, "xor i1 %s, true", v));
         LCall trap = ll_call(f, unit, NULL);
         ll_arg(&trap, "ptr", ll_desc(g, h->result));
         ll_arg(&trap, "ptr", at);
         ll_arg(&trap, "ptr", ll_site(g, h->span));
         ll_call_trap(&trap, "dol_trap_invalid");
-        ll_go_on(f, good);
+        ll_continue_at(f, good);
     }
     if (ll_layout(g, h->result)->points) {
         LCall copy = ll_call(f, unit, NULL);
@@ -97,7 +97,7 @@ static void define_call(LGen *g, const HHost *h, LVal name)
     ll_begin(&f);
     LCall given = ll_call(&f, ll_address_type(g), NULL);
     key_args(&given, h);
-    LVal table = ll_ins(&f, "inttoptr %s %s to ptr", g->size,
+    LVal table = ll_emit(&f, "inttoptr %s %s to ptr", g->size,
                         ll_call_runtime(&given, "dol_host"));
     LVal v = call_table(&f, h, table, values, f.result);
     if (k <= HT_F64 && k != HT_UNIT) {

@@ -15,7 +15,7 @@ static LVal caller(LGen *g, HFunc *fn)
     LCall c = ll_call(&f, fn->result, NULL);
     for (uint32_t i = 0; i < fn->nparams; i++) {
         const HType *t = fn->locals.data[i]->type;
-        LVal at = ll_ins(&f, "load ptr, ptr %s", ll_offset(&f, args, g->word * i));
+        LVal at = ll_emit(&f, "load ptr, ptr %s", ll_offset(&f, args, g->word * i));
         if (ll_by_pointer(g, t))
             ll_arg(&c, "ptr", at);
         else

@@ -1,6 +1,6 @@
 #include "emit/llvm/library.h"
 
-#include "base/load.h"
+#include "util/load.h"
 
 #include <llvm/Config/llvm-config.h>
 

@@ -163,18 +163,18 @@ void ll_function(LGen *g, HFunc *fn);
 bool ll_by_pointer(const LGen *g, const HType *t); /* parameters of this type are addresses */
 
 /* Adds an instruction with a result, and returns the operand for it. */
-LVal ll_ins(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-void ll_act(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3))); /* without */
+LVal ll_emit(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void ll_emit_void(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3))); /* without */
 uint32_t ll_label(LFunc *f);                /* a new block */
-void ll_place(LFunc *f, uint32_t label);    /* the block begins here */
+void ll_begin_block(LFunc *f, uint32_t label);    /* the block begins here */
 void ll_jump(LFunc *f, uint32_t label);     /* does nothing if the current block has ended */
 void ll_branch(LFunc *f, LVal cond, uint32_t yes, uint32_t no);
-LVal ll_here(LFunc *f);                     /* the name of the current block, for phi */
+LVal ll_current_block(LFunc *f);                     /* the name of the current block, for phi */
 void ll_unreachable(LFunc *f);
-/* Begins a block that only runs if `cond` is true and that never returns. ll_go_on ends it. */
-uint32_t ll_if_bad(LFunc *f, LVal cond);
-void ll_go_on(LFunc *f, uint32_t label);
-LVal ll_frame(LFunc *f, uint32_t size, uint32_t align); /* room for the whole function */
+/* Begins a block that only runs if `cond` is true and that never returns. ll_continue_at ends it. */
+uint32_t ll_branch_unlikely(LFunc *f, LVal cond);
+void ll_continue_at(LFunc *f, uint32_t label);
+LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align); /* room for the whole function */
 /* Returns room for an intermediate value. It is reused after ll_temps_end. */
 LVal ll_temp(LFunc *f, uint32_t size);
 static inline uint32_t ll_temps(const LFunc *f) { return f->busy.len; }

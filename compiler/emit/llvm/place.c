@@ -7,7 +7,7 @@ LVal ll_offset(LFunc *f, LVal address, uint32_t offset)
 {
     if (!offset)
         return address;
-    return ll_ins(f, "getelementptr inbounds i8, ptr %s, i64 %u", address, offset);
+    return ll_emit(f, "getelementptr inbounds i8, ptr %s, i64 %u", address, offset);
 }
 
 LVal ll_copied(LFunc *f, HExpr *e)
@@ -27,7 +27,7 @@ void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop)
 {
     j->bases = ARENA_ARRAY(f->g->arena, LVal, j->runs.len + 1);
     for (uint32_t i = 0; i < j->runs.len; i++)
-        j->bases[i] = ll_ins(f, "call ptr %s(ptr %s, i64 %s, ptr %s, i64 %u)",
+        j->bases[i] = ll_emit(f, "call ptr %s(ptr %s, i64 %s, ptr %s, i64 %u)",
                              ll_helper(f->g, "run"), ll_address(f, j->runs.data[i], false), from,
                              stop, item_size(f, j->runs.data[i]->type));
 }
@@ -40,8 +40,8 @@ static LVal item_of_run(LFunc *f, const HExpr *list, const HExpr *number, uint32
         int run = j->counter == number->local ? hir_find_run(&j->runs, list) : -1;
         if (run < 0)
             continue;
-        LVal bytes = ll_ins(f, "mul i64 %s, %u", f->homes[number->local->index].at, size);
-        return ll_ins(f, "getelementptr i8, ptr %s, i64 %s", j->bases[run], bytes);
+        LVal bytes = ll_emit(f, "mul i64 %s, %u", f->homes[number->local->index].at, size);
+        return ll_emit(f, "getelementptr i8, ptr %s, i64 %s", j->bases[run], bytes);
     }
     return NULL;
 }
@@ -53,7 +53,7 @@ static LVal item(LFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t o
     if (current)
         return ll_offset(f, current, offset);
     LVal list = ll_address(f, base, false), index = ll_value(f, number);
-    LVal at = ll_ins(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
+    LVal at = ll_emit(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
                      size);
     return ll_offset(f, at, offset);
 }
@@ -61,15 +61,15 @@ static LVal item(LFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t o
 /* Traps if the index is not below the length of the list. */
 static void check_index(LFunc *f, LVal list, LVal index, Span at)
 {
-    LVal len = ll_ins(f, "load i32, ptr %s", ll_offset(f, list, f->g->word));
-    LVal wide = ll_ins(f, "zext i32 %s to i64", len);
-    uint32_t good = ll_if_bad(f, ll_ins(f, "icmp uge i64 %s, %s", index, wide));
+    LVal len = ll_emit(f, "load i32, ptr %s", ll_offset(f, list, f->g->word));
+    LVal wide = ll_emit(f, "zext i32 %s to i64", len);
+    uint32_t good = ll_branch_unlikely(f, ll_emit(f, "icmp uge i64 %s, %s", index, wide));
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i64", index);
     ll_arg(&c, "i64", wide);
     ll_arg(&c, "ptr", ll_site(f->g, at));
     ll_call_trap(&c, "dol_trap_index");
-    ll_go_on(f, good);
+    ll_continue_at(f, good);
 }
 
 static LVal element(LFunc *f, HExpr *e, bool change)
@@ -81,9 +81,9 @@ static LVal element(LFunc *f, HExpr *e, bool change)
     if (!e->elem.unchecked)
         check_index(f, list, index, e->span);
     if (change)
-        return ll_ins(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
+        return ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
                       ll_helper(f->g, "change"), list, index, size);
-    return ll_ins(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
+    return ll_emit(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
                   size);
 }
 
@@ -93,7 +93,7 @@ static LVal slot(LFunc *f, HExpr *e, bool change)
     if (!change)
         return item(f, e->slot.base, e->slot.index, l->entry, l->value);
     LVal map = ll_address(f, e->slot.base, true), index = ll_value(f, e->slot.index);
-    LVal at = ll_ins(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
+    LVal at = ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
                      ll_helper(f->g, "change"), map, index, l->entry);
     return ll_offset(f, at, l->value);
 }

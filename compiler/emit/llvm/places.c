@@ -211,12 +211,12 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
     const char *how = h->kind == HOME_VALUE ? "value" : "declare", *through = "";
     LVal at = h->at;
     if (h->kind == HOME_POINTER) { /* in a register, the address would soon be lost */
-        at = ll_frame(f, 8, 8);
-        ll_act(f, "store ptr %s, ptr %s", h->at, at);
+        at = ll_alloca(f, 8, 8);
+        ll_emit_void(f, "store ptr %s, ptr %s", h->at, at);
         through = "DW_OP_deref";
     }
     ll_declare(g, arena_printf(g->arena, "declare void @llvm.dbg.%s(metadata, metadata, metadata)",
                                how));
-    ll_act(f, "call void @llvm.dbg.%s(metadata %s %s, metadata !%u, metadata !DIExpression(%s))",
+    ll_emit_void(f, "call void @llvm.dbg.%s(metadata %s %s, metadata !%u, metadata !DIExpression(%s))",
            how, h->kind == HOME_VALUE ? ll_number(k) : "ptr", at, v, through);
 }

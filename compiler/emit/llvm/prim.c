@@ -38,8 +38,8 @@ static LVal length(LFunc *f, HExpr *e)
 {
     LVal at = ll_offset(f, ll_address(f, arg(e, 0), false), f->g->word);
     if (arg(e, 0)->type->kind == HT_STRING && f->g->word == 8)
-        return ll_ins(f, "load i64, ptr %s", at);
-    return ll_ins(f, "zext i32 %s to i64", ll_ins(f, "load i32, ptr %s", at));
+        return ll_emit(f, "load i64, ptr %s", at);
+    return ll_emit(f, "zext i32 %s to i64", ll_emit(f, "load i32, ptr %s", at));
 }
 
 /* Makes an Option. A function has written its payload and returned whether there is one. */
@@ -91,7 +91,7 @@ static void push(LFunc *f, HExpr *e)
     bool memory = ll_in_memory(f->g, item->type);
     LVal kept = memory ? ll_address(f, item, false) : ll_value(f, item);
     LVal list = container(f, e);
-    LVal slot = ll_ins(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s)", ll_helper(f->g, "add"), list,
+    LVal slot = ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s)", ll_helper(f->g, "add"), list,
                        size_of(f, item->type));
     if (memory)
         ll_copy(f, slot, kept, item->type);

@@ -18,11 +18,11 @@ static void let_stmt(LFunc *f, HStmt *s)
         return;
     }
     const Layout *lay = ll_layout(g, l->type);
-    *h = (LHome){HOME_FRAME, ll_frame(f, lay->size, lay->align)};
+    *h = (LHome){HOME_FRAME, ll_alloca(f, lay->size, lay->align)};
     if (s->let.init)
         ll_store(f, h->at, s->let.init);
     else if (l->cleared)
-        ll_act(f, "store [%u x i8] zeroinitializer, ptr %s", lay->size, h->at);
+        ll_emit_void(f, "store [%u x i8] zeroinitializer, ptr %s", lay->size, h->at);
 }
 
 static void set_stmt(LFunc *f, HStmt *s)
@@ -50,12 +50,12 @@ static void if_stmt(LFunc *f, HStmt *s)
 {
     uint32_t yes = ll_label(f), no = ll_label(f), done = ll_label(f);
     ll_branch(f, ll_value(f, s->if_.cond), yes, no);
-    ll_place(f, yes);
+    ll_begin_block(f, yes);
     ll_block(f, &s->if_.then);
     ll_jump(f, done);
-    ll_place(f, no);
+    ll_begin_block(f, no);
     ll_block(f, &s->if_.else_);
-    ll_place(f, done);
+    ll_begin_block(f, done);
 }
 
 /* ---- loops ---- */
@@ -69,15 +69,15 @@ static LVal open_reuse(LFunc *f, const HStmt *s)
     if (!s->reuse)
         return NULL;
     uint32_t n = s->reuse->live.len, word = f->g->word;
-    LVal live = n ? ll_frame(f, n * LIVE_WORDS * word, word) : "null";
-    LVal loop = ll_frame(f, LOOP_WORDS * word, word);
+    LVal live = n ? ll_alloca(f, n * LIVE_WORDS * word, word) : "null";
+    LVal loop = ll_alloca(f, LOOP_WORDS * word, word);
     for (uint32_t i = 0; i < n; i++) {
         HExpr *e = s->reuse->live.data[i];
         LVal row = ll_offset(f, live, i * LIVE_WORDS * word), at = ll_address(f, e, true);
-        ll_act(f, "store ptr %s, ptr %s", at, row);
-        ll_act(f, "store ptr %s, ptr %s", ll_desc(f->g, e->type), ll_offset(f, row, word));
+        ll_emit_void(f, "store ptr %s, ptr %s", at, row);
+        ll_emit_void(f, "store ptr %s, ptr %s", ll_desc(f->g, e->type), ll_offset(f, row, word));
     }
-    ll_act(f, "call void %s(ptr %%ctx, ptr %s, ptr %s, %s %u)", ll_helper(f->g, "loop"), loop,
+    ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s, ptr %s, %s %u)", ll_helper(f->g, "loop"), loop,
            live, f->g->size, n);
     return loop;
 }
@@ -85,7 +85,7 @@ static LVal open_reuse(LFunc *f, const HStmt *s)
 static void reuse(LFunc *f, LVal loop)
 {
     if (loop)
-        ll_act(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(f->g, "again"), loop);
+        ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(f->g, "again"), loop);
 }
 
 static void loop_stmt(LFunc *f, HStmt *s)
@@ -94,12 +94,12 @@ static void loop_stmt(LFunc *f, HStmt *s)
     LJump jump = {.outer = f->jumps, .label = s->loop.label, .break_ = out, .continue_ = again};
     LVal loop = open_reuse(f, s);
     f->jumps = &jump;
-    ll_place(f, again);
+    ll_begin_block(f, again);
     reuse(f, loop);
     ll_count(f, s->span);
     ll_block(f, &s->loop.body);
     ll_jump(f, again);
-    ll_place(f, out);
+    ll_begin_block(f, out);
     f->jumps = jump.outer;
 }
 
@@ -109,7 +109,7 @@ static void block_stmt(LFunc *f, HStmt *s)
     LJump jump = {.outer = f->jumps, .label = s->loop.label, .break_ = out};
     f->jumps = &jump;
     ll_block(f, &s->loop.body);
-    ll_place(f, out);
+    ll_begin_block(f, out);
     f->jumps = jump.outer;
 }
 
@@ -121,12 +121,12 @@ static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
     ll_count(f, s->span);
     f->homes[l->index] = (LHome){HOME_VALUE, i};
     if (l->mutable_) {
-        f->homes[l->index] = (LHome){HOME_FRAME, ll_frame(f, 8, 8)};
+        f->homes[l->index] = (LHome){HOME_FRAME, ll_alloca(f, 8, 8)};
         ll_store_number(f, k, f->homes[l->index].at, i);
     }
     ll_variable(f, l, 0);
     ll_block(f, &s->range.body);
-    ll_place(f, f->jumps->continue_);
+    ll_begin_block(f, f->jumps->continue_);
     reuse(f, loop);
 }
 
@@ -136,12 +136,12 @@ static void open_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
     HTypeKind k = ll_kind(f->g, s->range.local->type);
     const char *t = ll_number(k);
     uint32_t next = ll_label(f), body = ll_label(f);
-    ll_place(f, next);
-    LVal i = ll_ins(f, "load %s, ptr %s", t, counter);
+    ll_begin_block(f, next);
+    LVal i = ll_emit(f, "load %s, ptr %s", t, counter);
     ll_branch(f, ll_compare(f, HB_LT, k, i, hi), body, f->jumps->break_);
-    ll_place(f, body);
+    ll_begin_block(f, body);
     range_body(f, s, i, loop);
-    ll_act(f, "store %s %s, ptr %s", t, ll_ins(f, "add %s %s, 1", t, i), counter);
+    ll_emit_void(f, "store %s %s, ptr %s", t, ll_emit(f, "add %s %s, 1", t, i), counter);
     ll_jump(f, next);
 }
 
@@ -153,12 +153,12 @@ static void closed_range(LFunc *f, HStmt *s, LVal lo, LVal hi, LVal counter, LVa
     const char *t = ll_number(k);
     uint32_t body = ll_label(f), step = ll_label(f);
     ll_branch(f, ll_compare(f, HB_GT, k, lo, hi), f->jumps->break_, body);
-    ll_place(f, body);
-    LVal i = ll_ins(f, "load %s, ptr %s", t, counter);
+    ll_begin_block(f, body);
+    LVal i = ll_emit(f, "load %s, ptr %s", t, counter);
     range_body(f, s, i, loop);
     ll_branch(f, ll_compare(f, HB_EQ, k, i, hi), f->jumps->break_, step);
-    ll_place(f, step);
-    ll_act(f, "store %s %s, ptr %s", t, ll_ins(f, "add %s %s, 1", t, i), counter);
+    ll_begin_block(f, step);
+    ll_emit_void(f, "store %s %s, ptr %s", t, ll_emit(f, "add %s %s, 1", t, i), counter);
     ll_jump(f, body);
 }
 
@@ -167,20 +167,20 @@ static void closed_range(LFunc *f, HStmt *s, LVal lo, LVal hi, LVal counter, LVa
 static void run_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
 {
     uint32_t outer = ll_label(f), more = ll_label(f), inner = ll_label(f), body = ll_label(f);
-    LVal stop = ll_frame(f, 8, 8);
-    ll_place(f, outer);
-    LVal from = ll_ins(f, "load i64, ptr %s", counter);
-    ll_branch(f, ll_ins(f, "icmp ult i64 %s, %s", from, hi), more, f->jumps->break_);
-    ll_place(f, more);
-    ll_act(f, "store i64 %s, ptr %s", hi, stop);
+    LVal stop = ll_alloca(f, 8, 8);
+    ll_begin_block(f, outer);
+    LVal from = ll_emit(f, "load i64, ptr %s", counter);
+    ll_branch(f, ll_emit(f, "icmp ult i64 %s, %s", from, hi), more, f->jumps->break_);
+    ll_begin_block(f, more);
+    ll_emit_void(f, "store i64 %s, ptr %s", hi, stop);
     ll_open_runs(f, f->jumps, from, stop);
-    LVal end = ll_ins(f, "load i64, ptr %s", stop);
-    ll_place(f, inner);
-    LVal i = ll_ins(f, "load i64, ptr %s", counter);
-    ll_branch(f, ll_ins(f, "icmp ult i64 %s, %s", i, end), body, outer);
-    ll_place(f, body);
+    LVal end = ll_emit(f, "load i64, ptr %s", stop);
+    ll_begin_block(f, inner);
+    LVal i = ll_emit(f, "load i64, ptr %s", counter);
+    ll_branch(f, ll_emit(f, "icmp ult i64 %s, %s", i, end), body, outer);
+    ll_begin_block(f, body);
     range_body(f, s, i, loop);
-    ll_act(f, "store i64 %s, ptr %s", ll_ins(f, "add i64 %s, 1", i), counter);
+    ll_emit_void(f, "store i64 %s, ptr %s", ll_emit(f, "add i64 %s, 1", i), counter);
     ll_jump(f, inner);
 }
 
@@ -188,10 +188,10 @@ static void range_stmt(LFunc *f, HStmt *s)
 {
     const HLocal *l = s->range.local;
     uint32_t next = ll_label(f), out = ll_label(f);
-    LVal counter = ll_frame(f, 8, 8), lo = ll_value(f, s->range.lo), hi = ll_value(f, s->range.hi);
+    LVal counter = ll_alloca(f, 8, 8), lo = ll_value(f, s->range.lo), hi = ll_value(f, s->range.hi);
     LJump jump = {.outer = f->jumps, .label = s->range.label, .break_ = out, .continue_ = next,
                   .counter = l};
-    ll_act(f, "store %s %s, ptr %s", ll_number(ll_kind(f->g, l->type)), lo, counter);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_number(ll_kind(f->g, l->type)), lo, counter);
     if (!l->mutable_)
         jump.runs = hir_runs(f->g->hp, f->fn, s);
     LVal loop = open_reuse(f, s);
@@ -202,7 +202,7 @@ static void range_stmt(LFunc *f, HStmt *s)
         closed_range(f, s, lo, hi, counter, loop);
     else
         open_range(f, s, hi, counter, loop);
-    ll_place(f, out);
+    ll_begin_block(f, out);
     f->jumps = jump.outer;
 }
 
@@ -240,20 +240,20 @@ static void switch_stmt(LFunc *f, HStmt *s)
         for (uint32_t j = 0; j < c->values.len; j++)
             out_printf(&rows, " %s %lld, label %%b%u", t, (long long)c->values.data[j], label);
     }
-    ll_act(f, "switch %s %s, label %%b%u [%s ]", t, v, other, rows.data ? rows.data : "");
+    ll_emit_void(f, "switch %s %s, label %%b%u [%s ]", t, v, other, rows.data ? rows.data : "");
     out_free(&rows);
     f->closed = true;
     for (uint32_t i = 0; i < s->switch_.cases.len; i++) {
-        ll_place(f, first + i);
+        ll_begin_block(f, first + i);
         ll_block(f, &s->switch_.cases.data[i].body);
         ll_jump(f, done);
     }
-    ll_place(f, other);
+    ll_begin_block(f, other);
     if (s->switch_.has_default)
         ll_block(f, &s->switch_.default_);
     else
         trap(f, HTRAP_UNREACHABLE, s->span);
-    ll_place(f, done);
+    ll_begin_block(f, done);
 }
 
 /* ---- leaving ---- */
@@ -308,7 +308,7 @@ static void check_stmt(LFunc *f, HStmt *s)
         ll_call_runtime(&c, "dol_check_parts");
         return;
     }
-    uint32_t good = ll_if_bad(f, ll_ins(f, "xor i1 %s, true", ll_valid(f, t, at)));
+    uint32_t good = ll_branch_unlikely(f, ll_emit(f, "xor i1 %s, true", ll_valid(f, t, at)));
     /* A small variable can stay in registers if only a copy of it reaches the runtime. */
     if (s->check.value->kind == HX_LOCAL && ll_layout(g, t)->size <= SMALL)
         at = ll_copied(f, s->check.value);
@@ -317,7 +317,7 @@ static void check_stmt(LFunc *f, HStmt *s)
     ll_arg(&c, "ptr", at);
     ll_arg(&c, "ptr", ll_site(g, s->span));
     ll_call_trap(&c, "dol_trap_invalid");
-    ll_go_on(f, good);
+    ll_continue_at(f, good);
 }
 
 static void stmt(LFunc *f, HStmt *s)

@@ -33,10 +33,10 @@ static LVal define_invoke(LGen *g, HFunc *fn)
     LCall c = ll_call(&f, fn->result, k > HT_F64 ? out : NULL);
     for (uint32_t i = 0; i < fn->nparams; i++)
         pass_stored(&c, fn->locals.data[i],
-                    ll_ins(&f, "load ptr, ptr %s", ll_offset(&f, args, g->word * i)));
+                    ll_emit(&f, "load ptr, ptr %s", ll_offset(&f, args, g->word * i)));
     LVal v = ll_call_end(&c, ll_func(g, fn));
     if (k == HT_UNIT)
-        ll_act(&f, "store i8 0, ptr %s", out);
+        ll_emit_void(&f, "store i8 0, ptr %s", out);
     else if (k <= HT_F64)
         ll_store_number(&f, k, out, v);
     ll_return(&f, NULL);
@@ -79,7 +79,7 @@ static void define_system_call(LGen *g, const HFunc *fn, LVal row)
     LFunc f = ll_open(g, "", derived(g, name_of(g, fn), "call"), truth);
     LVal system = ll_param(&f, "ptr", "system"), args = "null", out = "null";
     if (fn->nparams > 1)
-        args = ll_frame(&f, g->word * (fn->nparams - 1), 8);
+        args = ll_alloca(&f, g->word * (fn->nparams - 1), 8);
     for (uint32_t i = 1; i < fn->nparams; i++) {
         const HLocal *l = fn->locals.data[i];
         const char *name = arena_printf(g->arena, "p%u", i);
@@ -87,10 +87,10 @@ static void define_system_call(LGen *g, const HFunc *fn, LVal row)
         LVal at = pointer ? ll_param(&f, "ptr", name) : ll_param_value(&f, l->type, name);
         if (!pointer && !ll_in_memory(g, l->type)) {
             LVal v = at;
-            at = ll_frame(&f, 8, 8);
+            at = ll_alloca(&f, 8, 8);
             ll_store_number(&f, ll_kind(g, l->type), at, v);
         }
-        ll_act(&f, "store ptr %s, ptr %s", at, ll_offset(&f, args, g->word * (i - 1)));
+        ll_emit_void(&f, "store ptr %s, ptr %s", at, ll_offset(&f, args, g->word * (i - 1)));
     }
     if (fn->result->kind != HT_UNIT)
         out = ll_param(&f, "ptr", "out");

@@ -1,6 +1,6 @@
 #include "emit/wasm/binaryen.h"
 
-#include "base/load.h"
+#include "util/load.h"
 
 #include <dlfcn.h>
 #include <string.h>

@@ -117,7 +117,7 @@ const ANSWERS: [&str; 11] = [
 ];
 
 #[no_mangle]
-pub extern "C" fn consensus_explain(answer: i32) -> *const c_char {
+pub extern "C" fn consensus_strerror(answer: i32) -> *const c_char {
     let text = usize::try_from(answer).ok().and_then(|answer| ANSWERS.get(answer));
     text.unwrap_or(&"no such answer\0").as_ptr().cast()
 }
@@ -266,7 +266,7 @@ pub unsafe extern "C" fn consensus_tick(member: *mut Consensus, ticks: u64) {
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn consensus_quiet(member: *const Consensus) -> u64 {
+pub unsafe extern "C" fn consensus_ticks_until_due(member: *const Consensus) -> u64 {
     if (*member).broken {
         u64::MAX
     } else {
@@ -310,7 +310,7 @@ pub unsafe extern "C" fn consensus_suspect(member: *mut Consensus, id: u64) {
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn consensus_work(member: *mut Consensus) -> *const CWork {
+pub unsafe extern "C" fn consensus_ready(member: *mut Consensus) -> *const CWork {
     let this = &mut *member;
     let work = &mut this.work;
     if !guarded(&mut this.broken, false, || this.member.work(work)) {
@@ -376,7 +376,7 @@ pub unsafe extern "C" fn consensus_members(
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn consensus_hand_over(member: *mut Consensus, voter: u64) -> Answer {
+pub unsafe extern "C" fn consensus_transfer_leader(member: *mut Consensus, voter: u64) -> Answer {
     (*member).call(Answer::Broken, |member| member.hand_over(voter))
 }
 

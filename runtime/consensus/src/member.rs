@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The reasons why something was not done. The numbers are those of ConsensusAnswer.
+/// The reasons why something was not done. The numbers are those of ConsensusResult.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum Answer {
@@ -39,7 +39,7 @@ pub struct Options {
     pub accepts: Option<Rc<dyn Fn(&[u8], u64) -> bool>>,
 }
 
-/// The work that the driver must do; see ConsensusWork. Each round uses the same memory again.
+/// The work that the driver must do; see ConsensusReady. Each round uses the same memory again.
 #[derive(Default)]
 pub struct Work {
     /// The receiver of each message, and its place in `encoded`.

@@ -4,7 +4,7 @@
    Prints a line for each row and size: the row's number, the size, and the mean steps and
    nanoseconds of a call. A step is a statement, a call, or 64 bytes of other work. */
 #define _POSIX_C_SOURCE 199309L
-#include "base/stack.h"
+#include "util/stack.h"
 #include "eval/eval.h"
 #include "hir/lower.h"
 #include "syntax/parse.h"

@@ -1,0 +1,362 @@
+/* Operations of the runtime. Those that are not followed give an unknown value. */
+#include "prove/symex.h"
+
+#include <assert.h>
+
+typedef struct Prim {
+    SymExec *walk;
+    Formulas *f;
+    HExpr *e;
+    const SVal *args[3];
+    Place place;       /* the first argument, if the operation changes it */
+    const Formula *a, *b, *c;
+} Prim;
+
+static const SVal *scalar(const Prim *p, const Formula *v)
+{
+    return sym_scalar(&p->walk->syms, p->e->type, v);
+}
+
+static const Formula *number(const Prim *p, Wide v)
+{
+    return f_number(p->f, v);
+}
+
+static const SVal *unknown(const Prim *p)
+{
+    FormulaVec parts = {0};
+    for (uint32_t i = 0; i < p->e->prim.args.len; i++)
+        sym_flatten(&p->walk->syms, p->args[i], &parts);
+    const char *name = arena_printf(p->walk->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name,
+                                    p->e->type->name);
+    bool valid = true;
+    for (uint32_t i = 0; i < p->e->prim.args.len; i++)
+        valid = valid && p->args[i]->valid;
+    return sym_new(&p->walk->syms, p->e->type, name, parts.data, parts.len, valid);
+}
+
+static const Formula *fits(const Prim *p, const HType *t, const Formula *v)
+{
+    Wide low, high;
+    type_limits(t, &low, &high);
+    return f_and(p->f, f_le(p->f, number(p, low), v), f_le(p->f, v, number(p, high)));
+}
+
+static const SVal *fitting(const Prim *p, const Formula *v)
+{
+    symex_trap(p->walk, HTRAP_OVERFLOW, p->e->span, f_not(p->f, fits(p, p->e->type, v)));
+    return scalar(p, v);
+}
+
+/* Some(v) if the condition holds, else None. */
+static const SVal *option(const Prim *p, const Formula *some, const SVal *v)
+{
+    SVals *s = &p->walk->syms;
+    const SVal *none = sym_make(s, p->e->type, 0, NULL, 0);
+    return sym_if(s, some, sym_make(s, p->e->type, 1, &v, 1), none);
+}
+
+static const Formula *exact(const Prim *p)
+{
+    switch (p->e->prim.op) {
+    case HP_WRAP_ADD: case HP_SAT_ADD: case HP_CHK_ADD: return f_add(p->f, p->a, p->b);
+    case HP_WRAP_SUB: case HP_SAT_SUB: case HP_CHK_SUB: return f_sub(p->f, p->a, p->b);
+    case HP_CHK_DIV: return f_div(p->f, p->a, p->b);
+    default: return f_mul(p->f, p->a, p->b);
+    }
+}
+
+/* A sum or difference is at most one range away. */
+static const SVal *wrapped(const Prim *p, const Formula *v)
+{
+    Wide low, high;
+    type_limits(p->e->type, &low, &high);
+    Wide range = high - low + 1;
+    const Formula *above = f_less(p->f, number(p, high), v);
+    const Formula *below = f_less(p->f, v, number(p, low));
+    return scalar(p, f_ite(p->f, above, f_sub(p->f, v, number(p, range)),
+                          f_ite(p->f, below, f_add(p->f, v, number(p, range)), v)));
+}
+
+static const SVal *saturated(const Prim *p, const Formula *v)
+{
+    Wide low, high;
+    type_limits(p->e->type, &low, &high);
+    const Formula *above = f_less(p->f, number(p, high), v);
+    const Formula *below = f_less(p->f, v, number(p, low));
+    return scalar(p, f_ite(p->f, above, number(p, high), f_ite(p->f, below, number(p, low), v)));
+}
+
+static const SVal *checked(const Prim *p, const Formula *v)
+{
+    const HType *t = p->args[0]->type;
+    const Formula *good = fits(p, t, v);
+    if (p->e->prim.op == HP_CHK_DIV)
+        good = f_and(p->f, good, f_not(p->f, f_equal(p->f, p->b, number(p, 0))));
+    return option(p, good, sym_scalar(&p->walk->syms, p->args[0]->type, v));
+}
+
+/* a * b / c is at most a, if b is at most c. All are unsigned. */
+static void know_part(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
+{
+    f_add_lemma(p->f, v, f_or(p->f, f_less(p->f, p->c, b), f_le(p->f, v, a)));
+}
+
+static const SVal *mul_div(const Prim *p)
+{
+    const Formula *zero = number(p, 0), *product = f_mul(p->f, p->a, p->b);
+    symex_trap(p->walk, HTRAP_DIV_ZERO, p->e->span, f_equal(p->f, p->c, zero));
+    const Formula *q = f_div(p->f, product, p->c), *r = f_rem(p->f, product, p->c);
+    const Formula *up = f_bool(p->f, false);
+    if (p->e->prim.op == HP_MUL_DIV_CEIL)
+        up = f_less(p->f, zero, r);
+    if (p->e->prim.op == HP_MUL_DIV_ROUND) {
+        const Formula *twice = f_scale(p->f, r, 2);
+        const Formula *odd = f_equal(p->f, f_rem(p->f, q, number(p, 2)), number(p, 1));
+        up = f_or(p->f, f_less(p->f, p->c, twice),
+                  f_and(p->f, f_equal(p->f, p->c, twice), odd));
+    }
+    const Formula *v = f_ite(p->f, up, f_add(p->f, q, number(p, 1)), q);
+    know_part(p, v, p->a, p->b);
+    know_part(p, v, p->b, p->a);
+    return fitting(p, v);
+}
+
+/* A constant that is shifted to the left grows with the count, until bits are lost. */
+static const SVal *shifted_so_far(const Prim *p, Wide high)
+{
+    const SVal *v = unknown(p);
+    Wide most = f_is_constant(p->a) ? p->a->constant : 0;
+    for (Wide count = 0; most > 0 && most <= high; count++, most *= 2)
+        f_add_lemma(p->f, v->value, f_or(p->f, f_less(p->f, number(p, count), p->b),
+                                    f_le(p->f, v->value, number(p, most))));
+    return v;
+}
+
+static const SVal *shifted(const Prim *p)
+{
+    Wide low, high;
+    type_limits(p->e->type, &low, &high);
+    Wide range = high - low + 1, bits = 0;
+    while ((Wide)1 << bits < range)
+        bits++;
+    symex_trap(p->walk, HTRAP_SHIFT, p->e->span, f_le(p->f, number(p, bits), p->b));
+    if (low < 0 || !f_is_constant(p->b) || p->b->constant >= bits)
+        return low < 0 || p->e->prim.op == HP_SHR ? unknown(p) : shifted_so_far(p, high);
+    const Formula *by = number(p, (Wide)1 << p->b->constant);
+    if (p->e->prim.op == HP_SHR)
+        return scalar(p, f_div(p->f, p->a, by));
+    return scalar(p, f_rem(p->f, f_mul(p->f, p->a, by), number(p, range)));
+}
+
+/* The low bits of a number that is not negative are a remainder. */
+static const SVal *masked(const Prim *p)
+{
+    const Formula *mask = f_is_constant(p->a) ? p->a : p->b, *of = mask == p->a ? p->b : p->a;
+    if (!f_is_constant(mask) || mask->constant < 0 || (mask->constant & (mask->constant + 1))
+        || of->low < 0)
+        return unknown(p);
+    return scalar(p, f_rem(p->f, of, number(p, mask->constant + 1)));
+}
+
+static const SVal *of_numbers(const Prim *p)
+{
+    const Formula *less = p->b ? f_le(p->f, p->a, p->b) : NULL, *zero = number(p, 0);
+    switch (p->e->prim.op) {
+    case HP_ABS:
+        return fitting(p, f_ite(p->f, f_less(p->f, p->a, zero), f_sub(p->f, zero, p->a), p->a));
+    case HP_ABS_DIFF:
+        return fitting(p, f_ite(p->f, less, f_sub(p->f, p->b, p->a), f_sub(p->f, p->a, p->b)));
+    case HP_MIN: return scalar(p, f_ite(p->f, less, p->a, p->b));
+    case HP_MAX: return scalar(p, f_ite(p->f, less, p->b, p->a));
+    case HP_WRAP_ADD: case HP_WRAP_SUB: return wrapped(p, exact(p));
+    case HP_SAT_ADD: case HP_SAT_SUB: case HP_SAT_MUL: return saturated(p, exact(p));
+    case HP_CHK_ADD: case HP_CHK_SUB: case HP_CHK_MUL: case HP_CHK_DIV: return checked(p, exact(p));
+    case HP_MUL_DIV: case HP_MUL_DIV_CEIL: case HP_MUL_DIV_ROUND: return mul_div(p);
+    case HP_SHL: case HP_SHR: return shifted(p);
+    case HP_BIT_AND: return masked(p);
+    default: return unknown(p);
+    }
+}
+
+/* ---- lists, maps and sets ------------------------------------------------------------------ */
+
+static const Formula *length(const Prim *p)
+{
+    return sym_length(&p->walk->syms, p->args[0]);
+}
+
+/* Gives the changed place an unknown value of this length. */
+static void change(const Prim *p, const Formula *new_length, bool valid)
+{
+    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
+    *v = *sym_any(&p->walk->syms, p->args[0]->type, "changed");
+    v->length = new_length;
+    v->valid = v->valid || (valid && p->args[0]->valid);
+    place_write(p->walk, &p->place, v);
+}
+
+/* Inserts or removes a key of a map or set. Returns what was there before: the old value of a map,
+   or whether a set has changed. */
+static const SVal *change_key(const Prim *p, bool present)
+{
+    SVals *s = &p->walk->syms;
+    const SVal *map = p->args[0], *key = p->args[1], *value = p->args[2];
+    const Formula *had = sym_has(s, map, key);
+    const SVal *old = map->type->kind == HT_MAP ? sym_entry(s, map, key) : NULL;
+    place_write(p->walk, &p->place,
+                sym_with_key(s, map, key, f_bool(p->f, present), present ? value : old));
+    if (old)
+        return option(p, had, old);
+    return sym_bool(s, present ? f_not(p->f, had) : had);
+}
+
+static const SVal *popped(const Prim *p)
+{
+    const SVal *v = sym_any(&p->walk->syms, p->args[0]->type->elem, "popped");
+    return p->args[0]->valid ? sym_marked_valid(&p->walk->syms, v) : v;
+}
+
+static const SVal *changing(const Prim *p)
+{
+    const Formula *n = length(p), *one = number(p, 1), *zero = number(p, 0);
+    bool valid = true;
+    for (uint32_t i = 1; i < p->e->prim.args.len; i++)
+        valid = valid && p->args[i]->valid;
+    switch (p->e->prim.op) {
+    case HP_LIST_RESERVE: break;
+    case HP_LIST_PUSH:
+        place_write(p->walk, &p->place, sym_pushed(&p->walk->syms, p->args[0], p->args[1]));
+        break;
+    case HP_LIST_INSERT:
+        symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_less(p->f, n, p->b));
+        change(p, f_add(p->f, n, one), valid);
+        break;
+    case HP_LIST_REMOVE:
+        symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_le(p->f, n, p->b));
+        change(p, f_sub(p->f, n, one), valid);
+        break;
+    case HP_LIST_POP:
+        change(p, f_ite(p->f, f_equal(p->f, n, zero), zero, f_sub(p->f, n, one)), valid);
+        return option(p, f_less(p->f, zero, n), popped(p));
+    case HP_LIST_CLEAR: case HP_MAP_CLEAR: case HP_SET_CLEAR: change(p, zero, true); break;
+    case HP_MAP_INSERT: case HP_SET_INSERT: return change_key(p, true);
+    case HP_MAP_REMOVE: case HP_SET_REMOVE: return change_key(p, false);
+    default: change(p, NULL, valid); break;
+    }
+    return sym_any(&p->walk->syms, p->e->type, "old");
+}
+
+/* The position of a key in a map or set. Only its sign counts, and the key that it stands for. */
+static const SVal *found(const Prim *p)
+{
+    SVals *s = &p->walk->syms;
+    FormulaVec parts = {0};
+    sym_flatten(s, p->args[0], &parts);
+    sym_flatten(s, p->args[1], &parts);
+    const Formula *place = f_symbol(p->f, "place", parts.data, parts.len, 0, MOST_LENGTH);
+    const Formula *has = sym_has(s, p->args[0], p->args[1]);
+    SVal *v = ARENA_NEW(s->arena, SVal);
+    *v = *scalar(p, f_ite(p->f, has, place, number(p, -1)));
+    v->key = p->args[1];
+    return v;
+}
+
+static const SVal *key_at(const Prim *p)
+{
+    const SVal *key = sym_key_at(&p->walk->syms, p->args[0], p->b);
+    symex_assume(p->walk, sym_has(&p->walk->syms, p->args[0], key));
+    if (key->valid && key->type->validated)
+        symex_assume(p->walk, symex_trusted(p->walk, key));
+    return key;
+}
+
+/* Positions are below the length; -1 means that nothing was found. */
+static const SVal *position(const Prim *p)
+{
+    const SVal *v = unknown(p);
+    symex_assume(p->walk, f_and(p->f, f_le(p->f, number(p, -1), v->value),
+                               f_less(p->f, v->value, length(p))));
+    return v;
+}
+
+static const SVal *validated(const Prim *p)
+{
+    SVals *s = &p->walk->syms;
+    SVal *list = ARENA_NEW(s->arena, SVal);
+    *list = *sym_any(s, p->e->type, "violations");
+    const Formula *some = f_fresh_int(p->f, "violations", 1, MOST_LENGTH);
+    const Formula *good = symex_valid(p->walk, p->args[0]);
+    list->length = f_ite(p->f, good, number(p, 0), some);
+    return list;
+}
+
+static const SVal *slice(const Prim *p)
+{
+    const Formula *good = f_and(p->f, f_le(p->f, p->b, p->c),
+                                f_le(p->f, p->c, length(p)));
+    symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_not(p->f, good));
+    /* An offset may be inside a character, unless it is an end of the string. */
+    const Formula *from = f_equal(p->f, p->b, number(p, 0)), *to = f_equal(p->f, p->c, length(p));
+    const Formula *inside = f_not(p->f, f_and(p->f, from, to));
+    symex_trap(p->walk, HTRAP_UTF8, p->e->span, f_and(p->f, inside, f_fresh_bool(p->f, "inside")));
+    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
+    *v = *unknown(p);
+    v->length = f_sub(p->f, p->c, p->b);
+    return v;
+}
+
+static const SVal *joined(const Prim *p)
+{
+    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
+    *v = *unknown(p);
+    v->length = f_add(p->f, length(p), sym_length(&p->walk->syms, p->args[1]));
+    return v;
+}
+
+static const SVal *of_others(const Prim *p)
+{
+    const Formula *nan = number(p, sym_float(UINT64_MAX));
+    switch (p->e->prim.op) {
+    case HP_IS_NAN: return sym_bool(&p->walk->syms, f_equal(p->f, p->a, nan));
+    case HP_STR_CONCAT: case HP_LIST_CONCAT: return joined(p);
+    case HP_STR_LEN: case HP_LIST_LEN: case HP_MAP_LEN: case HP_SET_LEN:
+        return scalar(p, length(p));
+    case HP_LIST_INDEX_OF: return position(p);
+    case HP_MAP_FIND: case HP_SET_FIND: return found(p);
+    case HP_MAP_KEY_AT: case HP_SET_AT: return key_at(p);
+    case HP_CHAR_CODE: return scalar(p, p->a);
+    case HP_VALIDATE: return validated(p);
+    case HP_STR_SLICE: return slice(p);
+    default: break;
+    }
+    const HType *t = p->args[0]->type;
+    if (hir_prim(p->e->prim.op)->traps && t->kind != HT_F32 && t->kind != HT_F64)
+        symex_trap(p->walk, HTRAP_USER, p->e->span, f_fresh_bool(p->f, "trap"));
+    const SVal *v = unknown(p);
+    return t->kind == HT_F32 || t->kind == HT_F64 ? symex_float_prim(p->walk, p->e, v, p->a, p->b)
+                                                  : v;
+}
+
+const SVal *symex_prim(SymExec *w, HExpr *e)
+{
+    Prim p = {.walk = w, .f = w->syms.f, .e = e};
+    bool mutates = hir_prim(e->prim.op)->mutates;
+    if (mutates) {
+        p.place = symex_place(w, e->prim.args.data[0]);
+        p.args[0] = place_read(w, &p.place);
+    }
+    for (uint32_t i = mutates; i < e->prim.args.len; i++)
+        p.args[i] = symex_expr(w, e->prim.args.data[i]);
+    p.a = p.args[0]->value;
+    p.b = p.args[1] ? p.args[1]->value : NULL;
+    p.c = p.args[2] ? p.args[2]->value : NULL;
+    if (!symex_is_followed(w))
+        return sym_any(&w->syms, e->type, "unreached");
+    if (mutates)
+        return changing(&p);
+    bool whole = type_is_whole(p.args[0]->type);
+    if (whole && e->prim.op >= HP_CHK_ADD && e->prim.op <= HP_CHK_DIV)
+        return checked(&p, exact(&p));
+    return whole && type_is_whole(e->type) ? of_numbers(&p) : of_others(&p);
+}

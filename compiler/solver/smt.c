@@ -1,0 +1,295 @@
+#include "solver/smt.h"
+
+#include "util/process.h"
+
+#include <string.h>
+
+typedef struct Script {
+    Out text;
+    Arena *arena;
+    const Formulas *formulas;
+    Map written;          /* Formula.id + 1 of what has a name */
+    FormulaVec symbols;   /* unknown numbers and facts */
+} Script;
+
+enum { MOST_FORMULAS = 20000 }; /* larger ones are hardly ever decided */
+
+/* ---- writing ------------------------------------------------------------------------------- */
+
+static void put_number(Out *o, Wide v)
+{
+    if (v < 0)
+        out_str(o, "(- ");
+    wide_print(o, v < 0 ? -v : v);
+    if (v < 0)
+        out_char(o, ')');
+}
+
+static void put_name(Out *o, const Formula *a)
+{
+    if (f_is_constant(a))
+        put_number(o, a->constant);
+    else if (f_is_true(a) || f_is_false(a))
+        out_str(o, f_is_true(a) ? "true" : "false");
+    else
+        out_printf(o, "n%u", (unsigned)a->id);
+}
+
+static void put_operation(Out *o, const char *name, const Formula *a)
+{
+    out_printf(o, "(%s", name);
+    for (uint32_t i = 0; i < a->n; i++) {
+        out_char(o, ' ');
+        put_name(o, a->parts[i]);
+    }
+    out_char(o, ')');
+}
+
+static void put_sum(Out *o, const Formula *a)
+{
+    out_str(o, "(+ ");
+    put_number(o, a->constant);
+    for (uint32_t i = 0; i < a->n; i++) {
+        out_str(o, " (* ");
+        put_number(o, a->factors[i]);
+        out_char(o, ' ');
+        put_name(o, a->parts[i]);
+        out_char(o, ')');
+    }
+    out_str(o, " 0)");
+}
+
+/* `div` and `mod` of SMT-LIB leave a remainder that is never negative. With a dividend that is not
+   negative, that is division towards zero. */
+static void put_division(Out *o, const Formula *a)
+{
+    Out x = {0}, y = {0};
+    bool quotient = a->kind == F_DIV;
+    const char *op = quotient ? "div" : "mod";
+    put_name(&x, a->parts[0]);
+    put_name(&y, a->parts[1]);
+    out_printf(o, "(ite (= %s 0) 0 (ite (>= %s 0) (%s %s %s) (- (%s (- %s) %s))))", y.data, x.data,
+               op, x.data, y.data, op, x.data, y.data);
+    out_free(&x);
+    out_free(&y);
+}
+
+/* Symbols with the same name and as many parts are one function. */
+static bool is_same_function(const Formula *a, const Formula *b)
+{
+    return a->kind == b->kind && a->n == b->n && strcmp(a->name, b->name) == 0;
+}
+
+static const Formula *function_of(Script *s, const Formula *a)
+{
+    for (uint32_t i = 0; i < s->symbols.len; i++)
+        if (is_same_function(s->symbols.data[i], a))
+            return s->symbols.data[i];
+    out_printf(&s->text, "(declare-fun f%u (", (unsigned)a->id);
+    for (uint32_t i = 0; i < a->n; i++)
+        out_str(&s->text, "Int ");
+    out_printf(&s->text, ") %s)\n", a->kind == F_BOOL_VAR ? "Bool" : "Int");
+    return a;
+}
+
+/* Begins: the name is equal to what follows. z3 takes many times longer for `define-fun`, because
+   it puts the body wherever the name occurs. */
+static void put_name_of(Out *o, const Formula *a, const char *sort)
+{
+    out_printf(o, "(declare-const n%u %s)\n(assert (= n%u ", (unsigned)a->id, sort,
+               (unsigned)a->id);
+}
+
+static void put_symbol(Script *s, const Formula *a)
+{
+    const Formula *f = a->n ? function_of(s, a) : NULL;
+    const char *sort = a->kind == F_BOOL_VAR ? "Bool" : "Int";
+    unsigned id = a->id;
+    vec_push(s->arena, &s->symbols, a);
+    if (f) {
+        put_name_of(&s->text, a, sort);
+        put_operation(&s->text, arena_printf(s->arena, "f%u", (unsigned)f->id), a);
+        out_str(&s->text, "))\n");
+    } else {
+        out_printf(&s->text, "(declare-const n%u %s)\n", id, sort);
+    }
+    if (a->kind == F_SYMBOL && a->low != WIDE_MIN) {
+        out_printf(&s->text, "(assert (>= n%u ", id);
+        put_number(&s->text, a->low);
+        out_str(&s->text, "))\n");
+    }
+    if (a->kind == F_SYMBOL && a->high != WIDE_MAX) {
+        out_printf(&s->text, "(assert (<= n%u ", id);
+        put_number(&s->text, a->high);
+        out_str(&s->text, "))\n");
+    }
+}
+
+static void put_body(Out *o, const Formula *a)
+{
+    switch (a->kind) {
+    case F_SUM: put_sum(o, a); return;
+    case F_MUL: put_operation(o, "*", a); return;
+    case F_DIV: case F_REM: put_division(o, a); return;
+    case F_ITE: put_operation(o, "ite", a); return;
+    case F_AND: put_operation(o, "and", a); return;
+    case F_OR: put_operation(o, "or", a); return;
+    case F_NOT: put_operation(o, "not", a); return;
+    case F_LE_ZERO: put_operation(o, ">= 0", a); return;
+    case F_EQ_ZERO: put_operation(o, "= 0", a); return;
+    case F_SYMBOL: case F_BOOL_VAR: case F_TRUE: case F_FALSE: return;
+    }
+}
+
+static void put(Script *s, const Formula *a);
+
+static void put_known(Script *s, const Formula *of)
+{
+    const Formula *fact = f_lemmas(s->formulas, of);
+    if (f_is_true(fact))
+        return;
+    put(s, fact);
+    out_str(&s->text, "(assert ");
+    put_name(&s->text, fact);
+    out_str(&s->text, ")\n");
+}
+
+/* Gives a name to the formula and all its parts, parts first. */
+static void put(Script *s, const Formula *a)
+{
+    if (f_is_constant(a) || f_is_true(a) || f_is_false(a) || map_get(&s->written, a->id + 1)
+        || s->written.len > MOST_FORMULAS)
+        return;
+    for (uint32_t i = 0; i < a->n; i++)
+        put(s, a->parts[i]);
+    if (map_get(&s->written, a->id + 1))
+        return; /* what is known of a part speaks of this formula */
+    map_put(s->arena, &s->written, a->id + 1, s);
+    if (a->kind == F_SYMBOL || a->kind == F_BOOL_VAR) {
+        put_symbol(s, a);
+        put_known(s, a);
+        return;
+    }
+    put_name_of(&s->text, a, f_is_number(a) ? "Int" : "Bool");
+    put_body(&s->text, a);
+    out_str(&s->text, "))\n");
+    put_known(s, a);
+}
+
+static void put_script(Script *s, const Formula *goal, uint64_t steps)
+{
+    out_printf(&s->text, "(set-option :rlimit %llu)\n", (unsigned long long)steps);
+    put(s, goal);
+    out_str(&s->text, "(assert ");
+    put_name(&s->text, goal);
+    out_str(&s->text, ")\n(check-sat)\n(echo \"values\")\n");
+    for (uint32_t i = 0; i < s->symbols.len; i++)
+        out_printf(&s->text, "(eval n%u)\n", (unsigned)s->symbols.data[i]->id);
+    out_str(&s->text, "(echo \"done\")\n");
+}
+
+/* ---- reading ------------------------------------------------------------------------------- */
+
+/* Takes the next line, and returns false at the end. */
+static bool next_line(const char **at, const char **line, size_t *n)
+{
+    const char *end = *at ? strchr(*at, '\n') : NULL;
+    if (!end)
+        return false;
+    *line = *at;
+    *n = (size_t)(end - *at);
+    *at = end + 1;
+    return true;
+}
+
+static bool is_line(const char *line, size_t n, const char *text)
+{
+    return n == strlen(text) && memcmp(line, text, n) == 0;
+}
+
+static bool read_value(const char *line, size_t n, Wide *out)
+{
+    if (is_line(line, n, "true") || is_line(line, n, "false")) {
+        *out = n == 4;
+        return true;
+    }
+    bool negative = n > 4 && memcmp(line, "(- ", 3) == 0 && line[n - 1] == ')';
+    if (negative) {
+        line += 3;
+        n -= 4;
+    }
+    if (!wide_parse(line, n, out))
+        return false;
+    *out = negative ? -*out : *out;
+    return true;
+}
+
+static bool read_model(const Script *s, const char *at, Model *m)
+{
+    const char *line;
+    size_t n;
+    for (uint32_t i = 0; i < s->symbols.len; i++) {
+        Wide v;
+        if (!next_line(&at, &line, &n) || !read_value(line, n, &v))
+            return false;
+        model_set(m, s->symbols.data[i], v);
+    }
+    return true;
+}
+
+/* Whether the solver has come to the end of the script. Its exit code tells nothing: z3 calls it an
+   error that an impossible formula has no values. */
+static bool is_complete(const Out *answer)
+{
+    static const char end[] = "\ndone\n";
+    size_t n = sizeof end - 1;
+    return answer->len > n && memcmp(answer->data + answer->len - n, end, n) == 0
+           && strlen(answer->data) == answer->len;
+}
+
+static SatResult read_answer(const Script *s, const Formula *goal, const char *text, Model *m,
+                          const char **why)
+{
+    const char *line, *second;
+    size_t n, n2;
+    Wide holds = 0;
+    *why = "the answer of the solver cannot be understood";
+    if (!next_line(&text, &line, &n) || !next_line(&text, &second, &n2)
+        || !is_line(second, n2, "values"))
+        return RESULT_UNKNOWN;
+    if (is_line(line, n, "unsat"))
+        return RESULT_UNSAT;
+    if (is_line(line, n, "unknown"))
+        *why = "the solver gave up: a simpler condition or smaller numbers may help";
+    if (!is_line(line, n, "sat"))
+        return RESULT_UNKNOWN;
+    if (read_model(s, text, m) && model_value(m, goal, &holds) && holds)
+        return RESULT_SAT;
+    *why = "the values that the solver found do not fit the conditions";
+    return RESULT_UNKNOWN;
+}
+
+SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m, const char **why)
+{
+    Script s = {.arena = formulas_arena(f), .formulas = f};
+    s.text.arena = s.arena;
+    Out answer = {.arena = s.arena};
+    char *program = arena_printf(s.arena, "%s", o->program);
+    static char input[] = "-in", language[] = "-smt2";
+    char *const argv[] = {program, language, input, NULL};
+    put_script(&s, goal, o->steps);
+    *why = "there are too many cases";
+    if (s.written.len > MOST_FORMULAS)
+        return RESULT_UNKNOWN;
+    ProcessEnd end = process_run(argv, &s.text, &answer, o->patience);
+    if (end == PROCESS_MISSING)
+        *why = arena_printf(s.arena, "it takes a solver, and `%s` cannot be started", program);
+    else if (end == PROCESS_SILENT)
+        *why = "the solver did not answer";
+    else if (!is_complete(&answer))
+        *why = "the solver failed";
+    else
+        return read_answer(&s, goal, answer.data, m, why);
+    *o->failed = true;
+    return RESULT_UNKNOWN;
+}

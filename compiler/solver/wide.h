@@ -1,0 +1,78 @@
+/* Whole numbers of 128 bits. Every operation tells whether its result fits, so that no conclusion
+   ever rests on a number that wrapped. */
+#ifndef DOLC_SOLVER_WIDE_H
+#define DOLC_SOLVER_WIDE_H
+
+#include "util/out.h"
+
+/* Aligned as arenas align. */
+__extension__ typedef __int128 Wide __attribute__((aligned(8)));
+__extension__ typedef unsigned __int128 UWide __attribute__((aligned(8)));
+
+/* The least and the greatest number stand for "no limit"; no operation returns them. */
+#define WIDE_MAX ((Wide)(~(UWide)0 >> 1))
+#define WIDE_MIN (-WIDE_MAX - 1)
+
+static inline bool wide_is_finite(Wide a)
+{
+    return a != WIDE_MIN && a != WIDE_MAX;
+}
+
+/* Each returns false, and leaves *out alone, if the result does not fit. */
+static inline bool wide_add(Wide a, Wide b, Wide *out)
+{
+    UWide sum = (UWide)a + (UWide)b;
+    Wide s = (Wide)sum;
+    if ((a >= 0) == (b >= 0) && (s >= 0) != (a >= 0))
+        return false;
+    if (!wide_is_finite(s))
+        return false;
+    *out = s;
+    return true;
+}
+
+static inline bool wide_mul(Wide a, Wide b, Wide *out)
+{
+    if (a == 0 || b == 0) {
+        *out = 0;
+        return true;
+    }
+    if (!wide_is_finite(a) || !wide_is_finite(b))
+        return false;
+    UWide x = a < 0 ? (UWide)-a : (UWide)a, y = b < 0 ? (UWide)-b : (UWide)b;
+    if (x > ((UWide)WIDE_MAX - 1) / y)
+        return false;
+    Wide product = (Wide)(x * y);
+    *out = (a < 0) == (b < 0) ? product : -product;
+    return true;
+}
+
+/* Rounds towards minus infinity; b must be positive. */
+static inline Wide wide_floor_div(Wide a, Wide b)
+{
+    Wide q = a / b;
+    return a % b < 0 ? q - 1 : q;
+}
+
+static inline Wide wide_ceil_div(Wide a, Wide b)
+{
+    return -wide_floor_div(-a, b);
+}
+
+static inline Wide wide_gcd(Wide a, Wide b)
+{
+    a = a < 0 ? -a : a;
+    b = b < 0 ? -b : b;
+    while (b) {
+        Wide rest = a % b;
+        a = b;
+        b = rest;
+    }
+    return a;
+}
+
+void wide_print(Out *o, Wide v);
+/* Parses all of s[0, n) as digits. Returns false if it has other characters or does not fit. */
+bool wide_parse(const char *s, size_t n, Wide *out);
+
+#endif

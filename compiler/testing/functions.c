@@ -1,0 +1,146 @@
+/* Calls pure functions with generated arguments. Arguments keep the constraints of their types, so
+   each trap that the function does not announce with `requires` is a fault. */
+#include "testing/generated.h"
+
+#include "testing/shrink.h"
+#include "testing/text.h"
+
+#include <string.h>
+
+enum { GENERATED_STEPS = 1000000, MOST_SLOW = 10 };
+
+typedef struct Trial {
+    ValueGenerator *maker;
+    HFunc *fn;
+    Sample **args;
+    bool was_slow; /* it was stopped after GENERATED_STEPS */
+    bool refused; /* the arguments break what the function requires */
+    HTrap kind; /* of the trap that is being shrunk */
+    Span at;
+} Trial;
+
+bool generated_applies(const HFunc *f)
+{
+    uint32_t impure = HEFF_READS | HEFF_WRITES | HEFF_HOST | HEFF_EMITS;
+    if ((f->kind != HF_FUN && f->kind != HF_METHOD) || !f->is_pub || (f->effects & impure) ||
+        !f->nparams || strchr(f->name, '<') || f->result->origin == HR_SYSTEM)
+        return false;
+    for (uint32_t i = 0; i < f->nparams; i++)
+        if (f->locals.data[i]->kind == HL_REF || !can_make(f->locals.data[i]->type))
+            return false;
+    return true;
+}
+
+bool generated_is_fault(const EvalTrap *t)
+{
+    switch (t->kind) {
+    case HTRAP_REQUIRES: /* the caller's fault, and here the caller is the generator */
+        return t->calls > 1;
+    case HTRAP_USER: case HTRAP_EXPECT: /* a refusal with a reason */
+    case HTRAP_UNFINISHED: case HTRAP_STEPS: case HTRAP_DEPTH: case HTRAP_MEMORY: case HTRAP_HOST:
+        return false;
+    default:
+        return true;
+    }
+}
+
+/* `a - b` traps where the difference does not exist. That is what an operator is expected to do, so
+   it is a fault only of functions that use it. */
+static bool is_arithmetic(const HFunc *f, const EvalTrap *t)
+{
+    return t->calls == 1 && text_operator(f) &&
+           (t->kind == HTRAP_OVERFLOW || t->kind == HTRAP_DIV_ZERO);
+}
+
+/* Calls the function. Returns whether it has a fault; then eval_trap tells which. */
+static bool has_fault(Trial *t)
+{
+    Eval *ev = t->maker->ev;
+    EvalValue *args = ARENA_ARRAY(t->maker->arena, EvalValue, t->fn->nparams), result;
+    for (uint32_t i = 0; i < t->fn->nparams; i++)
+        args[i] = sample_value(ev, t->args[i]);
+    if (eval_call(ev, t->fn, args, t->fn->nparams, &result))
+        return false;
+    eval_recover(ev, NULL, 0);
+    const EvalTrap *trap = eval_trap(ev);
+    t->was_slow = trap->kind == HTRAP_STEPS;
+    t->refused = trap->kind == HTRAP_REQUIRES && trap->calls == 1;
+    return generated_is_fault(trap) && !is_arithmetic(t->fn, trap);
+}
+
+static bool fails_again(void *user)
+{
+    Trial *t = user;
+    for (uint32_t i = 0; i < t->fn->nparams; i++)
+        if (!make_is_valid(t->maker->ev, t->args[i]))
+            return false;
+    const EvalTrap *trap = eval_trap(t->maker->ev);
+    return has_fault(t) && trap->kind == t->kind && trap->span.lo == t->at.lo;
+}
+
+static void shrink(Trial *t)
+{
+    uint32_t tries = SHRINK_TRIES;
+    t->kind = eval_trap(t->maker->ev)->kind;
+    t->at = eval_trap(t->maker->ev)->span;
+    shrink_values(t->maker->arena, t->args, t->fn->nparams, fails_again, t, &tries);
+    has_fault(t); /* runs the smallest input again, because its trap is reported */
+}
+
+static void report(Tests *t, Test *one, Trial *trial)
+{
+    const EvalTrap *trap = eval_trap(trial->maker->ev);
+    DiagBag *bag = t->session->diags;
+    Out call = {.arena = t->session->arena};
+    text_call(&call, trial->fn, NULL, trial->args);
+    one->status = TEST_FAILED;
+    one->found = arena_printf(t->session->arena, "    when %s\n", call.data);
+    Diag *d = one->failure = diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name,
+                                      test_trap_text(t, trap));
+    if (trap->span.lo)
+        diag_peer(bag, d, trap->span, "here");
+    diag_note(bag, d, "for example: %s", call.data);
+    test_notes(t->session, d, trap);
+}
+
+/* Tries one set of arguments. Returns NULL if the function accepted them, else why not. */
+static const char *try_once(Tests *t, Test *one, Trial *trial)
+{
+    ValueGenerator *m = trial->maker;
+    const HType *missing = generate_arguments(m, trial->fn, 0, trial->args);
+    if (missing)
+        return arena_printf(t->session->arena, "no value of `%s` was found that keeps its "
+                            "constraints", missing->name);
+    trial->refused = trial->was_slow = false;
+    if (has_fault(trial)) {
+        shrink(trial);
+        report(t, one, trial);
+    }
+    return trial->refused ? "no arguments were found that keep what it requires" : NULL;
+}
+
+void generated_function(Tests *t, Test *one)
+{
+    /* Some arguments make a function run for long. They are no fault, and not waited for. */
+    const EvalOptions options = {.steps = GENERATED_STEPS, .ran = t->ran, .ran_user = t};
+    Eval *ev = eval_new(t->hir, &options);
+    ValueGenerator m = generated_maker(t, one, ev);
+    Trial trial = {.maker = &m, .fn = one->run};
+    uint32_t accepted = 0, slow = 0;
+    make_remember_function(&m, one->run);
+    trial.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
+    for (uint32_t i = 0; accepted < t->cases && slow < MOST_SLOW && m.left &&
+                         one->status == TEST_WAITS; i++) {
+        m.size = 1 + i % 5;
+        const char *why = try_once(t, one, &trial);
+        accepted += !why;
+        slow += trial.was_slow;
+        one->why = accepted ? NULL : why;
+        if (i % 64 == 63)
+            eval_settle(ev, NULL, 0);
+    }
+    if (one->status == TEST_WAITS)
+        one->status = accepted ? TEST_PASSED : TEST_SKIPPED;
+    eval_free(ev);
+    arena_free(m.arena);
+}

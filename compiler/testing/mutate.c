@@ -1,0 +1,98 @@
+#include "testing/mutate.h"
+
+#include "testing/make.h"
+
+#include <string.h>
+
+/* A test that needs more steps is not used, because each change that makes a loop endless would
+   take as long as the limit allows. */
+static EvalOptions limit(const EvalOptions *options)
+{
+    EvalOptions limited = *options;
+    limited.steps = 3000000;
+    return limited;
+}
+
+static void note_function(void *user, const HFunc *f, Span at)
+{
+    Tests *t = user;
+    (void)at;
+    map_put(t->session->arena, t->ran_by, map_key(f), t);
+}
+
+/* Keeps the places in files whose path begins with one of `paths`. */
+static void restrict_to(const Tests *t, Mutations *s, const char *const *paths, uint32_t n)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < s->len; i++) {
+        const SourceFile *f = sources_find(&t->session->sources, s->data[i].span.lo);
+        bool wanted = !n;
+        for (uint32_t k = 0; f && k < n; k++)
+            wanted = wanted || strncmp(f->path, paths[k], strlen(paths[k])) == 0;
+        if (wanted)
+            s->data[kept++] = s->data[i];
+    }
+    s->len = kept;
+}
+
+static void shuffle(Mutations *s, uint64_t seed)
+{
+    for (uint32_t i = s->len; i > 1; i--) {
+        uint32_t k = random_below(&seed, i);
+        Mutation one = s->data[i - 1];
+        s->data[i - 1] = s->data[k];
+        s->data[k] = one;
+    }
+}
+
+void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths, uint32_t n,
+                  Mutants *out)
+{
+    EvalOptions noting = limit(options);
+    noting.ran = note_function;
+    noting.ran_user = t;
+    t->ran = note_function;
+    /* The results are known. What fails only because of the limit is neither reported nor kept. */
+    DiagBag *shown = t->session->diags;
+    t->session->diags = diags_new(t->session->arena);
+    out->reached = ARENA_ARRAY(t->session->arena, Map, t->all.len);
+    Eval *ev = eval_new(t->hir, &noting);
+    for (uint32_t i = 0; i < t->all.len; i++) {
+        Test one = t->all.data[i];
+        t->ran_by = &out->reached[i];
+        one.status = TEST_WAITS;
+        test_run(t, &one, ev);
+        if (one.status != TEST_PASSED)
+            out->reached[i] = (Map){0};
+    }
+    eval_free(ev);
+    t->ran = NULL;
+    t->session->diags = shown;
+    mutations_find(t->hir, t->session->arena, &out->sites);
+    restrict_to(t, &out->sites, paths, n);
+    shuffle(&out->sites, t->seed);
+}
+
+/* Runs the tests that reach the function, either the written or the generated ones. */
+static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed, bool generated)
+{
+    for (uint32_t i = 0; i < t->all.len; i++) {
+        Test one = t->all.data[i];
+        if ((one.kind >= TEST_FUNCTION) != generated ||
+            !map_get(&m->reached[i], map_key(changed)))
+            continue;
+        one.status = TEST_WAITS;
+        test_run(t, &one, ev);
+        if (one.status == TEST_FAILED)
+            return true;
+    }
+    return false;
+}
+
+bool mutant_is_noticed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s)
+{
+    EvalOptions limited = limit(options);
+    mutation_apply(t->hir, s);
+    Eval *ev = eval_new(t->hir, &limited);
+    return one_fails(t, ev, m, s->fn, false) || one_fails(t, ev, m, s->fn, true);
+}

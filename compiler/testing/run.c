@@ -1,0 +1,125 @@
+/* Runs a test and says why it failed. */
+#include "testing/generated.h"
+
+#include "util/json.h"
+#include "sema/flow.h"
+
+#include <string.h>
+
+enum { LONG_CONDITION = 80 }; /* characters: the place shows it anyway */
+
+/* The place in the function that was called from outside. It is unknown when the trap happened
+   under more calls than the trace has room for. */
+static Span outer_place(const EvalTrap *t, Span otherwise)
+{
+    return t->calls && t->calls <= EVAL_TRACE ? t->trace[t->calls - 1].at : otherwise;
+}
+
+/* Whether a condition of the test itself was false, and not something that it called. */
+static bool is_own_condition(const EvalTrap *t)
+{
+    return t->kind == HTRAP_ASSERT && t->calls == 1;
+}
+
+const char *test_trap_text(const Tests *t, const EvalTrap *trap)
+{
+    Arena *a = t->session->arena;
+    if (is_own_condition(trap)) {
+        const char *condition = flow_source_text(t->program, trap->span);
+        return strlen(condition) > LONG_CONDITION || strchr(condition, '\n')
+                   ? "this condition does not hold"
+                   : arena_printf(a, "`%s` does not hold", condition);
+    }
+    const char *text = hir_trap(trap->kind)->text;
+    return trap->message ? arena_printf(a, "%s: %s", text, trap->message) : text;
+}
+
+static const char *member(const JsonValue *v, const char *name)
+{
+    const JsonValue *m = json_get(v, name);
+    return m && m->kind == JSON_STRING ? m->text : "";
+}
+
+static void note_violation(Session *s, Diag *d, const char *json)
+{
+    JsonError error;
+    const JsonValue *v = json_parse(s->arena, json, strlen(json), 8, &error);
+    const JsonValue *values = v ? json_get(v, "values") : NULL;
+    if (!values)
+        return;
+    Out text = {.arena = s->arena};
+    out_printf(&text, "`%s` does not hold, which %s of %s demands", member(v, "conjunct"),
+               member(v, "constraint"), member(v, "gene"));
+    for (uint32_t i = 0; i < values->len; i++)
+        out_printf(&text, "%s%s", i ? ", " : ": ", values->items[i].text);
+    diag_note(s->diags, d, "%s", text.data);
+}
+
+void test_notes(Session *s, Diag *d, const EvalTrap *trap)
+{
+    if (trap->compared[0])
+        diag_note(s->diags, d, "compared: %s with %s", trap->compared[0], trap->compared[1]);
+    for (uint32_t i = 0; i < trap->values.len; i++)
+        diag_note(s->diags, d, "operand: %s", trap->values.data[i]);
+    for (uint32_t i = 0; i < trap->violations.len; i++)
+        note_violation(s, d, trap->violations.data[i]);
+}
+
+static void report_trap(Tests *t, Test *one, const EvalTrap *trap)
+{
+    DiagBag *bag = t->session->diags;
+    Span at = outer_place(trap, one->span);
+    one->status = TEST_FAILED;
+    one->failure = diag_add(bag, DIAG_TEST_FAILED, at, one->name, test_trap_text(t, trap));
+    if (trap->span.lo && (trap->span.lo < at.lo || trap->span.hi > at.hi))
+        diag_peer(bag, one->failure, trap->span, "here");
+    test_notes(t->session, one->failure, trap);
+}
+
+static bool is_expected(const Test *one, const EvalTrap *trap)
+{
+    const char *text = one->fails;
+    if (!text || is_own_condition(trap) || trap->kind >= HTRAP_UNFINISHED)
+        return false;
+    bool found = strstr(hir_trap(trap->kind)->text, text) ||
+                 (trap->message && strstr(trap->message, text));
+    for (uint32_t i = 0; i < trap->violations.len; i++)
+        found = found || strstr(trap->violations.data[i], text);
+    return found;
+}
+
+static void run_written(Tests *t, Test *one, Eval *ev)
+{
+    EvalValue result;
+    if (eval_call(ev, one->run, NULL, 0, &result)) {
+        one->status = one->fails ? TEST_FAILED : TEST_PASSED;
+        if (one->fails)
+            one->failure = diag_add(t->session->diags, DIAG_TEST_NO_TRAP, one->span, one->name);
+    } else if (is_expected(one, eval_trap(ev))) {
+        one->status = TEST_PASSED;
+    } else {
+        report_trap(t, one, eval_trap(ev));
+    }
+    eval_settle(ev, NULL, 0);
+}
+
+void test_run(Tests *t, Test *one, Eval *ev)
+{
+    switch (one->kind) {
+    case TEST_PROSE:
+        break;
+    case TEST_WRITTEN: case TEST_EXAMPLE:
+        run_written(t, one, ev);
+        break;
+    case TEST_LAW:
+        one->failure = eval_try_law(ev, one->law);
+        one->status = one->failure ? TEST_FAILED : TEST_PASSED;
+        break;
+    case TEST_FUNCTION:
+        generated_function(t, one);
+        break;
+    case TEST_SYSTEM:
+        generated_system(t, one);
+        break;
+    }
+}

@@ -1,0 +1,216 @@
+#include "testing/shrink.h"
+
+#include <math.h>
+#include <string.h>
+
+typedef struct Shrinking {
+    Arena *arena;
+    StillFails *fails;
+    void *user;
+    uint32_t *tries;
+    bool changed;
+} Shrinking;
+
+/* Keeps the new value at the place if the input fails with it. */
+static bool replace(Shrinking *s, Sample **place, Sample *by)
+{
+    Sample *old = *place;
+    if (!*s->tries)
+        return false;
+    --*s->tries;
+    *place = by;
+    if (s->fails(s->user))
+        return s->changed = true;
+    *place = old;
+    return false;
+}
+
+static Sample *copy(Shrinking *s, const Sample *from, uint32_t parts)
+{
+    Sample *to = sample_new(s->arena, from->type, parts);
+    to->bits = from->bits;
+    to->text = from->text;
+    to->len = from->len;
+    for (uint32_t i = 0; i < parts && i < from->n; i++)
+        to->parts[i] = from->parts[i];
+    return to;
+}
+
+static bool with_bits(Shrinking *s, Sample **place, Word bits)
+{
+    if ((*place)->bits == bits)
+        return false;
+    Sample *to = copy(s, *place, (*place)->n);
+    to->bits = bits;
+    return replace(s, place, to);
+}
+
+/* Looks for the number closest to zero that fails, as if all numbers beyond it failed, too. */
+static void integer(Shrinking *s, Sample **place, bool is_signed)
+{
+    if (with_bits(s, place, 0))
+        return;
+    bool negative = is_signed && (int64_t)(*place)->bits < 0;
+    if (negative && with_bits(s, place, 0 - (*place)->bits))
+        negative = false;
+    uint64_t good = 0, bad = negative ? 0 - (*place)->bits : (*place)->bits;
+    while (bad - good > 1) {
+        uint64_t middle = good + (bad - good) / 2;
+        if (with_bits(s, place, negative ? 0 - middle : middle))
+            bad = middle;
+        else
+            good = middle;
+    }
+}
+
+static void real(Shrinking *s, Sample **place)
+{
+    double v;
+    memcpy(&v, &(*place)->bits, sizeof v);
+    const double simpler[] = {0, 1, -1, 0.5, trunc(v), round(v * 10) / 10, round(v * 1000) / 1000};
+    for (size_t i = 0; i < sizeof simpler / sizeof *simpler; i++) {
+        Word bits;
+        memcpy(&bits, &simpler[i], sizeof bits);
+        if (simpler[i] == v || with_bits(s, place, bits))
+            return;
+    }
+}
+
+static bool with_text(Shrinking *s, Sample **place, const char *text, uint32_t len)
+{
+    Sample *to = copy(s, *place, 0);
+    to->text = text;
+    to->len = len;
+    return replace(s, place, to);
+}
+
+static void text(Shrinking *s, Sample **place)
+{
+    const Sample *old = *place;
+    if (!old->len || with_text(s, place, "", 0))
+        return;
+    if (old->len > 1 || *old->text != 'a')
+        with_text(s, place, "a", 1);
+}
+
+/* Removes elements: first large parts of the list, then smaller ones. */
+static void items(Shrinking *s, Sample **place)
+{
+    uint32_t width = (*place)->type->key ? 2 : 1;
+    for (uint32_t part = (*place)->n / width; part; part /= 2) {
+        for (uint32_t at = 0; at + part <= (*place)->n / width;) {
+            Sample *old = *place, *to = copy(s, old, old->n - part * width);
+            for (uint32_t i = at * width; i < to->n; i++)
+                to->parts[i] = old->parts[i + part * width];
+            if (!replace(s, place, to))
+                at += part;
+        }
+    }
+}
+
+/* Tries the cases without payload that come before this one. */
+static void variant(Shrinking *s, Sample **place)
+{
+    const HType *t = (*place)->type;
+    for (uint32_t i = 0; i < (*place)->bits; i++) {
+        Sample *to = copy(s, *place, 0);
+        to->bits = i;
+        if (!t->cases.data[i].fields.len && replace(s, place, to))
+            return;
+    }
+}
+
+static void value(Shrinking *s, Sample **place)
+{
+    switch ((int)(*place)->type->kind) {
+    case HT_BOOL: with_bits(s, place, 0); break;
+    case HT_I8: case HT_I16: case HT_I32: case HT_I64: integer(s, place, true); break;
+    case HT_U8: case HT_U16: case HT_U32: case HT_U64: integer(s, place, false); break;
+    case HT_F32: case HT_F64: real(s, place); break;
+    case HT_STRING: text(s, place); break;
+    case HT_LIST: case HT_SET: case HT_MAP: items(s, place); break;
+    case HT_VARIANT: variant(s, place); break;
+    default: break;
+    }
+    if (!(*place)->n)
+        return;
+    *place = copy(s, *place, (*place)->n); /* other inputs may share it */
+    for (uint32_t i = 0; i < (*place)->n; i++)
+        value(s, &(*place)->parts[i]);
+}
+
+bool shrink_value(Arena *a, Sample **place, StillFails *fails, void *user, uint32_t *tries)
+{
+    Shrinking s = {a, fails, user, tries, false};
+    value(&s, place);
+    return s.changed;
+}
+
+/* ---- two numbers at a time ---- */
+
+enum { MOST_NUMBERS = 12 };
+typedef struct Numbers {
+    Sample **places[MOST_NUMBERS];
+    uint32_t n;
+} Numbers;
+
+/* Finds the places of the integers above zero in a value that shrink_value has copied. */
+static void find_numbers(Numbers *numbers, Sample **place)
+{
+    const Sample *s = *place;
+    bool positive = false;
+    switch ((int)s->type->kind) {
+    case HT_I8: case HT_I16: case HT_I32: case HT_I64: positive = (int64_t)s->bits > 0; break;
+    case HT_U8: case HT_U16: case HT_U32: case HT_U64: positive = s->bits != 0; break;
+    default: break;
+    }
+    if (positive && numbers->n < MOST_NUMBERS)
+        numbers->places[numbers->n++] = place;
+    for (uint32_t i = 0; i < s->n; i++)
+        find_numbers(numbers, &s->parts[i]);
+}
+
+static bool lower_both(Shrinking *s, Sample **x, Sample **y, uint64_t by)
+{
+    Sample *old = *x, *lower = copy(s, *y, 0);
+    *x = copy(s, old, 0);
+    (*x)->bits -= by;
+    lower->bits -= by;
+    if (replace(s, y, lower))
+        return true;
+    *x = old;
+    return false;
+}
+
+/* Lowers pairs of numbers by the same amount: a rule may only care for their difference, and then
+   neither of them can be lowered alone. */
+static bool shrink_pairs(Shrinking *s, const Numbers *numbers)
+{
+    for (uint32_t i = 0; i < numbers->n; i++)
+        for (uint32_t j = 0; j < i; j++) {
+            Sample **x = numbers->places[i], **y = numbers->places[j];
+            uint64_t by = UINT64_MAX;
+            while (by && *s->tries) {
+                uint64_t most = (*x)->bits < (*y)->bits ? (*x)->bits : (*y)->bits;
+                by = by < most ? by : most;
+                if (by && !lower_both(s, x, y, by))
+                    by /= 2;
+            }
+        }
+    return s->changed;
+}
+
+void shrink_values(Arena *a, Sample **places, uint32_t n, StillFails *fails, void *user,
+                   uint32_t *tries)
+{
+    for (bool changed = true; changed;) { /* one value may allow others to be smaller */
+        changed = false;
+        for (uint32_t i = 0; i < n; i++)
+            changed |= shrink_value(a, &places[i], fails, user, tries);
+        Shrinking s = {a, fails, user, tries, false};
+        Numbers numbers = {0};
+        for (uint32_t i = 0; i < n; i++)
+            find_numbers(&numbers, &places[i]);
+        changed |= shrink_pairs(&s, &numbers);
+    }
+}

@@ -1,0 +1,317 @@
+/* Drives a system with random sequences of its methods. It begins as its constructors make it,
+   or in any state that keeps its laws if there is none. */
+#include "testing/generated.h"
+
+#include "testing/shrink.h"
+#include "testing/text.h"
+
+#include <string.h>
+
+#define NOTHING UINT32_MAX
+enum { MOST_STEPS = 30, ANSWERS = 16 };
+
+typedef struct Step {
+    HFunc *fn;       /* NULL: the state itself, as args[0] */
+    Sample **args;   /* without the state */
+    uint64_t chance; /* decides what host functions answer during this step */
+} Step;
+
+typedef struct Drive {
+    ValueGenerator *maker;
+    const HSystem *system;
+    VEC(HFunc *) makers, methods;
+    Sample *(*answers)[ANSWERS]; /* of each host function, by its id */
+    Step steps[MOST_STEPS + 1];
+    uint32_t n;
+    uint64_t chance, clock;      /* of the running step, for host functions */
+    bool answered;               /* a host function answered during the running step */
+    HTrap kind;
+    Span at;
+} Drive;
+
+/* ---- the host ---- */
+
+static bool answer(void *user, Eval *ev, const HHost *host, const EvalValue *args, uint32_t nargs,
+                   EvalValue *result, const char **error)
+{
+    Drive *d = user;
+    const Sample *s = d->answers[host->id][random_below(&d->chance, ANSWERS)];
+    (void)args;
+    (void)nargs;
+    d->answered = true;
+    *error = "no answer of this type was found";
+    if (s)
+        *result = sample_value(ev, s);
+    if (s && strcmp(host->name, "prelude.now") == 0) /* time does not run backwards */
+        result->words[0] = d->clock += random_below(&d->chance, 5000);
+    return s != NULL;
+}
+
+static void make_answers(Drive *d, const HProgram *p)
+{
+    d->answers = arena_alloc(d->maker->arena, p->hosts.len * sizeof *d->answers);
+    for (uint32_t i = 0; i < p->hosts.len; i++)
+        for (uint32_t k = 0; k < ANSWERS && can_make(p->hosts.data[i]->result); k++)
+            d->answers[i][k] = generate_value(d->maker, p->hosts.data[i]->result);
+}
+
+/* ---- running ---- */
+
+static bool run_step(Drive *d, const Step *s, EvalValue *state)
+{
+    Eval *ev = d->maker->ev;
+    bool method = s->fn && s->fn->kind == HF_SYSTEM;
+    EvalValue args[32], result;
+    if (!s->fn) {
+        *state = sample_value(ev, s->args[0]);
+        return true;
+    }
+    d->chance = s->chance;
+    d->answered = false;
+    args[0] = *state;
+    for (uint32_t i = method; i < s->fn->nparams; i++)
+        args[i] = sample_value(ev, s->args[i - method]);
+    bool good = eval_call(ev, s->fn, args, s->fn->nparams, &result);
+    if (good && !method)
+        *state = result;
+    if (!good)
+        eval_recover(ev, state, method);
+    return good;
+}
+
+/* What the host answers may make no sense, so a system may refuse it with a trap. But it must never
+   break a law or a promise. */
+static bool is_fault(const Drive *d)
+{
+    const EvalTrap *t = eval_trap(d->maker->ev);
+    return generated_is_fault(t) &&
+           (!d->answered || t->kind == HTRAP_LAW || t->kind == HTRAP_ENSURES);
+}
+
+/* Runs all steps. Returns the position of the first one with a fault, or NOTHING. Other traps are
+   refusals, after which the state is as before. */
+static uint32_t run(Drive *d, EvalValue *state)
+{
+    d->clock = 1000000;
+    for (uint32_t i = 0; i < d->n; i++) {
+        if (run_step(d, &d->steps[i], state))
+            continue;
+        if (is_fault(d))
+            return i;
+        if (!i)
+            return NOTHING; /* there is no state */
+    }
+    return NOTHING;
+}
+
+/* ---- making sequences ---- */
+
+static Sample **arguments(Drive *d, const HFunc *f)
+{
+    uint32_t first = f->kind == HF_SYSTEM;
+    Sample **args = ARENA_ARRAY(d->maker->arena, Sample *, f->nparams + 1);
+    return generate_arguments(d->maker, f, first, args) ? NULL : args;
+}
+
+static bool can_call(const HFunc *f)
+{
+    for (uint32_t i = f->kind == HF_SYSTEM; i < f->nparams; i++)
+        if (f->locals.data[i]->kind == HL_REF || !can_make(f->locals.data[i]->type))
+            return false;
+    return f->is_pub && f->nparams <= 32;
+}
+
+static bool make_state(Drive *d)
+{
+    ValueGenerator *m = d->maker;
+    Step *s = &d->steps[0];
+    *s = (Step){.chance = random_next(&m->random)};
+    if (d->makers.len) {
+        s->fn = d->makers.data[random_below(&m->random, d->makers.len)];
+        s->args = arguments(d, s->fn);
+        return s->args != NULL;
+    }
+    s->args = ARENA_ARRAY(m->arena, Sample *, 1);
+    s->args[0] = generate_value(m, d->system->state);
+    return s->args[0] && eval_lawful(m->ev, sample_value(m->ev, s->args[0]));
+}
+
+/* Makes steps and runs each at once, so that arguments can contain what is in the state. Returns
+   whether there is a fault. */
+static bool explore(Drive *d, uint32_t steps)
+{
+    ValueGenerator *m = d->maker;
+    EvalValue state;
+    d->clock = 1000000;
+    d->n = 0;
+    if (!make_state(d))
+        return false;
+    for (uint32_t i = 0; i <= steps; i++) {
+        if (i) {
+            HFunc *f = d->methods.data[random_below(&m->random, d->methods.len)];
+            d->steps[i] = (Step){f, arguments(d, f), random_next(&m->random)};
+            if (!d->steps[i].args)
+                return false;
+        }
+        d->n = i + 1;
+        bool good = run_step(d, &d->steps[i], &state);
+        if (!good && is_fault(d))
+            return true;
+        if (!good && !i)
+            return false;
+        if (good && !state.type->has_fun)
+            generator_add_constants(m, sample_of(m->ev, m->arena, state));
+    }
+    return false;
+}
+
+/* ---- the smallest sequence ---- */
+
+static bool fails_again(void *user)
+{
+    Drive *d = user;
+    EvalValue state;
+    for (uint32_t i = 0; i < d->n; i++) {
+        const Step *s = &d->steps[i];
+        uint32_t n = !s->fn ? 1 : s->fn->nparams - (s->fn->kind == HF_SYSTEM);
+        for (uint32_t k = 0; k < n; k++)
+            if (!make_is_valid(d->maker->ev, s->args[k]))
+                return false;
+        if (!s->fn && !eval_lawful(d->maker->ev, sample_value(d->maker->ev, s->args[0])))
+            return false;
+    }
+    const EvalTrap *t = eval_trap(d->maker->ev);
+    return run(d, &state) == d->n - 1 && t->kind == d->kind && t->span.lo == d->at.lo;
+}
+
+/* Removes steps between the first and the last. */
+static void drop_steps(Drive *d)
+{
+    for (uint32_t i = d->n - 1; i > 0 && i < d->n; i--) {
+        Step removed = d->steps[i];
+        if (i == d->n - 1)
+            continue;
+        memmove(&d->steps[i], &d->steps[i + 1], (d->n - i - 1) * sizeof removed);
+        d->n--;
+        if (fails_again(d))
+            continue;
+        memmove(&d->steps[i + 1], &d->steps[i], (d->n - i) * sizeof removed);
+        d->steps[i] = removed;
+        d->n++;
+    }
+}
+
+/* Returns whether an argument got smaller. */
+static bool shrink_arguments(Drive *d, uint32_t *tries)
+{
+    bool changed = false;
+    for (uint32_t i = 0; i < d->n; i++) {
+        const Step *s = &d->steps[i];
+        uint32_t n = !s->fn ? 1 : s->fn->nparams - (s->fn->kind == HF_SYSTEM);
+        for (uint32_t k = 0; k < n; k++)
+            changed |= shrink_value(d->maker->arena, &s->args[k], fails_again, d, tries);
+    }
+    return changed;
+}
+
+static void shrink(Drive *d)
+{
+    uint32_t tries = SHRINK_TRIES;
+    d->kind = eval_trap(d->maker->ev)->kind;
+    d->at = eval_trap(d->maker->ev)->span;
+    drop_steps(d);
+    while (shrink_arguments(d, &tries))
+        ;
+    drop_steps(d); /* some are needed no more when the values are simple */
+    fails_again(d); /* so that the trap is that of the smallest sequence */
+}
+
+/* ---- the report ---- */
+
+static const char *step_text(const Tests *t, const Step *s)
+{
+    Out o = {.arena = t->session->arena};
+    if (!s->fn) {
+        text_value(&o, s->args[0]);
+    } else if (s->fn->kind == HF_SYSTEM) {
+        Sample *args[33] = {NULL};
+        memcpy(args + 1, s->args, (s->fn->nparams - 1) * sizeof *args);
+        text_call(&o, s->fn, (const char *[33]){"system"}, args);
+    } else {
+        text_call(&o, s->fn, NULL, s->args);
+    }
+    return o.data;
+}
+
+static void report(Tests *t, Test *one, Drive *d)
+{
+    DiagBag *bag = t->session->diags;
+    const EvalTrap *trap = eval_trap(d->maker->ev);
+    const HFunc *last = d->steps[d->n - 1].fn;
+    Out found = {.arena = t->session->arena};
+    one->status = TEST_FAILED;
+    Diag *diag = one->failure = diag_add(bag, DIAG_SEQUENCE, last->span, one->name,
+                                         test_trap_text(t, trap));
+    if (trap->span.lo)
+        diag_peer(bag, diag, trap->span, "here");
+    for (uint32_t i = 0; i < d->n; i++) {
+        const char *text = step_text(t, &d->steps[i]);
+        out_printf(&found, i ? "    when %s\n" : "    given mut system = %s\n", text);
+        diag_note(bag, diag, i ? "%s" : "system = %s", text);
+    }
+    if (d->steps[0].fn) /* only its own `provides` may build a system */
+        one->found = found.data;
+    test_notes(t->session, diag, trap);
+}
+
+/* ---- a whole system ---- */
+
+static void find_functions(Drive *d, const HSystem *s)
+{
+    for (uint32_t i = 0; i < s->methods.len; i++) {
+        HFunc *f = s->methods.data[i];
+        if (!can_call(f))
+            continue;
+        make_remember_function(d->maker, f);
+        if (f->kind == HF_SYSTEM)
+            vec_push(d->maker->arena, &d->methods, f);
+        else if (f->result == s->state)
+            vec_push(d->maker->arena, &d->makers, f);
+    }
+}
+
+static bool parts_can_be_made(const HType *state)
+{
+    for (uint32_t i = 0; i < state->fields.len; i++)
+        if (!can_make(state->fields.data[i].type))
+            return false;
+    return true;
+}
+
+void generated_system(Tests *t, Test *one)
+{
+    ValueGenerator m = generated_maker(t, one, NULL);
+    Drive *d = ARENA_NEW(m.arena, Drive);
+    const EvalHost host = {.user = d, .call = answer};
+    const EvalOptions options = {.host = &host, .steps = 10000000, .ran = t->ran, .ran_user = t};
+    m.ev = eval_new(t->hir, &options);
+    d->maker = &m;
+    d->system = one->system;
+    find_functions(d, one->system);
+    make_answers(d, t->hir);
+    one->status = TEST_PASSED;
+    if (!d->methods.len || (!d->makers.len && !parts_can_be_made(d->system->state))) {
+        one->status = TEST_SKIPPED;
+        one->why = "no method, or no state, can be made from data alone";
+    }
+    for (uint32_t i = 0; i < t->cases / 4 + 1 && one->status == TEST_PASSED; i++) {
+        m.size = 1 + i % 3;
+        if (explore(d, 1 + i % MOST_STEPS)) {
+            shrink(d);
+            report(t, one, d);
+        }
+        eval_settle(m.ev, NULL, 0);
+    }
+    eval_free(m.ev);
+    arena_free(m.arena);
+}

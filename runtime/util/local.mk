@@ -1,0 +1,23 @@
+# Utilities that both dolc and enr use. They depend on nothing else in the tree.
+noinst_LTLIBRARIES += libutil-core.la
+libutil_core_la_SOURCES = \
+    runtime/util/arena.c runtime/util/arena.h \
+    runtime/util/fs.c runtime/util/fs.h \
+    runtime/util/intern.c runtime/util/intern.h \
+    runtime/util/json.c runtime/util/json.h \
+    runtime/util/load.c runtime/util/load.h \
+    runtime/util/map.c runtime/util/map.h \
+    runtime/util/num.c runtime/util/num.h \
+    runtime/util/out.c runtime/util/out.h \
+    runtime/util/pages.c runtime/util/pages.h \
+    runtime/util/process.c runtime/util/process.h \
+    runtime/util/stack.c runtime/util/stack.h \
+    runtime/util/toml.c runtime/util/toml.h runtime/util/toml_value.c runtime/util/toml_value.h \
+    runtime/util/utf8.c runtime/util/utf8.h \
+    runtime/util/vec.c runtime/util/vec.h
+
+unit_programs += tests/unit/test_base
+tests_unit_test_base_SOURCES = tests/unit/test_base.c
+
+unit_programs += tests/unit/test_json
+tests_unit_test_json_SOURCES = tests/unit/test_json.c

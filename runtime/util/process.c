@@ -1,0 +1,110 @@
+#include "util/process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+extern char **environ;
+
+static int start(char *const argv[], const int in[2], const int out[2], pid_t *child)
+{
+    posix_spawn_file_actions_t files;
+    int err = posix_spawn_file_actions_init(&files);
+    if (err)
+        return err;
+    err = posix_spawn_file_actions_adddup2(&files, in[0], STDIN_FILENO);
+    if (!err)
+        err = posix_spawn_file_actions_adddup2(&files, out[1], STDOUT_FILENO);
+    if (!err)
+        err = posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    if (!err)
+        err = posix_spawnp(child, argv[0], &files, NULL, argv, environ);
+    posix_spawn_file_actions_destroy(&files);
+    return err;
+}
+
+/* Writes `text` to the pipe *to and reads the answer from the pipe `from`. It alternates, because
+   the program stops when either pipe is full. Once `text` is written, *to is closed and set to
+   -1. */
+static ProcessEnd exchange(int *to, int from, const Out *text, Out *answer, int patience)
+{
+    size_t written = 0;
+    char part[65536];
+    for (;;) {
+        struct pollfd fds[] = {{.fd = from, .events = POLLIN}, {.fd = *to, .events = POLLOUT}};
+        int ready = poll(fds, 2, patience);
+        if (ready < 0 && errno == EINTR)
+            continue;
+        if (ready <= 0)
+            return ready ? PROCESS_FAILED : PROCESS_SILENT;
+        if (*to >= 0 && fds[1].revents) {
+            const char *rest = text->len ? text->data + written : "";
+            ssize_t n = write(*to, rest, text->len - written);
+            if (n < 0 && errno != EINTR && errno != EAGAIN)
+                return PROCESS_FAILED;
+            written += n > 0 ? (size_t)n : 0;
+            if (written == text->len) {
+                close(*to);
+                *to = -1;
+            }
+        }
+        if (fds[0].revents) {
+            ssize_t n = read(from, part, sizeof part);
+            if (n == 0)
+                return written == text->len ? PROCESS_FINE : PROCESS_FAILED;
+            if (n < 0 && errno != EINTR)
+                return PROCESS_FAILED;
+            if (n > 0)
+                out_bytes(answer, part, (size_t)n);
+        }
+    }
+}
+
+static bool cloexec_pipe(int fds[2])
+{
+    if (pipe(fds) != 0)
+        return false;
+    for (int i = 0; i < 2; i++)
+        fcntl(fds[i], F_SETFD, FD_CLOEXEC);
+    return true;
+}
+
+ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int patience)
+{
+    int in[2], out[2], status = -1;
+    pid_t child;
+    if (!cloexec_pipe(in))
+        return PROCESS_MISSING;
+    if (!cloexec_pipe(out)) {
+        close(in[0]);
+        close(in[1]);
+        return PROCESS_MISSING;
+    }
+    /* The program may end before it has read everything. Then write must fail instead of raising
+       SIGPIPE. */
+    struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
+    sigaction(SIGPIPE, &ignore, &before);
+    ProcessEnd end = start(argv, in, out, &child) ? PROCESS_MISSING : PROCESS_FINE;
+    bool started = end == PROCESS_FINE;
+    close(in[0]);
+    close(out[1]);
+    if (started && fcntl(in[1], F_SETFL, O_NONBLOCK) != 0)
+        end = PROCESS_FAILED;
+    if (end == PROCESS_FINE)
+        end = exchange(&in[1], out[0], text, answer, patience);
+    if (in[1] >= 0)
+        close(in[1]);
+    close(out[0]);
+    if (end == PROCESS_SILENT)
+        kill(child, SIGKILL);
+    while (started && waitpid(child, &status, 0) < 0 && errno == EINTR)
+        continue;
+    sigaction(SIGPIPE, &before, NULL);
+    if (end == PROCESS_FINE && !(WIFEXITED(status) && WEXITSTATUS(status) == 0))
+        end = PROCESS_FAILED;
+    return end;
+}
