@@ -50,9 +50,9 @@ DOLC_API int dolc_set_warning(Dolc *d, const char *flag);
 
 typedef enum DolcStatus {
     DOLC_OK,
-    DOLC_ERRORS,    /* there is at least one diagnostic of severity error */
+    DOLC_ERRORS, /* there is at least one diagnostic of severity error */
     DOLC_CANCELLED,
-    DOLC_NO_MEMORY  /* the handle stays valid; checking fewer sources may succeed */
+    DOLC_NO_MEMORY /* the handle stays valid; checking fewer sources may succeed */
 } DolcStatus;
 
 /* Reads and checks all sources again. This invalidates everything that earlier calls have returned

@@ -27,8 +27,8 @@ static void compare_defs(Comparison *c, const Def *old, const Def *new)
 
 static bool has_name(const Def *d)
 {
-    return d->kind == DEF_GENE || d->kind == DEF_SYSTEM || d->kind == DEF_TRAIT
-           || d->kind == DEF_FUN || d->kind == DEF_CONST;
+    return d->kind == DEF_GENE || d->kind == DEF_SYSTEM || d->kind == DEF_TRAIT ||
+           d->kind == DEF_FUN || d->kind == DEF_CONST;
 }
 
 /* ---- private types in public data ---------------------------------------------------------- */

@@ -121,8 +121,8 @@ Cause find_cause(const Comparison *c, const Said *old, const Said *new)
         if (!e)
             continue;
         before.by = after.by = i + 1;
-        if (mean_declaration(&before, d) == mean_declaration(&after, e)
-            || compare_said(c, &was, &is) == SAME)
+        if (mean_declaration(&before, d) == mean_declaration(&after, e) ||
+            compare_said(c, &was, &is) == SAME)
             continue;
         add_way(&before, &after, i, &cause);
         break;

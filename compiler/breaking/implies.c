@@ -16,7 +16,8 @@ static const Formula *read(Reading *r, const Term *t);
 
 static const Formula *fact(Reading *r, const char *kind, const Term *t)
 {
-    return f_bool_var(r->syms.f, arena_printf(r->syms.arena, "%s%u", kind, (unsigned)t->id), NULL, 0);
+    return f_bool_var(r->syms.f, arena_printf(r->syms.arena, "%s%u", kind, (unsigned)t->id), NULL,
+                      0);
 }
 
 /* Different constants are different numbers; texts are far from all integers. */
@@ -97,17 +98,23 @@ static const Formula *read(Reading *r, const Term *t)
 {
     Formulas *f = r->syms.f;
     switch (t->kind) {
-    case TERM_TRUE: case TERM_FALSE: return f_bool(f, t->kind == TERM_TRUE);
-    case TERM_AND: case TERM_OR: return read_junction(r, t);
+    case TERM_TRUE:
+    case TERM_FALSE: return f_bool(f, t->kind == TERM_TRUE);
+    case TERM_AND:
+    case TERM_OR: return read_junction(r, t);
     case TERM_NOT: return f_not(f, read(r, t->parts.data[0]));
     case TERM_EQ: return read_equal(r, t->parts.data[0], t->parts.data[1]);
     case TERM_NE: return f_not(f, read_equal(r, t->parts.data[0], t->parts.data[1]));
-    case TERM_LT: case TERM_LE: return read_order(r, t);
+    case TERM_LT:
+    case TERM_LE: return read_order(r, t);
     case TERM_IN: return read_in(r, t);
-    case TERM_ALL: case TERM_ANY:
-        vec_push(r->syms.arena, &r->quantified, t);
-        return fact(r, "quantified", t);
-    case TERM_OTHER: case TERM_INT: case TERM_FLOAT: case TERM_STRING: case TERM_LIST: break;
+    case TERM_ALL:
+    case TERM_ANY: vec_push(r->syms.arena, &r->quantified, t); return fact(r, "quantified", t);
+    case TERM_OTHER:
+    case TERM_INT:
+    case TERM_FLOAT:
+    case TERM_STRING:
+    case TERM_LIST: break;
     }
     return fact(r, "fact", t);
 }
@@ -120,9 +127,9 @@ static bool quantifier_implies(Arena *a, const Term *p, const Term *q, uint32_t 
     if (p == q || p->kind != q->kind || p->parts.data[0] != q->parts.data[0])
         return false;
     const Term *from = p->parts.data[1], *to = q->parts.data[1];
-    return from->parts.len == 1 && to->parts.len == 1 && strcmp(from->text, "fun") == 0
-           && strcmp(to->text, "fun") == 0
-           && implies(a, from->parts.data[0], to->parts.data[0], depth + 1);
+    return from->parts.len == 1 && to->parts.len == 1 && strcmp(from->text, "fun") == 0 &&
+           strcmp(to->text, "fun") == 0 &&
+           implies(a, from->parts.data[0], to->parts.data[0], depth + 1);
 }
 
 static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
@@ -137,8 +144,9 @@ static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
         for (uint32_t k = 0; k < r.quantified.len; k++) {
             const Term *x = r.quantified.data[i], *y = r.quantified.data[k];
             if (quantifier_implies(a, x, y, depth))
-                both = f_and(f, both, f_or(f, f_not(f, fact(&r, "quantified", x)),
-                                           fact(&r, "quantified", y)));
+                both =
+                    f_and(f, both,
+                          f_or(f, f_not(f, fact(&r, "quantified", x)), fact(&r, "quantified", y)));
         }
     Model m = {.arena = a};
     return solve(f, both, STEPS, &m) == RESULT_UNSAT;

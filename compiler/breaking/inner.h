@@ -30,7 +30,7 @@ typedef struct Comparison {
                                         member breaks no sources */
     Terms *terms;
     Values *old_values, *new_values;
-    HProgram *old_hir, *new_hir;     /* made when a proof needs them */
+    HProgram *old_hir, *new_hir; /* made when a proof needs them */
 } Comparison;
 
 /* report.c: reports a change, unless it is announced. `old` or `new` may be empty; `name` is the
@@ -47,9 +47,9 @@ bool same_type(const Comparison *c, const Type *a, const Type *b);
    declaration. */
 typedef struct Said {
     SLICE(Expr *) parts;
-    SLICE(Def *) params;  /* parameters that the parts may use; they correspond by position */
-    Def *def;             /* used instead of parts: a constant, a function, or a field that stands
-                             for its default */
+    SLICE(Def *) params; /* parameters that the parts may use; they correspond by position */
+    Def *def;            /* used instead of parts: a constant, a function, or a field that stands
+                            for its default */
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;

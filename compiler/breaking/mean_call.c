@@ -21,8 +21,8 @@ static const char *own_name(Reader *r, const Def *d)
 
 static const Term *by_name(Reader *r, const Def *d, const Term *const *parts, uint32_t n)
 {
-    return term_make(r->terms, TERM_OTHER, arena_printf(r->arena, "name %s", own_name(r, d)),
-                     parts, n);
+    return term_make(r->terms, TERM_OTHER, arena_printf(r->arena, "name %s", own_name(r, d)), parts,
+                     n);
 }
 
 static void mention(Reader *r, Def *d)
@@ -116,8 +116,8 @@ static const Term *call_builtin(Reader *r, const Expr *e, Builtin b, const Term 
 
 /* ---- any call ------------------------------------------------------------------------------ */
 
-const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
-                        Expr *const *args, uint32_t n)
+const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver, Expr *const *args,
+                        uint32_t n)
 {
     const Term **all = ARENA_ARRAY(r->arena, const Term *, n + 1);
     const Term **own = all + 1;
@@ -126,7 +126,9 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
     for (uint32_t i = 0; i < n; i++)
         own[i] = mean_expr(r, args[i]);
     switch (kind) {
-    case CALL_FUN: case CALL_METHOD: case CALL_TRAIT:
+    case CALL_FUN:
+    case CALL_METHOD:
+    case CALL_TRAIT:
         return call_target(r, t, receiver ? known_type(r, receiver->type) : NULL, all[0], own, n);
     case CALL_VARIANT: return term_variant(r->terms, t->def->name->text, own, n);
     case CALL_NEWTYPE: return term_record(r->terms, own, n);
@@ -137,7 +139,8 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
                          arena_printf(r->arena, "%s of %s", sema_builtin_name(t->builtin),
                                       type_name(r->program->types, known_type(r, e->type))),
                          own, n);
-    case CALL_VALUE: case CALL_UNRESOLVED: break;
+    case CALL_VALUE:
+    case CALL_UNRESOLVED: break;
     }
     all[0] = e->kind == EX_CALL && e->call.callee ? mean_expr(r, e->call.callee)
                                                   : term_name(r->terms, "...");

@@ -89,9 +89,12 @@ const Term *mean_pattern(Reader *r, Pat *p, const Term *subject)
         return term_compare(r->terms, OP_EQ, subject, mean_expr(r, p->literal), p->type);
     case PAT_RANGE: return mean_range(r, p, subject);
     case PAT_PATH: return is_variant(r, p, subject);
-    case PAT_CALL: case PAT_STRUCT: case PAT_TUPLE: return mean_parts(r, p, subject);
+    case PAT_CALL:
+    case PAT_STRUCT:
+    case PAT_TUPLE: return mean_parts(r, p, subject);
     case PAT_OR: return mean_alternatives(r, p, subject);
-    case PAT_ERROR: case PAT_WILD: break;
+    case PAT_ERROR:
+    case PAT_WILD: break;
     }
     return term_bool(r->terms, true);
 }

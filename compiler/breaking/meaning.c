@@ -11,8 +11,12 @@ enum { MOST_NODES = 20000 }; /* limit for a condition with the bodies of the fun
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
 {
-    return (Reader){.program = p, .terms = terms, .values = values, .arena = p->session->arena,
-                    .mode = mode, .left = mode == READ_THROUGH ? MOST_NODES : UINT32_MAX};
+    return (Reader){.program = p,
+                    .terms = terms,
+                    .values = values,
+                    .arena = p->session->arena,
+                    .mode = mode,
+                    .left = mode == READ_THROUGH ? MOST_NODES : UINT32_MAX};
 }
 
 static const Term *make(Reader *r, const char *text, const Term *const *parts, uint32_t n)
@@ -51,11 +55,11 @@ static void look_for_changes(void *found, Expr *e)
     bool *changes = found;
     if (*changes)
         return;
-    *changes = (e->kind == EX_ASSIGN && !e->assign.declares) || e->kind == EX_WHILE
-               || e->kind == EX_LOOP || e->kind == EX_FOR
-               || (e->kind == EX_CALL && target_changes(e->call.target))
-               || (e->kind == EX_CALL && e->call.callee && e->call.callee->type
-                   && e->call.callee->type->kind == TY_FUN && e->call.callee->type->mut_mask);
+    *changes = (e->kind == EX_ASSIGN && !e->assign.declares) || e->kind == EX_WHILE ||
+               e->kind == EX_LOOP || e->kind == EX_FOR ||
+               (e->kind == EX_CALL && target_changes(e->call.target)) ||
+               (e->kind == EX_CALL && e->call.callee && e->call.callee->type &&
+                e->call.callee->type->kind == TY_FUN && e->call.callee->type->mut_mask);
     if (!*changes)
         flow_children(e, look_for_changes, found);
 }
@@ -127,15 +131,15 @@ static const Term *mean_in(Reader *r, const Expr *e)
     const Term *x = mean_expr(r, e->binary.left);
     const Expr *range = e->binary.right;
     if (range->kind != EX_RANGE || !range->range.lo || !range->range.hi)
-        return term_make(r->terms, TERM_IN, "",
-                         (const Term *[]){x, mean_expr(r, e->binary.right)}, 2);
+        return term_make(r->terms, TERM_IN, "", (const Term *[]){x, mean_expr(r, e->binary.right)},
+                         2);
     const Type *t = e->binary.left->type;
     BinaryOp upper = range->range.inclusive ? OP_LE : OP_LT;
-    return term_and(r->terms,
-                    (const Term *[]){
-                        term_compare(r->terms, OP_GE, x, mean_expr(r, range->range.lo), t),
-                        term_compare(r->terms, upper, x, mean_expr(r, range->range.hi), t)},
-                    2);
+    return term_and(
+        r->terms,
+        (const Term *[]){term_compare(r->terms, OP_GE, x, mean_expr(r, range->range.lo), t),
+                         term_compare(r->terms, upper, x, mean_expr(r, range->range.hi), t)},
+        2);
 }
 
 static bool has_total_order(const Type *t)
@@ -158,19 +162,36 @@ static const Term *mean_binary(Reader *r, Expr *e)
     case OP_IMPLIES:
         parts[0] = term_not(r->terms, parts[0], false);
         return term_or(r->terms, parts, 2);
-    case OP_EQ: case OP_NE: case OP_LT: case OP_LE: case OP_GT: case OP_GE:
+    case OP_EQ:
+    case OP_NE:
+    case OP_LT:
+    case OP_LE:
+    case OP_GT:
+    case OP_GE:
         r->partial = r->partial || !has_total_order(left->type);
         return term_compare(r->terms, op, parts[0], parts[1], left->type);
-    case OP_ADD: case OP_MUL: case OP_BIT_AND: case OP_BIT_OR:
+    case OP_ADD:
+    case OP_MUL:
+    case OP_BIT_AND:
+    case OP_BIT_OR:
         if (type_is_numeric(left->type) && parts[0]->id > parts[1]->id) {
             const Term *first = parts[1];
             parts[1] = parts[0];
             parts[0] = first;
         }
         break;
-    case OP_SUB: case OP_DIV: case OP_REM: case OP_POW: case OP_IN: case OP_COALESCE:
-    case OP_COMPOSE: case OP_APPLY: case OP_PIPE: case OP_BIND: case OP_SHL: case OP_SHR:
-        break;
+    case OP_SUB:
+    case OP_DIV:
+    case OP_REM:
+    case OP_POW:
+    case OP_IN:
+    case OP_COALESCE:
+    case OP_COMPOSE:
+    case OP_APPLY:
+    case OP_PIPE:
+    case OP_BIND:
+    case OP_SHL:
+    case OP_SHR: break;
     }
     return make(r, binary_op_text(op), parts, 2);
 }
@@ -230,8 +251,8 @@ static const Term *mean_record(Reader *r, Expr *e)
             parts[i] = taken ? mean_part(r, old, taken->name->text, taken->index)
                              : mean_default(r, &fields[i]);
     }
-    const Term *made = v ? term_variant(r->terms, v->name->text, parts, n)
-                         : term_record(r->terms, parts, n);
+    const Term *made =
+        v ? term_variant(r->terms, v->name->text, parts, n) : term_record(r->terms, parts, n);
     return e->record.checked ? term_with(r->terms, "try", made) : made;
 }
 
@@ -293,9 +314,10 @@ typedef struct ReadArm {
 static void sort_arms(ReadArm *arms, uint32_t n)
 {
     for (uint32_t i = 1; i < n; i++)
-        for (uint32_t k = i; k > 0 && is_one_variant(arms[k].cond)
-                             && is_one_variant(arms[k - 1].cond)
-                             && arms[k - 1].cond->id > arms[k].cond->id; k--) {
+        for (uint32_t k = i;
+             k > 0 && is_one_variant(arms[k].cond) && is_one_variant(arms[k - 1].cond) &&
+             arms[k - 1].cond->id > arms[k].cond->id;
+             k--) {
             ReadArm before = arms[k - 1];
             arms[k - 1] = arms[k];
             arms[k] = before;
@@ -313,8 +335,8 @@ static const Term *mean_match(Reader *r, Expr *e)
         r->partial = false;
         arms[i].cond = mean_pattern(r, arm->pat, subject);
         if (arm->guard)
-            arms[i].cond = term_and(r->terms,
-                                    (const Term *[]){arms[i].cond, mean_expr(r, arm->guard)}, 2);
+            arms[i].cond =
+                term_and(r->terms, (const Term *[]){arms[i].cond, mean_expr(r, arm->guard)}, 2);
         arms[i].total = is_total(r, partial);
         arms[i].body = mean_expr(r, arm->body);
     }
@@ -334,10 +356,10 @@ static const Term *mean_binders(Reader *r, Expr *e, uint32_t from)
         return mean_expr(r, e->quant.body);
     const Binder *b = &e->quant.binders.data[from];
     const Term *parts[2];
-    parts[0] = b->seq ? mean_expr(r, b->seq)
-                      : term_name(r->terms, arena_printf(r->arena, "every %s",
-                                                         type_name(r->program->types,
-                                                                   b->type->type)));
+    parts[0] = b->seq
+                   ? mean_expr(r, b->seq)
+                   : term_name(r->terms, arena_printf(r->arena, "every %s",
+                                                      type_name(r->program->types, b->type->type)));
     uint32_t level = r->level;
     const Term *variable = mean_variable(r, b->def);
     if (b->pat)
@@ -488,13 +510,14 @@ static const Term *mean_kind(Reader *r, Expr *e)
     case EX_EVENTUALLY:
         return make(r, "eventually",
                     (const Term *[]){mean_expr(r, e->eventually.operand),
-                                     mean_or(r, e->eventually.within, "")}, 2);
-    case EX_IDIOM:
-        return mean_all(r, TERM_OTHER, "idiom", e->idiom.items.data, e->idiom.items.len);
+                                     mean_or(r, e->eventually.within, "")},
+                    2);
+    case EX_IDIOM: return mean_all(r, TERM_OTHER, "idiom", e->idiom.items.data, e->idiom.items.len);
     case EX_LET: return declare(r, e->let.def, e->let.pat, e->let.init);
     case EX_ASSIGN: return mean_assign(r, e);
     case EX_FOR: return mean_for(r, e);
-    case EX_WHILE: case EX_LOOP:
+    case EX_WHILE:
+    case EX_LOOP:
         return make(r, "while",
                     (const Term *[]){mean_or(r, e->while_.cond, ""), mean_expr(r, e->while_.body)},
                     2);
@@ -502,7 +525,9 @@ static const Term *mean_kind(Reader *r, Expr *e)
     case EX_BREAK: return term_with(r->terms, "break", mean_or(r, e->ret.value, "()"));
     case EX_CONTINUE: return term_name(r->terms, "continue");
     case EX_DECL: return term_name(r->terms, "()"); /* a declaration is read where it is used */
-    case EX_UNFINISHED: case EX_ERROR: case EX_COUNT: return term_name(r->terms, "...");
+    case EX_UNFINISHED:
+    case EX_ERROR:
+    case EX_COUNT: return term_name(r->terms, "...");
     }
     return term_name(r->terms, "...");
 }
@@ -512,8 +537,8 @@ const Term *mean_expr(Reader *r, Expr *e)
     if (!r->left)
         return term_name(r->terms, "too much");
     r->left--;
-    bool computes = e->kind == EX_CALL || e->kind == EX_UNARY || e->kind == EX_BINARY
-                    || e->kind == EX_CAST;
+    bool computes =
+        e->kind == EX_CALL || e->kind == EX_UNARY || e->kind == EX_BINARY || e->kind == EX_CAST;
     const Term *value = computes && r->mode != READ_NAMES ? closed_value(r->values, e) : NULL;
     return value ? value : mean_kind(r, e);
 }

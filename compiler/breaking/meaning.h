@@ -32,20 +32,20 @@ typedef struct Reader {
     Values *values;
     Arena *arena;
     ReadMode mode;
-    Map locals;            /* maps the Def of a variable or parameter to its Term */
-    const Term *self;      /* value of `this` */
-    const Term *result;    /* value of `result` in `ensures` */
-    const Expr *body;      /* body of the function; a `return` at its end is its value */
+    Map locals;         /* maps the Def of a variable or parameter to its Term */
+    const Term *self;   /* value of `this` */
+    const Term *result; /* value of `result` in `ensures` */
+    const Expr *body;   /* body of the function; a `return` at its end is its value */
     TypeArgs types;
-    uint32_t level;        /* number of visible variables that are not replaced by their values */
-    bool changes;          /* the body changes variables, so they are not replaced by values */
-    bool either;           /* it is inside a later alternative of a pattern `a | b` */
-    bool partial;          /* it contains a comparison that is not a total order */
-    uint32_t left;         /* how many more nodes may be read; 0 means that the limit was reached */
+    uint32_t level; /* number of visible variables that are not replaced by their values */
+    bool changes;   /* the body changes variables, so they are not replaced by values */
+    bool either;    /* it is inside a later alternative of a pattern `a | b` */
+    bool partial;   /* it contains a comparison that is not a total order */
+    uint32_t left;  /* how many more nodes may be read; 0 means that the limit was reached */
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
-    VEC(Named) named;      /* READ_NAMES: the constants and functions mentioned, in the order of
-                              their first uses */
-    uint32_t by;           /* the declaration that is being read, numbered as in Named */
+    VEC(Named) named;         /* READ_NAMES: the constants and functions mentioned, in the order of
+                                 their first uses */
+    uint32_t by;              /* the declaration that is being read, numbered as in Named */
 } Reader;
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode);
@@ -58,8 +58,8 @@ const Term *mean_body(Reader *r, const FunInfo *f, const Term *self, const Term 
                       uint32_t n);
 
 /* mean_call.c: returns the term of a call or an overloaded operator `e`. */
-const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
-                        Expr *const *args, uint32_t n);
+const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver, Expr *const *args,
+                        uint32_t n);
 /* Returns the term of a constant, function or variant that an expression names. */
 const Term *mean_def(Reader *r, Def *d, Expr *e);
 /* Returns the value of a field that a record literal leaves out. */

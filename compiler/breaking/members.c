@@ -10,8 +10,8 @@ static bool same_payload(const Comparison *c, const VariantInfo *v, const Varian
     if (v->fields.len != w->fields.len || v->is_tuple != w->is_tuple)
         return false;
     for (uint32_t i = 0; i < v->fields.len; i++)
-        if (v->fields.data[i].name != w->fields.data[i].name
-            || !same_type(c, v->fields.data[i].type, w->fields.data[i].type))
+        if (v->fields.data[i].name != w->fields.data[i].name ||
+            !same_type(c, v->fields.data[i].type, w->fields.data[i].type))
             return false;
     return true;
 }
@@ -76,7 +76,7 @@ static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *or
    was. */
 static bool became_private(Comparison *c, const Def *old, const Def *new)
 {
-    bool now = old && new && !old->is_private && new->is_private;
+    bool now = old && new && !old->is_private &&new->is_private;
     if (now)
         change(c, CHANGE_PRIVATE, new->name, old->span, new->span, NULL);
     return now;
@@ -127,8 +127,8 @@ static void compare_fields(Comparison *c, const TypeInfo *old, const TypeInfo *n
 
 static const Def *method_like(const TypeInfo *info, const Def *m)
 {
-    const Def *d = map_get(m->fun->self == SELF_NONE ? &info->statics : &info->members,
-                           map_key(m->name));
+    const Def *d =
+        map_get(m->fun->self == SELF_NONE ? &info->statics : &info->members, map_key(m->name));
     if (!d)
         d = map_get(m->fun->self == SELF_NONE ? &info->members : &info->statics, map_key(m->name));
     return d && d->kind == DEF_FUN ? d : NULL;
@@ -237,8 +237,7 @@ void compare_traits(Comparison *c, const Def *old, const Def *new)
 void compare_functions(Comparison *c, const Def *old, const Def *new)
 {
     const FunInfo *f = old->fun, *g = new->fun;
-    if (!same_type(c, f->type, g->type) || f->self != g->self
-        || f->tparams.len != g->tparams.len) {
+    if (!same_type(c, f->type, g->type) || f->self != g->self || f->tparams.len != g->tparams.len) {
         change(c, CHANGE_SIGNATURE, new->name, old->span, new->span,
                type_written(c->before->types, f->type));
         return;

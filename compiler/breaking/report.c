@@ -28,9 +28,9 @@ static const EvolvesInfo *evolution(const Comparison *c)
 {
     for (uint32_t i = 0; c->gene && i < c->new_module->defs.len; i++) {
         const Def *d = c->new_module->defs.data[i];
-        if (d->kind == DEF_EVOLVES && d->evolves->target == c->gene
-            && version_same(d->evolves->decl->to, c->new_module->version)
-            && version_same(d->evolves->decl->from, c->old_module->version))
+        if (d->kind == DEF_EVOLVES && d->evolves->target == c->gene &&
+            version_same(d->evolves->decl->to, c->new_module->version) &&
+            version_same(d->evolves->decl->from, c->old_module->version))
             return d->evolves;
     }
     return NULL;
@@ -40,8 +40,8 @@ static const EvolvesInfo *evolution(const Comparison *c)
 static unsigned unannounced(const Comparison *c, ChangeKind kind, Sym name)
 {
     unsigned breaks = changes[kind].breaks & c->counts;
-    if (kind != CHANGE_MODULE_REMOVED
-        && announces_breaks(c->new_module->version, c->old_module->version))
+    if (kind != CHANGE_MODULE_REMOVED &&
+        announces_breaks(c->new_module->version, c->old_module->version))
         return 0;
     const EvolvesInfo *e = evolution(c);
     if (!e)

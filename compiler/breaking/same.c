@@ -2,8 +2,7 @@
 
 static bool same_module(const Comparison *c, const Module *a, const Module *b)
 {
-    return a == b || (a && b && a->name == b->name)
-           || (a == c->old_module && b == c->new_module);
+    return a == b || (a && b && a->name == b->name) || (a == c->old_module && b == c->new_module);
 }
 
 /* Type parameters are compared by their position in the declaration, because their names do not
@@ -31,8 +30,8 @@ static bool same_def(const Comparison *c, const Def *a, const Def *b)
         return a == b;
     if (a->kind == DEF_TYPARAM && b->kind == DEF_TYPARAM)
         return position(a) == position(b);
-    bool parents = !a->parent || !b->parent ? a->parent == b->parent
-                                            : same_def(c, a->parent, b->parent);
+    bool parents =
+        !a->parent || !b->parent ? a->parent == b->parent : same_def(c, a->parent, b->parent);
     return a->name == b->name && parents && same_module(c, a->module, b->module);
 }
 
@@ -40,8 +39,8 @@ bool same_type(const Comparison *c, const Type *a, const Type *b)
 {
     if (!a || !b)
         return a == b;
-    if (a->kind != b->kind || a->args.len != b->args.len || a->mut_mask != b->mut_mask
-        || !same_def(c, a->def, b->def) || !same_type(c, a->result, b->result))
+    if (a->kind != b->kind || a->args.len != b->args.len || a->mut_mask != b->mut_mask ||
+        !same_def(c, a->def, b->def) || !same_type(c, a->result, b->result))
         return false;
     for (uint32_t i = 0; i < a->args.len; i++)
         if (!same_type(c, a->args.data[i], b->args.data[i]))

@@ -9,7 +9,7 @@
 
 struct Terms {
     Arena *arena;
-    Interner *keys;         /* keys that encode the whole content of a term */
+    Interner *keys;           /* keys that encode the whole content of a term */
     VEC(const Term *) by_key; /* indexed by the Sym.id of the key */
 };
 
@@ -123,8 +123,7 @@ static void insert_part(Arena *a, TermVec *parts, const Term *x)
     if (at > 0 && parts->data[at - 1] == x)
         return;
     vec_push(a, parts, x);
-    memmove(parts->data + at + 1, parts->data + at,
-            (parts->len - 1 - at) * sizeof *parts->data);
+    memmove(parts->data + at + 1, parts->data + at, (parts->len - 1 - at) * sizeof *parts->data);
     parts->data[at] = x;
 }
 
@@ -209,11 +208,10 @@ static const Term *simpler(Terms *t, bool wanted, const Term *x, const Term *lit
 {
     if (literal->kind == TERM_TRUE || literal->kind == TERM_FALSE)
         return (literal->kind == TERM_TRUE) == wanted ? x : term_not(t, x, false);
-    if (literal->kind != TERM_INT || literal->integer != 0 || !type_is_int(type)
-        || type_is_signed(type))
+    if (literal->kind != TERM_INT || literal->integer != 0 || !type_is_int(type) ||
+        type_is_signed(type))
         return NULL;
-    return wanted ? ordered(t, TERM_LE, x, literal, true)
-                  : ordered(t, TERM_LT, literal, x, true);
+    return wanted ? ordered(t, TERM_LE, x, literal, true) : ordered(t, TERM_LT, literal, x, true);
 }
 
 const Term *term_compare(Terms *t, BinaryOp op, const Term *a, const Term *b, const Type *type)
@@ -240,14 +238,22 @@ const Term *term_not(Terms *t, const Term *of, bool total)
     case TERM_NOT: return of->parts.data[0];
     case TERM_EQ: return term_make(t, TERM_NE, "", of->parts.data, 2);
     case TERM_NE: return term_make(t, TERM_EQ, "", of->parts.data, 2);
-    case TERM_LT: case TERM_LE:
+    case TERM_LT:
+    case TERM_LE:
         if (!total)
             break;
         return ordered(t, of->kind == TERM_LT ? TERM_LE : TERM_LT, of->parts.data[1],
                        of->parts.data[0], true);
-    case TERM_OTHER: case TERM_INT: case TERM_FLOAT: case TERM_STRING: case TERM_AND: case TERM_OR:
-    case TERM_IN: case TERM_LIST: case TERM_ALL: case TERM_ANY:
-        break;
+    case TERM_OTHER:
+    case TERM_INT:
+    case TERM_FLOAT:
+    case TERM_STRING:
+    case TERM_AND:
+    case TERM_OR:
+    case TERM_IN:
+    case TERM_LIST:
+    case TERM_ALL:
+    case TERM_ANY: break;
     }
     return term_make(t, TERM_NOT, "", &of, 1);
 }

@@ -13,12 +13,19 @@ typedef enum TermKind {
     TERM_INT,   /* a whole number that fits int64_t; larger ones are TERM_OTHER */
     TERM_FLOAT,
     TERM_STRING,
-    TERM_TRUE, TERM_FALSE,
-    TERM_AND, TERM_OR, TERM_NOT,
-    TERM_LT, TERM_LE, TERM_EQ, TERM_NE, /* these have two operands */
-    TERM_IN,    /* operands: a value and a collection */
+    TERM_TRUE,
+    TERM_FALSE,
+    TERM_AND,
+    TERM_OR,
+    TERM_NOT,
+    TERM_LT,
+    TERM_LE,
+    TERM_EQ,
+    TERM_NE, /* these have two operands */
+    TERM_IN, /* operands: a value and a collection */
     TERM_LIST,
-    TERM_ALL, TERM_ANY /* operands: a list and a function that returns a Bool */
+    TERM_ALL,
+    TERM_ANY /* operands: a list and a function that returns a Bool */
 } TermKind;
 
 typedef struct Term Term;

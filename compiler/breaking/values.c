@@ -29,11 +29,15 @@ Values *values_new(Program *p, Terms *terms)
 static bool is_pure_call(const CallTarget *t)
 {
     switch (t->kind) {
-    case CALL_VARIANT: case CALL_NEWTYPE: case CALL_DERIVED: return true;
+    case CALL_VARIANT:
+    case CALL_NEWTYPE:
+    case CALL_DERIVED: return true;
     case CALL_BUILTIN: return !(t->builtin == BI_BALANCE_BEFORE || t->builtin == BI_BALANCE_AFTER);
-    case CALL_FUN: case CALL_METHOD:
-        return t->def->fun->body && !(t->def->fun->effects & EFF_IMPURE);
-    case CALL_UNRESOLVED: case CALL_VALUE: case CALL_TRAIT: return false;
+    case CALL_FUN:
+    case CALL_METHOD: return t->def->fun->body && !(t->def->fun->effects & EFF_IMPURE);
+    case CALL_UNRESOLVED:
+    case CALL_VALUE:
+    case CALL_TRAIT: return false;
     }
     return false;
 }
@@ -69,8 +73,12 @@ static bool is_closed(Expr *e)
     if (!e->type || e->type->has_param || e->type->kind == TY_NEVER)
         return false;
     switch ((int)e->kind) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_NULL:
-        return true;
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR:
+    case EX_NULL: return true;
     case EX_NAME:
         return e->name.def && (e->name.def->kind == DEF_CONST || e->name.def->kind == DEF_VARIANT);
     case EX_CALL: return call_is_closed(e);
@@ -78,8 +86,11 @@ static bool is_closed(Expr *e)
         return (!e->unary.target || is_pure_call(e->unary.target)) && parts_are_closed(e);
     case EX_BINARY:
         return (!e->binary.target || is_pure_call(e->binary.target)) && parts_are_closed(e);
-    case EX_LIST: case EX_TUPLE: case EX_MAP: case EX_CAST: case EX_RANGE:
-        return parts_are_closed(e);
+    case EX_LIST:
+    case EX_TUPLE:
+    case EX_MAP:
+    case EX_CAST:
+    case EX_RANGE: return parts_are_closed(e);
     default: return false;
     }
 }
@@ -127,7 +138,10 @@ static const Term *term_of_elements(Reading *r, const HType *t, const Seq *s)
         vec_push(r->layouts.arena, &parts, term_of(r, t->elem, x + y->key));
     }
     TermKind kind = t->kind == HT_LIST ? TERM_LIST : TERM_OTHER;
-    return term_make(r->terms, kind, t->kind == HT_MAP ? "map" : t->kind == HT_SET ? "set" : "",
+    return term_make(r->terms, kind,
+                     t->kind == HT_MAP   ? "map"
+                     : t->kind == HT_SET ? "set"
+                                         : "",
                      parts.data, parts.len);
 }
 
@@ -137,10 +151,14 @@ static const Term *term_of(Reading *r, const HType *t, const Word *v)
     switch (t->kind) {
     case HT_UNIT: return term_name(r->terms, "()");
     case HT_BOOL: return term_bool(r->terms, *v);
-    case HT_F32: case HT_F64: return term_float(r->terms, double_of_word(*v));
+    case HT_F32:
+    case HT_F64: return term_float(r->terms, double_of_word(*v));
     case HT_STRING: return term_string(r->terms, str_of(*v)->text, (uint32_t)str_of(*v)->len);
-    case HT_RECORD: case HT_VARIANT: return term_of_parts(r, t, v);
-    case HT_LIST: case HT_SET: case HT_MAP: return term_of_elements(r, t, seq_of(*v));
+    case HT_RECORD:
+    case HT_VARIANT: return term_of_parts(r, t, v);
+    case HT_LIST:
+    case HT_SET:
+    case HT_MAP: return term_of_elements(r, t, seq_of(*v));
     case HT_FUN: r->left = 0; return term_name(r->terms, "function");
     default: return term_of_integer(r, t, *v);
     }

@@ -107,8 +107,8 @@ enum { BATCH_BYTES = 4 << 20 };
 void data_batch_begin(DataBatch *b, const DataCheck *c)
 {
     EvalOptions options = {0};
-    *b = (DataBatch){.check = c, .eval = eval_new(c->program, &options),
-                     .arena = arena_new(0, NULL, NULL)};
+    *b = (DataBatch){
+        .check = c, .eval = eval_new(c->program, &options), .arena = arena_new(0, NULL, NULL)};
 }
 
 void data_batch_end(DataBatch *b)

@@ -13,8 +13,8 @@ typedef enum DataFormat {
     DATA_FORMATS
 } DataFormat;
 
-DataFormat data_format_named(const char *name);    /* returns DATA_FORMATS if there is none */
-DataFormat data_format_of_file(const char *path);  /* from the suffix; DATA_FORMATS if unknown */
+DataFormat data_format_named(const char *name);   /* returns DATA_FORMATS if there is none */
+DataFormat data_format_of_file(const char *path); /* from the suffix; DATA_FORMATS if unknown */
 
 /* Returns the type with this name in DOL syntax: a gene ("module.Gene", or "Gene" if it is unique),
    or a type made of genes ("List<module.Gene>"). Returns NULL if there is none or the name is
@@ -23,7 +23,7 @@ HType *data_type_named(HProgram *p, const char *name, const char **near);
 
 typedef struct DataCheck {
     Session *session;
-    HProgram *program;   /* all passes have run on it */
+    HProgram *program; /* all passes have run on it */
     HType *type;
 } DataCheck;
 
@@ -41,8 +41,8 @@ void data_check_text(const DataCheck *c, const char *path, const char *text, siz
 typedef struct DataBatch {
     const DataCheck *check;
     Eval *eval;
-    Arena *arena;   /* memory of the JSON trees */
-    size_t bytes;   /* size of the text in this batch so far */
+    Arena *arena; /* memory of the JSON trees */
+    size_t bytes; /* size of the text in this batch so far */
 } DataBatch;
 void data_batch_begin(DataBatch *b, const DataCheck *c);
 void data_batch_end(DataBatch *b);
@@ -56,8 +56,8 @@ typedef struct DataText {
     size_t len;
     uint32_t lines_before; /* number of lines before it in the file */
     uint64_t bytes_before;
-    SourceFile *source;    /* NULL until there is an error */
-    size_t *kept;          /* total size of these texts, or NULL if the text is kept anyway */
+    SourceFile *source; /* NULL until there is an error */
+    size_t *kept;       /* total size of these texts, or NULL if the text is kept anyway */
 } DataText;
 
 void data_report_syntax(const DataCheck *c, DataText *t, const char *language, const JsonError *e);

@@ -17,9 +17,9 @@ typedef struct Lines {
     JitChecker *quick; /* NULL until it is made */
     uint64_t pays;     /* from this number of bytes on, making `quick` may save time */
     const char *path;
-    Out text;          /* text that was read but not checked yet */
-    uint32_t line;     /* number of lines checked so far */
-    uint64_t bytes;    /* number of bytes in these lines */
+    Out text;       /* text that was read but not checked yet */
+    uint32_t line;  /* number of lines checked so far */
+    uint64_t bytes; /* number of bytes in these lines */
     size_t kept;
 } Lines;
 
@@ -33,8 +33,12 @@ static bool is_blank(const char *s, size_t n)
 
 static void check_line(Lines *l, const char *s, size_t n)
 {
-    DataText text = {.path = l->path, .text = s, .len = n, .lines_before = l->line++,
-                     .bytes_before = l->bytes, .kept = &l->kept};
+    DataText text = {.path = l->path,
+                     .text = s,
+                     .len = n,
+                     .lines_before = l->line++,
+                     .bytes_before = l->bytes,
+                     .kept = &l->kept};
     JsonError error;
     l->bytes += n + 1;
     if (!l->quick && l->bytes > l->pays) {
@@ -106,8 +110,7 @@ void data_check_lines(const DataCheck *c, const char *path)
 {
     bool is_stdin = strcmp(path, "-") == 0;
     int fd = is_stdin ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
-    Lines l = {.check = c, .path = is_stdin ? "<stdin>" : path,
-               .pays = JIT_MIN_INPUT_BYTES};
+    Lines l = {.check = c, .path = is_stdin ? "<stdin>" : path, .pays = JIT_MIN_INPUT_BYTES};
     if (fd < 0) {
         diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, path, strerror(errno));
         return;

@@ -5,8 +5,8 @@
 
 static bool is_data(const HType *t)
 {
-    bool own = t->kind == HT_RECORD && (t->origin == HR_GENE || t->origin == HR_NAMED ||
-                                        t->origin == HR_SYSTEM);
+    bool own = t->kind == HT_RECORD &&
+               (t->origin == HR_GENE || t->origin == HR_NAMED || t->origin == HR_SYSTEM);
     return own || (t->kind == HT_VARIANT && t->variant_origin == HV_ENUM);
 }
 

@@ -56,9 +56,14 @@ static const char *token_look(const Tokens *t, const Token *k)
 static const char *def_look(const Def *d)
 {
     switch (d->kind) {
-    case DEF_GENE: case DEF_TRAIT: case DEF_SYSTEM: case DEF_ENUM: case DEF_TYPARAM: return "t";
+    case DEF_GENE:
+    case DEF_TRAIT:
+    case DEF_SYSTEM:
+    case DEF_ENUM:
+    case DEF_TYPARAM: return "t";
     case DEF_FUN: return "f";
-    case DEF_VARIANT: case DEF_CONST: return "v";
+    case DEF_VARIANT:
+    case DEF_CONST: return "v";
     default: return NULL;
     }
 }
@@ -173,13 +178,13 @@ static const Def *example_def(const Exegesis *x, const Tokens *t, uint32_t i)
     bool member = i && (k[-1].kind == T_DOT || k[-1].kind == T_PATHSEP);
     if (k->kind != T_NAME || member || !x->page)
         return NULL;
-    if (name_meaning(x->site, x->page, x->def, token_at(t, k), k->hi - k->lo, &d, &other)
-        != MEANS_ONE)
+    if (name_meaning(x->site, x->page, x->def, token_at(t, k), k->hi - k->lo, &d, &other) !=
+        MEANS_ONE)
         return NULL;
     bool called = i + 1 < t->len && k[1].kind == T_LPAREN;
     bool type = d->kind == DEF_GENE || d->kind == DEF_TRAIT || d->kind == DEF_SYSTEM;
     return !d->parent && (type || d->kind == DEF_CONST || (d->kind == DEF_FUN && called)) ? d
-                                                                                         : NULL;
+                                                                                          : NULL;
 }
 
 /* Writes the span [lo, hi) of the file. x is NULL, or the documentation if it is an example in
@@ -200,8 +205,8 @@ static void paint_span(Site *s, const Page *from, Paint *p, const Exegesis *x, u
         const Ref *r = p->shown ? ref_at(s, start + shift, k->hi + shift) : NULL;
         const Ref meant = {{0, 0}, x ? (Def *)(uintptr_t)example_def(x, t, i) : NULL};
         lo = k->hi;
-        while (r && i + 1 < t->len && t->data[i + 1].hi + shift <= r->span.hi
-               && t->data[i + 1].hi <= hi) /* "a.b" may be a single name */
+        while (r && i + 1 < t->len && t->data[i + 1].hi + shift <= r->span.hi &&
+               t->data[i + 1].hi <= hi) /* "a.b" may be a single name */
             lo = t->data[++i].hi;
         name(s, from, &m, meant.def ? &meant : r, token_look(t, k), text + (start - base),
              lo - start, to);

@@ -76,8 +76,11 @@ static void add_drawings(Site *s, DocFiles *files)
 void doc_make(Session *session, Program *program, const char *const *search,
               const DocOptions *options, DocFiles *files)
 {
-    Site s = {.session = session, .program = program, .arena = session->arena,
-              .options = options, .search = search};
+    Site s = {.session = session,
+              .program = program,
+              .arena = session->arena,
+              .options = options,
+              .search = search};
     site_collect(&s);
     site_uses(&s);
     site_examples(&s);

@@ -17,11 +17,11 @@ typedef const char *DocProof(void *user, Span function);
 
 typedef struct DocOptions {
     DocPages pages;
-    bool private_too;   /* whether to document declarations that are not exported */
-    bool imports_too;   /* whether to document imported modules, too (also of the library) */
-    const char *title;  /* NULL for a title made from the names of the modules */
-    DocDraw *draw;      /* NULL: no graphs */
-    DocProof *proof;    /* NULL: no proofs */
+    bool private_too;  /* whether to document declarations that are not exported */
+    bool imports_too;  /* whether to document imported modules, too (also of the library) */
+    const char *title; /* NULL for a title made from the names of the modules */
+    DocDraw *draw;     /* NULL: no graphs */
+    DocProof *proof;   /* NULL: no proofs */
     void *proof_user;
 } DocOptions;
 
@@ -59,10 +59,10 @@ typedef struct DocExample {
     const void *text;   /* private */
 } DocExample;
 typedef struct DocExamples {
-    Session *session;   /* of the examples; the caller frees it */
-    Program *program;   /* without errors; NULL if there are no examples */
+    Session *session; /* of the examples; the caller frees it */
+    Program *program; /* without errors; NULL if there are no examples */
     VEC(DocExample) all;
-    uint32_t broken;    /* examples that have errors and were left out */
+    uint32_t broken; /* examples that have errors and were left out */
 } DocExamples;
 /* Makes a program of all examples that consist of statements. `p` must have no errors. */
 DocExamples doc_examples(Session *s, Program *p, const char *const *search);

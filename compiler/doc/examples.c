@@ -15,7 +15,7 @@ typedef struct Example {
     Span fence;
     bool fails, seen_error;
     const Module *module; /* that is documented */
-    SourceFile *file; /* belongs to the session of the examples */
+    SourceFile *file;     /* belongs to the session of the examples */
     VEC(LineMap) lines;
 } Example;
 typedef VEC(Example *) Examples;
@@ -54,8 +54,7 @@ static bool is_checked(Site *s, const Doc *doc, const Fence *f, bool *fails)
         if (len == 4 && memcmp(word, "fail", 4) == 0)
             *fails = true;
         else if (!ignored)
-            diag_add(s->session->diags, DIAG_EXAMPLE_WORD, at,
-                     arena_strndup(s->arena, word, len));
+            diag_add(s->session->diags, DIAG_EXAMPLE_WORD, at, arena_strndup(s->arena, word, len));
         checked = checked && !ignored;
     }
     return checked;
@@ -69,8 +68,8 @@ static void skip_blanks(const Fence *f, uint32_t *line, uint32_t *at)
         Line l = f->lines[*line];
         while (*at < l.len && strchr(" \t\r", l.text[*at]))
             ++*at;
-        bool comment = *at + 1 < l.len && (memcmp(l.text + *at, "//", 2) == 0
-                                           || memcmp(l.text + *at, "--", 2) == 0);
+        bool comment = *at + 1 < l.len &&
+                       (memcmp(l.text + *at, "//", 2) == 0 || memcmp(l.text + *at, "--", 2) == 0);
         if (*at < l.len && !comment)
             return;
         ++*line;
@@ -91,8 +90,8 @@ static const char *first_word(Arena *a, const Fence *f)
     if (line == f->count)
         return "";
     const char *p = f->lines[line].text + at;
-    while (at + n < f->lines[line].len && ((p[n] >= 'a' && p[n] <= 'z') || p[n] == '#'
-                                           || p[n] == '@'))
+    while (at + n < f->lines[line].len &&
+           ((p[n] >= 'a' && p[n] <= 'z') || p[n] == '#' || p[n] == '@'))
         n++;
     bool longer = at + n < f->lines[line].len && in_word(p[n]); /* not `use` in `use_count()` */
     return arena_strndup(a, p, longer ? 0 : n);
@@ -110,9 +109,9 @@ static bool is_one_of(const char *word, const char *const *words)
 static bool is_declaration(const char *word)
 {
     static const char *const words[] = {
-        "module", "use", "pub", "gene", "gen", "trait", "system", "constraint", "rule", "fun",
-        "extern", "const", "evolves", "evo", "impl", "atomic", "sex", "mod", "type", "enum",
-        "exegesis", "docs", NULL};
+        "module", "use", "pub",    "gene",  "gen",      "trait", "system", "constraint",
+        "rule",   "fun", "extern", "const", "evolves",  "evo",   "impl",   "atomic",
+        "sex",    "mod", "type",   "enum",  "exegesis", "docs",  NULL};
     return is_one_of(word, words) || *word == '@' || *word == '#';
 }
 
@@ -140,8 +139,8 @@ static void put_lines(Collector *c, Example *x, const Fence *f, Out *o)
         LineMap m = {(uint32_t)o->len, doc_place(c->site->session, x->doc, l.text, l.len)};
         vec_push(c->site->arena, &x->lines, m);
         for (uint32_t k = 0; k < l.len; k++) {
-            bool escape = braces && l.text[k] == '\\' && k + 1 < l.len
-                          && strchr("{}", l.text[k + 1]);
+            bool escape =
+                braces && l.text[k] == '\\' && k + 1 < l.len && strchr("{}", l.text[k + 1]);
             out_char(o, escape ? ' ' : l.text[k]);
         }
         out_char(o, '\n');
@@ -342,8 +341,11 @@ DocExamples doc_examples(Session *session, Program *program, const char *const *
     DocExamples out = {0};
     DiagBag *diags = session->diags;
     session->diags = diags_new(session->arena); /* `dolc doc --check` reports what is wrong */
-    Site s = {.session = session, .program = program, .arena = session->arena,
-              .options = &options, .search = search};
+    Site s = {.session = session,
+              .program = program,
+              .arena = session->arena,
+              .options = &options,
+              .search = search};
     site_collect(&s);
     Map broken = {0};
     Examples all;

@@ -93,8 +93,8 @@ static uint32_t item_width(Line l, bool *ordered, uint32_t *number)
 {
     uint32_t at = indent_of(l), digits = 0;
     *number = 0;
-    while (at + digits < l.len && digits < 9 && l.text[at + digits] >= '0'
-           && l.text[at + digits] <= '9')
+    while (at + digits < l.len && digits < 9 && l.text[at + digits] >= '0' &&
+           l.text[at + digits] <= '9')
         *number = *number * 10 + (uint32_t)(l.text[at + digits++] - '0');
     *ordered = digits > 0;
     at += digits;
@@ -115,8 +115,8 @@ static bool is_item(Line l)
 
 static bool interrupts(Line l)
 {
-    return heading_level(l) || fence_of(l) || is_rule(l) || is_item(l)
-           || (l.len && *trim(l).text == '>');
+    return heading_level(l) || fence_of(l) || is_rule(l) || is_item(l) ||
+           (l.len && *trim(l).text == '>');
 }
 
 static void read_blocks(Reader *r, const Line *lines, uint32_t n, uint32_t depth, Blocks *to);
@@ -173,8 +173,7 @@ static uint32_t read_fence(Reader *r, const Line *lines, uint32_t n, Blocks *to)
     while (word < f.info.len && !strchr(" ,{", f.info.text[word]))
         word++;
     uint32_t plain = 0; /* length of the part that can be the name of a language */
-    while (plain < word && (is_alnum(f.info.text[plain])
-                            || strchr("+-_#.", f.info.text[plain])))
+    while (plain < word && (is_alnum(f.info.text[plain]) || strchr("+-_#.", f.info.text[plain])))
         plain++;
     if (r->x) {
         const char *lang = arena_strndup(r->arena, f.info.text, plain == word ? word : 0);
@@ -425,7 +424,10 @@ void exegesis_blocks(const Exegesis *x, Blocks *to)
     if (!has_text(x->doc))
         return;
     split_lines(x->site->arena, x->doc, &lines);
-    Reader r = {.x = x, .arena = x->site->arena, .doc = x->doc, .top = topmost(&lines),
+    Reader r = {.x = x,
+                .arena = x->site->arena,
+                .doc = x->doc,
+                .top = topmost(&lines),
                 .last = x->level - 1};
     read_blocks(&r, lines.data, lines.len, 0, to);
 }
@@ -455,8 +457,8 @@ const char *exegesis_summary(Site *s, const Doc *doc)
     uint32_t first = 0, n = 0;
     while (first < lines.len && (is_blank(lines.data[first]) || heading_level(lines.data[first])))
         first++;
-    while (first + n < lines.len && !is_blank(lines.data[first + n])
-           && !interrupts(lines.data[first + n]))
+    while (first + n < lines.len && !is_blank(lines.data[first + n]) &&
+           !interrupts(lines.data[first + n]))
         n++;
     Exegesis x = {.site = s, .doc = doc};
     Inlines text = {0};
@@ -470,8 +472,8 @@ const char *exegesis_summary(Site *s, const Doc *doc)
     bool cut = end > MOST;
     for (end = cut ? MOST : end; cut && end && (o.data[end] & 0xC0) == 0x80;)
         end--;
-    const char *out = arena_printf(s->arena, "%.*s%s", (int)end, o.len ? o.data : "",
-                                   cut ? "…" : "");
+    const char *out =
+        arena_printf(s->arena, "%.*s%s", (int)end, o.len ? o.data : "", cut ? "…" : "");
     out_free(&o);
     return out;
 }

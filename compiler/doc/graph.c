@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-
 Graph *graph_new(Site *s, Page *p, const char *what, const char *title, Blocks *to)
 {
     Graph *g = ARENA_NEW(s->arena, Graph);
@@ -107,11 +106,17 @@ static void out_head(Out *o, const Graph *g, const char *p, const char *end)
 /* Writes one drawing without prologue, comments, titles, colours and the old namespace of links. */
 static void out_svg(Out *o, const Graph *g, const char *p, const char *end)
 {
-    static const struct { const char *from, *to; } changes[] = {
-        {"xlink:href=", "href="}, {"&#45;", "-"}, {" xlink:title=\"", NULL},
-        {" stroke=\"black\"", ""}, {" stroke=\"transparent\"", ""}, {" fill=\"none\"", ""},
-        {" fill=\"black\"", ""}, {" fill=\"transparent\"", ""},
-        {" font-family=\"Helvetica,sans-Serif\"", ""}};
+    static const struct {
+        const char *from, *to;
+    } changes[] = {{"xlink:href=", "href="},
+                   {"&#45;", "-"},
+                   {" xlink:title=\"", NULL},
+                   {" stroke=\"black\"", ""},
+                   {" stroke=\"transparent\"", ""},
+                   {" fill=\"none\"", ""},
+                   {" fill=\"black\"", ""},
+                   {" fill=\"transparent\"", ""},
+                   {" font-family=\"Helvetica,sans-Serif\"", ""}};
     const char *head = find(p, end, ">");
     out_head(o, g, p, head ? head : end);
     for (p = head ? head + 1 : end; p < end;) {

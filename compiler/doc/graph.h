@@ -24,8 +24,8 @@ struct Graph {
     bool downwards;    /* drawn from top to bottom, otherwise from left to right */
     VEC(GraphNode) nodes;
     VEC(GraphEdge) edges;
-    const char *note;  /* explanation of the drawing, or NULL */
-    const char *svg;   /* the drawing; NULL before graphs_draw or if it failed */
+    const char *note; /* explanation of the drawing, or NULL */
+    const char *svg;  /* the drawing; NULL before graphs_draw or if it failed */
 };
 
 /* Adds a graph to a page. `what` becomes a part of its id. */

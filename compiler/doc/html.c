@@ -13,7 +13,8 @@ void out_escaped(Out *o, const char *text, size_t len)
         case '<': out_str(o, "&lt;"); break;
         case '>': out_str(o, "&gt;"); break;
         case '"': out_str(o, "&quot;"); break;
-        case '\n': case '\t': out_char(o, (char)c); break;
+        case '\n':
+        case '\t': out_char(o, (char)c); break;
         default:
             if (c < 0x20 || c == 0x7F)
                 out_str(o, "\xEF\xBF\xBD");
@@ -49,7 +50,9 @@ static void put_inline(Out *o, const Inline *n)
         out_escaped(o, n->text, n->len);
         out_str(o, "</span>");
         break;
-    case IN_CODE: case IN_EM: case IN_STRONG:
+    case IN_CODE:
+    case IN_EM:
+    case IN_STRONG:
         out_printf(o, "<%s>", tags[n->kind]);
         put_inlines(o, &n->kids);
         out_printf(o, "</%s>", tags[n->kind]);
@@ -205,9 +208,7 @@ static void put_block(Out *o, const Block *b)
         put_blocks(o, &b->box.blocks);
         out_str(o, "</details>\n");
         break;
-    case BL_GRAPH:
-        put_graph(o, b->graph);
-        break;
+    case BL_GRAPH: put_graph(o, b->graph); break;
     }
 }
 
@@ -301,8 +302,7 @@ static void put_nav(Site *s, const Page *p, Out *o)
             if (!any)
                 out_printf(o, "<h2>%s</h2>\n<ul>\n", std ? "Standard library" : "Modules");
             any = true;
-            out_printf(o, "<li><a href=\"%s\"%s>",
-                       other == p ? "#doc-main" : other->file,
+            out_printf(o, "<li><a href=\"%s\"%s>", other == p ? "#doc-main" : other->file,
                        other == p ? " aria-current=\"page\"" : "");
             escaped(o, other->module->name->text);
             out_str(o, "</a></li>\n");

@@ -28,8 +28,8 @@ void imports_blocks(Site *s, Page *p, Blocks *to)
     const Module *m = p->module;
     if (!p->uses.len && !p->used_by.len)
         return;
-    const char *title = arena_printf(s->arena, "What %s imports, and who imports it",
-                                     sym_text(m->name));
+    const char *title =
+        arena_printf(s->arena, "What %s imports, and who imports it", sym_text(m->name));
     Graph *g = graph_new(s, p, "imports", title, to);
     uint32_t self = graph_node(s, g, sym_text(m->name), NULL, "self");
     for (uint32_t i = 0; i < p->used_by.len; i++) {
@@ -104,7 +104,7 @@ void imports_overview(Site *s, Blocks *to)
         return;
     bool *linked = ARENA_ARRAY(s->arena, bool, e.nodes);
     uint32_t *node = ARENA_ARRAY(s->arena, uint32_t, e.nodes);
-    e.has = ARENA_ARRAY(s->arena, bool, (size_t)e.nodes * e.nodes);
+    e.has = ARENA_ARRAY(s->arena, bool, (size_t)e.nodes *e.nodes);
     for (uint32_t i = 0; i < e.nodes; i++) {
         const Page *p = s->pages.data[i];
         for (uint32_t k = 0; k < p->uses.len; k++) {

@@ -187,8 +187,8 @@ static bool is_address(const char *text, uint32_t len)
     for (uint32_t i = 0; i < len; i++)
         if ((unsigned char)text[i] <= ' ' || strchr("<>\"`\\{}|^", text[i]))
             return false;
-    return starts(text, len, "https://") || starts(text, len, "http://")
-           || starts(text, len, "mailto:");
+    return starts(text, len, "https://") || starts(text, len, "http://") ||
+           starts(text, len, "mailto:");
 }
 
 static void say(Scan *s, DiagCode code, uint32_t at, uint32_t len, const Def *d, const Def *other)
@@ -262,11 +262,11 @@ static uint32_t scan_bracket(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, 
         return at + 1;
     }
     uint32_t text_lo = at + 1, text_hi = close;
-    if (close + 1 < hi && s->text[close + 1] == '('
-        && (end = address_end(s, close + 1, hi, &lo, &stop))) {
+    if (close + 1 < hi && s->text[close + 1] == '(' &&
+        (end = address_end(s, close + 1, hi, &lo, &stop))) {
         /* address_end has set lo, stop and end */
-    } else if (close + 1 < hi && s->text[close + 1] == '['
-               && (stop = bracket_end(s, close + 1, hi)) > close + 2) {
+    } else if (close + 1 < hi && s->text[close + 1] == '[' &&
+               (stop = bracket_end(s, close + 1, hi)) > close + 2) {
         lo = close + 2;
         end = stop + 1;
         if (stop - lo > 2 && s->text[lo] == '`' && s->text[stop - 1] == '`')
@@ -320,8 +320,8 @@ static uint32_t emphasis_end(const Scan *s, uint32_t at, uint32_t hi, uint32_t w
             i = (code ? code : i + run_of(s, i, end)) - 1;
         } else if (s->text[i] == c) {
             uint32_t n = run_of(s, i, end);
-            bool closes = n >= width && !is_space(s->text[i - 1]) && (n == width || n > 2)
-                          && !(c == '_' && i + n < hi && is_word(s->text[i + n]));
+            bool closes = n >= width && !is_space(s->text[i - 1]) && (n == width || n > 2) &&
+                          !(c == '_' && i + n < hi && is_word(s->text[i + n]));
             if (closes && i > at + width)
                 return i + n - width;
             i += n - 1;
@@ -333,8 +333,8 @@ static uint32_t emphasis_end(const Scan *s, uint32_t at, uint32_t hi, uint32_t w
 static uint32_t scan_emphasis(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, Inlines *to)
 {
     uint32_t n = run_of(s, at, hi), width = n >= 2 ? 2 : 1;
-    bool opens = at + n < hi && !is_space(s->text[at + n]) && n <= 3 && depth < DEEPEST
-                 && !(s->text[at] == '_' && at && is_word(s->text[at - 1]));
+    bool opens = at + n < hi && !is_space(s->text[at + n]) && n <= 3 && depth < DEEPEST &&
+                 !(s->text[at] == '_' && at && is_word(s->text[at - 1]));
     uint32_t end = opens ? emphasis_end(s, at, hi, width) : 0;
     if (!end) {
         put_text(s, at, at + n, to);
@@ -363,8 +363,10 @@ static uint32_t scan_one(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, Inli
         break;
     case '`': return scan_code(s, at, hi, to);
     case '[': return scan_bracket(s, at, hi, depth, to);
-    case '*': case '_': return scan_emphasis(s, at, hi, depth, to);
-    case '<': case 'h': return scan_address(s, at, hi, to);
+    case '*':
+    case '_': return scan_emphasis(s, at, hi, depth, to);
+    case '<':
+    case 'h': return scan_address(s, at, hi, to);
     case '!':
         if (at + 1 < hi && s->text[at + 1] == '[')
             return at + 1; /* an image becomes a link */
@@ -380,8 +382,8 @@ static bool is_special(const Scan *s, uint32_t at, uint32_t hi)
 {
     char c = s->text[at];
     if (c == 'h')
-        return hi - at > 7 && memcmp(s->text + at, "http", 4) == 0
-               && !(at && is_word(s->text[at - 1]));
+        return hi - at > 7 && memcmp(s->text + at, "http", 4) == 0 &&
+               !(at && is_word(s->text[at - 1]));
     return c == '!' ? at + 1 < hi && s->text[at + 1] == '[' : c && strchr("\\`[*_<", c) != NULL;
 }
 
@@ -411,8 +413,12 @@ void exegesis_inlines(const Exegesis *x, const Line *lines, uint32_t n, Inlines 
         out_str(&o, i ? "\n" : "");
         out_bytes(&o, l.text, l.len);
     }
-    Scan s = {.x = x, .arena = a, .text = arena_strndup(a, o.len ? o.data : "", o.len),
-              .len = (uint32_t)o.len, .lines = trimmed.data, .line_count = n};
+    Scan s = {.x = x,
+              .arena = a,
+              .text = arena_strndup(a, o.len ? o.data : "", o.len),
+              .len = (uint32_t)o.len,
+              .lines = trimmed.data,
+              .line_count = n};
     out_free(&o);
     scan(&s, 0, s.len, 0, to);
 }

@@ -109,9 +109,11 @@ static void put_code_pieces(Printer *p, const Inlines *list)
 static void put_inline(Printer *p, const Inline *n)
 {
     switch (n->kind) {
-    case IN_TEXT: case IN_TOKEN: put_text(p, n->text, n->len); break;
+    case IN_TEXT:
+    case IN_TOKEN: put_text(p, n->text, n->len); break;
     case IN_CODE: put_code_pieces(p, &n->kids); break;
-    case IN_EM: case IN_STRONG:
+    case IN_EM:
+    case IN_STRONG:
         out_str(p->o, n->kind == IN_EM ? "*" : "**");
         put_inlines(p, &n->kids);
         out_str(p->o, n->kind == IN_EM ? "*" : "**");

@@ -31,8 +31,9 @@ static void put_users(Site *s, Page *p, const Entry *e, Inlines *to)
             if (u->page != of || (k && of == p))
                 continue;
             if (first && of != p)
-                inline_str(s->arena, to, arena_printf(s->arena, "%s%s: ", any ? "; " : "",
-                                                      sym_text(of->module->name)));
+                inline_str(
+                    s->arena, to,
+                    arena_printf(s->arena, "%s%s: ", any ? "; " : "", sym_text(of->module->name)));
             else if (!first)
                 inline_str(s->arena, to, ", ");
             code_link(s, p, u->def, u->anchor, to);
@@ -135,7 +136,8 @@ static void payload(Site *s, Page *p, const VariantInfo *v, Blocks *cell)
     for (uint32_t i = 0; i < v->fields.len; i++) {
         const FieldInfo *f = &v->fields.data[i];
         const TypeExpr *written = v->is_tuple ? v->decl->tuple.data[i]
-                                  : f->decl ? f->decl->type : NULL;
+                                  : f->decl   ? f->decl->type
+                                              : NULL;
         inline_str(s->arena, para, i ? ", " : "");
         Inlines *code = &inline_new(s->arena, para, IN_CODE)->kids;
         if (!v->is_tuple)
@@ -278,13 +280,11 @@ static void sentences(Site *s, Page *p, Sentence *const *data, uint32_t n, uint3
 
 static void evolution(Site *s, Page *p, const EvolvesDecl *ev, Block *t)
 {
-    static const char *const words[] = {[EVO_ADDS] = "adds ", [EVO_REMOVES] = "removes ",
-                                        [EVO_DEPRECATES] = "deprecates "};
+    static const char *const words[] = {
+        [EVO_ADDS] = "adds ", [EVO_REMOVES] = "removes ", [EVO_DEPRECATES] = "deprecates "};
     Row *row = table_row(s->arena, t, NULL);
-    code_name(s, row_cell(s->arena, row),
-              version_text(s->arena, ev->to));
-    code_name(s, row_cell(s->arena, row),
-              version_text(s->arena, ev->from));
+    code_name(s, row_cell(s->arena, row), version_text(s->arena, ev->to));
+    code_name(s, row_cell(s->arena, row), version_text(s->arena, ev->from));
     Blocks *cell = row_cell(s->arena, row);
     Inlines *changes = ev->items.len ? block_para(s->arena, cell) : NULL;
     for (uint32_t i = 0; i < ev->items.len; i++) {
@@ -346,8 +346,10 @@ static const char *fun_badge(const FunDecl *f)
         return "fun";
     if (f->flags & FUN_EFFECT)
         return "effect";
-    return f->flags & FUN_EXTERN ? "host" : f->flags & FUN_PROVIDES ? "provides"
-           : f->flags & FUN_OPERATOR ? "operator" : "fun";
+    return f->flags & FUN_EXTERN     ? "host"
+           : f->flags & FUN_PROVIDES ? "provides"
+           : f->flags & FUN_OPERATOR ? "operator"
+                                     : "fun";
 }
 
 static void implementors(Site *s, Page *p, const Def *method, Block **list, Blocks *to)
@@ -418,8 +420,8 @@ static MethodGroup group_of(const Def *d)
 
 static void methods(Site *s, Page *p, Def *const *data, uint32_t n, uint32_t level, Blocks *to)
 {
-    static const char *const titles[] = {[MAKERS] = "Provides", [OWN] = "Functions",
-                                         [OF_TRAITS] = "From its traits"};
+    static const char *const titles[] = {
+        [MAKERS] = "Provides", [OWN] = "Functions", [OF_TRAITS] = "From its traits"};
     for (MethodGroup g = MAKERS; g <= OF_TRAITS; g++) {
         bool any = false;
         for (uint32_t i = 0; i < n; i++) {

@@ -8,8 +8,8 @@
 /* Whether [from, to) is the name of d, which may contain dots. */
 static bool spells(const char *text, uint32_t from, uint32_t to, const Def *d)
 {
-    return d->name && d->name->len == to - from
-           && memcmp(text + from, d->name->text, to - from) == 0;
+    return d->name && d->name->len == to - from &&
+           memcmp(text + from, d->name->text, to - from) == 0;
 }
 
 /* Returns the start of the segment that ends at `at`. */
@@ -48,8 +48,8 @@ void site_mention(Site *s, const char *text, uint32_t len, Span at, const Def *d
 static Def *same_def(const Site *s, const Session *own, const Def *d)
 {
     const SourceFile *f = d->span.lo ? sources_find(&own->sources, d->span.lo) : NULL;
-    const SourceFile *g = f ? map_get(&s->session->loaded,
-                                      map_key(intern_z(s->session->names, f->path))) : NULL;
+    const SourceFile *g =
+        f ? map_get(&s->session->loaded, map_key(intern_z(s->session->names, f->path))) : NULL;
     if (!g)
         return NULL;
     uint32_t lo = d->span.lo - f->base + g->base, from, to;
@@ -65,8 +65,8 @@ static Def *same_def(const Site *s, const Session *own, const Def *d)
 void site_mention_ref(Site *s, const Session *own, const Program *examples, uint32_t i, Span at)
 {
     const Ref *r = &examples->refs.data[i];
-    bool is_short = (i && r[-1].span.lo == r->span.lo)
-                    || (i + 1 < examples->refs.len && r[1].span.lo == r->span.lo);
+    bool is_short = (i && r[-1].span.lo == r->span.lo) ||
+                    (i + 1 < examples->refs.len && r[1].span.lo == r->span.lo);
     Def *d = same_def(s, own, r->def);
     if (d)
         s->mentioned(s->user, at, d, is_short);
@@ -89,8 +89,13 @@ void doc_mentions(Session *session, Program *program, const char *const *search,
     Arena *a = arena_new(0, NULL, NULL);
     DiagBag *diags = session->diags;
     session->diags = diags_new(a); /* diagnostics about links are discarded */
-    Site s = {.session = session, .program = program, .arena = a, .options = &options,
-              .search = search, .mentioned = f, .user = user};
+    Site s = {.session = session,
+              .program = program,
+              .arena = a,
+              .options = &options,
+              .search = search,
+              .mentioned = f,
+              .user = user};
     site_collect(&s);
     for (uint32_t i = 0; i < s.pages.len; i++)
         read_doc(&s, s.pages.data[i], NULL, &s.pages.data[i]->module->unit->doc);

@@ -6,12 +6,22 @@
 #include <string.h>
 
 /* The sections of a page, in order. */
-typedef enum Chapter { CH_SYSTEMS, CH_TRAITS, CH_GENES, CH_RULES, CH_FUNS, CH_HOST, CH_CONSTS,
-                       CH_COUNT } Chapter;
-static const struct { const char *title, *id; } chapters[CH_COUNT] = {
-    [CH_SYSTEMS] = {"Systems", "in-systems"},       [CH_TRAITS] = {"Traits", "in-traits"},
-    [CH_GENES] = {"Genes", "in-genes"},             [CH_RULES] = {"Constraints", "in-constraints"},
-    [CH_FUNS] = {"Functions", "in-functions"},      [CH_HOST] = {"Host functions", "in-host"},
+typedef enum Chapter {
+    CH_SYSTEMS,
+    CH_TRAITS,
+    CH_GENES,
+    CH_RULES,
+    CH_FUNS,
+    CH_HOST,
+    CH_CONSTS,
+    CH_COUNT
+} Chapter;
+static const struct {
+    const char *title, *id;
+} chapters[CH_COUNT] = {
+    [CH_SYSTEMS] = {"Systems", "in-systems"},    [CH_TRAITS] = {"Traits", "in-traits"},
+    [CH_GENES] = {"Genes", "in-genes"},          [CH_RULES] = {"Constraints", "in-constraints"},
+    [CH_FUNS] = {"Functions", "in-functions"},   [CH_HOST] = {"Host functions", "in-host"},
     [CH_CONSTS] = {"Constants", "in-constants"},
 };
 
@@ -22,8 +32,7 @@ static Chapter chapter_of(const Def *d)
     case DEF_TRAIT: return CH_TRAITS;
     case DEF_CONSTRAINT: return CH_RULES;
     case DEF_CONST: return CH_CONSTS;
-    case DEF_FUN:
-        return d->fun->decl && d->fun->decl->flags & FUN_EXTERN ? CH_HOST : CH_FUNS;
+    case DEF_FUN: return d->fun->decl && d->fun->decl->flags & FUN_EXTERN ? CH_HOST : CH_FUNS;
     default: return CH_GENES;
     }
 }
@@ -85,8 +94,8 @@ static bool says_more(const Def *d)
     if (d->kind == DEF_CONSTRAINT)
         return false;
     const TypeDecl *t = d->decl->type;
-    return t->extends || t->tparams.len || t->version.span.lo
-           || (d->kind == DEF_GENE && d->info->kind == GENE_NAMED);
+    return t->extends || t->tparams.len || t->version.span.lo ||
+           (d->kind == DEF_GENE && d->info->kind == GENE_NAMED);
 }
 
 static void traits_facts(Site *s, Page *p, const Def *d, Block **list, Blocks *to)
@@ -152,8 +161,8 @@ static void about(Site *s, const Def *d, Blocks *cell)
 {
     const char *summary = exegesis_summary(s, def_doc(d));
     Inlines *para = block_para(s->arena, cell);
-    bool telling = d->kind == DEF_FUN || d->kind == DEF_CONST
-                   || (d->kind == DEF_GENE && d->info->kind != GENE_RECORD);
+    bool telling = d->kind == DEF_FUN || d->kind == DEF_CONST ||
+                   (d->kind == DEF_GENE && d->info->kind != GENE_RECORD);
     if (*summary)
         inline_str(s->arena, para, summary);
     else if (telling)
@@ -169,8 +178,9 @@ static void overview(Site *s, Page *p, Blocks *to)
             const Entry *e = p->entries.data[i];
             if (chapter_of(e->def) != c)
                 continue;
-            t = t ? t : block_table(s->arena, to, "overview",
-                                    arena_printf(s->arena, "%s|About", chapters[c].title));
+            t = t ? t
+                  : block_table(s->arena, to, "overview",
+                                arena_printf(s->arena, "%s|About", chapters[c].title));
             Row *row = table_row(s->arena, t, NULL);
             code_link(s, p, e->def, sym_text(e->def->name),
                       block_para(s->arena, row_cell(s->arena, row)));

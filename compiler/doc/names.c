@@ -10,7 +10,9 @@ typedef struct Asked {
     const Page *page;
     const Def *context;
     const char *text;
-    struct { uint32_t lo, hi; } segs[MOST_SEGMENTS];
+    struct {
+        uint32_t lo, hi;
+    } segs[MOST_SEGMENTS];
     uint32_t count;
 } Asked;
 
@@ -91,7 +93,8 @@ static const Def *member_of(const Def *d, Sym name)
 {
     switch (d->kind) {
     case DEF_MODULE: return map_get(&d->mod->names, map_key(name));
-    case DEF_GENE: case DEF_SYSTEM: return member_of_type(d->info, name);
+    case DEF_GENE:
+    case DEF_SYSTEM: return member_of_type(d->info, name);
     case DEF_ENUM: return variant_of(d->enumeration, name);
     case DEF_FIELD: return variant_of(d->field->inline_enum, name);
     case DEF_TRAIT: {

@@ -56,8 +56,8 @@ static Entry *add_entry(Site *s, Page *page, const Entry *owner, const Def *d)
     const char *name = id_of_name(s, d);
     e->def = d;
     e->page = page;
-    e->anchor = page_id(s, page, owner ? arena_printf(s->arena, "%s.%s", owner->anchor, name)
-                                       : name);
+    e->anchor =
+        page_id(s, page, owner ? arena_printf(s->arena, "%s.%s", owner->anchor, name) : name);
     e->index = s->entries.len;
     map_put(s->arena, &s->entries, map_key(d), e);
     return e;
@@ -120,8 +120,8 @@ static void add_members(Site *s, const Entry *e)
 
 static bool is_shown(const Site *s, const Def *d)
 {
-    bool kind = d->kind == DEF_GENE || d->kind == DEF_TRAIT || d->kind == DEF_SYSTEM
-                || d->kind == DEF_FUN || d->kind == DEF_CONST || d->kind == DEF_CONSTRAINT;
+    bool kind = d->kind == DEF_GENE || d->kind == DEF_TRAIT || d->kind == DEF_SYSTEM ||
+                d->kind == DEF_FUN || d->kind == DEF_CONST || d->kind == DEF_CONSTRAINT;
     return kind && d->name && (d->is_pub || s->options->private_too);
 }
 
@@ -150,9 +150,9 @@ static const char *file_name(Site *s, const char *module)
 {
     Out o = {0};
     for (const unsigned char *p = (const unsigned char *)module; *p; p++) {
-        bool plain = (*p >= '0' && *p <= '9') || (*p >= 'A' && *p <= 'Z')
-                     || (*p >= 'a' && *p <= 'z') || *p == '_' || *p == '-'
-                     || (*p == '.' && p != (const unsigned char *)module);
+        bool plain = (*p >= '0' && *p <= '9') || (*p >= 'A' && *p <= 'Z') ||
+                     (*p >= 'a' && *p <= 'z') || *p == '_' || *p == '-' ||
+                     (*p == '.' && p != (const unsigned char *)module);
         if (plain)
             out_char(&o, (char)*p);
         else
@@ -181,8 +181,8 @@ static void add_pages(Site *s)
     for (uint32_t i = 0; i < s->pages.len; i++) {
         Page *p = s->pages.data[i];
         const char *name = unique(s, &files, file_name(s, p->module->name->text));
-        p->file = arena_printf(s->arena, "%s%s", name,
-                               s->options->pages == DOC_HTML ? ".html" : ".md");
+        p->file =
+            arena_printf(s->arena, "%s%s", name, s->options->pages == DOC_HTML ? ".html" : ".md");
     }
 }
 
@@ -223,8 +223,8 @@ static const char *site_title(Site *s)
         for (uint32_t k = 0; k < s->pages.len; k++) {
             const Module *m = s->pages.data[k]->module;
             size_t n = strlen(first);
-            if (!m->is_std && (strncmp(m->name->text, first, n) != 0
-                               || (m->name->text[n] && m->name->text[n] != '.')))
+            if (!m->is_std && (strncmp(m->name->text, first, n) != 0 ||
+                               (m->name->text[n] && m->name->text[n] != '.')))
                 return "Specifications";
         }
         return first;

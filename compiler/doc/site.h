@@ -17,9 +17,9 @@ typedef struct Entry Entry;
 struct Entry {
     const Def *def;
     Page *page;
-    const char *anchor;     /* id on its page: "SeptalGate.state" */
-    uint32_t index;         /* index in the list of all entries */
-    VEC(Entry *) users;     /* declarations that mention it, in source order without duplicates */
+    const char *anchor; /* id on its page: "SeptalGate.state" */
+    uint32_t index;     /* index in the list of all entries */
+    VEC(Entry *) users; /* declarations that mention it, in source order without duplicates */
 };
 
 /* The tokens of a file for syntax highlighting. They belong to a separate session. */
@@ -32,13 +32,13 @@ typedef struct Paint {
 
 struct Page {
     Module *module;
-    const char *file;       /* "enr.core.html" */
-    VEC(Entry *) entries;   /* documented top-level declarations, in source order */
-    ModuleList uses;        /* imported modules, sorted by name, without duplicates */
-    ModuleList used_by;     /* documented modules that import it, by name */
-    Map ids;                /* maps lower-case ids to the Page, to keep them unique */
+    const char *file;     /* "enr.core.html" */
+    VEC(Entry *) entries; /* documented top-level declarations, in source order */
+    ModuleList uses;      /* imported modules, sorted by name, without duplicates */
+    ModuleList used_by;   /* documented modules that import it, by name */
+    Map ids;              /* maps lower-case ids to the Page, to keep them unique */
     Blocks blocks;
-    const char *summary;    /* first sentence of its exegesis, or "" */
+    const char *summary; /* first sentence of its exegesis, or "" */
 };
 
 typedef struct Site {
@@ -48,21 +48,21 @@ typedef struct Site {
     const DocOptions *options;
     const char *const *search;
     const char *title;
-    VEC(Page *) pages;      /* pages of modules, sorted by name */
-    Map entries;            /* maps a Def to its Entry; a field and its enumeration share one */
-    Map page_of;            /* maps a Module to its Page */
-    VEC(Graph *) graphs;    /* in the order of the pages */
-    Map paints;             /* maps a SourceFile to its Paint */
+    VEC(Page *) pages;       /* pages of modules, sorted by name */
+    Map entries;             /* maps a Def to its Entry; a field and its enumeration share one */
+    Map page_of;             /* maps a Module to its Page */
+    VEC(Graph *) graphs;     /* in the order of the pages */
+    Map paints;              /* maps a SourceFile to its Paint */
     DocMentionFn *mentioned; /* if not NULL, only names are wanted, and it is called for each */
     void *user;
-    bool functions_read;    /* the next two maps are filled; state machines need them */
-    Map namers;             /* maps an EnumInfo to the functions that name one of its variants */
-    Map callers;            /* maps a FunInfo to the functions that call it */
+    bool functions_read; /* the next two maps are filled; state machines need them */
+    Map namers;          /* maps an EnumInfo to the functions that name one of its variants */
+    Map callers;         /* maps a FunInfo to the functions that call it */
 } Site;
 
 /* --- site.c */
 void site_collect(Site *s);
-void site_free(Site *s); /* frees what is not allocated in the arena */
+void site_free(Site *s);                        /* frees what is not allocated in the arena */
 Entry *site_entry(const Site *s, const Def *d); /* returns NULL if d is not documented */
 /* The link to d from a page (NULL stands for the index), or NULL if d is not documented. */
 const char *site_href(const Site *s, const Page *from, const Def *d);
@@ -83,10 +83,10 @@ void site_uses(Site *s);
 /* A piece of documentation and the page that shows it. */
 typedef struct Exegesis {
     Site *site;
-    const Page *page;  /* links are relative to this page */
-    const Def *def;    /* the documented declaration, which is the scope of names, or NULL */
+    const Page *page; /* links are relative to this page */
+    const Def *def;   /* the documented declaration, which is the scope of names, or NULL */
     const Doc *doc;
-    uint32_t level;    /* level of its topmost headings */
+    uint32_t level; /* level of its topmost headings */
 } Exegesis;
 
 /* --- code.c: DOL as tokens with links */
@@ -132,9 +132,14 @@ typedef void FenceFn(void *user, const Doc *doc, const Fence *f);
 void exegesis_fences(Arena *a, const Doc *doc, FenceFn *f, void *user);
 
 /* --- names.c: resolves names in documentation */
-typedef enum Meaning { MEANS_NOTHING, MEANS_ONE, MEANS_HIDDEN /* the declaration is not
-                                                                 documented */, MEANS_MANY }
-    Meaning;
+typedef enum Meaning {
+    MEANS_NOTHING,
+    MEANS_ONE,
+    MEANS_HIDDEN /* the declaration is not
+                    documented */
+    ,
+    MEANS_MANY
+} Meaning;
 Meaning name_meaning(Site *s, const Page *page, const Def *context, const char *text, uint32_t len,
                      const Def **out, const Def **other);
 

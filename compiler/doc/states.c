@@ -22,8 +22,10 @@ static const char *step_label(Site *s, const Step *step)
 
 static void drawing(Site *s, Page *p, const Machine *m, const char *id, Blocks *to)
 {
-    const char *title = arena_printf(s->arena, "The states of %s, and the functions that lead from "
-                                               "one to another", id);
+    const char *title = arena_printf(s->arena,
+                                     "The states of %s, and the functions that lead from "
+                                     "one to another",
+                                     id);
     Graph *g = graph_new(s, p, id, title, to);
     for (uint32_t i = 0; i < m->states->variants.len; i++) {
         const Def *d = m->states->variants.data[i].def;

@@ -9,7 +9,7 @@ enum { MOST_STATES = 64 };
 typedef uint64_t States; /* a set of variants: bit i is variant i */
 
 typedef struct Step {
-    uint32_t from, to; /* indices of variants; from is UINT32_MAX for an initial state */
+    uint32_t from, to;      /* indices of variants; from is UINT32_MAX for an initial state */
     VEC(const Def *) where; /* functions that contain the transition, without duplicates */
 } Step;
 

@@ -33,8 +33,8 @@ typedef struct Known {
 
 /* A change of state, as callers of the function see it. */
 typedef struct Change {
-    Place subject;   /* The root is a parameter or `this`. `known` is false if callers need not see
-                        the change. */
+    Place subject; /* The root is a parameter or `this`. `known` is false if callers need not see
+                      the change. */
     States from;
     States to;
     const Def *to_param; /* parameter that holds the new state, used instead of `to` */
@@ -109,8 +109,8 @@ static Place place_of(const Walk *w, const Expr *e)
             p.path = arena_printf(w->r->arena, "%s.%s", p.path, sym_text(e->field.name.sym));
         return p;
     }
-    bool copies = e->kind == EX_CALL && e->call.receiver && e->call.target
-                  && e->call.target->builtin == BI_COPY;
+    bool copies = e->kind == EX_CALL && e->call.receiver && e->call.target &&
+                  e->call.target->builtin == BI_COPY;
     return copies ? place_of(w, e->call.receiver) : nowhere();
 }
 
@@ -219,8 +219,8 @@ static bool is_parameter(const Walk *w, const Place *p)
 {
     if (!p->known)
         return false;
-    return !p->root || (p->root->kind == DEF_LOCAL && p->root->local->is_param
-                        && p->root->local->fun == w->sum->fun);
+    return !p->root || (p->root->kind == DEF_LOCAL && p->root->local->is_param &&
+                        p->root->local->fun == w->sum->fun);
 }
 
 static void add_change(Walk *w, Change c)
@@ -233,10 +233,10 @@ static void add_change(Walk *w, Change c)
         return;
     for (uint32_t i = 0; i < w->sum->changes.len; i++) {
         const Change *o = &w->sum->changes.data[i];
-        bool same_subject = o->subject.known == c.subject.known
-                            && (!c.subject.known || same_place(&o->subject, &c.subject));
-        if (same_subject && o->from == c.from && o->to == c.to && o->to_param == c.to_param
-            && o->where == c.where && o->begins == c.begins)
+        bool same_subject = o->subject.known == c.subject.known &&
+                            (!c.subject.known || same_place(&o->subject, &c.subject));
+        if (same_subject && o->from == c.from && o->to == c.to && o->to_param == c.to_param &&
+            o->where == c.where && o->begins == c.begins)
             return;
     }
     vec_push(w->r->arena, &w->sum->changes, c);
@@ -253,10 +253,13 @@ typedef struct Target {
 static void value_leaf(Walk *w, const Expr *value, void *user)
 {
     const Target *t = user;
-    Change c = {.subject = t->subject, .to = named(w->r, value), .begins = t->begins,
+    Change c = {.subject = t->subject,
+                .to = named(w->r, value),
+                .begins = t->begins,
                 .where = w->sum->fun->def};
     const Expr *init = value->kind == EX_NAME && value->name.def
-                           ? map_get(&w->inits, map_key(value->name.def)) : NULL;
+                           ? map_get(&w->inits, map_key(value->name.def))
+                           : NULL;
     if (init && w->depth < DEEPEST) {
         w->depth++;
         leaves(w, init, user);
@@ -287,9 +290,10 @@ static States matched(const Reader *r, const Pat *p)
     States s = 0;
     switch (p->kind) {
     case PAT_WILD: return r->all;
-    case PAT_NAME: case PAT_PATH: case PAT_CALL: case PAT_STRUCT:
-        s = bit(r, p->def);
-        return s || p->kind != PAT_NAME ? s : r->all;
+    case PAT_NAME:
+    case PAT_PATH:
+    case PAT_CALL:
+    case PAT_STRUCT: s = bit(r, p->def); return s || p->kind != PAT_NAME ? s : r->all;
     case PAT_OR:
         for (uint32_t i = 0; i < p->alt.alts.len; i++)
             s |= matched(r, p->alt.alts.data[i]);
@@ -554,8 +558,8 @@ static const Expr *argument(const Expr *call, const FunInfo *f, const Def *param
 static void visit_call(Walk *w, const Expr *e)
 {
     const CallTarget *t = e->call.target;
-    bool known = t && (t->kind == CALL_FUN || t->kind == CALL_METHOD) && t->def
-                 && t->def->kind == DEF_FUN && t->def->fun->body;
+    bool known = t && (t->kind == CALL_FUN || t->kind == CALL_METHOD) && t->def &&
+                 t->def->kind == DEF_FUN && t->def->fun->body;
     Summary *s = known ? summary_of(w->r, t->def->fun) : NULL;
     if (!s || s == w->sum)
         return;
@@ -573,8 +577,8 @@ static void visit_call(Walk *w, const Expr *e)
         if (c.to_param) {
             const Expr *value = argument(e, t->def->fun, c.to_param);
             c.to = value ? named(w->r, value) : 0;
-            bool passed = value && !c.to && value->kind == EX_NAME && value->name.def
-                          && value->name.def->kind == DEF_LOCAL;
+            bool passed = value && !c.to && value->kind == EX_NAME && value->name.def &&
+                          value->name.def->kind == DEF_LOCAL;
             c.to_param = passed ? value->name.def : NULL;
             c.where = w->sum->fun->def;
         }
@@ -606,7 +610,9 @@ static void visit(Walk *w, const Expr *e)
         visit(w, e->match.subject);
         arms(w, e, visit_inside, NULL);
         return;
-    case EX_FOR: case EX_WHILE: case EX_LOOP: visit_loop(w, e); return;
+    case EX_FOR:
+    case EX_WHILE:
+    case EX_LOOP: visit_loop(w, e); return;
     case EX_ASSIGN: visit_assign(w, e); return;
     case EX_LET: bind(w, e->let.def, e->let.init); break;
     case EX_RECORD: visit_record(w, e); break;
@@ -625,10 +631,10 @@ static void relation(Walk *w, const FunInfo *f)
     const Expr *e = f->body;
     while (e && e->kind == EX_BLOCK && e->block.stmts.len == 1)
         e = e->block.stmts.data[0];
-    bool pair = f->params.len == 2 && is_state(w->r, f->params.data[0]->type)
-                && is_state(w->r, f->params.data[1]->type) && f->result
-                && f->result->kind == TY_BOOL && e && e->kind == EX_MATCH
-                && e->match.subject->kind == EX_TUPLE && e->match.subject->list.items.len == 2;
+    bool pair = f->params.len == 2 && is_state(w->r, f->params.data[0]->type) &&
+                is_state(w->r, f->params.data[1]->type) && f->result &&
+                f->result->kind == TY_BOOL && e && e->kind == EX_MATCH &&
+                e->match.subject->kind == EX_TUPLE && e->match.subject->list.items.len == 2;
     for (uint32_t k = 0; pair && k < 2; k++) {
         Place p = place_of(w, e->match.subject->list.items.data[k]);
         pair = p.known && p.root == f->params.data[k] && !*p.path;
@@ -637,8 +643,10 @@ static void relation(Walk *w, const FunInfo *f)
         const Arm *arm = &e->match.arms.data[i];
         if (arm->body->kind != EX_BOOL || !arm->body->boolean || arm->pat->kind != PAT_TUPLE)
             continue;
-        Change c = {.from = matched(w->r, arm->pat->ctor.args.data[0]), .where = f->def,
-                    .to = matched(w->r, arm->pat->ctor.args.data[1]), .allows = true};
+        Change c = {.from = matched(w->r, arm->pat->ctor.args.data[0]),
+                    .where = f->def,
+                    .to = matched(w->r, arm->pat->ctor.args.data[1]),
+                    .allows = true};
         add_change(w, c);
         w->r->related = true;
         for (uint32_t k = 0; k < w->r->e->variants.len; k++)
@@ -714,8 +722,8 @@ static void add_steps(Reader *r, Machine *m, const Change *c)
     for (uint32_t to = 0; to < m->states->variants.len; to++) {
         if (!(c->to >> to & 1))
             continue;
-        bool maker = c->where->kind == DEF_FUN && c->where->fun->decl
-                     && c->where->fun->decl->flags & FUN_PROVIDES;
+        bool maker = c->where->kind == DEF_FUN && c->where->fun->decl &&
+                     c->where->fun->decl->flags & FUN_PROVIDES;
         if (c->begins && maker)
             add_step(r, m, UINT32_MAX, to, c->where);
         States before = c->from;

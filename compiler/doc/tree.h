@@ -14,11 +14,11 @@ typedef VEC(Block *) Blocks;
 
 typedef enum InlineKind {
     IN_TEXT,
-    IN_TOKEN,  /* a text with the class cls, in code or as a label */
-    IN_CODE,   /* kids are texts, tokens and links */
+    IN_TOKEN, /* a text with the class cls, in code or as a label */
+    IN_CODE,  /* kids are texts, tokens and links */
     IN_EM,
     IN_STRONG,
-    IN_LINK,   /* kids are its text, href is its target */
+    IN_LINK, /* kids are its text, href is its target */
     IN_BREAK
 } InlineKind;
 

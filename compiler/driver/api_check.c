@@ -101,8 +101,7 @@ static void apply_settings(Dolc *d)
     memset(&o, 0, sizeof o);
     for (uint32_t i = 0; i < d->texts.len; i++)
         if (d->texts.data[i].text)
-            session_overlay(s, d->texts.data[i].path, d->texts.data[i].text,
-                            d->texts.data[i].len);
+            session_overlay(s, d->texts.data[i].path, d->texts.data[i].text, d->texts.data[i].len);
     for (uint32_t i = 0; i < d->sources.len; i++)
         vec_push(s->arena, &o.args, d->sources.data[i]);
     for (uint32_t i = 0; i < d->search.len; i++)

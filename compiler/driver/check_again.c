@@ -8,8 +8,7 @@ bool check_again(void *user, const FixedFiles *files, Session **s, const Inputs 
     Driver next = {.arena = d->arena, .session = session_new(), .options = d->options};
     Build b = build_start(&next);
     for (uint32_t i = 0; i < files->len; i++)
-        session_overlay(next.session, files->data[i].path, files->data[i].text,
-                        files->data[i].len);
+        session_overlay(next.session, files->data[i].path, files->data[i].text, files->data[i].len);
     bool read = driver_prepare(&next);
     if (read)
         build_check(&b);

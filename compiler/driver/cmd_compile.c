@@ -83,8 +83,10 @@ static int write_deps(Driver *d, const char *output, const EmitFiles *files)
     out_char(&o, '\n');
     EmitFile f = {"dolc.d", o.data, o.len};
     bool one = strcmp(first, output) == 0;
-    int code = output_file(d, one ? arena_printf(d->session->arena, "%s.d", output)
-                                 : path_join(d->session->arena, output, f.path), &f);
+    int code = output_file(d,
+                           one ? arena_printf(d->session->arena, "%s.d", output)
+                               : path_join(d->session->arena, output, f.path),
+                           &f);
     out_free(&o);
     return code;
 }
@@ -92,9 +94,14 @@ static int write_deps(Driver *d, const char *output, const EmitFiles *files)
 /* Parses --emit, a list of names separated by commas. Returns false after an error. */
 static bool beside(Driver *d, const EmitTarget *target, unsigned *flags)
 {
-    static const struct { const char *name, *target; unsigned flag; } all[] = {
-        {"js", "wasm", BESIDE_JS}, {"dts", "wasm", BESIDE_DTS}, {"wit", "wasm", BESIDE_WIT},
-        {"layout", "wasm", BESIDE_LAYOUT}, {"h", "native", BESIDE_HEADER}};
+    static const struct {
+        const char *name, *target;
+        unsigned flag;
+    } all[] = {{"js", "wasm", BESIDE_JS},
+               {"dts", "wasm", BESIDE_DTS},
+               {"wit", "wasm", BESIDE_WIT},
+               {"layout", "wasm", BESIDE_LAYOUT},
+               {"h", "native", BESIDE_HEADER}};
     for (const char *p = opt_value(&d->options, OPT_EMIT, ""); *p;) {
         size_t n = strcspn(p, ","), i = 0, count = sizeof all / sizeof *all;
         while (i < count && (strlen(all[i].name) != n || strncmp(all[i].name, p, n) != 0))
@@ -192,14 +199,16 @@ int cmd_COMPILE(Driver *d)
         .triple = opt_value(&d->options, OPT_TRIPLE, NULL),
     };
     if (!target)
-        return driver_error(d, "%s", name && emit_missing(name) ? emit_missing(name)
-                                     : "compile needs --target c, wasm or native");
+        return driver_error(d, "%s",
+                            name && emit_missing(name)
+                                ? emit_missing(name)
+                                : "compile needs --target c, wasm or native");
     if (!optimize_level(d, &options.optimize) || !beside(d, target, &options.beside))
         return EXIT_USAGE;
     bool native = strcmp(target->name, "native") == 0;
     if (options.triple && !native)
         return driver_error(d, "--triple is for --target native");
-    const char *output = native ? split_native(d, &options)
+    const char *output = native                           ? split_native(d, &options)
                          : strcmp(target->name, "c") == 0 ? split_c(d, &options)
                                                           : split_wasm(d, &options);
     if (!output)
@@ -217,8 +226,8 @@ int cmd_COMPILE(Driver *d)
     session_stage(d->session, "write");
     int code = driver_report(d);
     if (good && code == EXIT_FINE)
-        code = is_library(&files) ? write_library(d, output, &files)
-                                  : output_files(d, output, &files);
+        code =
+            is_library(&files) ? write_library(d, output, &files) : output_files(d, output, &files);
     if (good && code == EXIT_FINE && opt_given(&d->options, OPT_DEPS))
         code = write_deps(d, output, &files);
     timing_report(d);

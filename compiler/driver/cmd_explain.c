@@ -60,8 +60,9 @@ static int explain(Driver *d, const char *what)
     }
     DiagCode known = diag_find(code);
     if (known == DIAG_COUNT)
-        return driver_error(d, "there is no diagnostic and nothing built in called '%s'; "
-                               "'dolc explain' lists diagnostics, 'dolc explain builtins' the rest",
+        return driver_error(d,
+                            "there is no diagnostic and nothing built in called '%s'; "
+                            "'dolc explain' lists diagnostics, 'dolc explain builtins' the rest",
                             what);
     out_printf(&d->out, "%s: %s\n", code, diag_info(known)->text);
     return EXIT_FINE;

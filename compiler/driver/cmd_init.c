@@ -82,8 +82,7 @@ int cmd_INIT(Driver *d)
     int err = fs_mkdirs(dir);
     if (err)
         return driver_error(d, "cannot make '%s': %s", dir, strerror(-err));
-    if (!write(d, toml, settings(d, project_name(d, dir)))
-        || !write(d, file, first_file))
+    if (!write(d, toml, settings(d, project_name(d, dir))) || !write(d, file, first_file))
         return EXIT_USAGE;
     out_printf(&d->out, "next: dolc check %s\n", dir);
     return EXIT_FINE;

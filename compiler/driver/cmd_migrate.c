@@ -40,8 +40,10 @@ int cmd_MIGRATE(Driver *d)
         }
     }
     if (kept)
-        out_printf(&d->err, "dolc: %u word%s kept: there the other spelling would mean something "
-                            "else\n", kept, kept == 1 ? " is" : "s are");
+        out_printf(&d->err,
+                   "dolc: %u word%s kept: there the other spelling would mean something "
+                   "else\n",
+                   kept, kept == 1 ? " is" : "s are");
     timing_report(d);
     int reported = driver_report(d);
     return reported > code ? reported : code;

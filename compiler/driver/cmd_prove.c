@@ -6,9 +6,10 @@
 #include <string.h>
 
 /* 1 and 2 tell of errors in the input and of wrong use, as for every command. */
-static const int exit_of[VERDICT_COUNT] = {
-    [VERDICT_PROVED] = EXIT_FINE, [VERDICT_REFUTED] = 3, [VERDICT_UNKNOWN] = 4,
-    [VERDICT_BOUNDED] = 5};
+static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
+                                           [VERDICT_REFUTED] = 3,
+                                           [VERDICT_UNKNOWN] = 4,
+                                           [VERDICT_BOUNDED] = 5};
 
 /* One line for each claim: the place, the verdict, the function or gene, and what is claimed. */
 static void list(Session *s, Out *o, const Proof *p)
@@ -41,7 +42,8 @@ static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
     bool kept = !opt_given(&d->options, OPT_SOLVER) && !opt_given(&d->options, OPT_FRESH);
     Replay replay = {.build = b};
     const ProveOptions options = {.solver = opt_value(&d->options, OPT_SOLVER, NULL),
-                                  .confirm = replay_confirm, .confirm_user = &replay,
+                                  .confirm = replay_confirm,
+                                  .confirm_user = &replay,
                                   .cache = kept ? fs_cache(d->session->arena) : NULL,
                                   .trials = trials};
     if (!build_proof(b, &options, proof))
@@ -82,8 +84,8 @@ int cmd_PROVE(Driver *d)
     if (opt_given(&d->options, OPT_ALL) && !text)
         return driver_error(d, "--all is text: it does not go with --format");
     timing_start(d);
-    bool good = driver_prepare(d) && driver_number(d, OPT_TRIALS, 10000000, &trials)
-                && build_check(&b) && prove(d, &b, (uint32_t)trials, &proof);
+    bool good = driver_prepare(d) && driver_number(d, OPT_TRIALS, 10000000, &trials) &&
+                build_check(&b) && prove(d, &b, (uint32_t)trials, &proof);
     timing_report(d);
     int reported = driver_report(d);
     if (!good || reported == EXIT_USAGE)

@@ -44,8 +44,7 @@ static bool wrong_argument(Driver *d, const char *name, const EvalJsonErrors *er
     return false;
 }
 
-static const JsonValue *argument(const JsonValue *json, const HFunc *f, uint32_t first,
-                                 uint32_t i)
+static const JsonValue *argument(const JsonValue *json, const HFunc *f, uint32_t first, uint32_t i)
 {
     if (json->kind == JSON_ARRAY)
         return &json->items[i - first];
@@ -78,8 +77,9 @@ static bool known_names(Driver *d, const HFunc *f, const JsonValue *json)
         for (uint32_t j = 0; j < f->nparams; j++)
             known = known || strcmp(f->locals.data[j]->name, key) == 0;
         if (!known || json_get(json, key) != &json->items[2 * i + 1]) {
-            driver_error(d, known ? "--args: '%s' gets '%s' twice"
-                                  : "--args: '%s' has no parameter '%s'", f->name, key);
+            driver_error(
+                d, known ? "--args: '%s' gets '%s' twice" : "--args: '%s' has no parameter '%s'",
+                f->name, key);
             return false;
         }
     }
@@ -90,8 +90,7 @@ static bool read_arguments(Evaluation *e, const HFunc *f, Arguments *a)
 {
     Driver *d = e->driver;
     JsonError error;
-    JsonValue *json = json_parse(d->session->arena, a->text, a->len, EVAL_JSON_NESTING + 1,
-                                 &error);
+    JsonValue *json = json_parse(d->session->arena, a->text, a->len, EVAL_JSON_NESTING + 1, &error);
     if (!json)
         driver_error(d, "--args: byte %u: %s", (unsigned)error.offset, error.message);
     else if (json->kind != JSON_ARRAY && json->kind != JSON_OBJECT)
@@ -150,8 +149,8 @@ static bool read_state(Evaluation *e, const HFunc *f, const char *text, EvalValu
     Driver *d = e->driver;
     JsonError error;
     EvalJsonErrors errors = {0};
-    JsonValue *json = json_parse(d->session->arena, text, strlen(text), d->session->limits.nesting,
-                                 &error);
+    JsonValue *json =
+        json_parse(d->session->arena, text, strlen(text), d->session->limits.nesting, &error);
     if (!json) {
         driver_error(d, "--state: byte %u: %s", (unsigned)error.offset, error.message);
         return false;
@@ -180,8 +179,10 @@ static int make_state(Evaluation *e, const HFunc *f, Arguments *a)
     if (text)
         return read_state(e, f, text, &a->values[0]) ? EXIT_FINE : EXIT_USAGE;
     if (!new)
-        return driver_error(d, "'%s' is a method and needs the state of '%s': give it with --state "
-                               "JSON", f->name, f->system->name);
+        return driver_error(d,
+                            "'%s' is a method and needs the state of '%s': give it with --state "
+                            "JSON",
+                            f->name, f->system->name);
     if (eval_call(e->eval, new, NULL, 0, &a->values[0]))
         return EXIT_FINE;
     evaluation_trap(e);

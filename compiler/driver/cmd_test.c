@@ -85,12 +85,15 @@ static int run_tests(Driver *d)
     e.host.effect = NULL; /* tests change nothing outside */
     session_stage(d->session, "test");
     uint64_t cases = 300, seed = 1, reach = 1000000;
-    if (!driver_number(d, OPT_CASES, 100000000, &cases)
-        || !driver_number(d, OPT_SEED, UINT64_MAX, &seed)
-        || !driver_number(d, OPT_REACH, UINT64_MAX, &reach))
+    if (!driver_number(d, OPT_CASES, 100000000, &cases) ||
+        !driver_number(d, OPT_SEED, UINT64_MAX, &seed) ||
+        !driver_number(d, OPT_REACH, UINT64_MAX, &reach))
         return EXIT_USAGE;
-    Tests t = {.session = d->session, .program = b.program, .hir = b.hir,
-               .filter = opt_value(&d->options, OPT_FILTER, ""), .seed = seed,
+    Tests t = {.session = d->session,
+               .program = b.program,
+               .hir = b.hir,
+               .filter = opt_value(&d->options, OPT_FILTER, ""),
+               .seed = seed,
                .cases = opt_given(&d->options, OPT_WRITTEN) ? 0 : (uint32_t)cases,
                .reach = (double)reach};
     Map ran = {0};
@@ -135,8 +138,8 @@ static uint64_t fingerprint(Driver *d)
     for (uint32_t i = 0; i < in.files.len; i++) {
         struct stat st = {0};
         if (stat(in.files.data[i], &st) == 0)
-            sum = sum * 31 + (uint64_t)st.st_mtim.tv_sec * 1000000000u
-                  + (uint64_t)st.st_mtim.tv_nsec + (uint64_t)st.st_size;
+            sum = sum * 31 + (uint64_t)st.st_mtim.tv_sec * 1000000000u +
+                  (uint64_t)st.st_mtim.tv_nsec + (uint64_t)st.st_size;
     }
     session_free(s);
     return sum;

@@ -144,8 +144,8 @@ static void find_hunks(Arena *arena, const Lines *a, const Lines *b, Hunks *hunk
     uint32_t head = 0, tail = 0;
     while (head < a->len && head < b->len && same(&a->data[head], &b->data[head]))
         head++;
-    while (tail < a->len - head && tail < b->len - head
-           && same(&a->data[a->len - 1 - tail], &b->data[b->len - 1 - tail]))
+    while (tail < a->len - head && tail < b->len - head &&
+           same(&a->data[a->len - 1 - tail], &b->data[b->len - 1 - tail]))
         tail++;
     Search s = {head ? a->data + head : a->data, head ? b->data + head : b->data,
                 (int32_t)(a->len - head - tail), (int32_t)(b->len - head - tail), NULL};

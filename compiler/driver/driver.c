@@ -40,9 +40,9 @@ static bool set_limits(Driver *d)
 {
     Limits *l = &d->session->limits;
     uint64_t errors = l->errors, steps = l->eval_steps, depth = l->eval_depth;
-    if (!driver_number(d, OPT_MAX_ERRORS, 1000000, &errors)
-        || !driver_number(d, OPT_STEPS, UINT64_MAX, &steps)
-        || !driver_number(d, OPT_DEPTH, 100000, &depth))
+    if (!driver_number(d, OPT_MAX_ERRORS, 1000000, &errors) ||
+        !driver_number(d, OPT_STEPS, UINT64_MAX, &steps) ||
+        !driver_number(d, OPT_DEPTH, 100000, &depth))
         return false;
     l->errors = (uint32_t)errors;
     l->eval_steps = steps;
@@ -89,11 +89,10 @@ bool driver_prepare(Driver *d)
 {
     d->session->allow_unfinished = opt_given(&d->options, OPT_UNFINISHED);
     /* Reading the project comes before the warning options, because these override its settings. */
-    if (strcmp(opt_value(&d->options, OPT_FORMAT, ""), "tap") == 0
-        && d->options.command != CMD_TEST)
+    if (strcmp(opt_value(&d->options, OPT_FORMAT, ""), "tap") == 0 &&
+        d->options.command != CMD_TEST)
         return driver_error(d, "--format tap is for the results of 'dolc test'") == EXIT_FINE;
-    return set_limits(d) && inputs_collect(d->session, &d->options, &d->inputs)
-           && set_warnings(d);
+    return set_limits(d) && inputs_collect(d->session, &d->options, &d->inputs) && set_warnings(d);
 }
 
 static bool use_color(const Options *o)

@@ -12,8 +12,8 @@ typedef struct Driver {
     Session *session;
     Options options;
     Inputs inputs;
-    Out out; /* text for stdout; written when the command has ended */
-    Out err; /* text for stderr; written after `out` */
+    Out out;      /* text for stdout; written when the command has ended */
+    Out err;      /* text for stderr; written after `out` */
     bool misused; /* driver_error was called */
 } Driver;
 

@@ -40,7 +40,9 @@ static void add_row(Out *o, const char *function, const char *title, const char 
 /* The written tests, which are compiled as functions of the module `tests`. */
 static uint32_t add_written(Driver *d, Build *b, Out *o)
 {
-    Tests t = {.session = d->session, .program = b->program, .hir = b->hir,
+    Tests t = {.session = d->session,
+               .program = b->program,
+               .hir = b->hir,
                .filter = opt_value(&d->options, OPT_FILTER, "")};
     output_name(b, "tests", "t");
     tests_collect(&t, b->tests.data, b->expr_funs.data, b->tests.len);
@@ -58,7 +60,10 @@ static uint32_t add_written(Driver *d, Build *b, Out *o)
 
 static uint32_t add_functions(Driver *d, const Build *b, Out *o)
 {
-    Tests t = {.session = d->session, .program = b->program, .hir = b->hir, .cases = 1,
+    Tests t = {.session = d->session,
+               .program = b->program,
+               .hir = b->hir,
+               .cases = 1,
                .filter = opt_value(&d->options, OPT_FILTER, "")};
     uint32_t n = 0;
     tests_collect(&t, NULL, NULL, 0);
@@ -123,5 +128,6 @@ int emit_tests(Driver *d)
     bool good = emit_find("c")->emit(b.hir, &options, &files);
     int code = driver_report(d);
     return good && code == EXIT_FINE
-               ? output_files(d, opt_value(&d->options, OPT_OUTPUT, "."), &files) : code;
+               ? output_files(d, opt_value(&d->options, OPT_OUTPUT, "."), &files)
+               : code;
 }

@@ -42,8 +42,7 @@ static bool read_answers(Evaluation *e)
         else
             good = answers_file(e, given, &error);
         if (!good) {
-            driver_error(d, "--host %s: byte %u: %s", given, (unsigned)error.offset,
-                         error.message);
+            driver_error(d, "--host %s: byte %u: %s", given, (unsigned)error.offset, error.message);
             return false;
         }
     }

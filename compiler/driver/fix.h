@@ -8,7 +8,7 @@ typedef struct FixedFile {
     const char *path;
     const char *before, *text; /* the original text; the text with all fixes so far */
     size_t before_len, len;
-    uint32_t fixes;            /* number of fixes applied so far */
+    uint32_t fixes; /* number of fixes applied so far */
 } FixedFile;
 typedef VEC(FixedFile) FixedFiles;
 

@@ -46,8 +46,9 @@ static void run(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t
                 uint32_t *tried, uint32_t *noticed)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    uint32_t group = processors < 1 ? 1 : processors > MOST_PROCESSES ? MOST_PROCESSES
-                                                                       : (uint32_t)processors;
+    uint32_t group = processors < 1                ? 1
+                     : processors > MOST_PROCESSES ? MOST_PROCESSES
+                                                   : (uint32_t)processors;
     for (uint32_t at = 0; at < m->sites.len && *tried < most; at += group) {
         pid_t children[MOST_PROCESSES];
         uint32_t n = m->sites.len - at < group ? m->sites.len - at : group;
@@ -70,8 +71,8 @@ bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options)
     uint64_t most = 100, percent = 0;
     uint32_t tried = 0, noticed = 0;
     Mutants m = {0};
-    if (!driver_number(d, OPT_MUTATE, 1000000, &most)
-        || !driver_number(d, OPT_AT_LEAST, 100, &percent))
+    if (!driver_number(d, OPT_MUTATE, 1000000, &most) ||
+        !driver_number(d, OPT_AT_LEAST, 100, &percent))
         return false;
     mutants_find(t, options, d->options.given[OPT_CHANGE].values.data,
                  d->options.given[OPT_CHANGE].values.len, &m);

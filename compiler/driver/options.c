@@ -73,9 +73,9 @@ static bool unknown_option(Reader *r, const char *name)
     for (unsigned i = 0; i < OPT_COUNT; i++)
         names[i] = table[i].name;
     const char *near = did_you_mean(name, names, OPT_COUNT);
-    r->error = near ? arena_printf(r->arena, "unknown option '--%s'; did you mean '--%s'?", name,
-                                   near)
-                    : arena_printf(r->arena, "unknown option '--%s'", name);
+    r->error =
+        near ? arena_printf(r->arena, "unknown option '--%s'; did you mean '--%s'?", name, near)
+             : arena_printf(r->arena, "unknown option '--%s'", name);
     return false;
 }
 
@@ -175,10 +175,9 @@ static bool choose_command(Reader *r)
     for (unsigned i = 0; i < CMD_COUNT; i++)
         names[i] = commands[i].name;
     const char *near = did_you_mean(first, names, CMD_COUNT);
-    r->error = near ? arena_printf(r->arena, "unknown command '%s'; did you mean '%s'?", first,
-                                   near)
-                    : arena_printf(r->arena, "unknown command '%s'; 'dolc --help' lists them",
-                                   first);
+    r->error =
+        near ? arena_printf(r->arena, "unknown command '%s'; did you mean '%s'?", first, near)
+             : arena_printf(r->arena, "unknown command '%s'; 'dolc --help' lists them", first);
     return false;
 }
 
@@ -186,11 +185,11 @@ static bool check_fit(Reader *r)
 {
     Options *o = r->options;
     for (unsigned i = 0; i < OPT_COUNT; i++) {
-        if (!o->given[i].values.len || o->command == CMD_COUNT
-            || (table[i].where & 1u << o->command))
+        if (!o->given[i].values.len || o->command == CMD_COUNT ||
+            (table[i].where & 1u << o->command))
             continue;
-        r->error = arena_printf(r->arena, "there is no option '--%s' for 'dolc %s'",
-                                table[i].name, commands[o->command].name);
+        r->error = arena_printf(r->arena, "there is no option '--%s' for 'dolc %s'", table[i].name,
+                                commands[o->command].name);
         return false;
     }
     return true;

@@ -28,8 +28,8 @@ static void check_exprs(Build *b)
     Session *s = b->session;
     for (uint32_t i = 0; i < b->exprs.len; i++) {
         const char *text = b->exprs.data[i];
-        const char *path = b->exprs.len == 1 ? "<expr>"
-                                             : arena_printf(s->arena, "<expr %u>", i + 1);
+        const char *path =
+            b->exprs.len == 1 ? "<expr>" : arena_printf(s->arena, "<expr %u>", i + 1);
         SourceFile *f = sources_add(&s->sources, path, text, strlen(text));
         Expr *e = f ? parse_expression(s, f) : NULL;
         FunInfo *info = e ? sema_check_expr(b->program, e) : NULL;

@@ -14,12 +14,12 @@ typedef struct Build {
     VEC(SourceUnit *) units; /* this and the following are results of the stages */
     Program *program;
     HProgram *hir;
-    bool want_tests;         /* whether to lower the tests of the requested modules, too */
-    VEC(Def *) tests;        /* each is a function, lowered as the element of expr_funs at the
-                                same index */
+    bool want_tests;  /* whether to lower the tests of the requested modules, too */
+    VEC(Def *) tests; /* each is a function, lowered as the element of expr_funs at the
+                         same index */
     VEC(FunInfo *) expr_infos;
-    VEC(HFunc *) expr_funs;  /* functions without parameters, one for each element of exprs and
-                                of tests */
+    VEC(HFunc *) expr_funs; /* functions without parameters, one for each element of exprs and
+                               of tests */
 } Build;
 
 Build build_start(Driver *d);

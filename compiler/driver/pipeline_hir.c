@@ -79,8 +79,8 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
         return true;
     session_stage(s, "lower");
     b->hir = lower_program(b->program);
-    if (diags_errors(s->diags) || !hir_run_passes(b->hir, "const") || !pass_effects(b->hir)
-        || diags_errors(s->diags))
+    if (diags_errors(s->diags) || !hir_run_passes(b->hir, "const") || !pass_effects(b->hir) ||
+        diags_errors(s->diags))
         return false;
     session_stage(s, "prove");
     prove_program(b->hir, options, out);

@@ -10,10 +10,10 @@ typedef VEC(const char *) Strings;
 
 /* The settings. Paths are joined with the folder of the file. */
 typedef struct Project {
-    const char *name, *version;       /* NULL if missing */
-    Strings sources;                  /* files and folders; by default the folder of the project */
-    Strings include;                  /* searched for modules after all folders of -I */
-    Strings warnings;                 /* flags for diags_set_warning */
+    const char *name, *version; /* NULL if missing */
+    Strings sources;            /* files and folders; by default the folder of the project */
+    Strings include;            /* searched for modules after all folders of -I */
+    Strings warnings;           /* flags for diags_set_warning */
 } Project;
 
 /* Reads `dir`/dol.toml with its tables [project] and [warnings]. Returns false after a

@@ -3,11 +3,8 @@
 #include <string.h>
 
 static const Renderer renderers[] = {
-    {"text", render_text, false},
-    {"json", render_json, true},
-    {"sarif", render_sarif, true},
-    {"junit", render_junit, true},
-    {"github", render_github, true},
+    {"text", render_text, false},  {"json", render_json, true},     {"sarif", render_sarif, true},
+    {"junit", render_junit, true}, {"github", render_github, true},
 };
 
 const Renderer *renderer_find(const char *name)
@@ -33,12 +30,9 @@ Place render_place(Session *s, Span at)
 const char *severity_word(Severity s)
 {
     switch (s) {
-    case SEV_ERROR:
-        return "error";
-    case SEV_WARNING:
-        return "warning";
-    case SEV_NOTE:
-        break;
+    case SEV_ERROR: return "error";
+    case SEV_WARNING: return "warning";
+    case SEV_NOTE: break;
     }
     return "note";
 }

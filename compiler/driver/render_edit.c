@@ -14,8 +14,8 @@ typedef struct Inserted { /* a range of bytes in the new text */
 /* The lines that some edits change, and their new text. */
 typedef struct Hunk {
     SourceFile *file;
-    uint32_t first, last;      /* line numbers */
-    Out text;                  /* the lines after the edits */
+    uint32_t first, last; /* line numbers */
+    Out text;             /* the lines after the edits */
     Inserted inserted[MAX_LINES];
     uint32_t count;
 } Hunk;

@@ -10,8 +10,8 @@ static void string(Out *out, const char *s)
 
 static void position(Out *out, const char *key, LineCol at, uint64_t offset)
 {
-    out_printf(out, "\"%s\":{\"line\":%u,\"column\":%u,\"offset\":%llu}", key,
-               (unsigned)at.line, (unsigned)at.column, (unsigned long long)offset);
+    out_printf(out, "\"%s\":{\"line\":%u,\"column\":%u,\"offset\":%llu}", key, (unsigned)at.line,
+               (unsigned)at.column, (unsigned long long)offset);
 }
 
 /* Writes "file", "start" and "end". Offsets are in bytes of the file. */

@@ -132,8 +132,10 @@ void render_junit(Out *out, Session *s, const RenderOptions *o)
     for (uint32_t i = 0; i < paths.len; i++)
         failed += fails(&r, paths.data[i]);
     out_str(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    out_printf(out, "<testsuites>\n<testsuite name=\"dolc\" tests=\"%u\" failures=\"%u\" "
-                    "errors=\"0\">\n", (unsigned)paths.len, (unsigned)failed);
+    out_printf(out,
+               "<testsuites>\n<testsuite name=\"dolc\" tests=\"%u\" failures=\"%u\" "
+               "errors=\"0\">\n",
+               (unsigned)paths.len, (unsigned)failed);
     for (uint32_t i = 0; i < paths.len; i++)
         test_case(out, &r, paths.data[i]);
     if (diags_dropped(s->diags))

@@ -25,8 +25,8 @@ static void uri(Out *out, const char *path)
         out_str(&text, "file://");
     for (; *path; path++) {
         unsigned char c = (unsigned char)*path;
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
-                     || strchr("-._~/", c);
+        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                     strchr("-._~/", c);
         if (plain)
             out_char(&text, (char)c);
         else
@@ -188,8 +188,9 @@ static void rule(Out *out, DiagCode code)
     const DiagInfo *info = diag_info(code);
     out_printf(out, "{\"id\":\"%s\",\"shortDescription\":{\"text\":", info->code);
     pattern(out, info->text);
-    out_printf(out, "},\"help\":{\"text\":\"dolc explain %s\"},\"defaultConfiguration\":{"
-                    "\"level\":\"%s\"}}",
+    out_printf(out,
+               "},\"help\":{\"text\":\"dolc explain %s\"},\"defaultConfiguration\":{"
+               "\"level\":\"%s\"}}",
                info->code, severity_word(info->severity));
 }
 
@@ -214,9 +215,10 @@ static void invocation(Out *out, Session *s)
 {
     if (!diags_dropped(s->diags))
         return;
-    out_printf(out, "\"invocations\":[{\"executionSuccessful\":true,"
-                    "\"toolExecutionNotifications\":[{\"level\":\"warning\",\"message\":{\"text\":"
-                    "\"%u more were left out (see --max-errors)\"}}]}],",
+    out_printf(out,
+               "\"invocations\":[{\"executionSuccessful\":true,"
+               "\"toolExecutionNotifications\":[{\"level\":\"warning\",\"message\":{\"text\":"
+               "\"%u more were left out (see --max-errors)\"}}]}],",
                (unsigned)diags_dropped(s->diags));
 }
 

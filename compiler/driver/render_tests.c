@@ -114,8 +114,10 @@ static void junit(Out *out, const Tests *t)
 {
     Counts c = count(t);
     out_str(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    out_printf(out, "<testsuites>\n<testsuite name=\"dolc\" tests=\"%u\" failures=\"%u\" "
-                    "errors=\"0\" skipped=\"%u\">\n", (unsigned)t->all.len, c.failed, c.skipped);
+    out_printf(out,
+               "<testsuites>\n<testsuite name=\"dolc\" tests=\"%u\" failures=\"%u\" "
+               "errors=\"0\" skipped=\"%u\">\n",
+               (unsigned)t->all.len, c.failed, c.skipped);
     for (uint32_t i = 0; i < t->all.len; i++) {
         const Test *one = &t->all.data[i];
         out_str(out, "  <testcase");

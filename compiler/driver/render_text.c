@@ -67,8 +67,8 @@ static void peer(Out *out, Session *s, const Place *main, const DiagPeer *peer, 
         return;
     }
     if (p.file != main->file)
-        out_printf(out, " %*s --> %s:%u:%u\n", (int)gutter, "", p.file->path,
-                   (unsigned)p.from.line, (unsigned)p.from.column);
+        out_printf(out, " %*s --> %s:%u:%u\n", (int)gutter, "", p.file->path, (unsigned)p.from.line,
+                   (unsigned)p.from.column);
     render_snippet(out, &p, '-', gutter, c->note, peer->text);
 }
 

@@ -5,7 +5,7 @@
 #include "driver/driver.h"
 
 typedef struct SavedTest {
-    Span of;          /* the test is added to the file that contains this */
+    Span of; /* the test is added to the file that contains this */
     const char *name, *body;
 } SavedTest;
 

@@ -47,8 +47,9 @@ void test_examples(Driver *d, Tests *t)
     if (examples.all.len)
         run_examples(d, t, &examples);
     if (examples.broken)
-        out_printf(&d->err, "dolc: note: %u %s of the documentation with errors did not run; "
-                            "'dolc doc --check' tells why\n", (unsigned)examples.broken,
-                   examples.broken == 1 ? "example" : "examples");
+        out_printf(&d->err,
+                   "dolc: note: %u %s of the documentation with errors did not run; "
+                   "'dolc doc --check' tells why\n",
+                   (unsigned)examples.broken, examples.broken == 1 ? "example" : "examples");
     session_free(examples.session);
 }

@@ -2,7 +2,10 @@
    C target, so that all back ends can use libdol. */
 #include "emit/layout.h"
 
-static uint32_t round_up(uint32_t n, uint32_t align) { return (n + align - 1) & ~(align - 1); }
+static uint32_t round_up(uint32_t n, uint32_t align)
+{
+    return (n + align - 1) & ~(align - 1);
+}
 
 uint32_t layout_place(const Layouts *all, const HType *t, uint32_t *end, uint32_t *align)
 {
@@ -54,7 +57,10 @@ static uint32_t *place_fields(Layouts *all, HField *fields, uint32_t n, uint32_t
 
 /* Returns the size of the tag in bytes: a bool for Option (`some`) and Result (`ok`), otherwise a C
    enum. */
-uint32_t layout_tag_size(const HType *t) { return t->variant_origin == HV_ENUM ? 4 : 1; }
+uint32_t layout_tag_size(const HType *t)
+{
+    return t->variant_origin == HV_ENUM ? 4 : 1;
+}
 
 uint32_t layout_tag_value(const HType *t, uint32_t case_)
 {
@@ -104,9 +110,9 @@ static void place_record(Layouts *all, HType *t, Layout *l)
 static void compute(Layouts *all, HType *t, Layout *l)
 {
     static const uint8_t sizes[HT_COUNT] = {
-        [HT_UNIT] = 1, [HT_BOOL] = 1, [HT_I8] = 1, [HT_U8] = 1, [HT_I16] = 2, [HT_U16] = 2,
-        [HT_CHAR] = 4, [HT_I32] = 4, [HT_U32] = 4, [HT_F32] = 4, [HT_I64] = 8, [HT_U64] = 8,
-        [HT_F64] = 8};
+        [HT_UNIT] = 1, [HT_BOOL] = 1, [HT_I8] = 1,  [HT_U8] = 1,  [HT_I16] = 2,
+        [HT_U16] = 2,  [HT_CHAR] = 4, [HT_I32] = 4, [HT_U32] = 4, [HT_F32] = 4,
+        [HT_I64] = 8,  [HT_U64] = 8,  [HT_F64] = 8};
     l->kind = t->kind;
     if (t->kind == HT_RECORD) {
         place_record(all, t, l);
@@ -195,12 +201,13 @@ uint32_t layout_desc_flags(const Layouts *all, const HType *t)
 const char *layout_own_desc(const HProgram *p, const HType *t)
 {
     static const char *const numbers[] = {
-        [HT_UNIT] = "dol_Unit_type", [HT_BOOL] = "dol_Bool_type", [HT_CHAR] = "dol_Char_type",
-        [HT_I8] = "dol_Int8_type", [HT_I16] = "dol_Int16_type", [HT_I32] = "dol_Int32_type",
-        [HT_I64] = "dol_Int64_type", [HT_U8] = "dol_UInt8_type", [HT_U16] = "dol_UInt16_type",
-        [HT_U32] = "dol_UInt32_type", [HT_U64] = "dol_UInt64_type",
-        [HT_F32] = "dol_Float32_type", [HT_F64] = "dol_Float64_type",
-        [HT_STRING] = "dol_String_type"};
+        [HT_UNIT] = "dol_Unit_type",   [HT_BOOL] = "dol_Bool_type",
+        [HT_CHAR] = "dol_Char_type",   [HT_I8] = "dol_Int8_type",
+        [HT_I16] = "dol_Int16_type",   [HT_I32] = "dol_Int32_type",
+        [HT_I64] = "dol_Int64_type",   [HT_U8] = "dol_UInt8_type",
+        [HT_U16] = "dol_UInt16_type",  [HT_U32] = "dol_UInt32_type",
+        [HT_U64] = "dol_UInt64_type",  [HT_F32] = "dol_Float32_type",
+        [HT_F64] = "dol_Float64_type", [HT_STRING] = "dol_String_type"};
     if (t->kind <= HT_STRING)
         return numbers[t->kind];
     if (t == p->violation)

@@ -46,8 +46,18 @@ uint32_t layout_tag_value(const HType *t, uint32_t case_); /* the tag that is st
 /* The flags and kinds of dol_Type in runtime/dol/dol.h. Smaller kinds equal HTypeKind. */
 enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4 };
 enum {
-    DESC_STRING = 13, DESC_LIST, DESC_SET, DESC_MAP, DESC_RECORD, DESC_TUPLE, DESC_NAMED,
-    DESC_ENUM, DESC_VARIANT, DESC_OPTION, DESC_RESULT, DESC_FUN
+    DESC_STRING = 13,
+    DESC_LIST,
+    DESC_SET,
+    DESC_MAP,
+    DESC_RECORD,
+    DESC_TUPLE,
+    DESC_NAMED,
+    DESC_ENUM,
+    DESC_VARIANT,
+    DESC_OPTION,
+    DESC_RESULT,
+    DESC_FUN
 };
 uint32_t layout_desc_kind(const Layouts *all, const HType *t);
 uint32_t layout_desc_flags(const Layouts *all, const HType *t);

@@ -58,8 +58,12 @@ const char *emit_name(const EmitOptions *options, const char *other)
 bool emit_is_constant(const HExpr *e)
 {
     switch ((int)e->kind) {
-    case HX_CONST: case HX_STRING: return true;
-    case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP:
+    case HX_CONST:
+    case HX_STRING: return true;
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP:
         for (uint32_t i = 0; i < e->make.args.len; i++)
             if (!emit_is_constant(e->make.args.data[i]))
                 return false;

@@ -6,7 +6,7 @@
 #include "hir/hir.h"
 
 typedef struct EmitFile {
-    const char *path;  /* relative to the output directory, with '/' as separator */
+    const char *path; /* relative to the output directory, with '/' as separator */
     const char *bytes;
     size_t len;
 } EmitFile;
@@ -31,25 +31,25 @@ typedef struct EmitCode {
 #define EMIT_CODE "dolc_code" /* its symbol */
 
 typedef struct EmitOptions {
-    bool single_file;  /* one unit for the whole program instead of one per module */
-    bool debug;        /* adds source places for debuggers (-g) */
-    bool acsl;         /* C: adds contracts that Frama-C can prove */
-    bool with_main;    /* adds a program that calls functions by name, with JSON */
+    bool single_file;    /* one unit for the whole program instead of one per module */
+    bool debug;          /* adds source places for debuggers (-g) */
+    bool acsl;           /* C: adds contracts that Frama-C can prove */
+    bool with_main;      /* adds a program that calls functions by name, with JSON */
     const char *program; /* C text for this program after the table `modules` of `MODULES` modules;
                             NULL: dol_main */
-    int optimize;      /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
-    unsigned beside;   /* BESIDE_*: files beside a WASM module */
-    const char *name;  /* name of the single unit, or NULL */
-    const char *file;  /* native: name of the file; .o, .s, .bc or .ll tells what it holds.
-                          C: name of the single source and its header, without suffix; or NULL */
-    const char *triple; /* native: the machine, as "aarch64-linux-gnu"; NULL for this one */
+    int optimize;        /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
+    unsigned beside;     /* BESIDE_*: files beside a WASM module */
+    const char *name;    /* name of the single unit, or NULL */
+    const char *file;    /* native: name of the file; .o, .s, .bc or .ll tells what it holds.
+                            C: name of the single source and its header, without suffix; or NULL */
+    const char *triple;  /* native: the machine, as "aarch64-linux-gnu"; NULL for this one */
     const EmitEntry *entry; /* native: makes an object for jit/memory.h; or NULL */
 } EmitOptions;
 
 enum {
-    BESIDE_JS = 1,    /* NAME.js, which loads the module, and package.json */
-    BESIDE_DTS = 2,   /* NAME.d.ts */
-    BESIDE_WIT = 4,   /* NAME.wit */
+    BESIDE_JS = 1,     /* NAME.js, which loads the module, and package.json */
+    BESIDE_DTS = 2,    /* NAME.d.ts */
+    BESIDE_WIT = 4,    /* NAME.wit */
     BESIDE_LAYOUT = 8, /* NAME.layout.json */
     BESIDE_HEADER = 16 /* native: the headers of the C target */
 };

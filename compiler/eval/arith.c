@@ -17,18 +17,14 @@ uint32_t ev_bits(HTypeKind k)
 {
     switch (k) {
     case HT_I8:
-    case HT_U8:
-        return 8;
+    case HT_U8: return 8;
     case HT_I16:
-    case HT_U16:
-        return 16;
+    case HT_U16: return 16;
     case HT_I32:
     case HT_U32:
     case HT_F32:
-    case HT_CHAR:
-        return 32;
-    default:
-        return 64;
+    case HT_CHAR: return 32;
+    default: return 64;
     }
 }
 
@@ -155,34 +151,23 @@ static Word int_binary(const IntOp *o, HBinary op)
 static double float_binary(HBinary op, double a, double b)
 {
     switch (op) {
-    case HB_ADD:
-        return a + b;
-    case HB_SUB:
-        return a - b;
-    case HB_MUL:
-        return a * b;
-    case HB_DIV:
-        return a / b;
-    default:
-        return fmod(a, b);
+    case HB_ADD: return a + b;
+    case HB_SUB: return a - b;
+    case HB_MUL: return a * b;
+    case HB_DIV: return a / b;
+    default: return fmod(a, b);
     }
 }
 
 static bool float_order(HBinary op, double a, double b)
 {
     switch (op) {
-    case HB_EQ:
-        return a == b;
-    case HB_NE:
-        return a != b;
-    case HB_LT:
-        return a < b;
-    case HB_LE:
-        return a <= b;
-    case HB_GT:
-        return a > b;
-    default:
-        return a >= b;
+    case HB_EQ: return a == b;
+    case HB_NE: return a != b;
+    case HB_LT: return a < b;
+    case HB_LE: return a <= b;
+    case HB_GT: return a > b;
+    default: return a >= b;
     }
 }
 
@@ -191,14 +176,10 @@ static bool float_order(HBinary op, double a, double b)
 static bool compare_holds(HBinary op, int c)
 {
     switch (op) {
-    case HB_LT:
-        return c < 0;
-    case HB_LE:
-        return c <= 0;
-    case HB_GT:
-        return c > 0;
-    default:
-        return c >= 0;
+    case HB_LT: return c < 0;
+    case HB_LE: return c <= 0;
+    case HB_GT: return c > 0;
+    default: return c >= 0;
     }
 }
 

@@ -9,7 +9,7 @@ typedef struct Check {
     Span at;
     EvalViolations *found; /* NULL: stop at the first violation */
     Out *path, *place;
-    const EvalLost *lost;  /* or NULL */
+    const EvalLost *lost; /* or NULL */
 } Check;
 
 static bool holds(Check *c, HFunc *f, const Word *v)
@@ -106,8 +106,12 @@ static void add_trap(Check *c, const HType *t, const HConstraint *k)
 {
     const EvalTrap *trap = &c->ev->trap;
     const char *why = trap->message ? trap->message : hir_trap(trap->kind)->text;
-    EvalViolation out = {.gene = t->name, .constraint = k->name, .of = k, .conjunct = k->name,
-                         .span = trap->span, .trap = kept(c, why, strlen(why))};
+    EvalViolation out = {.gene = t->name,
+                         .constraint = k->name,
+                         .of = k,
+                         .conjunct = k->name,
+                         .span = trap->span,
+                         .trap = kept(c, why, strlen(why))};
     out.path = kept(c, c->path->data, c->path->len);
     out.place = kept(c, c->place->data, c->place->len);
     vec_push(c->ev->heap, &c->found->items, out);
@@ -115,8 +119,11 @@ static void add_trap(Check *c, const HType *t, const HConstraint *k)
 
 static void add(Check *c, const HType *t, const HConstraint *k, const HConjunct *j, const Word *v)
 {
-    EvalViolation out = {.gene = t->name, .constraint = k->name, .of = k,
-                         .conjunct = j ? j->text : k->name, .span = j ? j->span : k->span};
+    EvalViolation out = {.gene = t->name,
+                         .constraint = k->name,
+                         .of = k,
+                         .conjunct = j ? j->text : k->name,
+                         .span = j ? j->span : k->span};
     Depth d = here(c);
     if (j && *j->path) {
         name_onto(c->path, j->path);
@@ -350,8 +357,8 @@ static bool check_some(Check *c, const HType *t, const Word *v, const Seq *parts
 void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
                    EvalViolations *out)
 {
-    Check c = {.ev = ev, .at = at, .found = out, .path = ev_text(ev), .place = ev_text(ev),
-               .lost = lost};
+    Check c = {
+        .ev = ev, .at = at, .found = out, .path = ev_text(ev), .place = ev_text(ev), .lost = lost};
     check(&c, t, v);
     ev_text_end(ev);
     ev_text_end(ev);

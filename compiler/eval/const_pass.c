@@ -154,8 +154,8 @@ static const char *name_of(const Folding *f, const HConst *c)
 
 static void report_const(Folding *f, const HConst *c)
 {
-    report(f->ev, name_of(f, c), c->span, c->owner ? "while this default is computed"
-                                                   : "while this constant is computed");
+    report(f->ev, name_of(f, c), c->span,
+           c->owner ? "while this default is computed" : "while this constant is computed");
 }
 
 static void fold_all(Folding *f)

@@ -59,13 +59,13 @@ typedef struct EvalFast {
 } EvalFast;
 
 typedef struct EvalOptions {
-    uint64_t steps;   /* statements, calls and 64-byte pieces of bulk work; 0: session's limit */
-    uint32_t depth;   /* calls; 0: session's limit */
-    size_t memory;    /* bytes for values; 0: 1 GiB */
+    uint64_t steps; /* statements, calls and 64-byte pieces of bulk work; 0: session's limit */
+    uint32_t depth; /* calls; 0: session's limit */
+    size_t memory;  /* bytes for values; 0: 1 GiB */
     const EvalHost *host; /* NULL: a call of a host function traps */
     bool no_laws;
-    bool by_handle;   /* lists, maps and sets are changed in place wherever HIR has no COPY, as in
-                         back ends: this reveals missing COPYs */
+    bool by_handle;    /* lists, maps and sets are changed in place wherever HIR has no COPY, as in
+                          back ends: this reveals missing COPYs */
     bool small_blocks; /* for tests: lists of more than two elements are trees, and loops reuse
                           memory after every round */
     /* Called before a function runs for the first time, so that its body can be made then; may be
@@ -82,15 +82,15 @@ enum { EVAL_TRACE = 16 };
 
 typedef struct EvalCall {
     const HFunc *fn;
-    Span at;              /* where it was when it trapped, or when it made the next call */
+    Span at; /* where it was when it trapped, or when it made the next call */
 } EvalCall;
 
 typedef struct EvalTrap {
     HTrap kind;
     Span span;
-    const char *at;       /* "file:line:column", "" when there is no place */
-    const char *message;  /* message given by the program (expect, trap, assert), or NULL */
-    size_t message_len;   /* in bytes; the message may contain NUL, and is not empty */
+    const char *at;               /* "file:line:column", "" when there is no place */
+    const char *message;          /* message given by the program (expect, trap, assert), or NULL */
+    size_t message_len;           /* in bytes; the message may contain NUL, and is not empty */
     VEC(const char *) values;     /* operands as JSON */
     VEC(const char *) violations; /* violations as JSON objects, if the kind is VIOLATION */
     EvalCall trace[EVAL_TRACE];   /* the calls that led to it, the innermost first */
@@ -124,15 +124,15 @@ uint64_t eval_steps(const Eval *ev); /* steps of the latest outermost call */
 
 typedef struct EvalViolation {
     const char *gene, *constraint, *path, *conjunct;
-    const char *place;            /* place in the JSON that the value came from: eval_json_place */
+    const char *place; /* place in the JSON that the value came from: eval_json_place */
     const HConstraint *of;
-    Span span;                    /* the conjunct in the source */
+    Span span; /* the conjunct in the source */
     VEC(const char *) values;
-    const char *trap;             /* why the constraint could not be evaluated; or NULL */
+    const char *trap; /* why the constraint could not be evaluated; or NULL */
 } EvalViolation;
 typedef struct EvalViolations {
-    bool each;                    /* set by the caller of eval_validate: a constraint that traps is
-                                     one more violation, and the others are still checked */
+    bool each; /* set by the caller of eval_validate: a constraint that traps is
+                  one more violation, and the others are still checked */
     VEC(EvalViolation) items;
 } EvalViolations;
 /* The parts that are missing in a value that was read with errors: their places in its JSON

@@ -38,8 +38,8 @@ static bool take_results(Eval *ev, const HFunc *f, const EvalValue *args, const 
     EvalJsonErrors errors = {0};
     Parsing p = {ev_new_heap(ev, 0), text, NULL};
     EvalValue *changed = ARENA_ARRAY(p.arena, EvalValue, f->nparams);
-    bool good = ev_protect(ev, parse, &p) && p.json
-                && eval_json_convert(ev, f->result, &p.json->items[0], text->data, result, &errors);
+    bool good = ev_protect(ev, parse, &p) && p.json &&
+                eval_json_convert(ev, f->result, &p.json->items[0], text->data, result, &errors);
     for (uint32_t i = 0, next = 1; good && i < f->nparams; i++)
         if (f->locals.data[i]->kind == HL_REF)
             good = eval_json_convert(ev, args[i].type, &p.json->items[next++], text->data,

@@ -77,28 +77,16 @@ Word *ev_place(Eval *ev, Frame *fr, const HExpr *e, bool write)
     Word *w;
     ev_enter(ev, e->span);
     switch (e->kind) {
-    case HX_LOCAL:
-        w = local_place(fr, e->local);
-        break;
+    case HX_LOCAL: w = local_place(fr, e->local); break;
     case HX_FIELD:
-        w = field_at(&ev->layouts, e->field.base->type,
-                     ev_place(ev, fr, e->field.base, write), e->field.index);
+        w = field_at(&ev->layouts, e->field.base->type, ev_place(ev, fr, e->field.base, write),
+                     e->field.index);
         break;
-    case HX_PAYLOAD:
-        w = payload_place(ev, fr, e, write);
-        break;
-    case HX_ELEM:
-        w = elem_place(ev, fr, e, write);
-        break;
-    case HX_SLOT:
-        w = slot_place(ev, fr, e, write);
-        break;
-    case HX_GLOBAL:
-        w = (Word *)ev_global(ev, e->global, e->span);
-        break;
-    default:
-        w = temporary(ev, fr, e);
-        break;
+    case HX_PAYLOAD: w = payload_place(ev, fr, e, write); break;
+    case HX_ELEM: w = elem_place(ev, fr, e, write); break;
+    case HX_SLOT: w = slot_place(ev, fr, e, write); break;
+    case HX_GLOBAL: w = (Word *)ev_global(ev, e->global, e->span); break;
+    default: w = temporary(ev, fr, e); break;
     }
     ev_leave(ev);
     return w;
@@ -148,8 +136,8 @@ static void argument(Eval *ev, Frame *fr, const HLocal *param, const HExpr *arg,
         ev_expr(ev, fr, arg, slot);
 }
 
-static void arguments(Eval *ev, Frame *fr, HFunc *f, uint32_t first, HExpr *const *args,
-                      uint32_t n, Word *words)
+static void arguments(Eval *ev, Frame *fr, HFunc *f, uint32_t first, HExpr *const *args, uint32_t n,
+                      Word *words)
 {
     const FuncInfo *info = ev_func(ev, f);
     for (uint32_t i = 0; i < n; i++)
@@ -362,76 +350,37 @@ static void chosen_side(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
 static void expr(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
 {
     switch (e->kind) {
-    case HX_CONST:
-        *dst = e->bits;
-        return;
-    case HX_STRING:
-        *dst = word_of(string_constant(ev, e));
-        return;
+    case HX_CONST: *dst = e->bits; return;
+    case HX_STRING: *dst = word_of(string_constant(ev, e)); return;
     case HX_LOCAL:
     case HX_GLOBAL:
     case HX_FIELD:
     case HX_PAYLOAD:
     case HX_ELEM:
-    case HX_SLOT:
-        read_value(ev, fr, e, dst);
-        return;
-    case HX_UNARY:
-        ev_unary(ev, fr, e, dst);
-        return;
-    case HX_BINARY:
-        ev_binary(ev, fr, e, dst);
-        return;
-    case HX_CONVERT:
-        ev_convert(ev, fr, e, dst);
-        return;
-    case HX_AND:
-        *dst = ev_word(ev, fr, e->logic.left) && ev_word(ev, fr, e->logic.right);
-        return;
-    case HX_OR:
-        *dst = ev_word(ev, fr, e->logic.left) || ev_word(ev, fr, e->logic.right);
-        return;
-    case HX_SELECT:
-        chosen_side(ev, fr, e, dst);
-        return;
-    case HX_CALL:
-        call(ev, fr, e, dst);
-        return;
-    case HX_CALL_VALUE:
-        apply(ev, fr, e, dst);
-        return;
-    case HX_CALL_HOST:
-        host(ev, fr, e, dst);
-        return;
-    case HX_PRIM:
-        ev_prim(ev, fr, e, dst);
-        return;
-    case HX_RECORD:
-        make_record(ev, fr, e, dst);
-        return;
-    case HX_VARIANT:
-        make_variant(ev, fr, e, dst);
-        return;
+    case HX_SLOT: read_value(ev, fr, e, dst); return;
+    case HX_UNARY: ev_unary(ev, fr, e, dst); return;
+    case HX_BINARY: ev_binary(ev, fr, e, dst); return;
+    case HX_CONVERT: ev_convert(ev, fr, e, dst); return;
+    case HX_AND: *dst = ev_word(ev, fr, e->logic.left) && ev_word(ev, fr, e->logic.right); return;
+    case HX_OR: *dst = ev_word(ev, fr, e->logic.left) || ev_word(ev, fr, e->logic.right); return;
+    case HX_SELECT: chosen_side(ev, fr, e, dst); return;
+    case HX_CALL: call(ev, fr, e, dst); return;
+    case HX_CALL_VALUE: apply(ev, fr, e, dst); return;
+    case HX_CALL_HOST: host(ev, fr, e, dst); return;
+    case HX_PRIM: ev_prim(ev, fr, e, dst); return;
+    case HX_RECORD: make_record(ev, fr, e, dst); return;
+    case HX_VARIANT: make_variant(ev, fr, e, dst); return;
     case HX_LIST:
         if (e->type->kind == HT_SET)
             make_set(ev, fr, e, dst);
         else
             make_list(ev, fr, e, dst);
         return;
-    case HX_MAP:
-        make_map(ev, fr, e, dst);
-        return;
-    case HX_IS_CASE:
-        *dst = ev_view(ev, fr, e->is.operand)[0] == e->is.case_;
-        return;
-    case HX_CLOSURE:
-        closure(ev, fr, e, dst);
-        return;
-    case HX_COPY:
-        copy(ev, fr, e, dst);
-        return;
-    case HX_COUNT:
-        return;
+    case HX_MAP: make_map(ev, fr, e, dst); return;
+    case HX_IS_CASE: *dst = ev_view(ev, fr, e->is.operand)[0] == e->is.case_; return;
+    case HX_CLOSURE: closure(ev, fr, e, dst); return;
+    case HX_COPY: copy(ev, fr, e, dst); return;
+    case HX_COUNT: return;
     }
 }
 
@@ -598,19 +547,12 @@ static Flow statement(Eval *ev, Frame *fr, const HStmt *s)
     case HS_SET:
     case HS_EXPR:
     case HS_CHECK:
-    case HS_TRAP:
-        simple(ev, fr, s);
-        return FLOW_NEXT;
-    case HS_IF:
-        return block(ev, fr, ev_word(ev, fr, s->if_.cond) ? &s->if_.then : &s->if_.else_);
-    case HS_SWITCH:
-        return switch_(ev, fr, s);
-    case HS_LOOP:
-        return loop(ev, fr, s);
-    case HS_RANGE:
-        return range(ev, fr, s);
-    case HS_BLOCK:
-        return labelled_block(ev, fr, s);
+    case HS_TRAP: simple(ev, fr, s); return FLOW_NEXT;
+    case HS_IF: return block(ev, fr, ev_word(ev, fr, s->if_.cond) ? &s->if_.then : &s->if_.else_);
+    case HS_SWITCH: return switch_(ev, fr, s);
+    case HS_LOOP: return loop(ev, fr, s);
+    case HS_RANGE: return range(ev, fr, s);
+    case HS_BLOCK: return labelled_block(ev, fr, s);
     case HS_BREAK:
     case HS_CONTINUE:
         fr->label = s->jump.label;
@@ -621,8 +563,7 @@ static Flow statement(Eval *ev, Frame *fr, const HStmt *s)
         else
             *fr->result = 0;
         return FLOW_RETURN;
-    case HS_COUNT:
-        break;
+    case HS_COUNT: break;
     }
     return FLOW_NEXT;
 }
@@ -643,8 +584,8 @@ static Flow block(Eval *ev, Frame *fr, const HBlock *b)
 
 static void run(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *result, Span at)
 {
-    Frame fr = {.fn = f, .info = info, .words = words, .result = result, .caller = ev->frame,
-                .from = at};
+    Frame fr = {
+        .fn = f, .info = info, .words = words, .result = result, .caller = ev->frame, .from = at};
     Span outer = ev->span;
     ev_charge(ev, 1, at);
     note(ev, f, f->span);

@@ -10,23 +10,23 @@
 typedef struct FuncInfo {
     uint32_t *offsets; /* offsets of the locals in the frame, in words */
     uint32_t words;
-    bool has_ref;      /* takes a REF parameter */
-    bool counted;      /* it is recursive, so its calls count towards the depth */
-    HSystem *lawful;   /* the system whose laws are checked when the function returns, or NULL */
+    bool has_ref;    /* takes a REF parameter */
+    bool counted;    /* it is recursive, so its calls count towards the depth */
+    HSystem *lawful; /* the system whose laws are checked when the function returns, or NULL */
 } FuncInfo;
 
 typedef struct Frame {
     HFunc *fn;
     const FuncInfo *info;
     Word *words;
-    Word *result;    /* where RETURN writes */
-    uint32_t label;  /* target of the BREAK or CONTINUE that is being carried out */
+    Word *result;   /* where RETURN writes */
+    uint32_t label; /* target of the BREAK or CONTINUE that is being carried out */
     const struct Frame *caller;
-    Span from;       /* place of the call */
+    Span from; /* place of the call */
 } Frame;
 
 enum { COMPARED_WORDS = 6 }; /* larger values are not kept */
-typedef struct Compared { /* the latest comparison that stands in the source */
+typedef struct Compared {    /* the latest comparison that stands in the source */
     Span span;
     const HType *type;
     Word left[COMPARED_WORDS], right[COMPARED_WORDS];
@@ -58,39 +58,39 @@ typedef struct StackMark {
 struct Eval {
     HProgram *program;
     Session *session;
-    Arena *heap;          /* values */
-    VEC(Arena *) heaps;   /* older values: see reuse.c */
-    size_t below;         /* their size in bytes when they were added */
-    size_t patience;      /* bytes that a loop allocates before it reuses memory */
-    uint32_t pins;        /* counts allocations that must stay where they are */
-    Arena *to, *notes;    /* used by reuse.c */
-    Arena *tables;        /* layouts, function tables, the trap */
+    Arena *heap;        /* values */
+    VEC(Arena *) heaps; /* older values: see reuse.c */
+    size_t below;       /* their size in bytes when they were added */
+    size_t patience;    /* bytes that a loop allocates before it reuses memory */
+    uint32_t pins;      /* counts allocations that must stay where they are */
+    Arena *to, *notes;  /* used by reuse.c */
+    Arena *tables;      /* layouts, function tables, the trap */
     EvalOptions options;
     EvalFast fast;
     Layouts layouts;
     Walker walker;
-    Map funcs;            /* HFunc → FuncInfo */
-    bool *recursive;      /* result of hir_recursive; NULL until the first call */
-    Map consts;           /* HConst → Word[] */
-    Map strings;          /* HExpr of a STRING → Str */
+    Map funcs;       /* HFunc → FuncInfo */
+    bool *recursive; /* result of hir_recursive; NULL until the first call */
+    Map consts;      /* HConst → Word[] */
+    Map strings;     /* HExpr of a STRING → Str */
     WordStack stack;
-    Span span;            /* place of the running statement */
-    const Frame *frame;   /* the running function, for the trace of a trap */
+    Span span;          /* place of the running statement */
+    const Frame *frame; /* the running function, for the trace of a trap */
     Compared compared;
     uint64_t steps, step_limit, call_steps;
     uint32_t calls;
-    uint32_t nesting;     /* depth of C calls, which is limited to protect the C stack */
+    uint32_t nesting; /* depth of C calls, which is limited to protect the C stack */
     uint32_t nesting_limit;
     VEC(Effect) effects;
-    Map active;           /* HSystem → how many of its methods run */
-    bool in_laws;         /* laws are being checked */
-    bool asked_host;      /* the outermost call has called a host function */
-    Map law_reads;        /* HLaw → HLawReads, for the laws that were examined */
-    Lawful *lawful;       /* states whose laws hold (laws.c) */
-    VEC(Out *) texts;     /* buffers for texts under construction; the first texts_open in use */
+    Map active;       /* HSystem → how many of its methods run */
+    bool in_laws;     /* laws are being checked */
+    bool asked_host;  /* the outermost call has called a host function */
+    Map law_reads;    /* HLaw → HLawReads, for the laws that were examined */
+    Lawful *lawful;   /* states whose laws hold (laws.c) */
+    VEC(Out *) texts; /* buffers for texts under construction; the first texts_open in use */
     uint32_t texts_open;
     EvalTrap trap;
-    jmp_buf *escape;      /* leaves the outermost call */
+    jmp_buf *escape; /* leaves the outermost call */
 };
 
 /* ---- traps (trap.c): none of these returns ---- */
@@ -122,7 +122,7 @@ bool ev_leaf(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 /* ---- memory (memory.c) ---- */
 void *ev_alloc(Eval *ev, size_t bytes);
 void *ev_alloc_lasting(Eval *ev, size_t bytes); /* never moves during the call */
-Word *ev_push(Eval *ev, uint32_t words); /* zeroed, on the stack */
+Word *ev_push(Eval *ev, uint32_t words);        /* zeroed, on the stack */
 StackMark ev_mark(const Eval *ev);
 void ev_release(Eval *ev, StackMark m);
 /* Returns an empty buffer, which is in use until ev_text_end. Several can be in use at once. A trap
@@ -152,7 +152,7 @@ static inline void ev_again(Eval *ev, const Frame *fr, const HStmt *loop, LoopMe
 void ev_free_heaps(Eval *ev, uint32_t first);
 
 /* ---- sequences (seq.c); t is the type of the list, set or map ---- */
-Seq *ev_seq(Eval *ev, uint64_t cap, uint32_t stride); /* empty */
+Seq *ev_seq(Eval *ev, uint64_t cap, uint32_t stride);                 /* empty */
 void ev_seq_reserve(Eval *ev, const HType *t, Seq *s, uint64_t more); /* a hint */
 /* Makes room for one element; the caller fills it. The sequence must not be shared. */
 Word *ev_seq_insert(Eval *ev, const HType *t, Seq *s, uint64_t at);

@@ -30,16 +30,20 @@ bool eval_json_write(Out *o, Layouts *l, const HType *t, const Word *v);
 bool eval_json(Out *o, Eval *ev, EvalValue v);
 
 typedef enum EvalJsonKind {
-    EVAL_JSON_SYNTAX, EVAL_JSON_TYPE, EVAL_JSON_RANGE, EVAL_JSON_UNKNOWN, EVAL_JSON_MISSING,
+    EVAL_JSON_SYNTAX,
+    EVAL_JSON_TYPE,
+    EVAL_JSON_RANGE,
+    EVAL_JSON_UNKNOWN,
+    EVAL_JSON_MISSING,
     EVAL_JSON_TWICE
 } EvalJsonKind;
 
 typedef struct EvalJsonError {
     EvalJsonKind kind;
-    const char *path;     /* "items[3].x", "" for the whole */
-    const char *lost;     /* path of the part that has no value because of the error, or NULL */
+    const char *path; /* "items[3].x", "" for the whole */
+    const char *lost; /* path of the part that has no value because of the error, or NULL */
     const char *message;
-    uint32_t offset;      /* in bytes from the start of the text */
+    uint32_t offset; /* in bytes from the start of the text */
     uint32_t line, column;
 } EvalJsonError;
 typedef VEC(EvalJsonError) EvalJsonErrors;

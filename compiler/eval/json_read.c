@@ -73,8 +73,8 @@ static void loses_field(JsonReader *r, EvalJsonError *e, const char *name)
 static const char *kind_name(const JsonValue *j)
 {
     static const char *const names[] = {
-        [JSON_NULL] = "null",     [JSON_FALSE] = "false",   [JSON_TRUE] = "true",
-        [JSON_NUMBER] = "a number", [JSON_STRING] = "a string", [JSON_ARRAY] = "an array",
+        [JSON_NULL] = "null",        [JSON_FALSE] = "false",     [JSON_TRUE] = "true",
+        [JSON_NUMBER] = "a number",  [JSON_STRING] = "a string", [JSON_ARRAY] = "an array",
         [JSON_OBJECT] = "an object",
     };
     return names[j->kind];
@@ -320,8 +320,8 @@ static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name)
     }
     const char *near = did_you_mean(name->text, names, t->cases.len);
     if (near)
-        error(r, EVAL_JSON_TYPE, name, "%s has no case '%s'; did you mean '%s'?",
-              type_name(r, t), name->text, near);
+        error(r, EVAL_JSON_TYPE, name, "%s has no case '%s'; did you mean '%s'?", type_name(r, t),
+              name->text, near);
     else
         error(r, EVAL_JSON_TYPE, name, "%s has no case '%s'", type_name(r, t), name->text);
     return UINT32_MAX;
@@ -418,8 +418,8 @@ static void keep_entry(JsonReader *r, const HType *t, Seq *s, const Word *entry,
     uint32_t stride = layout_of(&r->ev->layouts, t)->stride;
     uint64_t at;
     if (ev_find_key(r->ev, t, s, entry, &at)) {
-        loses_nothing(error(r, EVAL_JSON_TWICE, key, t->key ? "this key is given twice"
-                                                            : "this element is given twice"));
+        loses_nothing(error(r, EVAL_JSON_TWICE, key,
+                            t->key ? "this key is given twice" : "this element is given twice"));
         return;
     }
     ev_copy_words(ev_seq_insert(r->ev, t, s, at), entry, stride);
@@ -436,7 +436,6 @@ static void set(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
         r->path.len = length;
     }
 }
-
 
 static void map_entry(JsonReader *r, const HType *t, const JsonValue *k, const JsonValue *value,
                       Word *v, bool object)
@@ -498,9 +497,7 @@ static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
         if (j->kind != JSON_TRUE && j->kind != JSON_FALSE)
             expected(r, j, "true or false");
         return;
-    case HT_CHAR:
-        character(r, j, v);
-        return;
+    case HT_CHAR: character(r, j, v); return;
     case HT_I8:
     case HT_I16:
     case HT_I32:
@@ -508,13 +505,9 @@ static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
     case HT_U8:
     case HT_U16:
     case HT_U32:
-    case HT_U64:
-        integer(r, t, j, v);
-        return;
+    case HT_U64: integer(r, t, j, v); return;
     case HT_F32:
-    case HT_F64:
-        float_(r, t, j, v);
-        return;
+    case HT_F64: float_(r, t, j, v); return;
     case HT_STRING:
         if (j->kind != JSON_STRING)
             expected(r, j, "a string");
@@ -523,23 +516,16 @@ static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
         return;
     case HT_LIST:
     case HT_SET:
-    case HT_MAP:
-        sequence(r, t, j, v);
-        return;
-    case HT_RECORD:
-        record(r, t, j, v);
-        return;
+    case HT_MAP: sequence(r, t, j, v); return;
+    case HT_RECORD: record(r, t, j, v); return;
     case HT_VARIANT:
         if (is_option(t))
             option(r, t, j, v);
         else
             enumeration(r, t, j, v);
         return;
-    case HT_FUN:
-        error(r, EVAL_JSON_TYPE, j, "a function cannot be given as data");
-        return;
-    case HT_COUNT:
-        return;
+    case HT_FUN: error(r, EVAL_JSON_TYPE, j, "a function cannot be given as data"); return;
+    case HT_COUNT: return;
     }
 }
 

@@ -154,52 +154,27 @@ static void write(Writer *w, const HType *t, const Word *v)
     if (w->too_deep)
         return;
     switch (t->kind) {
-    case HT_UNIT:
-        out_str(w->out, "null");
-        break;
-    case HT_BOOL:
-        out_str(w->out, *v ? "true" : "false");
-        break;
-    case HT_CHAR:
-        out_json_string(w->out, buf, utf8_encode((uint32_t)*v, buf));
-        break;
+    case HT_UNIT: out_str(w->out, "null"); break;
+    case HT_BOOL: out_str(w->out, *v ? "true" : "false"); break;
+    case HT_CHAR: out_json_string(w->out, buf, utf8_encode((uint32_t)*v, buf)); break;
     case HT_I8:
     case HT_I16:
     case HT_I32:
-    case HT_I64:
-        out_i64(w->out, (int64_t)*v);
-        break;
+    case HT_I64: out_i64(w->out, (int64_t)*v); break;
     case HT_U8:
     case HT_U16:
     case HT_U32:
-    case HT_U64:
-        out_u64(w->out, *v);
-        break;
+    case HT_U64: out_u64(w->out, *v); break;
     case HT_F32:
-    case HT_F64:
-        float_(w, t->kind, double_of_word(*v));
-        break;
-    case HT_STRING:
-        out_json_string(w->out, str_of(*v)->text, str_of(*v)->len);
-        break;
+    case HT_F64: float_(w, t->kind, double_of_word(*v)); break;
+    case HT_STRING: out_json_string(w->out, str_of(*v)->text, str_of(*v)->len); break;
     case HT_LIST:
-    case HT_SET:
-        sequence(w, t, seq_of(*v));
-        break;
-    case HT_MAP:
-        map(w, t, seq_of(*v));
-        break;
-    case HT_RECORD:
-        record(w, t, v);
-        break;
-    case HT_VARIANT:
-        variant(w, t, v);
-        break;
-    case HT_FUN:
-        text(w, clo_of(*v)->fn->name);
-        break;
-    case HT_COUNT:
-        break;
+    case HT_SET: sequence(w, t, seq_of(*v)); break;
+    case HT_MAP: map(w, t, seq_of(*v)); break;
+    case HT_RECORD: record(w, t, v); break;
+    case HT_VARIANT: variant(w, t, v); break;
+    case HT_FUN: text(w, clo_of(*v)->fn->name); break;
+    case HT_COUNT: break;
     }
 }
 

@@ -35,8 +35,8 @@ static void look(void *user, HExpr **e)
 {
     Reads *r = user;
     HExpr *x = *e;
-    bool of_value = x->kind == HX_FIELD && x->field.base->kind == HX_LOCAL
-                    && x->field.base->local == r->value;
+    bool of_value =
+        x->kind == HX_FIELD && x->field.base->kind == HX_LOCAL && x->field.base->local == r->value;
     if (of_value)
         r->found = r->found || x->field.index == r->field;
     else if (x->kind == HX_LOCAL && x->local == r->value)

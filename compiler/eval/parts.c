@@ -53,12 +53,8 @@ static void join(Eval *ev, Whole *w, Word *a, const Word *b)
     const HType *t = w->f->result;
     int order;
     switch ((int)w->f->kind) {
-    case HF_SUM:
-        w->failed |= __builtin_add_overflow(a[0], b[0], &a[0]);
-        return;
-    case HF_SIGNED_SUM:
-        go_on(w, a, b);
-        return;
+    case HF_SUM: w->failed |= __builtin_add_overflow(a[0], b[0], &a[0]); return;
+    case HF_SIGNED_SUM: go_on(w, a, b); return;
     case HF_LEAST:
     case HF_MOST:
         order = a[0] && b[0]
@@ -67,16 +63,14 @@ static void join(Eval *ev, Whole *w, Word *a, const Word *b)
         if (!a[0] || (w->f->kind == HF_MOST ? order > 0 : order < 0))
             memcpy(a, b, MOST_WORDS * sizeof *a);
         return;
-    default: /* HF_ALL, HF_ANY: no part has decided the result yet */
-        a[0] = b[0];
+    default: /* HF_ALL, HF_ANY: no part has decided the result yet */ a[0] = b[0];
     }
 }
 
 /* Whether the result is known. The remaining parts must then be skipped, since they might trap. */
 static bool is_decided(const Whole *w, const Word *result)
 {
-    return w->failed || (w->f->kind == HF_ALL && !result[0]) ||
-           (w->f->kind == HF_ANY && result[0]);
+    return w->failed || (w->f->kind == HF_ALL && !result[0]) || (w->f->kind == HF_ANY && result[0]);
 }
 
 static bool find(const Whole *w, const Seq *s, Word *result)

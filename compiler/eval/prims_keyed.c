@@ -166,9 +166,7 @@ void ev_prim_keyed(PrimCall *c)
     uint64_t at;
     switch (c->e->prim.op) {
     case HP_MAP_LEN:
-    case HP_SET_LEN:
-        *c->dst = keyed(c, 0).seq->len;
-        return;
+    case HP_SET_LEN: *c->dst = keyed(c, 0).seq->len; return;
     case HP_MAP_FIND:
     case HP_SET_FIND:
         if (!ev_find_key(c->ev, c->e->prim.args.data[0]->type, keyed(c, 0).seq, c->args[1], &at))
@@ -176,33 +174,15 @@ void ev_prim_keyed(PrimCall *c)
         *c->dst = at;
         return;
     case HP_MAP_KEY_AT:
-    case HP_SET_AT:
-        key_at(c);
-        return;
-    case HP_MAP_INSERT:
-        map_insert(c);
-        return;
-    case HP_MAP_REMOVE:
-        map_remove(c);
-        return;
-    case HP_SET_INSERT:
-        set_insert(c);
-        return;
-    case HP_SET_REMOVE:
-        set_remove(c);
-        return;
-    case HP_SET_UNION:
-        merge(c, (Merge){true, true, true});
-        return;
-    case HP_SET_INTERSECT:
-        merge(c, (Merge){false, true, false});
-        return;
-    case HP_SET_DIFF:
-        merge(c, (Merge){true, false, false});
-        return;
-    case HP_SET_SUBSET:
-        subset(c);
-        return;
+    case HP_SET_AT: key_at(c); return;
+    case HP_MAP_INSERT: map_insert(c); return;
+    case HP_MAP_REMOVE: map_remove(c); return;
+    case HP_SET_INSERT: set_insert(c); return;
+    case HP_SET_REMOVE: set_remove(c); return;
+    case HP_SET_UNION: merge(c, (Merge){true, true, true}); return;
+    case HP_SET_INTERSECT: merge(c, (Merge){false, true, false}); return;
+    case HP_SET_DIFF: merge(c, (Merge){true, false, false}); return;
+    case HP_SET_SUBSET: subset(c); return;
     default: /* MAP_CLEAR, SET_CLEAR */
         ev_seq_clear(keyed(c, 0).seq);
         *c->dst = 0;

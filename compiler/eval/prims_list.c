@@ -115,20 +115,14 @@ static void change(PrimCall *c)
         if (*c->args[1] <= UINT64_C(1) << 20)
             ev_seq_reserve(c->ev, l.type, l.seq, *c->args[1]);
         break;
-    case HP_LIST_PUSH:
-        insert(c, l.seq->len, c->args[1]);
-        break;
+    case HP_LIST_PUSH: insert(c, l.seq->len, c->args[1]); break;
     case HP_LIST_INSERT:
         if (*c->args[1] > l.seq->len)
             index_trap(c, *c->args[1], l.seq->len);
         insert(c, *c->args[1], c->args[2]);
         break;
-    case HP_LIST_CLEAR:
-        ev_seq_clear(l.seq);
-        break;
-    default:
-        extend(c);
-        break;
+    case HP_LIST_CLEAR: ev_seq_clear(l.seq); break;
+    default: extend(c); break;
     }
     *c->dst = 0;
 }
@@ -158,8 +152,7 @@ static void reverse(PrimCall *c)
     ListArg l = list(c, 0);
     Seq *s = sliced(c, &l, 0, l.seq->len);
     for (uint64_t i = 0; i < s->len; i++)
-        ev_copy_words(s->items + i * l.stride, seq_item(l.seq, s->len - 1 - i, l.stride),
-                      l.stride);
+        ev_copy_words(s->items + i * l.stride, seq_item(l.seq, s->len - 1 - i, l.stride), l.stride);
     *c->dst = word_of(s);
 }
 
@@ -252,36 +245,16 @@ static void sort(PrimCall *c)
 void ev_prim_list(PrimCall *c)
 {
     switch (c->e->prim.op) {
-    case HP_LIST_LEN:
-        *c->dst = list(c, 0).seq->len;
-        return;
-    case HP_LIST_POP:
-        pop(c);
-        return;
-    case HP_LIST_REMOVE:
-        remove_at(c);
-        return;
-    case HP_LIST_SLICE:
-        slice(c);
-        return;
-    case HP_LIST_CONCAT:
-        concat(c);
-        return;
-    case HP_LIST_REVERSE:
-        reverse(c);
-        return;
-    case HP_LIST_INDEX_OF:
-        index_of(c);
-        return;
+    case HP_LIST_LEN: *c->dst = list(c, 0).seq->len; return;
+    case HP_LIST_POP: pop(c); return;
+    case HP_LIST_REMOVE: remove_at(c); return;
+    case HP_LIST_SLICE: slice(c); return;
+    case HP_LIST_CONCAT: concat(c); return;
+    case HP_LIST_REVERSE: reverse(c); return;
+    case HP_LIST_INDEX_OF: index_of(c); return;
     case HP_LIST_SORT:
-    case HP_LIST_SORT_KEYS:
-        sort(c);
-        return;
-    case HP_LIST_DEDUP:
-        dedup(c);
-        return;
-    default:
-        change(c);
-        return;
+    case HP_LIST_SORT_KEYS: sort(c); return;
+    case HP_LIST_DEDUP: dedup(c); return;
+    default: change(c); return;
     }
 }

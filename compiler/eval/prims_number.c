@@ -29,16 +29,11 @@ static double floor_of(double v)
 static double float_op(HPrim op, double v)
 {
     switch (op) {
-    case HP_SQRT:
-        return sqrt(v);
-    case HP_FLOOR:
-        return floor_of(v);
-    case HP_CEIL:
-        return -floor_of(-v);
-    case HP_ROUND:
-        return round_even(v);
-    default:
-        return fabs(v);
+    case HP_SQRT: return sqrt(v);
+    case HP_FLOOR: return floor_of(v);
+    case HP_CEIL: return -floor_of(-v);
+    case HP_ROUND: return round_even(v);
+    default: return fabs(v);
     }
 }
 
@@ -115,12 +110,10 @@ static WideSigned exact(HPrim op, WideSigned a, WideSigned b)
     switch (op) {
     case HP_WRAP_ADD:
     case HP_SAT_ADD:
-    case HP_CHK_ADD:
-        return a + b;
+    case HP_CHK_ADD: return a + b;
     case HP_WRAP_SUB:
     case HP_SAT_SUB:
-    case HP_CHK_SUB:
-        return a - b;
+    case HP_CHK_SUB: return a - b;
     default:
         /* The product of two 64-bit numbers fits, unless both are unsigned and large. Then only its
            low 64 bits are right, and callers ask unsigned_product_fits. */
@@ -152,23 +145,13 @@ static void two_operands(PrimCall *c)
     bool big = product && !ev_is_signed(k) && !unsigned_product_fits(a, b, k);
     WideSigned r = big ? most(k) + 1 : exact(op, x, y);
     switch (op) {
-    case HP_WRAP_ADD:
-        *c->dst = wrap(k, a + b);
-        return;
-    case HP_WRAP_SUB:
-        *c->dst = wrap(k, a - b);
-        return;
-    case HP_WRAP_MUL:
-        *c->dst = wrap(k, a * b);
-        return;
+    case HP_WRAP_ADD: *c->dst = wrap(k, a + b); return;
+    case HP_WRAP_SUB: *c->dst = wrap(k, a - b); return;
+    case HP_WRAP_MUL: *c->dst = wrap(k, a * b); return;
     case HP_SAT_ADD:
     case HP_SAT_SUB:
-    case HP_SAT_MUL:
-        *c->dst = (Word)saturate(k, r);
-        return;
-    default:
-        checked(c, r, in_range(k, r));
-        return;
+    case HP_SAT_MUL: *c->dst = (Word)saturate(k, r); return;
+    default: checked(c, r, in_range(k, r)); return;
     }
 }
 
@@ -223,42 +206,20 @@ static void int_prim(PrimCall *c)
     Word a = *c->args[0], b = c->e->prim.args.len > 1 ? *c->args[1] : 0;
     WideSigned x = wide(k, a), y = wide(k, b);
     switch (c->e->prim.op) {
-    case HP_ABS:
-        fitting(c, x < 0 ? -x : x);
-        return;
-    case HP_ABS_DIFF:
-        fitting(c, x < y ? y - x : x - y);
-        return;
-    case HP_MIN:
-        *c->dst = x <= y ? a : b;
-        return;
-    case HP_MAX:
-        *c->dst = x >= y ? a : b;
-        return;
-    case HP_CHK_DIV:
-        checked_divide(c);
-        return;
+    case HP_ABS: fitting(c, x < 0 ? -x : x); return;
+    case HP_ABS_DIFF: fitting(c, x < y ? y - x : x - y); return;
+    case HP_MIN: *c->dst = x <= y ? a : b; return;
+    case HP_MAX: *c->dst = x >= y ? a : b; return;
+    case HP_CHK_DIV: checked_divide(c); return;
     case HP_MUL_DIV:
     case HP_MUL_DIV_CEIL:
-    case HP_MUL_DIV_ROUND:
-        mul_div(c);
-        return;
+    case HP_MUL_DIV_ROUND: mul_div(c); return;
     case HP_SHL:
-    case HP_SHR:
-        shift(c);
-        return;
-    case HP_BIT_AND:
-        *c->dst = a & b;
-        return;
-    case HP_BIT_OR:
-        *c->dst = a | b;
-        return;
-    case HP_BIT_XOR:
-        *c->dst = a ^ b;
-        return;
-    default:
-        two_operands(c);
-        return;
+    case HP_SHR: shift(c); return;
+    case HP_BIT_AND: *c->dst = a & b; return;
+    case HP_BIT_OR: *c->dst = a | b; return;
+    case HP_BIT_XOR: *c->dst = a ^ b; return;
+    default: two_operands(c); return;
     }
 }
 

@@ -270,17 +270,11 @@ static bool parse(const HType *t, const Str *s, Word *out)
     while (t->kind == HT_RECORD && t->fields.len == 1)
         t = t->fields.data[0].type;
     switch (t->kind) {
-    case HT_STRING:
-        *out = word_of(s);
-        return true;
-    case HT_BOOL:
-        *out = str_is(s, "true");
-        return *out || str_is(s, "false");
-    case HT_CHAR:
-        return parse_char(s, out);
+    case HT_STRING: *out = word_of(s); return true;
+    case HT_BOOL: *out = str_is(s, "true"); return *out || str_is(s, "false");
+    case HT_CHAR: return parse_char(s, out);
     case HT_F32:
-    case HT_F64:
-        return parse_float(s, t->kind, out);
+    case HT_F64: return parse_float(s, t->kind, out);
     default:
         return t->kind >= HT_I8 && t->kind <= HT_U64 && ev_parse_int(s->text, s->len, t->kind, out);
     }
@@ -328,16 +322,12 @@ static void measure(PrimCall *c)
 {
     const Str *a = text(c, 0), *b = c->e->prim.args.len > 1 ? text(c, 1) : NULL;
     switch (c->e->prim.op) {
-    case HP_STR_LEN:
-        *c->dst = a->len;
-        return;
+    case HP_STR_LEN: *c->dst = a->len; return;
     case HP_STR_FIND:
         work(c, a->len);
         *c->dst = (Word)find_from(a, 0, b);
         return;
-    case HP_STR_STARTS:
-        *c->dst = a->len >= b->len && memcmp(a->text, b->text, b->len) == 0;
-        return;
+    case HP_STR_STARTS: *c->dst = a->len >= b->len && memcmp(a->text, b->text, b->len) == 0; return;
     default:
         *c->dst = a->len >= b->len && memcmp(a->text + a->len - b->len, b->text, b->len) == 0;
         return;
@@ -347,53 +337,21 @@ static void measure(PrimCall *c)
 void ev_prim_text(PrimCall *c)
 {
     switch (c->e->prim.op) {
-    case HP_CHAR_CLASS:
-        *c->dst = in_class((uint32_t)*c->args[0], *c->args[1]);
-        return;
-    case HP_CHAR_CODE:
-        *c->dst = *c->args[0];
-        return;
-    case HP_STR_CONCAT:
-        concat(c);
-        return;
-    case HP_STR_SLICE:
-        slice(c);
-        return;
-    case HP_STR_SPLIT:
-        split(c);
-        return;
-    case HP_STR_TRIM:
-        trim(c);
-        return;
-    case HP_STR_LOWER:
-        change_case(c, 'A', 'Z');
-        return;
-    case HP_STR_UPPER:
-        change_case(c, 'a', 'z');
-        return;
-    case HP_STR_REPLACE:
-        replace(c);
-        return;
-    case HP_STR_REPEAT:
-        repeat(c);
-        return;
-    case HP_STR_CHARS:
-        chars(c);
-        return;
-    case HP_STR_BYTES:
-        bytes(c);
-        return;
-    case HP_STR_JOIN:
-        join(c);
-        return;
-    case HP_STR_PARSE:
-        str_parse(c);
-        return;
-    case HP_TO_STRING:
-        to_string(c);
-        return;
-    default:
-        measure(c);
-        return;
+    case HP_CHAR_CLASS: *c->dst = in_class((uint32_t)*c->args[0], *c->args[1]); return;
+    case HP_CHAR_CODE: *c->dst = *c->args[0]; return;
+    case HP_STR_CONCAT: concat(c); return;
+    case HP_STR_SLICE: slice(c); return;
+    case HP_STR_SPLIT: split(c); return;
+    case HP_STR_TRIM: trim(c); return;
+    case HP_STR_LOWER: change_case(c, 'A', 'Z'); return;
+    case HP_STR_UPPER: change_case(c, 'a', 'z'); return;
+    case HP_STR_REPLACE: replace(c); return;
+    case HP_STR_REPEAT: repeat(c); return;
+    case HP_STR_CHARS: chars(c); return;
+    case HP_STR_BYTES: bytes(c); return;
+    case HP_STR_JOIN: join(c); return;
+    case HP_STR_PARSE: str_parse(c); return;
+    case HP_TO_STRING: to_string(c); return;
+    default: measure(c); return;
     }
 }

@@ -22,7 +22,7 @@ typedef struct Moving {
     Eval *ev;
     uint32_t first; /* index of the oldest heap that is freed */
     Arena *to, *notes;
-    Map moved;      /* old address → new address; for items → Block */
+    Map moved; /* old address → new address; for items → Block */
     VEC(Todo) todo;
 } Moving;
 

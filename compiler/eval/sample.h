@@ -11,8 +11,8 @@ struct Sample {
     Word bits;        /* of plain types, as in value.h; the position of the case of a VARIANT */
     const char *text; /* STRING: `len` bytes of UTF-8 */
     uint32_t len;
-    Sample **parts;   /* fields, payload, elements; keys and values of a MAP alternate */
-    uint32_t n;       /* number of parts */
+    Sample **parts; /* fields, payload, elements; keys and values of a MAP alternate */
+    uint32_t n;     /* number of parts */
 };
 
 Sample *sample_new(Arena *a, HType *t, uint32_t parts);

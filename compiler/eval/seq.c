@@ -143,8 +143,8 @@ static void make_tree(Eval *ev, Seq *s, uint32_t stride, bool shared)
     for (uint64_t i = 0; i < n; i++) {
         uint64_t from = i * room, len = s->len - from < room ? s->len - from : room;
         row[i] = ev_alloc(ev, sizeof **row);
-        *row[i] = (Seq){.len = len, .cap = len, .shared = shared,
-                        .items = s->items + from * stride};
+        *row[i] =
+            (Seq){.len = len, .cap = len, .shared = shared, .items = s->items + from * stride};
     }
     for (uint32_t height = 1; n > 1; height++) {
         uint64_t above = 0;
@@ -336,8 +336,8 @@ static Seq *open_below(Change *c, Seq *s, uint64_t at)
     if (!s->height)
         return open_in_leaf(c, s, at);
     uint32_t k = child_at(s, at);
-    Seq *more = open_below(c, own_node(c->ev, c->type, &seq_children(s)[k].node),
-                           at - start_of(s, k));
+    Seq *more =
+        open_below(c, own_node(c->ev, c->type, &seq_children(s)[k].node), at - start_of(s, k));
     if (more) {
         Seq *right = put_behind(c, s, k, more);
         recount(s);

@@ -140,13 +140,10 @@ int value_compare(Walker *w, const HType *t, const Word *a, const Word *b)
     case HT_I8:
     case HT_I16:
     case HT_I32:
-    case HT_I64:
-        return order_i64((int64_t)*a, (int64_t)*b);
+    case HT_I64: return order_i64((int64_t)*a, (int64_t)*b);
     case HT_F32:
-    case HT_F64:
-        return order_f64(double_of_word(*a), double_of_word(*b));
-    case HT_STRING:
-        return order_str(str_of(*a), str_of(*b));
+    case HT_F64: return order_f64(double_of_word(*a), double_of_word(*b));
+    case HT_STRING: return order_str(str_of(*a), str_of(*b));
     case HT_LIST:
     case HT_MAP:
     case HT_SET:
@@ -160,8 +157,7 @@ int value_compare(Walker *w, const HType *t, const Word *a, const Word *b)
         c = order_parts(w, t, a, b);
         w->depth--;
         return c;
-    case HT_FUN:
-        return 0;
+    case HT_FUN: return 0;
     case HT_UNIT:
     case HT_BOOL:
     case HT_CHAR:
@@ -169,8 +165,7 @@ int value_compare(Walker *w, const HType *t, const Word *a, const Word *b)
     case HT_U16:
     case HT_U32:
     case HT_U64:
-    case HT_COUNT:
-        break;
+    case HT_COUNT: break;
     }
     return order_u64(*a, *b);
 }

@@ -159,8 +159,7 @@ static uint32_t item_end(const Printer *p, uint32_t i)
         else if (is_opener(&data[j]))
             j = data[j].match;
         const Token *next = &data[j + 1];
-        if (next->kind == T_EOF || next->flags & TF_TERM || is_closer(next) ||
-            next->kind == T_SEMI)
+        if (next->kind == T_EOF || next->flags & TF_TERM || is_closer(next) || next->kind == T_SEMI)
             return j;
     }
 }
@@ -238,17 +237,20 @@ static bool joins_previous(const Printer *p, uint32_t i)
 {
     const Token *t = &p->t->data[i];
     switch (t->pkind) {
-    case T_COMMA: case T_SEMI: case T_QUESTION: case T_ASSIGN: case T_FATARROW: case T_ARROW:
-    case T_COLON: case T_QCOLON:
-        return true;
-    case T_ELSE:
-        return t[-1].kind == T_RBRACE;
-    case T_LB_BLOCK:
-        return !(t->flags & TF_ITEM) && !head_has_clauses(p, i);
-    case T_LB_BODY: case T_LB_ARMS: case T_LB_ENUM:
-        return true;
-    default:
-        return false;
+    case T_COMMA:
+    case T_SEMI:
+    case T_QUESTION:
+    case T_ASSIGN:
+    case T_FATARROW:
+    case T_ARROW:
+    case T_COLON:
+    case T_QCOLON: return true;
+    case T_ELSE: return t[-1].kind == T_RBRACE;
+    case T_LB_BLOCK: return !(t->flags & TF_ITEM) && !head_has_clauses(p, i);
+    case T_LB_BODY:
+    case T_LB_ARMS:
+    case T_LB_ENUM: return true;
+    default: return false;
     }
 }
 

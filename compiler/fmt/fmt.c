@@ -66,8 +66,8 @@ bool fmt_range(Session *s, SourceFile *f, uint32_t lo, uint32_t hi, FmtEdits *ed
     size_t out_a = from ? p.end[from - 1] : 0, out_b = to == eof ? p.out->len : p.end[to - 1];
     if (b - a != out_b - out_a || memcmp(f->text + a, p.out->data + out_a, b - a) != 0) {
         edits->data = ARENA_NEW(s->arena, FmtEdit);
-        edits->data[0] = (FmtEdit){a, b, arena_strndup(s->arena, p.out->data + out_a,
-                                                       out_b - out_a)};
+        edits->data[0] =
+            (FmtEdit){a, b, arena_strndup(s->arena, p.out->data + out_a, out_b - out_a)};
         edits->len = 1;
     }
     done(&p);

@@ -6,13 +6,12 @@
 
 #include "source/session.h"
 
-
 /* Appends the formatted text of `f` to `out`. If the file has syntax errors, it reports them in the
    session, appends nothing and returns false. */
 bool fmt_source(Session *s, SourceFile *f, Out *out);
 
 typedef struct FmtEdit {
-    uint32_t lo, hi; /* byte range in the file that is replaced */
+    uint32_t lo, hi;  /* byte range in the file that is replaced */
     const char *text; /* NUL-terminated; allocated in the session's arena */
 } FmtEdit;
 typedef struct FmtEdits {

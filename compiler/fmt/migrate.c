@@ -24,11 +24,11 @@ typedef struct Migration {
     Out *out;
     uint32_t copied; /* offset in the file up to which the text was copied to `out` */
     uint32_t kept;
-    unsigned depth, deeper;        /* numbers of open braces, up to MAX_DEPTH and beyond */
-    bool declarations[MAX_DEPTH];  /* for each brace: it contains declarations (the file,
-                                      `mod x { … }`) */
-    bool declared[MAX_DEPTH];      /* for each brace: a declaration was already passed */
-    uint8_t brace[MAX_DEPTH];      /* for each brace: its pkind */
+    unsigned depth, deeper;       /* numbers of open braces, up to MAX_DEPTH and beyond */
+    bool declarations[MAX_DEPTH]; /* for each brace: it contains declarations (the file,
+                                     `mod x { … }`) */
+    bool declared[MAX_DEPTH];     /* for each brace: a declaration was already passed */
+    uint8_t brace[MAX_DEPTH];     /* for each brace: its pkind */
 } Migration;
 
 /* Copies the text up to the token, and replaces `len` bytes from there by `word`. */
@@ -59,9 +59,8 @@ static bool is_modern_only(const Migration *m, const Token *t)
 static void keyword(Migration *m, const Token *t)
 {
     const char *word = t->sym->text;
-    const char *other = is_modern_only(m, t)
-                            ? "gene"
-                            : counterpart(SPELT_KEYWORD, word, strlen(word), m->to);
+    const char *other =
+        is_modern_only(m, t) ? "gene" : counterpart(SPELT_KEYWORD, word, strlen(word), m->to);
     if (other)
         replace(m, t, t->hi - t->lo, other);
 }
@@ -136,16 +135,19 @@ static bool is_declared(const Migration *m, const char *name)
         if (t->kind != T_NAME || (t->flags & TF_TYPE) || strcmp(t->sym->text, name) != 0)
             continue;
         switch (t[-1].pkind) {
-        case T_K_GENE: case T_K_TRAIT: case T_K_SYSTEM: case T_K_TYPE: case T_K_ENUM: case T_AS:
-        case T_LB_USE:
-            return true;
+        case T_K_GENE:
+        case T_K_TRAIT:
+        case T_K_SYSTEM:
+        case T_K_TYPE:
+        case T_K_ENUM:
+        case T_AS:
+        case T_LB_USE: return true;
         case T_COMMA:
             /* This may be a name in the braces of a `use`. If not, treating it so does no harm. */
             if (t[1].kind == T_COMMA || t[1].kind == T_RBRACE)
                 return true;
             break;
-        default:
-            break;
+        default: break;
         }
     }
     return false;
@@ -194,18 +196,18 @@ static void leave(Migration *m)
 static void name(Migration *m, const Token *t, const Token *before)
 {
     switch (t->pkind) {
-    case T_K_GENE: case T_K_CONSTRAINT: case T_K_RULE: case T_K_EVOLVES:
-        keyword(m, t);
-        break;
-    case T_K_LET: case T_K_VAL: case T_K_VAR:
-        let(m, t, before);
-        break;
+    case T_K_GENE:
+    case T_K_CONSTRAINT:
+    case T_K_RULE:
+    case T_K_EVOLVES: keyword(m, t); break;
+    case T_K_LET:
+    case T_K_VAL:
+    case T_K_VAR: let(m, t, before); break;
     case T_NAME:
         if ((t->flags & TF_TYPE) || heads_path(t, before))
             type_name(m, t);
         break;
-    default:
-        break;
+    default: break;
     }
 }
 

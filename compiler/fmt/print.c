@@ -167,7 +167,13 @@ static void track(Printer *p, uint32_t i)
     }
     Level *l = top(p);
     switch (t->pkind) {
-    case T_IF: case T_ELSE: case T_MATCH: case T_FOR: case T_WHILE: case T_LOOP: case T_FORALL:
+    case T_IF:
+    case T_ELSE:
+    case T_MATCH:
+    case T_FOR:
+    case T_WHILE:
+    case T_LOOP:
+    case T_FORALL:
     case T_EXISTS:
         l->head = p->indent;
         l->has_head = true;

@@ -10,32 +10,32 @@
 enum { FMT_WIDTH = 100, FMT_INDENT = 4 };
 
 typedef struct Level { /* an open bracket, or the whole file */
-    uint32_t token;     /* the opening bracket */
-    uint32_t line;      /* indent of the opening bracket's line, and of the closing bracket */
-    uint32_t content;   /* indent of the contents */
-    uint32_t head;      /* indent of the last `if`, `fun`, … in here, and of its body's '}' */
-    uint32_t chain;     /* indent of the last line in here that does not begin with '.' */
+    uint32_t token;    /* the opening bracket */
+    uint32_t line;     /* indent of the opening bracket's line, and of the closing bracket */
+    uint32_t content;  /* indent of the contents */
+    uint32_t head;     /* indent of the last `if`, `fun`, … in here, and of its body's '}' */
+    uint32_t chain;    /* indent of the last line in here that does not begin with '.' */
     bool has_head;
 } Level;
 
 typedef struct Aligned { /* a line that ends in a comment; kept until a line without one follows */
-    size_t blank;       /* offset in the output of the blank before the comment */
-    uint32_t column;    /* column of the comment */
-    uint32_t token;     /* last token before the comment */
+    size_t blank;        /* offset in the output of the blank before the comment */
+    uint32_t column;     /* column of the comment */
+    uint32_t token;      /* last token before the comment */
 } Aligned;
 
 typedef struct Printer {
     Session *s;
     Tokens *t;
     Out *out;
-    uint8_t *nl;         /* for each token, the number of newlines before it, 0 to 2 */
-    uint32_t *end;       /* for each token, the offset in the output after it */
+    uint8_t *nl;   /* for each token, the number of newlines before it, 0 to 2 */
+    uint32_t *end; /* for each token, the offset in the output after it */
     VEC(Level) levels;
     VEC(Aligned) run;
     uint32_t run_indent;
-    uint32_t comment;    /* index of the next comment to print */
-    uint32_t column;     /* column at the end of the output */
-    uint32_t indent;     /* indent of the current line */
+    uint32_t comment; /* index of the next comment to print */
+    uint32_t column;  /* column at the end of the output */
+    uint32_t indent;  /* indent of the current line */
 } Printer;
 
 /* --- space.c */

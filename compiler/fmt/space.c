@@ -27,15 +27,26 @@ uint32_t fmt_width(const Printer *p, uint32_t i)
 static bool hugs_next(const Token *t)
 {
     switch (t->pkind) {
-    case T_LPAREN: case T_LBRACKET: case T_DOT: case T_PATHSEP: case T_NEGATE: case T_NEG_LITERAL:
-    case T_DEREF: case T_REF: case T_BANG: case T_EVAL: case T_MACRO_BANG: case T_QUOTE:
-    case T_REFLECT: case T_HASH: case T_ATTR: case T_DOTDOT: case T_DOTDOTEQ:
-    case T_SPREAD:
-        return true;
-    case T_LT:
-        return t->flags & TF_ANGLE;
-    default:
-        return false;
+    case T_LPAREN:
+    case T_LBRACKET:
+    case T_DOT:
+    case T_PATHSEP:
+    case T_NEGATE:
+    case T_NEG_LITERAL:
+    case T_DEREF:
+    case T_REF:
+    case T_BANG:
+    case T_EVAL:
+    case T_MACRO_BANG:
+    case T_QUOTE:
+    case T_REFLECT:
+    case T_HASH:
+    case T_ATTR:
+    case T_DOTDOT:
+    case T_DOTDOTEQ:
+    case T_SPREAD: return true;
+    case T_LT: return t->flags & TF_ANGLE;
+    default: return false;
     }
 }
 
@@ -43,14 +54,21 @@ static bool hugs_next(const Token *t)
 static bool hugs_previous(const Token *t)
 {
     switch (t->pkind) {
-    case T_RPAREN: case T_RBRACKET: case T_COMMA: case T_SEMI: case T_COLON: case T_QCOLON:
-    case T_DOT: case T_PATHSEP: case T_QUESTION: case T_MACRO_BANG: case T_DOTDOT:
-    case T_DOTDOTEQ:
-        return true;
-    case T_LT: case T_GT:
-        return t->flags & TF_ANGLE;
-    default:
-        return false;
+    case T_RPAREN:
+    case T_RBRACKET:
+    case T_COMMA:
+    case T_SEMI:
+    case T_COLON:
+    case T_QCOLON:
+    case T_DOT:
+    case T_PATHSEP:
+    case T_QUESTION:
+    case T_MACRO_BANG:
+    case T_DOTDOT:
+    case T_DOTDOTEQ: return true;
+    case T_LT:
+    case T_GT: return t->flags & TF_ANGLE;
+    default: return false;
     }
 }
 
@@ -58,13 +76,20 @@ static bool hugs_previous(const Token *t)
 static bool takes_bracket(const Token *t)
 {
     switch (t->pkind) {
-    case T_NAME: case T_RPAREN: case T_RBRACKET: case T_THIS: case T_FUN: case T_K_OLD:
-    case T_K_EVENTUALLY: case T_K_PUB: case T_QUESTION: case T_INT: case T_RBRACE: case T_STRING:
-        return true;
-    case T_GT:
-        return t->flags & TF_ANGLE;
-    default:
-        return false;
+    case T_NAME:
+    case T_RPAREN:
+    case T_RBRACKET:
+    case T_THIS:
+    case T_FUN:
+    case T_K_OLD:
+    case T_K_EVENTUALLY:
+    case T_K_PUB:
+    case T_QUESTION:
+    case T_INT:
+    case T_RBRACE:
+    case T_STRING: return true;
+    case T_GT: return t->flags & TF_ANGLE;
+    default: return false;
     }
 }
 

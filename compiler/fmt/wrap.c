@@ -9,13 +9,21 @@ static unsigned strength(const Token *t)
     case T_BIND: return 2;
     case T_IMPLIES: return 3;
     case T_COALESCE: return 4;
-    case T_OR: case T_OROR: return 5;
-    case T_AND: case T_ANDAND: return 6;
-    case T_EQ: case T_NE: case T_LE: case T_GE: return 7;
+    case T_OR:
+    case T_OROR: return 5;
+    case T_AND:
+    case T_ANDAND: return 6;
+    case T_EQ:
+    case T_NE:
+    case T_LE:
+    case T_GE: return 7;
     case T_LT: return t->flags & TF_ANGLE ? 0 : 7;
     case T_COMPOSE: return 8;
-    case T_PLUS: case T_MINUS: return 9;
-    case T_STAR: case T_SLASH: case T_PERCENT: return 10;
+    case T_PLUS:
+    case T_MINUS: return 9;
+    case T_STAR:
+    case T_SLASH:
+    case T_PERCENT: return 10;
     default: return 0;
     }
 }
@@ -42,9 +50,9 @@ static uint32_t next_at_depth(const Line *l, uint32_t i, int depth, int *at)
     return UINT32_MAX;
 }
 
-#define FOR_DEPTH(l, i, depth)                                                            \
-    for (int at_ = 0, once_ = 1; once_; once_ = 0)                                        \
-        for (uint32_t i = next_at_depth((l), (l)->from, (depth), &at_); i != UINT32_MAX;  \
+#define FOR_DEPTH(l, i, depth)                                                           \
+    for (int at_ = 0, once_ = 1; once_; once_ = 0)                                       \
+        for (uint32_t i = next_at_depth((l), (l)->from, (depth), &at_); i != UINT32_MAX; \
              i = next_at_depth((l), i + 1, (depth), &at_))
 
 static bool is_flat_group(const Line *l, uint32_t i)
@@ -56,7 +64,7 @@ static bool is_flat_group(const Line *l, uint32_t i)
 /* Expands a body that is on one line, and those of its `else` branches. */
 static bool expand_inline_body(Line *l, int depth)
 {
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         if (!is_flat_group(l, i) || !fmt_is_body(&l->data[i]))
             continue;
         for (;;) {
@@ -75,14 +83,14 @@ static bool expand_inline_body(Line *l, int depth)
 static bool break_operators(Line *l, int depth)
 {
     unsigned weakest = 99;
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         unsigned s = i + 1 < l->to ? strength(&l->data[i]) : 0;
         if (s && s < weakest)
             weakest = s;
     }
     if (weakest == 99)
         return false;
-    FOR_DEPTH(l, i, depth)
+    FOR_DEPTH (l, i, depth)
         if (i + 1 < l->to && strength(&l->data[i]) == weakest)
             l->p->nl[i + 1] = 1;
     return true;
@@ -92,7 +100,7 @@ static bool break_operators(Line *l, int depth)
 static bool break_clauses(Line *l, int depth)
 {
     uint32_t last = 0;
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         uint8_t k = l->data[i].pkind;
         if (i > l->from && (k == T_K_REQUIRES || k == T_K_ENSURES)) {
             last = i;
@@ -122,16 +130,16 @@ static bool is_method_call(const Line *l, uint32_t i)
 static bool break_chain(Line *l, int depth)
 {
     unsigned calls = 0;
-    FOR_DEPTH(l, i, depth)
+    FOR_DEPTH (l, i, depth)
         calls += is_method_call(l, i);
     if (calls < 2)
         return false;
     bool broken = false, first = true;
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         if (!is_method_call(l, i))
             continue;
-        bool short_name = first && fmt_width(l->p, i - 1) <= FMT_INDENT &&
-                          !is_closer(&l->data[i - 1]);
+        bool short_name =
+            first && fmt_width(l->p, i - 1) <= FMT_INDENT && !is_closer(&l->data[i - 1]);
         first = false;
         if (!short_name && i > l->from) {
             l->p->nl[i] = 1;
@@ -173,8 +181,8 @@ static uint32_t innermost_last(const Line *l, uint32_t open)
             return open;
         if (last == inner + 1 || l->p->nl[inner + 1] || width_to(l, inner) > FMT_WIDTH)
             return open;
-        if (has_comma(l, open) && (l->data[inner].kind == T_LPAREN ||
-                                   l->data[inner].kind == T_LBRACKET))
+        if (has_comma(l, open) &&
+            (l->data[inner].kind == T_LPAREN || l->data[inner].kind == T_LBRACKET))
             return open;
         open = inner;
     }
@@ -183,7 +191,7 @@ static uint32_t innermost_last(const Line *l, uint32_t open)
 static bool break_group(Line *l, int depth)
 {
     uint32_t best = UINT32_MAX, size = 0;
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         if (!is_flat_group(l, i))
             continue;
         uint32_t width = l->data[l->data[i].match].hi - l->data[i].lo;
@@ -204,7 +212,7 @@ static bool break_group(Line *l, int depth)
 
 static bool break_assignment(Line *l, int depth)
 {
-    FOR_DEPTH(l, i, depth) {
+    FOR_DEPTH (l, i, depth) {
         if (l->data[i].pkind == T_ASSIGN && i + 1 < l->to) {
             l->p->nl[i + 1] = 1;
             return true;
@@ -224,8 +232,9 @@ bool fmt_wrap(Printer *p, uint32_t from, uint32_t to, uint32_t indent)
             highest = at;
     }
     for (int depth = lowest; depth <= highest; depth++)
-        if (expand_inline_body(&l, depth) || break_clauses(&l, depth) || break_operators(&l, depth)
-            || break_chain(&l, depth) || break_group(&l, depth) || break_assignment(&l, depth))
+        if (expand_inline_body(&l, depth) || break_clauses(&l, depth) ||
+            break_operators(&l, depth) || break_chain(&l, depth) || break_group(&l, depth) ||
+            break_assignment(&l, depth))
             return true;
     return false;
 }

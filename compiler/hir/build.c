@@ -12,7 +12,7 @@ static const HPrimInfo prims[HP_COUNT] = {
 #define MT (M | T)
 #define MTA (M | T | A)
 #define PRIM(id, text, n, flags) \
-    [HP_##id] = {text, n, ((flags) & T) != 0, ((flags) & A) != 0, ((flags) & M) != 0},
+    [HP_##id] = {text, n, ((flags)&T) != 0, ((flags)&A) != 0, ((flags)&M) != 0},
 #include "hir/prim.def"
 #undef PRIM
 #undef T

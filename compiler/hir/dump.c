@@ -67,12 +67,8 @@ void hir_out_type(Out *o, const HType *t)
         else
             hir_out_name(o, t->name);
         return;
-    case HT_VARIANT:
-        variant_type(o, t);
-        return;
-    default:
-        out_str(o, hir_type_keyword(t->kind));
-        return;
+    case HT_VARIANT: variant_type(o, t); return;
+    default: out_str(o, hir_type_keyword(t->kind)); return;
     }
 }
 

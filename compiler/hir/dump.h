@@ -6,7 +6,7 @@
 
 typedef struct Dump {
     Out *out;
-    Session *session;  /* if NULL, places and numbers are not printed */
+    Session *session; /* if NULL, places and numbers are not printed */
     bool spans;
     uint32_t *numbers; /* by local index; 0: its name is unique */
     uint32_t number_count;

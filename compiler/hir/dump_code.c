@@ -28,15 +28,9 @@ static void constant(Out *o, const HExpr *e)
     const char *suffix = hir_type_keyword(e->type->kind);
     double v;
     switch (e->type->kind) {
-    case HT_UNIT:
-        out_str(o, "()");
-        return;
-    case HT_BOOL:
-        out_str(o, e->bits ? "true" : "false");
-        return;
-    case HT_CHAR:
-        char_const(o, e->bits);
-        return;
+    case HT_UNIT: out_str(o, "()"); return;
+    case HT_BOOL: out_str(o, e->bits ? "true" : "false"); return;
+    case HT_CHAR: char_const(o, e->bits); return;
     case HT_F32:
     case HT_F64:
         memcpy(&v, &e->bits, sizeof v);
@@ -45,12 +39,8 @@ static void constant(Out *o, const HExpr *e)
     case HT_U8:
     case HT_U16:
     case HT_U32:
-    case HT_U64:
-        out_u64(o, e->bits);
-        break;
-    default:
-        out_i64(o, (int64_t)e->bits);
-        break;
+    case HT_U64: out_u64(o, e->bits); break;
+    default: out_i64(o, (int64_t)e->bits); break;
     }
     out_str(o, suffix);
 }
@@ -81,8 +71,8 @@ static void payload(Dump *d, const HExpr *e)
     out_char(d->out, '.');
     bool known = t->kind == HT_VARIANT && e->payload.case_ < t->cases.len &&
                  e->payload.index < t->cases.data[e->payload.case_].fields.len;
-    hir_out_word(d->out, known ? t->cases.data[e->payload.case_].fields.data[e->payload.index].name
-                               : "?");
+    hir_out_word(d->out,
+                 known ? t->cases.data[e->payload.case_].fields.data[e->payload.index].name : "?");
 }
 
 static void infix(Dump *d, const HExpr *left, const char *op, const HExpr *right)
@@ -159,15 +149,9 @@ static void expr(Dump *d, const HExpr *e)
 {
     Out *o = d->out;
     switch (e->kind) {
-    case HX_CONST:
-        constant(o, e);
-        return;
-    case HX_STRING:
-        hir_out_string(o, e->str.text, e->str.len);
-        return;
-    case HX_LOCAL:
-        local_name(d, e->local);
-        return;
+    case HX_CONST: constant(o, e); return;
+    case HX_STRING: hir_out_string(o, e->str.text, e->str.len); return;
+    case HX_LOCAL: local_name(d, e->local); return;
     case HX_GLOBAL:
         out_char(o, '$');
         hir_out_name(o, e->global->name);
@@ -182,9 +166,7 @@ static void expr(Dump *d, const HExpr *e)
         out_char(o, '.');
         hir_out_word(o, field_name(e->field.base->type, e->field.index));
         return;
-    case HX_PAYLOAD:
-        payload(d, e);
-        return;
+    case HX_PAYLOAD: payload(d, e); return;
     case HX_ELEM:
         expr(d, e->elem.base);
         out_str(o, e->elem.unchecked ? "[unchecked " : "[");
@@ -213,12 +195,8 @@ static void expr(Dump *d, const HExpr *e)
         out_char(o, ')');
         return;
     case HX_AND:
-    case HX_OR:
-        infix(d, e->logic.left, hir_expr_keyword(e->kind), e->logic.right);
-        return;
-    case HX_SELECT:
-        select_(d, e);
-        return;
+    case HX_OR: infix(d, e->logic.left, hir_expr_keyword(e->kind), e->logic.right); return;
+    case HX_SELECT: select_(d, e); return;
     case HX_CALL:
         out_char(o, '@');
         hir_out_name(o, e->call.fn->name);
@@ -234,9 +212,7 @@ static void expr(Dump *d, const HExpr *e)
         hir_out_name(o, e->host.host->name);
         args(d, e->host.args.data, e->host.args.len, "(", ")");
         return;
-    case HX_PRIM:
-        prim(d, e);
-        return;
+    case HX_PRIM: prim(d, e); return;
     case HX_RECORD:
     case HX_VARIANT:
         out_printf(o, "%s ", hir_expr_keyword(e->kind));
@@ -264,8 +240,7 @@ static void expr(Dump *d, const HExpr *e)
         expr(d, e->copy.operand);
         out_char(o, ')');
         return;
-    case HX_COUNT:
-        break;
+    case HX_COUNT: break;
     }
 }
 
@@ -390,13 +365,9 @@ static void simple(Dump *d, const HStmt *s)
         expr(d, s->set.place);
         optional(d, " = ", s->set.value);
         return;
-    case HS_EXPR:
-        optional(d, "do ", s->expr);
-        return;
+    case HS_EXPR: optional(d, "do ", s->expr); return;
     case HS_BREAK:
-    case HS_CONTINUE:
-        out_printf(o, "%s L%u", hir_stmt_keyword(s->kind), s->jump.label);
-        return;
+    case HS_CONTINUE: out_printf(o, "%s L%u", hir_stmt_keyword(s->kind), s->jump.label); return;
     case HS_RETURN:
         out_str(o, "return");
         optional(d, " ", s->value);
@@ -414,8 +385,7 @@ static void simple(Dump *d, const HStmt *s)
     case HS_LOOP:
     case HS_RANGE:
     case HS_BLOCK:
-    case HS_COUNT:
-        break;
+    case HS_COUNT: break;
     }
 }
 
@@ -424,12 +394,8 @@ void hir_dump_stmt(Dump *d, const HStmt *s, unsigned indent)
     Out *o = d->out;
     out_repeat(o, ' ', indent * (size_t)4);
     switch (s->kind) {
-    case HS_IF:
-        if_(d, s, indent);
-        break;
-    case HS_SWITCH:
-        switch_(d, s, indent);
-        break;
+    case HS_IF: if_(d, s, indent); break;
+    case HS_SWITCH: switch_(d, s, indent); break;
     case HS_LOOP:
     case HS_BLOCK:
         out_printf(o, "%s L%u", hir_stmt_keyword(s->kind), s->loop.label);
@@ -451,22 +417,12 @@ void hir_dump_stmt_head(Out *o, const HStmt *s)
 {
     Dump d = {.out = o};
     switch (s->kind) {
-    case HS_IF:
-        optional(&d, "if ", s->if_.cond);
-        return;
-    case HS_SWITCH:
-        optional(&d, "switch ", s->switch_.subject);
-        return;
+    case HS_IF: optional(&d, "if ", s->if_.cond); return;
+    case HS_SWITCH: optional(&d, "switch ", s->switch_.subject); return;
     case HS_LOOP:
-    case HS_BLOCK:
-        out_printf(o, "%s L%u", hir_stmt_keyword(s->kind), s->loop.label);
-        return;
-    case HS_RANGE:
-        range_head(&d, s);
-        return;
-    default:
-        simple(&d, s);
-        return;
+    case HS_BLOCK: out_printf(o, "%s L%u", hir_stmt_keyword(s->kind), s->loop.label); return;
+    case HS_RANGE: range_head(&d, s); return;
+    default: simple(&d, s); return;
     }
 }
 
@@ -490,9 +446,7 @@ static void collect_block(Arena *a, LocalList *out, const HBlock *b)
         const HStmt *s = b->stmts.data[i];
         switch (s->kind) {
         case HS_LET:
-        case HS_ALIAS:
-            vec_push(a, out, s->let.local);
-            break;
+        case HS_ALIAS: vec_push(a, out, s->let.local); break;
         case HS_IF:
             collect_block(a, out, &s->if_.then);
             collect_block(a, out, &s->if_.else_);
@@ -508,11 +462,8 @@ static void collect_block(Arena *a, LocalList *out, const HBlock *b)
             collect_block(a, out, &s->range.body);
             break;
         case HS_LOOP:
-        case HS_BLOCK:
-            collect_block(a, out, &s->loop.body);
-            break;
-        default:
-            break;
+        case HS_BLOCK: collect_block(a, out, &s->loop.body); break;
+        default: break;
         }
     }
 }

@@ -5,15 +5,15 @@
 #include "hir/walk.h"
 
 enum { /* FuseAccess.of */
-    FUSE_READS = 1,
-    FUSE_CHANGES = 2, /* it is changed, or may share storage with something that is */
-    FUSE_DECLARES = 4
+       FUSE_READS = 1,
+       FUSE_CHANGES = 2, /* it is changed, or may share storage with something that is */
+       FUSE_DECLARES = 4
 };
-enum { /* FuseAccess.does */
-    FUSE_ENDS = 1,    /* may trap or never end */
-    FUSE_OUTSIDE = 2, /* the host may notice it */
-    FUSE_JUMPS = 4,   /* contains a jump or a return */
-    FUSE_RELIES = 8   /* reads a part that exists only because of an earlier test */
+enum {                   /* FuseAccess.does */
+       FUSE_ENDS = 1,    /* may trap or never end */
+       FUSE_OUTSIDE = 2, /* the host may notice it */
+       FUSE_JUMPS = 4,   /* contains a jump or a return */
+       FUSE_RELIES = 8   /* reads a part that exists only because of an earlier test */
 };
 
 typedef struct FuseAccess {

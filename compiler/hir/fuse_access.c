@@ -44,17 +44,34 @@ static bool declared_here(const Gather *g, const HLocal *l)
 static bool relies(const Gather *g, const HExpr *e)
 {
     switch (e->kind) {
-    case HX_PAYLOAD: case HX_SLOT:
-        return hir_is_place(e) && !declared_here(g, hir_place_root(e));
+    case HX_PAYLOAD:
+    case HX_SLOT: return hir_is_place(e) && !declared_here(g, hir_place_root(e));
     case HX_ELEM:
         return e->elem.unchecked && e->elem.index->kind == HX_LOCAL &&
                !declared_here(g, e->elem.index->local);
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_FIELD:
-    case HX_UNARY: case HX_BINARY: case HX_CONVERT: case HX_AND: case HX_OR: case HX_SELECT:
-    case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: case HX_PRIM: case HX_RECORD:
-    case HX_VARIANT: case HX_LIST: case HX_MAP: case HX_IS_CASE: case HX_CLOSURE: case HX_COPY:
-    case HX_COUNT:
-        break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_FIELD:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_SELECT:
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST:
+    case HX_PRIM:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_IS_CASE:
+    case HX_CLOSURE:
+    case HX_COPY:
+    case HX_COUNT: break;
     }
     return false;
 }
@@ -100,16 +117,21 @@ static bool keeps_what_it_reads(HStmt *s)
 {
     bool changes = false;
     switch (s->kind) {
-    case HS_LET:
-        return s->let.local->type->has_heap;
-    case HS_SET:
-        return s->set.value->type->has_heap;
-    case HS_EXPR:
-        hir_expr_tree(&s->expr, find_change, &changes);
-        return changes;
-    case HS_ALIAS: case HS_IF: case HS_SWITCH: case HS_LOOP: case HS_RANGE: case HS_BLOCK:
-    case HS_BREAK: case HS_CONTINUE: case HS_RETURN: case HS_TRAP: case HS_CHECK: case HS_COUNT:
-        break;
+    case HS_LET: return s->let.local->type->has_heap;
+    case HS_SET: return s->set.value->type->has_heap;
+    case HS_EXPR: hir_expr_tree(&s->expr, find_change, &changes); return changes;
+    case HS_ALIAS:
+    case HS_IF:
+    case HS_SWITCH:
+    case HS_LOOP:
+    case HS_RANGE:
+    case HS_BLOCK:
+    case HS_BREAK:
+    case HS_CONTINUE:
+    case HS_RETURN:
+    case HS_TRAP:
+    case HS_CHECK:
+    case HS_COUNT: break;
     }
     return false;
 }
@@ -122,23 +144,21 @@ static void gather_stmt(Gather *g, HStmt *s)
     own.keeps = keeps_what_it_reads(s);
     hir_stmt_exprs(s, gather_expr, &own);
     switch (s->kind) {
-    case HS_LET: case HS_ALIAS:
-        add(g, s->let.local, FUSE_DECLARES);
-        break;
-    case HS_RANGE:
-        add(g, s->range.local, FUSE_DECLARES);
-        break;
-    case HS_SET:
-        changed_place(g, &s->set.place);
-        break;
-    case HS_TRAP: case HS_CHECK: case HS_LOOP:
-        g->a->does |= FUSE_ENDS;
-        break;
-    case HS_RETURN: case HS_BREAK: case HS_CONTINUE:
-        g->a->does |= FUSE_JUMPS;
-        break;
-    case HS_EXPR: case HS_IF: case HS_SWITCH: case HS_BLOCK: case HS_COUNT:
-        break;
+    case HS_LET:
+    case HS_ALIAS: add(g, s->let.local, FUSE_DECLARES); break;
+    case HS_RANGE: add(g, s->range.local, FUSE_DECLARES); break;
+    case HS_SET: changed_place(g, &s->set.place); break;
+    case HS_TRAP:
+    case HS_CHECK:
+    case HS_LOOP: g->a->does |= FUSE_ENDS; break;
+    case HS_RETURN:
+    case HS_BREAK:
+    case HS_CONTINUE: g->a->does |= FUSE_JUMPS; break;
+    case HS_EXPR:
+    case HS_IF:
+    case HS_SWITCH:
+    case HS_BLOCK:
+    case HS_COUNT: break;
     }
     hir_stmt_blocks(s, gather_block, g);
 }

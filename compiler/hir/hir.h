@@ -45,14 +45,14 @@ typedef struct HProgram HProgram;
 typedef struct HField {
     const char *name; /* tuples: "0", "1" */
     HType *type;
-    const char *doc;  /* or NULL */
-    bool personal;    /* @personal */
-    HConst *absent;   /* its default value, which it gets when data omit it; or NULL */
+    const char *doc; /* or NULL */
+    bool personal;   /* @personal */
+    HConst *absent;  /* its default value, which it gets when data omit it; or NULL */
 } HField;
 
 typedef struct HCase {
     const char *name;
-    int64_t number;   /* explicit value or position; the tag is the position */
+    int64_t number; /* explicit value or position; the tag is the position */
     SLICE(HField) fields;
     bool is_tuple;
     const char *doc;
@@ -60,17 +60,17 @@ typedef struct HCase {
 
 /* One condition of a constraint, as written. Reports of violations name it. */
 typedef struct HConjunct {
-    const char *text;  /* source text, white space folded */
-    const char *path;  /* the field it is about ("recycled_credits.amount"), or "" for the whole */
-    HFunc *holds;      /* (value) -> Bool */
-    SLICE(HFunc *) values;       /* (value) -> T: the operands worth showing */
-    SLICE(const char *) labels;  /* their source text, parallel to values */
+    const char *text; /* source text, white space folded */
+    const char *path; /* the field it is about ("recycled_credits.amount"), or "" for the whole */
+    HFunc *holds;     /* (value) -> Bool */
+    SLICE(HFunc *) values;      /* (value) -> T: the operands worth showing */
+    SLICE(const char *) labels; /* their source text, parallel to values */
     Span span;
 } HConjunct;
 typedef struct HConstraint {
     const char *name;
-    const char *doc;   /* first sentence of the exegesis, or NULL */
-    HFunc *holds;      /* (value) -> Bool: all conjuncts; the fast form */
+    const char *doc; /* first sentence of the exegesis, or NULL */
+    HFunc *holds;    /* (value) -> Bool: all conjuncts; the fast form */
     SLICE(HConjunct) conjuncts;
     Span span;
 } HConstraint;
@@ -86,37 +86,37 @@ struct HType {
     const char *module; /* module that declares it; "" for tuples, Option, Result */
     const char *doc;
     Span span;
-    HType *elem;        /* LIST, SET: element; MAP: value */
-    HType *key;         /* MAP */
-    SLICE(HField) fields;   /* RECORD */
-    SLICE(HCase) cases;     /* VARIANT; Option: None, Some; Result: Ok, Err */
+    HType *elem;          /* LIST, SET: element; MAP: value */
+    HType *key;           /* MAP */
+    SLICE(HField) fields; /* RECORD */
+    SLICE(HCase) cases;   /* VARIANT; Option: None, Some; Result: Ok, Err */
     HRecordOrigin origin;
     HVariantOrigin variant_origin;
-    SLICE(HType *) params;  /* FUN */
-    HType *result;          /* FUN */
-    uint32_t mut_mask;      /* FUN: parameters that are REF */
+    SLICE(HType *) params;          /* FUN */
+    HType *result;                  /* FUN */
+    uint32_t mut_mask;              /* FUN: parameters that are REF */
     SLICE(HConstraint) constraints; /* RECORD, VARIANT of a gene */
-    bool validated;     /* the type or a part of it (except inside FUN) has constraints */
-    bool has_heap;      /* holds a LIST, MAP, SET or FUN somewhere */
+    bool validated; /* the type or a part of it (except inside FUN) has constraints */
+    bool has_heap;  /* holds a LIST, MAP, SET or FUN somewhere */
     bool has_float;
-    bool has_fun;       /* holds a FUN somewhere, so it cannot be read from data */
+    bool has_fun; /* holds a FUN somewhere, so it cannot be read from data */
     bool is_pub;
 };
 
 typedef enum HLocalKind {
-    HL_PARAM,   /* by value; never assigned */
-    HL_REF,     /* `mut` parameter: names the caller's place */
-    HL_VAR,     /* LET, RANGE: may be assigned when `mutable` */
-    HL_ALIAS    /* ALIAS: names a place */
+    HL_PARAM, /* by value; never assigned */
+    HL_REF,   /* `mut` parameter: names the caller's place */
+    HL_VAR,   /* LET, RANGE: may be assigned when `mutable` */
+    HL_ALIAS  /* ALIAS: names a place */
 } HLocalKind;
 
 typedef struct HLocal {
-    const char *name;   /* unique in the function after `sequence`; temporaries are "t1", … */
+    const char *name; /* unique in the function after `sequence`; temporaries are "t1", … */
     HType *type;
     HLocalKind kind;
-    bool mutable_;      /* assigned or changed in place after its LET */
-    bool cleared;       /* all zeros until it is assigned, because a loop reads it: see HReuse */
-    bool made;          /* made by the compiler, so passes may rename it or inline its value */
+    bool mutable_; /* assigned or changed in place after its LET */
+    bool cleared;  /* all zeros until it is assigned, because a loop reads it: see HReuse */
+    bool made;     /* made by the compiler, so passes may rename it or inline its value */
     uint32_t index;
     Span span;
 } HLocal;
@@ -154,8 +154,18 @@ typedef enum HExprKind {
 
 typedef enum HUnary { HU_NEG, HU_NOT } HUnary;
 typedef enum HBinary {
-    HB_ADD, HB_SUB, HB_MUL, HB_DIV, HB_REM, HB_POW, /* POW: right operand is u64; integers only */
-    HB_EQ, HB_NE, HB_LT, HB_LE, HB_GT, HB_GE       /* any type for EQ, NE; ordered: all but FUN */
+    HB_ADD,
+    HB_SUB,
+    HB_MUL,
+    HB_DIV,
+    HB_REM,
+    HB_POW, /* POW: right operand is u64; integers only */
+    HB_EQ,
+    HB_NE,
+    HB_LT,
+    HB_LE,
+    HB_GT,
+    HB_GE /* any type for EQ, NE; ordered: all but FUN */
 } HBinary;
 
 struct HExpr {
@@ -163,29 +173,79 @@ struct HExpr {
     HType *type;
     Span span;
     union {
-        uint64_t bits;          /* CONST: two's complement, sign-extended; F32/F64: bits of the
-                                   double (an F32 is kept as the double of equal value) */
-        struct { const char *text; uint32_t len; } str;
+        uint64_t bits; /* CONST: two's complement, sign-extended; F32/F64: bits of the
+                          double (an F32 is kept as the double of equal value) */
+        struct {
+            const char *text;
+            uint32_t len;
+        } str;
         HLocal *local;
         HConst *global;
-        struct { HExpr *base; uint32_t index; } field;
-        struct { HExpr *base; uint32_t case_, index; } payload;
-        struct { HExpr *base, *index; bool unchecked; } elem; /* index: u64 */
-        struct { HExpr *base, *index; } slot;                 /* index: i64 from MAP_FIND or u64 */
-        struct { HUnary op; HExpr *operand; } unary;
-        struct { HBinary op; HExpr *left, *right; } binary;
-        struct { HExpr *operand; } convert;     /* converts to `type` */
-        struct { HExpr *left, *right; } logic;  /* AND, OR */
-        struct { HExpr *cond, *then, *else_; } select;
-        struct { HFunc *fn; SLICE(HExpr *) args; } call;
-        struct { HExpr *fn; SLICE(HExpr *) args; } apply;
-        struct { HHost *host; SLICE(HExpr *) args; } host;
-        struct { HPrim op; SLICE(HExpr *) args; } prim;
-        struct { uint32_t case_; SLICE(HExpr *) args; } make; /* RECORD (0), VARIANT, LIST, MAP */
-        struct { HExpr *operand; uint32_t case_; } is;
-        struct { HFunc *fn; SLICE(HExpr *) captures; } closure;
-        struct { HExpr *operand; bool shares; } copy; /* shares: a back end need not copy; set by
-                                                         the pass "share" */
+        struct {
+            HExpr *base;
+            uint32_t index;
+        } field;
+        struct {
+            HExpr *base;
+            uint32_t case_, index;
+        } payload;
+        struct {
+            HExpr *base, *index;
+            bool unchecked;
+        } elem; /* index: u64 */
+        struct {
+            HExpr *base, *index;
+        } slot; /* index: i64 from MAP_FIND or u64 */
+        struct {
+            HUnary op;
+            HExpr *operand;
+        } unary;
+        struct {
+            HBinary op;
+            HExpr *left, *right;
+        } binary;
+        struct {
+            HExpr *operand;
+        } convert; /* converts to `type` */
+        struct {
+            HExpr *left, *right;
+        } logic; /* AND, OR */
+        struct {
+            HExpr *cond, *then, *else_;
+        } select;
+        struct {
+            HFunc *fn;
+            SLICE(HExpr *) args;
+        } call;
+        struct {
+            HExpr *fn;
+            SLICE(HExpr *) args;
+        } apply;
+        struct {
+            HHost *host;
+            SLICE(HExpr *) args;
+        } host;
+        struct {
+            HPrim op;
+            SLICE(HExpr *) args;
+        } prim;
+        struct {
+            uint32_t case_;
+            SLICE(HExpr *) args;
+        } make; /* RECORD (0), VARIANT, LIST, MAP */
+        struct {
+            HExpr *operand;
+            uint32_t case_;
+        } is;
+        struct {
+            HFunc *fn;
+            SLICE(HExpr *) captures;
+        } closure;
+        struct {
+            HExpr *operand;
+            bool shares;
+        } copy; /* shares: a back end need not copy; set by
+                   the pass "share" */
     };
 };
 
@@ -224,17 +284,28 @@ struct HStmt {
     Span span;
     HReuse *reuse; /* LOOP, RANGE: set by the pass "reuse" if the loop needs it, otherwise NULL */
     union {
-        struct { HLocal *local; HExpr *init; } let; /* LET (init may be NULL), ALIAS (a place) */
-        struct { HExpr *place, *value; } set;
+        struct {
+            HLocal *local;
+            HExpr *init;
+        } let; /* LET (init may be NULL), ALIAS (a place) */
+        struct {
+            HExpr *place, *value;
+        } set;
         HExpr *expr;
-        struct { HExpr *cond; HBlock then, else_; } if_;
+        struct {
+            HExpr *cond;
+            HBlock then, else_;
+        } if_;
         struct {
             HExpr *subject;
             SLICE(HSwitchCase) cases;
-            bool has_default;      /* without it the cases are exhaustive */
+            bool has_default; /* without it the cases are exhaustive */
             HBlock default_;
         } switch_;
-        struct { uint32_t label; HBlock body; } loop;     /* LOOP, BLOCK */
+        struct {
+            uint32_t label;
+            HBlock body;
+        } loop; /* LOOP, BLOCK */
         struct {
             uint32_t label;
             HLocal *local;
@@ -242,10 +313,17 @@ struct HStmt {
             bool inclusive;
             HBlock body;
         } range;
-        struct { uint32_t label; } jump;                  /* BREAK, CONTINUE */
-        HExpr *value;                                     /* RETURN; NULL for unit */
-        struct { HTrap kind; HExpr *message; } trap;      /* message: a string, or NULL */
-        struct { HExpr *value, *parts; } check;           /* parts: see HIR_PAYLOAD, or NULL */
+        struct {
+            uint32_t label;
+        } jump;       /* BREAK, CONTINUE */
+        HExpr *value; /* RETURN; NULL for unit */
+        struct {
+            HTrap kind;
+            HExpr *message;
+        } trap; /* message: a string, or NULL */
+        struct {
+            HExpr *value, *parts;
+        } check; /* parts: see HIR_PAYLOAD, or NULL */
     };
 };
 
@@ -263,34 +341,34 @@ typedef enum HFuncKind {
                       a call returns only the sum */
     HF_LEAST,      /* … -> Option of an integer */
     HF_MOST,
-    HF_ALL,        /* … -> Bool: whether something holds for all items */
-    HF_ANY,        /* … -> Bool: whether it holds for some item */
+    HF_ALL, /* … -> Bool: whether something holds for all items */
+    HF_ANY, /* … -> Bool: whether it holds for some item */
     HF_MIGRATE,
-    HF_CONST       /* initialiser of a constant, no parameters */
+    HF_CONST /* initialiser of a constant, no parameters */
 } HFuncKind;
 
 struct HFunc {
     uint32_t id;
-    const char *name;      /* "enr.core.Credits.plus", "stdlib.max<u64>", "f.closure1"; unique */
+    const char *name; /* "enr.core.Credits.plus", "stdlib.max<u64>", "f.closure1"; unique */
     const char *module;
     const char *doc;
     HFuncKind kind;
-    HSystem *system;       /* HF_SYSTEM */
-    HType *owner;          /* HF_METHOD, provides: the record or variant */
-    VEC(HLocal *) locals;  /* parameters first */
+    HSystem *system;      /* HF_SYSTEM */
+    HType *owner;         /* HF_METHOD, provides: the record or variant */
+    VEC(HLocal *) locals; /* parameters first */
     uint32_t nparams;
-    uint32_t ncaptures;    /* HF_CLOSURE */
+    uint32_t ncaptures; /* HF_CLOSURE */
     HType *result;
     HBlock body;
-    uint32_t effects;      /* HEFF_* */
-    uint64_t unchanged;    /* methods: bit i < 63 is set if field i of `this` never changes */
+    uint32_t effects;   /* HEFF_* */
+    uint64_t unchanged; /* methods: bit i < 63 is set if field i of `this` never changes */
     bool is_pub, is_atomic;
-    bool one_return;       /* its body is known to be a single `return`, as in most constraints, so
-                              most passes can skip it. Other functions may have such a body, too
-                              (hir_is_one_return). */
-    bool is_getter;        /* HF_CONSTRAINT that only returns a member of its value; passes can
-                              skip it */
-    bool is_leaf;          /* it calls no other function; set by the pass "effects" */
+    bool one_return; /* its body is known to be a single `return`, as in most constraints, so
+                        most passes can skip it. Other functions may have such a body, too
+                        (hir_is_one_return). */
+    bool is_getter;  /* HF_CONSTRAINT that only returns a member of its value; passes can
+                        skip it */
+    bool is_leaf;    /* it calls no other function; set by the pass "effects" */
     uint32_t next_label;
     Span span;
 };
@@ -307,11 +385,11 @@ struct HConst {
     uint32_t id;
     const char *name, *module, *doc;
     HType *type;
-    HFunc *init;           /* computes it; the const pass replaces it by a value expression */
-    HExpr *value;          /* closed: CONST, STRING, RECORD, VARIANT, LIST, MAP, CLOSURE; or NULL */
+    HFunc *init;  /* computes it; the const pass replaces it by a value expression */
+    HExpr *value; /* closed: CONST, STRING, RECORD, VARIANT, LIST, MAP, CLOSURE; or NULL */
     bool is_pub;
-    HType *owner;          /* for the default of a field: the record; NULL for other constants */
-    uint32_t field;        /* for the default of a field: the index of the field */
+    HType *owner;   /* for the default of a field: the record; NULL for other constants */
+    uint32_t field; /* for the default of a field: the index of the field */
     Span span;
 };
 
@@ -320,25 +398,25 @@ struct HHost {
     const char *name, *module, *doc;
     SLICE(HField) params;
     HType *result;
-    bool is_effect;        /* its calls are collected and made after the outermost call succeeds */
+    bool is_effect; /* its calls are collected and made after the outermost call succeeds */
     Span span;
 };
 
 typedef struct HLaw {
     const char *name;
-    HFunc *holds;          /* parameters: the quantified ones, old state if two_state, state;
-                              NULL for a temporal law (kept as text) */
+    HFunc *holds; /* parameters: the quantified ones, old state if two_state, state;
+                     NULL for a temporal law (kept as text) */
     bool two_state, temporal;
     const char *text;
     Span span;
-    struct Law *decl;      /* its declaration; NULL if the HIR was read from its text form */
+    struct Law *decl; /* its declaration; NULL if the HIR was read from its text form */
 } HLaw;
 
 struct HSystem {
     uint32_t id;
     const char *name, *module, *doc;
-    HType *state;          /* RECORD, origin HR_SYSTEM */
-    SLICE(HFunc *) methods;  /* HF_SYSTEM and its `provides` (HF_FUN that return the state) */
+    HType *state;           /* RECORD, origin HR_SYSTEM */
+    SLICE(HFunc *) methods; /* HF_SYSTEM and its `provides` (HF_FUN that return the state) */
     SLICE(const char *) traits;
     SLICE(HLaw) laws;
 };
@@ -351,12 +429,12 @@ typedef struct HTrait {
 typedef struct HMigration {
     HType *from, *to;
     const char *type_name, *from_version, *to_version;
-    HFunc *migrate;        /* or NULL */
+    HFunc *migrate; /* or NULL */
 } HMigration;
 
 typedef struct HModule {
     const char *name, *version, *doc;
-    bool requested;        /* given by the user: its public functions are roots */
+    bool requested;                /* given by the user: its public functions are roots */
     SLICE(const char *) sentences; /* ontology sentences, canonical text */
 } HModule;
 
@@ -366,19 +444,19 @@ struct HProgram {
     VEC(HModule *) modules;
     VEC(HType *) types;
     VEC(HFunc *) funcs;
-    VEC(HConst *) consts;  /* in dependency order */
+    VEC(HConst *) consts; /* in dependency order */
     VEC(HHost *) hosts;
     VEC(HSystem *) systems;
     VEC(HTrait *) traits;
     VEC(HMigration *) migrations;
-    VEC(HLaw) laws;        /* laws that belong to no system. Their parameters can only be Bool and
-                              enumerations without payload. The pass `const` checks them and keeps
-                              only the temporal ones. */
-    HType *violation;      /* {gene, constraint, path, conjunct: string, values: list<string>},
-                              or NULL */
-    bool sequenced;        /* the pass `sequence` has run, so hir_verify checks its rule, too */
-    Map type_index;        /* private to hir/types.c */
-    HFunc *func_room;      /* private to hir/build.c: contiguous memory for the next functions */
+    VEC(HLaw) laws;   /* laws that belong to no system. Their parameters can only be Bool and
+                         enumerations without payload. The pass `const` checks them and keeps
+                         only the temporal ones. */
+    HType *violation; /* {gene, constraint, path, conjunct: string, values: list<string>},
+                         or NULL */
+    bool sequenced;   /* the pass `sequence` has run, so hir_verify checks its rule, too */
+    Map type_index;   /* private to hir/types.c */
+    HFunc *func_room; /* private to hir/build.c: contiguous memory for the next functions */
     uint32_t func_left;
 };
 

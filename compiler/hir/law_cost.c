@@ -9,7 +9,7 @@
 
 typedef struct Costs {
     HProgram *p;
-    Map seen;      /* functions that were visited */
+    Map seen; /* functions that were visited */
     HLawCost cost;
     bool in_parts; /* in a function whose results are cached, so its loop is not repeated */
 } Costs;
@@ -37,10 +37,8 @@ static bool looks_at_all(HPrim op)
     case HP_SET_UNION:
     case HP_SET_INTERSECT:
     case HP_SET_DIFF:
-    case HP_SET_SUBSET:
-        return true;
-    default:
-        return false;
+    case HP_SET_SUBSET: return true;
+    default: return false;
     }
 }
 

@@ -176,8 +176,8 @@ static void look_at_block(void *user, HBlock *b)
     Look *k = user;
     for (uint32_t i = 0; i < b->stmts.len; i++) {
         HStmt *s = b->stmts.data[i];
-        HExpr *named = s->kind == HS_LET || s->kind == HS_ALIAS
-                           ? k->name_of[s->let.local->index] : NULL;
+        HExpr *named =
+            s->kind == HS_LET || s->kind == HS_ALIAS ? k->name_of[s->let.local->index] : NULL;
         if (named)
             look_at_indexes(k, named);
         else
@@ -210,8 +210,8 @@ typedef struct Before {
 
 static bool is_length(const HExpr *e)
 {
-    return e->kind == HX_PRIM && (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN ||
-                                  e->prim.op == HP_SET_LEN);
+    return e->kind == HX_PRIM &&
+           (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
 static void look_for_items(void *user, HExpr **slot)

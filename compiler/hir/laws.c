@@ -1,7 +1,10 @@
 /* Which laws are checked, and after which functions. The evaluator and the back ends use this. */
 #include "hir/order.h"
 
-bool hir_law_is_checked(const HLaw *l) { return l->holds && !l->temporal; }
+bool hir_law_is_checked(const HLaw *l)
+{
+    return l->holds && !l->temporal;
+}
 
 uint32_t hir_law_quantified(const HSystem *s, const HLaw *l)
 {

@@ -91,8 +91,8 @@ const char *span_text(Lower *lw, Span at)
 
 /* ---- the worklist ---------------------------------------------------------------------------- */
 
-Job *lower_job(Lower *lw, HFunc *fn, FunInfo *info, Subst subst,
-               void (*run)(Lower *, Job *), void *data)
+Job *lower_job(Lower *lw, HFunc *fn, FunInfo *info, Subst subst, void (*run)(Lower *, Job *),
+               void *data)
 {
     Job *j = ARENA_NEW(lw->a, Job);
     j->fn = fn;
@@ -358,18 +358,13 @@ static void compute_members(Lower *lw, const TypeInfo *info)
 static void compute_def(Lower *lw, Def *d)
 {
     switch ((int)d->kind) {
-    case DEF_CONST:
-        compute_const(lw, d);
-        break;
+    case DEF_CONST: compute_const(lw, d); break;
     case DEF_GENE:
         if (!d->info->type->args.len)
             compute_members(lw, d->info);
         break;
-    case DEF_CONSTRAINT:
-        lower_loose_laws(lw, d);
-        break;
-    default:
-        break;
+    case DEF_CONSTRAINT: lower_loose_laws(lw, d); break;
+    default: break;
     }
 }
 

@@ -228,10 +228,10 @@ static void clone_args(Fn *fn, HExpr **data, uint32_t n, HExpr **out)
         out[i] = hx_clone(fn, data[i]);
 }
 
-#define CLONE_ARGS(member)                                                          \
-    do {                                                                            \
-        c->member.data = ARENA_ARRAY(fn->a, HExpr *, e->member.len);                \
-        clone_args(fn, e->member.data, e->member.len, c->member.data);              \
+#define CLONE_ARGS(member)                                             \
+    do {                                                               \
+        c->member.data = ARENA_ARRAY(fn->a, HExpr *, e->member.len);   \
+        clone_args(fn, e->member.data, e->member.len, c->member.data); \
     } while (0)
 
 HExpr *hx_clone(Fn *fn, const HExpr *e)
@@ -239,14 +239,13 @@ HExpr *hx_clone(Fn *fn, const HExpr *e)
     HExpr *c = ARENA_NEW(fn->a, HExpr);
     *c = *e;
     switch (e->kind) {
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_COUNT:
-        break;
-    case HX_FIELD:
-        c->field.base = hx_clone(fn, e->field.base);
-        break;
-    case HX_PAYLOAD:
-        c->payload.base = hx_clone(fn, e->payload.base);
-        break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_COUNT: break;
+    case HX_FIELD: c->field.base = hx_clone(fn, e->field.base); break;
+    case HX_PAYLOAD: c->payload.base = hx_clone(fn, e->payload.base); break;
     case HX_ELEM:
         c->elem.base = hx_clone(fn, e->elem.base);
         c->elem.index = hx_clone(fn, e->elem.index);
@@ -255,17 +254,14 @@ HExpr *hx_clone(Fn *fn, const HExpr *e)
         c->slot.base = hx_clone(fn, e->slot.base);
         c->slot.index = hx_clone(fn, e->slot.index);
         break;
-    case HX_UNARY:
-        c->unary.operand = hx_clone(fn, e->unary.operand);
-        break;
+    case HX_UNARY: c->unary.operand = hx_clone(fn, e->unary.operand); break;
     case HX_BINARY:
         c->binary.left = hx_clone(fn, e->binary.left);
         c->binary.right = hx_clone(fn, e->binary.right);
         break;
-    case HX_CONVERT:
-        c->convert.operand = hx_clone(fn, e->convert.operand);
-        break;
-    case HX_AND: case HX_OR:
+    case HX_CONVERT: c->convert.operand = hx_clone(fn, e->convert.operand); break;
+    case HX_AND:
+    case HX_OR:
         c->logic.left = hx_clone(fn, e->logic.left);
         c->logic.right = hx_clone(fn, e->logic.right);
         break;
@@ -274,31 +270,20 @@ HExpr *hx_clone(Fn *fn, const HExpr *e)
         c->select.then = hx_clone(fn, e->select.then);
         c->select.else_ = hx_clone(fn, e->select.else_);
         break;
-    case HX_CALL:
-        CLONE_ARGS(call.args);
-        break;
+    case HX_CALL: CLONE_ARGS(call.args); break;
     case HX_CALL_VALUE:
         c->apply.fn = hx_clone(fn, e->apply.fn);
         CLONE_ARGS(apply.args);
         break;
-    case HX_CALL_HOST:
-        CLONE_ARGS(host.args);
-        break;
-    case HX_PRIM:
-        CLONE_ARGS(prim.args);
-        break;
-    case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP:
-        CLONE_ARGS(make.args);
-        break;
-    case HX_IS_CASE:
-        c->is.operand = hx_clone(fn, e->is.operand);
-        break;
-    case HX_CLOSURE:
-        CLONE_ARGS(closure.captures);
-        break;
-    case HX_COPY:
-        c->copy.operand = hx_clone(fn, e->copy.operand);
-        break;
+    case HX_CALL_HOST: CLONE_ARGS(host.args); break;
+    case HX_PRIM: CLONE_ARGS(prim.args); break;
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP: CLONE_ARGS(make.args); break;
+    case HX_IS_CASE: c->is.operand = hx_clone(fn, e->is.operand); break;
+    case HX_CLOSURE: CLONE_ARGS(closure.captures); break;
+    case HX_COPY: c->copy.operand = hx_clone(fn, e->copy.operand); break;
     }
     return c;
 }
@@ -311,22 +296,19 @@ bool hx_is_const(const HExpr *e)
 bool hx_is_cheap(const HExpr *e)
 {
     switch (e->kind) {
-    case HX_CONST: case HX_STRING: case HX_GLOBAL:
-        return true;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_GLOBAL: return true;
     case HX_LOCAL:
         return e->local->kind == HL_PARAM || (e->local->kind != HL_REF && !e->local->mutable_);
-    case HX_FIELD:
-        return hx_is_cheap(e->field.base);
-    case HX_PAYLOAD:
-        return hx_is_cheap(e->payload.base);
+    case HX_FIELD: return hx_is_cheap(e->field.base);
+    case HX_PAYLOAD: return hx_is_cheap(e->payload.base);
     case HX_ELEM:
         return e->elem.unchecked && hx_is_cheap(e->elem.base) && hx_is_cheap(e->elem.index);
-    case HX_SLOT:
-        return hx_is_cheap(e->slot.base) && hx_is_cheap(e->slot.index);
-    case HX_VARIANT: case HX_RECORD:
-        return e->make.args.len == 0;
-    default:
-        return false;
+    case HX_SLOT: return hx_is_cheap(e->slot.base) && hx_is_cheap(e->slot.index);
+    case HX_VARIANT:
+    case HX_RECORD: return e->make.args.len == 0;
+    default: return false;
     }
 }
 
@@ -352,31 +334,29 @@ static bool simple_at(const HExpr *e, int depth)
     if (depth == 0)
         return false;
     switch (e->kind) {
-    case HX_CONST: case HX_STRING: case HX_GLOBAL: case HX_LOCAL:
-        return true;
-    case HX_FIELD:
-        return simple_at(e->field.base, depth);
-    case HX_PAYLOAD:
-        return simple_at(e->payload.base, depth);
+    case HX_CONST:
+    case HX_STRING:
+    case HX_GLOBAL:
+    case HX_LOCAL: return true;
+    case HX_FIELD: return simple_at(e->field.base, depth);
+    case HX_PAYLOAD: return simple_at(e->payload.base, depth);
     case HX_ELEM:
         return e->elem.unchecked && simple_at(e->elem.base, depth) &&
                simple_at(e->elem.index, depth - 1);
-    case HX_SLOT:
-        return simple_at(e->slot.base, depth) && simple_at(e->slot.index, depth - 1);
+    case HX_SLOT: return simple_at(e->slot.base, depth) && simple_at(e->slot.index, depth - 1);
     case HX_UNARY:
         return (e->unary.op == HU_NOT || e->type->has_float) && simple_at(e->unary.operand, depth);
     case HX_BINARY:
         return total(e) && simple_at(e->binary.left, depth - 1) &&
                simple_at(e->binary.right, depth - 1);
-    case HX_IS_CASE:
-        return simple_at(e->is.operand, depth);
-    case HX_RECORD: case HX_VARIANT:
-        return simple_args(e->make.args.data, e->make.args.len, depth - 1);
+    case HX_IS_CASE: return simple_at(e->is.operand, depth);
+    case HX_RECORD:
+    case HX_VARIANT: return simple_args(e->make.args.data, e->make.args.len, depth - 1);
     case HX_PRIM:
         return (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN ||
-                e->prim.op == HP_STR_LEN) && simple_args(e->prim.args.data, 1, depth - 1);
-    default:
-        return false;
+                e->prim.op == HP_STR_LEN) &&
+               simple_args(e->prim.args.data, 1, depth - 1);
+    default: return false;
     }
 }
 

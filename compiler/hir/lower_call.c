@@ -43,7 +43,6 @@ HFunc *lw_resolve(Fn *fn, CallTarget *t, Type *receiver, FunInfo **info, Subst *
     return lower_fun(fn->lw, d, targs, t->targs.len);
 }
 
-
 /* ---- arguments ------------------------------------------------------------------------------- */
 
 typedef struct Args {
@@ -187,16 +186,15 @@ HExpr *lw_call(Fn *fn, Expr *e)
         if (t->def->fun->decl && t->def->fun->decl->flags & FUN_EXTERN)
             return call_host(fn, e);
         return call_function(fn, e, false);
-    case CALL_METHOD: case CALL_TRAIT:
+    case CALL_METHOD:
+    case CALL_TRAIT:
         return call_function(fn, e, e->call.receiver && t->def->fun->self != SELF_NONE);
-    case CALL_VARIANT: case CALL_NEWTYPE:
-        return construct(fn, e);
-    case CALL_VALUE:
-        return call_value(fn, e);
-    case CALL_BUILTIN: case CALL_DERIVED:
-        return lw_builtin(fn, e);
-    case CALL_UNRESOLVED:
-        break;
+    case CALL_VARIANT:
+    case CALL_NEWTYPE: return construct(fn, e);
+    case CALL_VALUE: return call_value(fn, e);
+    case CALL_BUILTIN:
+    case CALL_DERIVED: return lw_builtin(fn, e);
+    case CALL_UNRESOLVED: break;
     }
     lower_unsupported(fn->lw, e->span, "this call");
     return hx_unit(fn, e->span);
@@ -290,8 +288,8 @@ static HExpr *wrapper(Fn *fn, const char *name, const Callable *c, HType *t, Spa
 HExpr *lw_callable_value(Fn *fn, const Callable *c, HType *type, Span at)
 {
     const char *name = c->fn ? arena_printf(fn->a, "%s.value", c->fn->name)
-                       : arena_printf(fn->a, "%s.%s.value", c->variant->name,
-                                      c->variant->cases.data[c->case_].name);
+                             : arena_printf(fn->a, "%s.%s.value", c->variant->name,
+                                            c->variant->cases.data[c->case_].name);
     return wrapper(fn, name, c, type, at);
 }
 
@@ -370,8 +368,8 @@ static Value *inline_closure(Fn *fn, Expr *closure, Value *const *args, uint32_t
     while (body->kind == EX_BLOCK && body->block.stmts.len == 1 && !body->has_semi)
         body = body->block.stmts.data[0];
     bind_params(fn, closure, args, n);
-    Frame frame = {.outer = fn->frame, .type = fn_type(fn, body->type), .inlined = true,
-                   .loops = fn->loops};
+    Frame frame = {
+        .outer = fn->frame, .type = fn_type(fn, body->type), .inlined = true, .loops = fn->loops};
     Type *ft = fn_type_of(fn, closure->type);
     if (ft->kind == TY_FUN)
         frame.type = lower_type(fn->lw, ft->result);

@@ -239,14 +239,10 @@ static int by_depth(const void *a, const void *b)
 static HExpr *step_number(Fn *fn, const HExpr *step, Span at)
 {
     switch ((int)step->kind) {
-    case HX_FIELD:
-        return hx_u64(fn, step->field.index, at);
-    case HX_PAYLOAD:
-        return hx_u64(fn, HIR_PAYLOAD(step->payload.case_, step->payload.index), at);
-    case HX_ELEM:
-        return hx_clone(fn, step->elem.index);
-    default:
-        return hx_convert(fn, hir_type(fn->hp, HT_U64), hx_clone(fn, step->slot.index), at);
+    case HX_FIELD: return hx_u64(fn, step->field.index, at);
+    case HX_PAYLOAD: return hx_u64(fn, HIR_PAYLOAD(step->payload.case_, step->payload.index), at);
+    case HX_ELEM: return hx_clone(fn, step->elem.index);
+    default: return hx_convert(fn, hir_type(fn->hp, HT_U64), hx_clone(fn, step->slot.index), at);
     }
 }
 
@@ -395,8 +391,8 @@ static HExpr *test_of(Fn *fn, const Risk *r, Span at)
     for (HExpr *e = value; e; e = hir_base(e)) {
         if (e->kind != HX_ELEM)
             continue;
-        HExpr *len = hx_prim1(fn, HP_LIST_LEN, hir_type(fn->hp, HT_U64),
-                              hx_clone(fn, e->elem.base), at);
+        HExpr *len =
+            hx_prim1(fn, HP_LIST_LEN, hir_type(fn->hp, HT_U64), hx_clone(fn, e->elem.base), at);
         HExpr *outside = hx_binary(fn, HB_GE, hx_clone(fn, e->elem.index), len, at);
         gone = gone ? hx_logic(fn, HX_OR, outside, gone, at) : outside;
         e->elem.unchecked = true;
@@ -473,8 +469,8 @@ static HStmt *check_watch(Checks *c, const Watch *w, Span at)
 typedef struct Exits {
     Checks *c;
     Watch *w;
-    bool active; /* a change may have happened */
-    bool over;   /* the place is out of scope */
+    bool active;         /* a change may have happened */
+    bool over;           /* the place is out of scope */
     VEC(uint32_t) inner; /* labels inside the scope */
 } Exits;
 

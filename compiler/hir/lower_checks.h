@@ -8,7 +8,7 @@
 /* A place that changes. */
 typedef struct Change {
     HExpr *place;
-    HExpr *by;   /* the operation that changes it, or NULL for a SET */
+    HExpr *by; /* the operation that changes it, or NULL for a SET */
     HStmt *stmt;
 } Change;
 

@@ -9,7 +9,7 @@
 /* What a job for a constraint's function needs. */
 typedef struct Part {
     HType *type;
-    HType *base;      /* the type that declares it: `type`, or one that `type` extends */
+    HType *base; /* the type that declares it: `type`, or one that `type` extends */
     FunInfo *info;
     FieldInfo *field; /* the field of a `where` clause, in which its bare name is bound; or NULL */
     Expr *body;       /* NULL: all of info->body */
@@ -88,7 +88,8 @@ static bool is_own_path(const Expr *e)
 static bool is_over_fields(const Expr *e)
 {
     const Expr *seq = e->kind == EX_QUANT && !e->quant.exists && e->quant.binders.len == 1
-                          ? e->quant.binders.data[0].seq : NULL;
+                          ? e->quant.binders.data[0].seq
+                          : NULL;
     if (!seq || seq->kind != EX_LIST || !seq->list.items.len)
         return false;
     for (uint32_t i = 0; i < seq->list.items.len; i++)
@@ -280,8 +281,8 @@ static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t
     out->path = blamed(c, e);
     const char *name = arena_printf(lw->a, "%s.%u", c->name, index + 1);
     Part p = {c->type, c->base, c->info->fun, c->info->field, e};
-    out->holds = whole ? whole
-                       : part_fun(lw, name, p, hir_type(lw->hp, HT_BOOL), c->subst, e->span);
+    out->holds =
+        whole ? whole : part_fun(lw, name, p, hir_type(lw->hp, HT_BOOL), c->subst, e->span);
     add_values(c, out, e, index, all);
 }
 
@@ -290,8 +291,8 @@ static const char *first_sentence(Lower *lw, const Doc *d)
     if (!d->text)
         return NULL;
     uint32_t n = 0;
-    while (n < d->len && !(d->text[n] == '.' && (n + 1 == d->len || d->text[n + 1] == ' ' ||
-                                                 d->text[n + 1] == '\n')))
+    while (n < d->len && !(d->text[n] == '.' &&
+                           (n + 1 == d->len || d->text[n + 1] == ' ' || d->text[n + 1] == '\n')))
         n++;
     return arena_strndup(lw->a, d->text, n < d->len ? n + 1 : n);
 }
@@ -299,14 +300,15 @@ static const char *first_sentence(Lower *lw, const Doc *d)
 static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
                              ConstraintInfo *info, Subst s)
 {
-    const char *own = info->name ? info->name->text
-                      : info->field ? info->field->name->text : "constraint";
+    const char *own = info->name    ? info->name->text
+                      : info->field ? info->field->name->text
+                                    : "constraint";
     out->name = own;
     out->doc = first_sentence(lw, &info->doc);
     out->span = info->span;
     const char *from = t == base ? "" : arena_printf(lw->a, "%s_", info->owner->name->text);
-    const char *name = arena_printf(lw->a, "%s.%s%s%s", t->name, from, info->field ? "where_" : "",
-                                    own);
+    const char *name =
+        arena_printf(lw->a, "%s.%s%s%s", t->name, from, info->field ? "where_" : "", own);
     Part whole = {t, base, info->fun, info->field, NULL};
     out->holds = part_fun(lw, name, whole, hir_type(lw->hp, HT_BOOL), s, info->span);
     if (lw->later)
@@ -391,8 +393,8 @@ static void lower_law(Lower *lw, HSystem *sys, Type *self, LawInfo *law, HLaw *o
     const Def *rule = law->owner && law->owner->kind == DEF_CONSTRAINT ? law->owner : NULL;
     out->name = law->name ? law->name->text : "law";
     if (rule)
-        out->name = arena_printf(lw->a, "%s.%s", sys ? rule->name->text : def_path(lw, rule),
-                                 out->name);
+        out->name =
+            arena_printf(lw->a, "%s.%s", sys ? rule->name->text : def_path(lw, rule), out->name);
     out->two_state = law->two_state;
     out->temporal = law->temporal;
     out->decl = law->decl;

@@ -23,17 +23,27 @@ static HExpr *plain_value(Fn *fn, Type *t, Span at)
 {
     HType *ht = lower_type(fn->lw, t);
     switch (ht->kind) {
-    case HT_UNIT: case HT_BOOL: case HT_CHAR: case HT_I8: case HT_I16: case HT_I32: case HT_I64:
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64: case HT_F32: case HT_F64:
-        return hx_const(fn, ht, 0, at);
-    case HT_STRING:
-        return hx_str(fn, "", 0, at);
-    case HT_LIST: case HT_MAP: case HT_SET:
-        return hx_make(fn, ht, NULL, 0, at);
-    case HT_VARIANT:
-        return ht->variant_origin == HV_OPTION ? hx_none(fn, ht, at) : NULL;
-    case HT_RECORD: case HT_FUN: case HT_COUNT:
-        break;
+    case HT_UNIT:
+    case HT_BOOL:
+    case HT_CHAR:
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64:
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64:
+    case HT_F32:
+    case HT_F64: return hx_const(fn, ht, 0, at);
+    case HT_STRING: return hx_str(fn, "", 0, at);
+    case HT_LIST:
+    case HT_MAP:
+    case HT_SET: return hx_make(fn, ht, NULL, 0, at);
+    case HT_VARIANT: return ht->variant_origin == HV_OPTION ? hx_none(fn, ht, at) : NULL;
+    case HT_RECORD:
+    case HT_FUN:
+    case HT_COUNT: break;
     }
     return NULL;
 }

@@ -133,12 +133,8 @@ void deliver(Fn *fn, HExpr *value, Dest d, Span at)
         if (!hx_is_simple(value))
             fn_do(fn, value, at);
         break;
-    case DEST_SET:
-        fn_set_local(fn, d.local, hx_own(fn, value), at);
-        break;
-    case DEST_RETURN:
-        lw_leave(fn, value, at);
-        break;
+    case DEST_SET: fn_set_local(fn, d.local, hx_own(fn, value), at); break;
+    case DEST_RETURN: lw_leave(fn, value, at); break;
     }
 }
 
@@ -167,20 +163,11 @@ void lw_into(Fn *fn, Expr *e, Dest d)
     if (fn->dead)
         return;
     switch ((int)e->kind) {
-    case EX_IF:
-        lw_if(fn, e, d);
-        return;
-    case EX_MATCH:
-        lw_match(fn, e, d);
-        return;
-    case EX_BLOCK:
-        lw_block(fn, e, d);
-        return;
-    case EX_LOOP:
-        lw_loop(fn, e, d);
-        return;
-    default:
-        break;
+    case EX_IF: lw_if(fn, e, d); return;
+    case EX_MATCH: lw_match(fn, e, d); return;
+    case EX_BLOCK: lw_block(fn, e, d); return;
+    case EX_LOOP: lw_loop(fn, e, d); return;
+    default: break;
     }
     if (lw_statement(fn, e)) {
         deliver(fn, hx_unit(fn, e->span), d, e->span);
@@ -217,22 +204,22 @@ static bool reads_as_one(Expr *e, int depth)
 {
     e = only_value(e);
     switch ((int)e->kind) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_NULL:
-    case EX_NAME: case EX_THIS:
-        return true;
-    case EX_FIELD:
-        return reads_as_one(e->field.base, depth);
-    case EX_TUPLE_INDEX:
-        return reads_as_one(e->tuple_index.base, depth);
-    case EX_UNARY:
-        return reads_as_one(e->unary.operand, depth);
-    case EX_CAST:
-        return reads_as_one(e->cast.operand, depth);
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR:
+    case EX_NULL:
+    case EX_NAME:
+    case EX_THIS: return true;
+    case EX_FIELD: return reads_as_one(e->field.base, depth);
+    case EX_TUPLE_INDEX: return reads_as_one(e->tuple_index.base, depth);
+    case EX_UNARY: return reads_as_one(e->unary.operand, depth);
+    case EX_CAST: return reads_as_one(e->cast.operand, depth);
     case EX_BINARY:
         return depth > 0 && reads_as_one(e->binary.left, depth - 1) &&
                reads_as_one(e->binary.right, depth - 1);
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -267,20 +254,17 @@ HExpr *lw_literal(Fn *fn, Expr *e)
     HType *t = fn_type(fn, e->type);
     Span at = e->span;
     switch ((int)e->kind) {
-    case EX_INT: case EX_FLOAT:
+    case EX_INT:
+    case EX_FLOAT:
         if (t->kind == HT_F32)
             return hx_f64(fn, t, (double)literal_real(e)->f32, at);
         if (t->kind == HT_F64)
             return hx_f64(fn, t, literal_real(e)->f64, at);
         return hx_const(fn, t, e->integer.value, at);
-    case EX_BOOL:
-        return hx_bool(fn, e->boolean, at);
-    case EX_CHAR:
-        return hx_const(fn, t, e->character, at);
-    case EX_STRING:
-        return hx_str(fn, e->string.text, e->string.len, at);
-    default:
-        return hx_none(fn, t, at); /* null */
+    case EX_BOOL: return hx_bool(fn, e->boolean, at);
+    case EX_CHAR: return hx_const(fn, t, e->character, at);
+    case EX_STRING: return hx_str(fn, e->string.text, e->string.len, at);
+    default: return hx_none(fn, t, at); /* null */
     }
 }
 
@@ -436,10 +420,8 @@ static HExpr *lw_def(Fn *fn, Def *d, Type *const *targs, uint32_t n, Expr *e)
         g->global = c;
         return g;
     }
-    case DEF_FUN:
-        return lw_fun_value(fn, d, targs, n, fn_type(fn, e->type), e->span);
-    case DEF_VARIANT:
-        return lw_variant_name(fn, d, e);
+    case DEF_FUN: return lw_fun_value(fn, d, targs, n, fn_type(fn, e->type), e->span);
+    case DEF_VARIANT: return lw_variant_name(fn, d, e);
     default:
         lower_unsupported(fn->lw, e->span, "this name as a value");
         return hx_unit(fn, e->span);
@@ -536,11 +518,12 @@ Value *lw_virtual(Fn *fn, Expr *e)
         lw_operands(fn, e->list.items.data, n, items);
         for (uint32_t i = 0; i < n; i++)
             parts[i] = value_of(fn, hir_is_place(items[i]) || hx_is_const(items[i])
-                                        ? items[i] : fn_temp(fn, items[i]));
+                                        ? items[i]
+                                        : fn_temp(fn, items[i]));
         return value_tuple(fn, fn_type(fn, e->type), parts, n);
     }
-    Value *item = e->kind == EX_INDEX
-                      ? seq_indexed(fn, e->index.base, e->index.index, e->span) : NULL;
+    Value *item =
+        e->kind == EX_INDEX ? seq_indexed(fn, e->index.base, e->index.index, e->span) : NULL;
     Value *option = item ? item : lw_option(fn, e);
     return option ? option : value_of(fn, lw_stable(fn, e));
 }
@@ -560,59 +543,54 @@ static HExpr *unsupported(Fn *fn, Expr *e)
 static HExpr *value_by_kind(Fn *fn, Expr *e)
 {
     switch (e->kind) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_NULL:
-        return lw_literal(fn, e);
-    case EX_THIS:
-        return lw_this(fn, e->span);
-    case EX_NAME:
-        return lw_name(fn, e);
-    case EX_FIELD:
-        return lw_field(fn, e);
-    case EX_TUPLE_INDEX:
-        return lw_tuple_index(fn, e);
-    case EX_INDEX:
-        return lw_index(fn, e);
-    case EX_CALL: case EX_MACRO:
-        return lw_call(fn, e);
-    case EX_UNARY:
-        return lw_unary(fn, e);
-    case EX_BINARY:
-        return lw_binary(fn, e);
-    case EX_CAST:
-        return lw_cast(fn, e);
-    case EX_TRY:
-        return value_expr(fn, lw_unwrapped(fn, e), e->span);
-    case EX_RECORD:
-        return lw_record(fn, e);
-    case EX_LIST: case EX_TUPLE:
-        return lw_list(fn, e);
-    case EX_MAP:
-        return lw_map(fn, e);
-    case EX_CLOSURE:
-        return lw_closure(fn, e);
-    case EX_IF:
-        return lw_if_value(fn, e);
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR:
+    case EX_NULL: return lw_literal(fn, e);
+    case EX_THIS: return lw_this(fn, e->span);
+    case EX_NAME: return lw_name(fn, e);
+    case EX_FIELD: return lw_field(fn, e);
+    case EX_TUPLE_INDEX: return lw_tuple_index(fn, e);
+    case EX_INDEX: return lw_index(fn, e);
+    case EX_CALL:
+    case EX_MACRO: return lw_call(fn, e);
+    case EX_UNARY: return lw_unary(fn, e);
+    case EX_BINARY: return lw_binary(fn, e);
+    case EX_CAST: return lw_cast(fn, e);
+    case EX_TRY: return value_expr(fn, lw_unwrapped(fn, e), e->span);
+    case EX_RECORD: return lw_record(fn, e);
+    case EX_LIST:
+    case EX_TUPLE: return lw_list(fn, e);
+    case EX_MAP: return lw_map(fn, e);
+    case EX_CLOSURE: return lw_closure(fn, e);
+    case EX_IF: return lw_if_value(fn, e);
     case EX_BLOCK:
         if (e->block.stmts.len == 0 && e->type && fn_type(fn, e->type)->kind == HT_MAP)
             return hx_make(fn, fn_type(fn, e->type), NULL, 0, e->span);
         return only_value(e) != e ? lw_value(fn, only_value(e)) : through_variable(fn, e);
-    case EX_MATCH: case EX_LOOP:
-        return through_variable(fn, e);
-    case EX_QUANT:
-        return lw_quantifier(fn, e);
-    case EX_RANGE:
-        return lw_collect(fn, e);
-    case EX_OLD:
-        return lw_old(fn, e);
-    case EX_UNFINISHED:
-        return lw_unfinished(fn, e);
-    case EX_LET: case EX_ASSIGN: case EX_FOR: case EX_WHILE: case EX_RETURN: case EX_BREAK:
-    case EX_CONTINUE: case EX_DECL:
+    case EX_MATCH:
+    case EX_LOOP: return through_variable(fn, e);
+    case EX_QUANT: return lw_quantifier(fn, e);
+    case EX_RANGE: return lw_collect(fn, e);
+    case EX_OLD: return lw_old(fn, e);
+    case EX_UNFINISHED: return lw_unfinished(fn, e);
+    case EX_LET:
+    case EX_ASSIGN:
+    case EX_FOR:
+    case EX_WHILE:
+    case EX_RETURN:
+    case EX_BREAK:
+    case EX_CONTINUE:
+    case EX_DECL:
         if (lw_statement(fn, e))
             return hx_unit(fn, e->span);
         break;
-    case EX_EVENTUALLY: case EX_IDIOM: case EX_ERROR: case EX_COUNT:
-        break;
+    case EX_EVENTUALLY:
+    case EX_IDIOM:
+    case EX_ERROR:
+    case EX_COUNT: break;
     }
     return unsupported(fn, e);
 }

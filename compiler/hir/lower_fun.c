@@ -23,8 +23,14 @@ void fn_own_param(Fn *fn, Def *d)
 
 void fn_open(Fn *fn, Lower *lw, HFunc *f, FunInfo *info, Subst subst)
 {
-    *fn = (Fn){.lw = lw, .hp = lw->hp, .a = lw->a, .f = f, .info = info, .subst = subst,
-               .block = &f->body, .base_name = f->name};
+    *fn = (Fn){.lw = lw,
+               .hp = lw->hp,
+               .a = lw->a,
+               .f = f,
+               .info = info,
+               .subst = subst,
+               .block = &f->body,
+               .base_name = f->name};
     fn->own.type = f->result;
     fn->frame = &fn->own;
 }
@@ -63,8 +69,8 @@ static HType *subst_type(Lower *lw, const Subst *s, Type *t)
 {
     if (!t)
         return hir_type(lw->hp, HT_UNIT);
-    return lower_type(lw, type_subst(lw->p->types, type_zonk(lw->p->types, t), s->params, s->args,
-                                     s->n));
+    return lower_type(
+        lw, type_subst(lw->p->types, type_zonk(lw->p->types, t), s->params, s->args, s->n));
 }
 
 /* Makes the parameters and the result, so that callers can be lowered before the body is. */

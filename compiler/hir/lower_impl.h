@@ -21,8 +21,8 @@ struct Job {
     FunInfo *info;
     Subst subst;
     void (*run)(Lower *lw, Job *job); /* makes the body */
-    void *data;      /* for `run` */
-    uint32_t weight; /* number of types that its type arguments consist of */
+    void *data;                       /* for `run` */
+    uint32_t weight;                  /* number of types that its type arguments consist of */
     uint32_t growth; /* how often the weight has grown along the chain of calls to it */
 };
 
@@ -31,18 +31,18 @@ struct Lower {
     Arena *a;
     Program *p;
     HProgram *hp;
-    Map types;       /* closed Type -> HType */
+    Map types; /* closed Type -> HType */
     /* Maps from the name in HIR (Sym), so that functions can be added to a finished program. */
     Map funcs, consts, hosts, systems;
     bool only_checks; /* lower only what `check` computes, without defaults that cannot trap */
     bool later;       /* function bodies are made on demand */
     Map waiting;      /* HFunc -> the Job that makes its body on demand */
-    VEC(Job *) jobs; /* in order of discovery: the worklist */
+    VEC(Job *) jobs;  /* in order of discovery: the worklist */
     uint32_t next_job;
     uint32_t first_func; /* the first function of this run; earlier runs made those before it */
-    Job *job;         /* the running job, or NULL */
-    uint32_t grown;   /* functions whose type arguments have grown a lot */
-    bool endless;     /* such growth has no end; this was reported, and no more jobs run */
+    Job *job;            /* the running job, or NULL */
+    uint32_t grown;      /* functions whose type arguments have grown a lot */
+    bool endless;        /* such growth has no end; this was reported, and no more jobs run */
 };
 
 /* What a name or an element of a sequence stands for. A tuple or an Option that is taken apart at
@@ -56,16 +56,16 @@ typedef enum ValueKind {
 typedef struct Value {
     ValueKind kind;
     HType *type;
-    HExpr *e;      /* V_EXPR; V_OPT: `has` */
+    HExpr *e; /* V_EXPR; V_OPT: `has` */
     struct Value *parts;
     uint32_t n;
 } Value;
 
 /* Where the value of an expression goes. */
 typedef enum DestKind {
-    DEST_DROP,   /* nowhere */
-    DEST_SET,    /* into a variable */
-    DEST_RETURN  /* out of the innermost frame */
+    DEST_DROP,  /* nowhere */
+    DEST_SET,   /* into a variable */
+    DEST_RETURN /* out of the innermost frame */
 } DestKind;
 typedef struct Dest {
     DestKind kind;
@@ -75,10 +75,10 @@ typedef struct Dest {
 /* A function or an inlined closure: what `return` and `?` leave. */
 typedef struct Frame {
     struct Frame *outer;
-    HType *type;     /* type of the result */
-    bool inlined;    /* `return` breaks out of a block: an inlined closure, or `ensures` */
-    uint32_t label;  /* 0 until used */
-    HLocal *result;  /* if inlined: receives the result; NULL until used, and for unit */
+    HType *type;              /* type of the result */
+    bool inlined;             /* `return` breaks out of a block: an inlined closure, or `ensures` */
+    uint32_t label;           /* 0 until used */
+    HLocal *result;           /* if inlined: receives the result; NULL until used, and for unit */
     struct LoopTarget *loops; /* the loops around it, which `break` in it cannot leave */
 } Frame;
 typedef struct LoopTarget {
@@ -94,30 +94,30 @@ typedef struct Fn {
     HProgram *hp;
     Arena *a;
     HFunc *f;
-    FunInfo *info;       /* NULL for derived functions */
+    FunInfo *info; /* NULL for derived functions */
     Subst subst;
-    HBlock *block;       /* where statements go */
-    bool dead;           /* the block has been left: what follows is dropped */
-    Frame own;           /* the outermost */
+    HBlock *block; /* where statements go */
+    bool dead;     /* the block has been left: what follows is dropped */
+    Frame own;     /* the outermost */
     Frame *frame;
     LoopTarget *loops;
-    Map bound;           /* Def -> Value */
-    Map early;           /* Expr -> HExpr: what lw_early has evaluated, until lw_value takes it */
-    Map names;           /* Sym -> how often used */
-    Value *this_;        /* NULL outside of methods */
-    Value *old_this;     /* the state before the call, in a law */
-    HExpr *result;       /* value of `result` in `ensures` */
-    VEC(HLocal *) olds;  /* values of old(e), in order of their expressions */
+    Map bound;          /* Def -> Value */
+    Map early;          /* Expr -> HExpr: what lw_early has evaluated, until lw_value takes it */
+    Map names;          /* Sym -> how often used */
+    Value *this_;       /* NULL outside of methods */
+    Value *old_this;    /* the state before the call, in a law */
+    HExpr *result;      /* value of `result` in `ensures` */
+    VEC(HLocal *) olds; /* values of old(e), in order of their expressions */
     VEC(Expr *) old_exprs;
-    uint32_t closures;   /* number of closures made so far, for their names */
+    uint32_t closures; /* number of closures made so far, for their names */
     uint32_t temps;
-    bool old_state;      /* lowering the operand of old(…) in a law */
+    bool old_state;        /* lowering the operand of old(…) in a law */
     const char *base_name; /* the start of the names of closures: "module.fun" */
 } Fn;
 
 /* ---- lower.c: instances of declarations ------------------------------------------------------ */
-Job *lower_job(Lower *lw, HFunc *fn, FunInfo *info, Subst subst,
-               void (*run)(Lower *, Job *), void *data);
+Job *lower_job(Lower *lw, HFunc *fn, FunInfo *info, Subst subst, void (*run)(Lower *, Job *),
+               void *data);
 /* Returns the instance of a function for these type arguments. A new instance is queued for
    lowering. */
 HFunc *lower_fun(Lower *lw, Def *fun, Type *const *targs, uint32_t n);
@@ -129,7 +129,7 @@ HConst *lower_const(Lower *lw, Def *d);
 void lower_default(Lower *lw, HType *t, uint32_t field, const FieldInfo *info, Subst subst);
 HHost *lower_host(Lower *lw, Def *d);
 const char *def_path(Lower *lw, const Def *d); /* "enr.core.Credits.plus" */
-const char *doc_text(Lower *lw, const Doc *d);  /* or NULL */
+const char *doc_text(Lower *lw, const Doc *d); /* or NULL */
 /* Returns the source text of a span without comments, and with a single space for all white
    space. */
 const char *span_text(Lower *lw, Span at);
@@ -139,10 +139,10 @@ void lower_unsupported(Lower *lw, Span at, const char *what);
 HType *lower_type(Lower *lw, Type *closed);
 Subst subst_of(Lower *lw, const TypeInfo *info, const Type *closed); /* type arguments of
                                                                         `closed` */
-Type *fn_type_of(Fn *fn, Type *t);   /* replaces type parameters */
+Type *fn_type_of(Fn *fn, Type *t);                                   /* replaces type parameters */
 HType *fn_type(Fn *fn, Type *t);
-bool is_plain(const HType *t);       /* number, Bool, Char, String, unit */
-bool holds_heap(const HType *t);     /* also correct before hir_finish_types */
+bool is_plain(const HType *t);        /* number, Bool, Char, String, unit */
+bool holds_heap(const HType *t);      /* also correct before hir_finish_types */
 bool has_checks(Lower *lw, HType *t); /* it or a part of it has constraints */
 
 /* ---- lower_build.c: expressions and statements ----------------------------------------------- */
@@ -208,7 +208,7 @@ typedef struct Scope {
 Scope fn_enter(Fn *fn, HBlock *b);
 /* Ends a nested block. Returns true if the end of the block cannot be reached. */
 bool fn_leave(Fn *fn, Scope outer);
-void fn_splice(Fn *fn, HBlock *b); /* appends the statements of b */
+void fn_splice(Fn *fn, HBlock *b);          /* appends the statements of b */
 HStmt *fn_if(Fn *fn, HExpr *cond, Span at); /* Appends an `if`. The caller fills in its branches. */
 /* One branch of a choice between two values: the statements that must run first, and the value. */
 typedef struct Side {
@@ -344,7 +344,7 @@ void fn_count_up(Fn *fn, HLocal *counter, Span at);
 HExpr *seq_ordinal(Fn *fn, const Seq *s); /* index of the element, if seq_length is known */
 uint32_t seq_leave_label(Fn *fn, Seq *s);
 uint32_t seq_next_label(Fn *fn, Seq *s);
-Seq *seq_of_mut(Fn *fn, Expr *e); /* its elements are places, which the loop may change */
+Seq *seq_of_mut(Fn *fn, Expr *e);  /* its elements are places, which the loop may change */
 HExpr *seq_length(Fn *fn, Seq *s); /* the greatest possible length, if known before the loop */
 HExpr *lw_sink(Fn *fn, Expr *e, Builtin b); /* lowers sum, fold, any, …; NULL for other calls */
 HExpr *lw_collect(Fn *fn, Expr *e);         /* builds a list from an iterator chain */

@@ -16,13 +16,13 @@ typedef struct Stage {
 
 struct Seq {
     Source source;
-    HExpr *base;     /* can be evaluated more than once */
-    HExpr *lo, *hi;  /* range */
+    HExpr *base;    /* can be evaluated more than once */
+    HExpr *lo, *hi; /* range */
     bool inclusive, reversed;
-    HType *elem;     /* the element type of the source */
+    HType *elem; /* the element type of the source */
     VEC(Stage) stages;
     uint32_t next, leave;
-    HLocal *index;   /* the counter of the loop */
+    HLocal *index; /* the counter of the loop */
     Span at;
 };
 
@@ -43,12 +43,17 @@ static Builtin builtin_of(const Expr *e)
 static bool is_stage(Builtin b)
 {
     switch ((int)b) {
-    case BI_LIST_MAP: case BI_LIST_FILTER: case BI_LIST_FILTER_MAP: case BI_LIST_FLAT_MAP:
-    case BI_LIST_ENUMERATE: case BI_LIST_ZIP: case BI_LIST_TAKE: case BI_LIST_SKIP:
-    case BI_LIST_TAKE_WHILE: case BI_LIST_SKIP_WHILE:
-        return true;
-    default:
-        return false;
+    case BI_LIST_MAP:
+    case BI_LIST_FILTER:
+    case BI_LIST_FILTER_MAP:
+    case BI_LIST_FLAT_MAP:
+    case BI_LIST_ENUMERATE:
+    case BI_LIST_ZIP:
+    case BI_LIST_TAKE:
+    case BI_LIST_SKIP:
+    case BI_LIST_TAKE_WHILE:
+    case BI_LIST_SKIP_WHILE: return true;
+    default: return false;
     }
 }
 
@@ -56,11 +61,14 @@ static bool is_stage(Builtin b)
 static bool is_identity(Builtin b)
 {
     switch ((int)b) {
-    case BI_LIST_ITER: case BI_LIST_ITER_MUT: case BI_LIST_COLLECT: case BI_SET_ITER:
-    case BI_SET_TO_LIST: case BI_MAP_ITER: case BI_MAP_ENTRIES:
-        return true;
-    default:
-        return false;
+    case BI_LIST_ITER:
+    case BI_LIST_ITER_MUT:
+    case BI_LIST_COLLECT:
+    case BI_SET_ITER:
+    case BI_SET_TO_LIST:
+    case BI_MAP_ITER:
+    case BI_MAP_ENTRIES: return true;
+    default: return false;
     }
 }
 
@@ -100,8 +108,9 @@ static Seq *map_seq(Fn *fn, Expr *map, Source source, Span at)
 {
     HExpr *base = source_value(fn, map);
     HType *pair[2] = {base->type->key, base->type->elem};
-    HType *elem = source == SRC_KEYS ? pair[0] : source == SRC_VALUES ? pair[1]
-                                               : hir_tuple(fn->hp, pair, 2);
+    HType *elem = source == SRC_KEYS     ? pair[0]
+                  : source == SRC_VALUES ? pair[1]
+                                         : hir_tuple(fn->hp, pair, 2);
     return new_seq(fn, source, base, elem, at);
 }
 
@@ -266,8 +275,7 @@ uint32_t seq_next_label(Fn *fn, Seq *s)
 
 static HExpr *source_length(Fn *fn, const Seq *s)
 {
-    HPrim op = s->source == SRC_LIST  ? HP_LIST_LEN
-               : s->source == SRC_SET ? HP_SET_LEN : HP_MAP_LEN;
+    HPrim op = s->source == SRC_LIST ? HP_LIST_LEN : s->source == SRC_SET ? HP_SET_LEN : HP_MAP_LEN;
     return hx_prim1(fn, op, hir_type(fn->hp, HT_U64), hx_clone(fn, s->base), s->at);
 }
 
@@ -337,22 +345,16 @@ static void make_counters(Fn *fn, Seq *s, uint32_t from)
             continue;
         const char *name;
         switch ((int)st->b) {
-        case BI_LIST_ENUMERATE: case BI_LIST_ZIP:
-            name = "position";
-            break;
-        case BI_LIST_TAKE:
-            name = "taken";
-            break;
-        case BI_LIST_SKIP:
-            name = "skipped";
-            break;
+        case BI_LIST_ENUMERATE:
+        case BI_LIST_ZIP: name = "position"; break;
+        case BI_LIST_TAKE: name = "taken"; break;
+        case BI_LIST_SKIP: name = "skipped"; break;
         case BI_LIST_SKIP_WHILE:
             st->counter = fn_let(fn, "skipping", hir_type(fn->hp, HT_BOOL),
                                  hx_bool(fn, true, st->at), st->at);
             st->counter->mutable_ = true;
             continue;
-        default:
-            continue;
+        default: continue;
         }
         st->counter = fn_let(fn, name, u64, hx_u64(fn, 0, st->at), st->at);
         st->counter->mutable_ = true;
@@ -538,9 +540,7 @@ static void run_stages(Fn *fn, Rest *r, uint32_t i, Value *v)
     }
     Stage *st = &r->s->stages.data[i];
     switch ((int)st->b) {
-    case BI_LIST_MAP:
-        run_stages(fn, r, i + 1, lw_apply_virtual(fn, &st->f, &v, 1, st->at));
-        break;
+    case BI_LIST_MAP: run_stages(fn, r, i + 1, lw_apply_virtual(fn, &st->f, &v, 1, st->at)); break;
     case BI_LIST_FILTER:
         v = settle(fn, v, next_name(r, i));
         run_inside(fn, r, i, lw_apply(fn, &st->f, &v, 1, st->at), v, st->at);
@@ -550,16 +550,13 @@ static void run_stages(Fn *fn, Rest *r, uint32_t i, Value *v)
         run_inside(fn, r, i, hx_clone(fn, o->e), &o->parts[0], st->at);
         break;
     }
-    case BI_LIST_FLAT_MAP:
-        run_flat(fn, r, st, i, v);
-        break;
+    case BI_LIST_FLAT_MAP: run_flat(fn, r, st, i, v); break;
     case BI_LIST_ENUMERATE:
         run_stages(fn, r, i + 1, pair(fn, value_of(fn, ordinal(fn, r, st)), v));
         break;
-    case BI_LIST_ZIP:
-        run_stages(fn, r, i + 1, zip_with(fn, r, st, v));
-        break;
-    case BI_LIST_TAKE: case BI_LIST_SKIP:
+    case BI_LIST_ZIP: run_stages(fn, r, i + 1, zip_with(fn, r, st, v)); break;
+    case BI_LIST_TAKE:
+    case BI_LIST_SKIP:
         if (st->in_bounds)
             run_stages(fn, r, i + 1, v);
         else
@@ -618,18 +615,12 @@ static Value *element(Fn *fn, Seq *s)
     HExpr *base = s->base ? hx_clone(fn, s->base) : NULL;
     HExpr *i = position_of(fn, s);
     switch (s->source) {
-    case SRC_RANGE:
-        return value_of(fn, hx_local(fn, s->index, s->at));
-    case SRC_LIST:
-        return value_of(fn, hx_elem(fn, base, i, true, s->at));
-    case SRC_SET:
-        return value_of(fn, hx_prim2(fn, HP_SET_AT, s->elem, base, i, s->at));
-    case SRC_KEYS:
-        return value_of(fn, hx_prim2(fn, HP_MAP_KEY_AT, s->elem, base, i, s->at));
-    case SRC_VALUES:
-        return value_of(fn, hx_slot(fn, base, i, s->at));
-    case SRC_ENTRIES:
-        break;
+    case SRC_RANGE: return value_of(fn, hx_local(fn, s->index, s->at));
+    case SRC_LIST: return value_of(fn, hx_elem(fn, base, i, true, s->at));
+    case SRC_SET: return value_of(fn, hx_prim2(fn, HP_SET_AT, s->elem, base, i, s->at));
+    case SRC_KEYS: return value_of(fn, hx_prim2(fn, HP_MAP_KEY_AT, s->elem, base, i, s->at));
+    case SRC_VALUES: return value_of(fn, hx_slot(fn, base, i, s->at));
+    case SRC_ENTRIES: break;
     }
     HType *key = s->base->type->key;
     HExpr *k = hx_prim2(fn, HP_MAP_KEY_AT, key, base, i, s->at);

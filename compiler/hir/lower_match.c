@@ -78,12 +78,10 @@ static Pat *part_of(Fn *fn, Pat *p, Value *v, uint32_t i, Value **part, Def **sh
 static uint32_t part_count(const Pat *p)
 {
     switch ((int)p->kind) {
-    case PAT_TUPLE: case PAT_CALL:
-        return p->ctor.args.len;
-    case PAT_STRUCT:
-        return p->ctor.fields.len;
-    default:
-        return 0;
+    case PAT_TUPLE:
+    case PAT_CALL: return p->ctor.args.len;
+    case PAT_STRUCT: return p->ctor.fields.len;
+    default: return 0;
     }
 }
 
@@ -126,10 +124,10 @@ static HExpr *or_test(Fn *fn, Pat *p, Value *v)
 HExpr *pat_test(Fn *fn, Pat *p, Value *v)
 {
     switch (p->kind) {
-    case PAT_ERROR: case PAT_WILD:
-        return NULL;
-    case PAT_NAME: case PAT_PATH:
-        return pat_variant(p) ? has_case(fn, v, case_of(p), p->span) : NULL;
+    case PAT_ERROR:
+    case PAT_WILD: return NULL;
+    case PAT_NAME:
+    case PAT_PATH: return pat_variant(p) ? has_case(fn, v, case_of(p), p->span) : NULL;
     case PAT_LITERAL:
         if (v->type->kind == HT_BOOL) {
             HExpr *e = value_expr(fn, v, p->span);
@@ -138,14 +136,14 @@ HExpr *pat_test(Fn *fn, Pat *p, Value *v)
         if (p->literal->kind == EX_NULL)
             return has_case(fn, v, 0, p->span);
         return hx_binary(fn, HB_EQ, value_expr(fn, v, p->span), lw_value(fn, p->literal), p->span);
-    case PAT_RANGE:
-        return range_test(fn, p, v);
-    case PAT_CALL: case PAT_STRUCT: case PAT_TUPLE: {
+    case PAT_RANGE: return range_test(fn, p, v);
+    case PAT_CALL:
+    case PAT_STRUCT:
+    case PAT_TUPLE: {
         HExpr *own = pat_variant(p) ? has_case(fn, v, case_of(p), p->span) : NULL;
         return parts_test(fn, p, v, own);
     }
-    case PAT_OR:
-        return or_test(fn, p, v);
+    case PAT_OR: return or_test(fn, p, v);
     }
     return NULL;
 }
@@ -344,12 +342,10 @@ static bool is_open(const Pat *p)
 static bool is_flat(const Pat *p, const HType *t)
 {
     switch ((int)p->kind) {
-    case PAT_WILD:
-        return true;
-    case PAT_NAME: case PAT_PATH:
-        return true;
-    case PAT_LITERAL:
-        return is_scalar(t);
+    case PAT_WILD: return true;
+    case PAT_NAME:
+    case PAT_PATH: return true;
+    case PAT_LITERAL: return is_scalar(t);
     case PAT_CALL:
         for (uint32_t i = 0; i < p->ctor.args.len; i++)
             if (!is_open(p->ctor.args.data[i]))
@@ -365,8 +361,7 @@ static bool is_flat(const Pat *p, const HType *t)
             if (!is_flat(p->alt.alts.data[i], t) || binds_anything(p->alt.alts.data[i]))
                 return false;
         return true;
-    default:
-        return false;
+    default: return false;
     }
 }
 

@@ -211,9 +211,10 @@ static HExpr *lw_contains(Fn *fn, Expr *item, Expr *seq, Span at)
     Expr *parts[2] = {item, seq};
     HExpr *out[2];
     lw_operands(fn, parts, 2, out);
-    HPrim op = out[1]->type->kind == HT_MAP   ? HP_MAP_FIND
-               : out[1]->type->kind == HT_SET ? HP_SET_FIND
-               : out[1]->type->kind == HT_STRING ? HP_STR_FIND : HP_LIST_INDEX_OF;
+    HPrim op = out[1]->type->kind == HT_MAP      ? HP_MAP_FIND
+               : out[1]->type->kind == HT_SET    ? HP_SET_FIND
+               : out[1]->type->kind == HT_STRING ? HP_STR_FIND
+                                                 : HP_LIST_INDEX_OF;
     HExpr *index = hx_prim2(fn, op, hir_type(fn->hp, HT_I64), out[1], out[0], at);
     return hx_binary(fn, HB_GE, index, hx_i64(fn, 0, at), at);
 }
@@ -236,27 +237,32 @@ HExpr *lw_binary(Fn *fn, Expr *e)
     switch (e->binary.op) {
     case OP_AND:
         return short_circuit(fn, HX_AND, lw_value(fn, e->binary.left), e->binary.right, at);
-    case OP_OR:
-        return short_circuit(fn, HX_OR, lw_value(fn, e->binary.left), e->binary.right, at);
+    case OP_OR: return short_circuit(fn, HX_OR, lw_value(fn, e->binary.left), e->binary.right, at);
     case OP_IMPLIES:
         return short_circuit(fn, HX_OR, hx_not(fn, lw_value(fn, e->binary.left), at),
                              e->binary.right, at);
-    case OP_IN:
-        return lw_contains(fn, e->binary.left, e->binary.right, at);
-    case OP_COALESCE:
-        return coalesce(fn, e);
-    case OP_PIPE:
-        return apply_to(fn, e->binary.right, e->binary.left, true, at);
-    case OP_APPLY:
-        return apply_to(fn, e->binary.left, e->binary.right, false, at);
-    case OP_COMPOSE:
-        return compose(fn, e);
-    case OP_BIND: /* refused by the checker */
-        return hx_unit(fn, at);
-    case OP_ADD: case OP_SUB: case OP_MUL: case OP_DIV: case OP_REM: case OP_POW:
-    case OP_EQ: case OP_NE: case OP_LT: case OP_LE: case OP_GT: case OP_GE:
-    case OP_BIT_AND: case OP_BIT_OR: case OP_SHL: case OP_SHR:
-        break;
+    case OP_IN: return lw_contains(fn, e->binary.left, e->binary.right, at);
+    case OP_COALESCE: return coalesce(fn, e);
+    case OP_PIPE: return apply_to(fn, e->binary.right, e->binary.left, true, at);
+    case OP_APPLY: return apply_to(fn, e->binary.left, e->binary.right, false, at);
+    case OP_COMPOSE: return compose(fn, e);
+    case OP_BIND: /* refused by the checker */ return hx_unit(fn, at);
+    case OP_ADD:
+    case OP_SUB:
+    case OP_MUL:
+    case OP_DIV:
+    case OP_REM:
+    case OP_POW:
+    case OP_EQ:
+    case OP_NE:
+    case OP_LT:
+    case OP_LE:
+    case OP_GT:
+    case OP_GE:
+    case OP_BIT_AND:
+    case OP_BIT_OR:
+    case OP_SHL:
+    case OP_SHR: break;
     }
     if (e->binary.target && e->binary.target->def)
         return called_operator(fn, e);
@@ -281,8 +287,7 @@ HExpr *lw_unary(Fn *fn, Expr *e)
 {
     Expr *operand = e->unary.operand;
     switch (e->unary.op) {
-    case OP_NOT:
-        return hx_not(fn, lw_value(fn, operand), e->span);
+    case OP_NOT: return hx_not(fn, lw_value(fn, operand), e->span);
     case OP_NEG: {
         if (operand->kind == EX_INT || operand->kind == EX_FLOAT)
             return negative_literal(fn, operand, e->span);
@@ -297,10 +302,10 @@ HExpr *lw_unary(Fn *fn, Expr *e)
         HExpr *negated = hx_unary(fn, HU_NEG, hx_field(fn, v, 0, v->span), e->span);
         return lw_checked(fn, hx_make(fn, v->type, &negated, 1, e->span), e->span);
     }
-    case OP_DEREF:
-        return lw_value(fn, operand);
-    case OP_QUOTE: case OP_EVAL: case OP_REFLECT: /* refused by the checker */
-        break;
+    case OP_DEREF: return lw_value(fn, operand);
+    case OP_QUOTE:
+    case OP_EVAL:
+    case OP_REFLECT: /* refused by the checker */ break;
     }
     return hx_unit(fn, e->span);
 }

@@ -38,12 +38,11 @@ Value *value_as_option(Fn *fn, Value *v, Span at)
 bool option_has_place(Fn *fn, Expr *e)
 {
     switch ((int)builtin_of(e)) {
-    case BI_LIST_GET: case BI_LIST_FIRST: case BI_MAP_GET:
-        return is_place_expr(fn, e->call.receiver);
-    case BI_OPT_OK_OR:
-        return option_has_place(fn, e->call.receiver);
-    default:
-        return is_place_expr(fn, e);
+    case BI_LIST_GET:
+    case BI_LIST_FIRST:
+    case BI_MAP_GET: return is_place_expr(fn, e->call.receiver);
+    case BI_OPT_OK_OR: return option_has_place(fn, e->call.receiver);
+    default: return is_place_expr(fn, e);
     }
 }
 
@@ -188,30 +187,18 @@ Value *lw_option(Fn *fn, Expr *e)
         return NULL;
     HType *t = fn_type(fn, e->type);
     switch ((int)b) {
-    case BI_LIST_GET:
-        return list_get(fn, e, t);
-    case BI_LIST_FIRST:
-        return seq_is_chain(e->call.receiver) ? NULL : list_end(fn, e, t, false);
-    case BI_LIST_LAST:
-        return list_end(fn, e, t, true);
-    case BI_MAP_GET:
-        return entry_of(fn, e, t);
-    case BI_LIST_INDEX_OF:
-        return position(fn, e, t, HP_LIST_INDEX_OF);
-    case BI_STR_FIND:
-        return position(fn, e, t, HP_STR_FIND);
-    case BI_OPT_OK_OR:
-        return ok_or(fn, e, t);
-    case BI_RES_OK:
-        return result_side(fn, e, t, true);
-    case BI_RES_ERR:
-        return result_side(fn, e, t, false);
-    case BI_OPT_MAP:
-        return short_step(fn, e, t, false);
-    case BI_OPT_FILTER:
-        return short_step(fn, e, t, true);
-    default:
-        return NULL;
+    case BI_LIST_GET: return list_get(fn, e, t);
+    case BI_LIST_FIRST: return seq_is_chain(e->call.receiver) ? NULL : list_end(fn, e, t, false);
+    case BI_LIST_LAST: return list_end(fn, e, t, true);
+    case BI_MAP_GET: return entry_of(fn, e, t);
+    case BI_LIST_INDEX_OF: return position(fn, e, t, HP_LIST_INDEX_OF);
+    case BI_STR_FIND: return position(fn, e, t, HP_STR_FIND);
+    case BI_OPT_OK_OR: return ok_or(fn, e, t);
+    case BI_RES_OK: return result_side(fn, e, t, true);
+    case BI_RES_ERR: return result_side(fn, e, t, false);
+    case BI_OPT_MAP: return short_step(fn, e, t, false);
+    case BI_OPT_FILTER: return short_step(fn, e, t, true);
+    default: return NULL;
     }
 }
 
@@ -317,7 +304,7 @@ static HExpr *unwrap_or(Fn *fn, Expr *e)
    other. */
 typedef struct Step {
     Builtin b;
-    HType *type;   /* type of the resulting Option or Result */
+    HType *type; /* type of the resulting Option or Result */
     Value *option;
     Callable f;
     Span at;
@@ -337,31 +324,28 @@ static HExpr *good_side(Fn *fn, const Step *s)
 {
     Value *arg = &s->option->parts[0];
     switch ((int)s->b) {
-    case BI_OPT_AND_THEN: case BI_RES_AND_THEN:
-        return hx_own(fn, lw_apply(fn, &s->f, &arg, 1, s->at));
+    case BI_OPT_AND_THEN:
+    case BI_RES_AND_THEN: return hx_own(fn, lw_apply(fn, &s->f, &arg, 1, s->at));
     case BI_RES_MAP: {
         HExpr *v = hx_own(fn, lw_apply(fn, &s->f, &arg, 1, s->at));
         return hx_case(fn, s->type, 0, &v, 1, s->at);
     }
-    case BI_OPT_UNWRAP_OR_ELSE:
-        return hx_own(fn, value_expr(fn, arg, s->at));
-    default:
-        return rebuilt(fn, s, true);
+    case BI_OPT_UNWRAP_OR_ELSE: return hx_own(fn, value_expr(fn, arg, s->at));
+    default: return rebuilt(fn, s, true);
     }
 }
 
 static HExpr *bad_side(Fn *fn, const Step *s)
 {
     switch ((int)s->b) {
-    case BI_OPT_UNWRAP_OR_ELSE: case BI_OPT_OR:
-        return hx_own(fn, lw_apply(fn, &s->f, NULL, 0, s->at));
+    case BI_OPT_UNWRAP_OR_ELSE:
+    case BI_OPT_OR: return hx_own(fn, lw_apply(fn, &s->f, NULL, 0, s->at));
     case BI_RES_MAP_ERR: {
         Value *arg = &s->option->parts[1];
         HExpr *v = hx_own(fn, lw_apply(fn, &s->f, &arg, 1, s->at));
         return hx_case(fn, s->type, 1, &v, 1, s->at);
     }
-    default:
-        return rebuilt(fn, s, false);
+    default: return rebuilt(fn, s, false);
     }
 }
 
@@ -382,23 +366,28 @@ HExpr *lw_option_builtin(Fn *fn, Expr *e, Builtin b)
 {
     Span at = e->span;
     switch ((int)b) {
-    case BI_OPT_IS_SOME: case BI_RES_IS_OK:
-        return hx_clone(fn, option_operand(fn, e->call.receiver)->e);
-    case BI_OPT_IS_NONE: case BI_RES_IS_ERR:
+    case BI_OPT_IS_SOME:
+    case BI_RES_IS_OK: return hx_clone(fn, option_operand(fn, e->call.receiver)->e);
+    case BI_OPT_IS_NONE:
+    case BI_RES_IS_ERR:
         return hx_not(fn, hx_clone(fn, option_operand(fn, e->call.receiver)->e), at);
-    case BI_OPT_UNWRAP: case BI_OPT_EXPECT: case BI_RES_UNWRAP: case BI_RES_EXPECT:
-        return value_expr(fn, lw_unwrapped(fn, e), at);
+    case BI_OPT_UNWRAP:
+    case BI_OPT_EXPECT:
+    case BI_RES_UNWRAP:
+    case BI_RES_EXPECT: return value_expr(fn, lw_unwrapped(fn, e), at);
     case BI_RES_UNWRAP_ERR: {
         Value *o = option_operand(fn, e->call.receiver);
         fn_trap_unless(fn, hx_not(fn, hx_clone(fn, o->e), at), HTRAP_UNWRAP, NULL, at);
         return value_expr(fn, &o->parts[1], at);
     }
-    case BI_OPT_UNWRAP_OR: case BI_RES_UNWRAP_OR:
-        return unwrap_or(fn, e);
-    case BI_OPT_UNWRAP_OR_ELSE: case BI_OPT_AND_THEN: case BI_OPT_OR: case BI_RES_MAP:
-    case BI_RES_MAP_ERR: case BI_RES_AND_THEN:
-        return step(fn, e, b);
-    default:
-        return NULL;
+    case BI_OPT_UNWRAP_OR:
+    case BI_RES_UNWRAP_OR: return unwrap_or(fn, e);
+    case BI_OPT_UNWRAP_OR_ELSE:
+    case BI_OPT_AND_THEN:
+    case BI_OPT_OR:
+    case BI_RES_MAP:
+    case BI_RES_MAP_ERR:
+    case BI_RES_AND_THEN: return step(fn, e, b);
+    default: return NULL;
     }
 }

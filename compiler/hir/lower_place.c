@@ -138,25 +138,20 @@ bool is_place_expr(Fn *fn, Expr *e)
         return (v && v->kind == V_EXPR && hir_is_place(v->e)) ||
                (e->name.def && e->name.def->kind == DEF_FIELD);
     }
-    case EX_THIS:
-        return fn->this_ && hir_is_place(fn->this_->e);
+    case EX_THIS: return fn->this_ && hir_is_place(fn->this_->e);
     case EX_FIELD:
         return !e->field.def || e->field.def->kind == DEF_FIELD ? is_place_expr(fn, e->field.base)
                                                                 : false;
-    case EX_TUPLE_INDEX:
-        return is_place_expr(fn, e->tuple_index.base);
-    case EX_INDEX:
-        return is_place_expr(fn, e->index.base);
-    case EX_TRY:
-        return option_has_place(fn, e->try_.operand);
+    case EX_TUPLE_INDEX: return is_place_expr(fn, e->tuple_index.base);
+    case EX_INDEX: return is_place_expr(fn, e->index.base);
+    case EX_TRY: return option_has_place(fn, e->try_.operand);
     case EX_CALL:
         if (unwraps(e))
             return option_has_place(fn, unwrapped_operand(e));
         if (is_builtin(e, BI_LIST_ITER_MUT) || is_builtin(e, BI_LIST_ITER))
             return is_place_expr(fn, e->call.receiver);
         return is_builtin(e, BI_MAP_GET_OR_CREATE) && is_place_expr(fn, e->call.receiver);
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -230,22 +225,18 @@ HExpr *lw_place(Fn *fn, Expr *e)
     case EX_NAME:
         return e->name.def->kind == DEF_FIELD ? bare_field(fn, e)
                                               : value_expr(fn, name_value(fn, e), e->span);
-    case EX_THIS:
-        return lw_this(fn, e->span);
-    case EX_FIELD:
-        return hx_field(fn, lw_place(fn, e->field.base), e->field.index, e->span);
+    case EX_THIS: return lw_this(fn, e->span);
+    case EX_FIELD: return hx_field(fn, lw_place(fn, e->field.base), e->field.index, e->span);
     case EX_TUPLE_INDEX:
         return hx_field(fn, lw_place(fn, e->tuple_index.base), e->tuple_index.index, e->span);
-    case EX_INDEX:
-        return index_place(fn, e);
+    case EX_INDEX: return index_place(fn, e);
     case EX_CALL:
         if (is_builtin(e, BI_MAP_GET_OR_CREATE))
             return get_or_create(fn, e);
         if (is_builtin(e, BI_LIST_ITER_MUT) || is_builtin(e, BI_LIST_ITER))
             return lw_place(fn, e->call.receiver);
         return value_expr(fn, lw_unwrapped(fn, e), e->span);
-    default:
-        return value_expr(fn, lw_unwrapped(fn, e), e->span);
+    default: return value_expr(fn, lw_unwrapped(fn, e), e->span);
     }
 }
 

@@ -4,16 +4,16 @@
 
 typedef struct Sink {
     Builtin b;
-    HType *type;      /* type of the result */
+    HType *type; /* type of the result */
     Callable f;
-    HLocal *acc;      /* the result so far */
-    HLocal *key;      /* min_by, max_by: the key of the best element */
-    HLocal *count;    /* mean; position */
-    HLocal *where;    /* min_by, max_by: index of the best element, if it would have to be copied */
-    HExpr *mean;      /* std_dev */
-    HExpr *item;      /* contains: the value to look for */
+    HLocal *acc;   /* the result so far */
+    HLocal *key;   /* min_by, max_by: the key of the best element */
+    HLocal *count; /* mean; position */
+    HLocal *where; /* min_by, max_by: index of the best element, if it would have to be copied */
+    HExpr *mean;   /* std_dev */
+    HExpr *item;   /* contains: the value to look for */
     Seq *seq;
-    bool exists;      /* quantifiers: `exists`, not `forall` */
+    bool exists; /* quantifiers: `exists`, not `forall` */
     Expr *body;
     Def *binder;
     Span at;
@@ -214,15 +214,15 @@ static void each_body(Fn *fn, Value *v, void *data)
 static HExpr *found_value(Fn *fn, Sink *s, Value *v)
 {
     switch ((int)s->b) {
-    case BI_LIST_ANY: case BI_LIST_CONTAINS:
-        return hx_bool(fn, true, s->at);
-    case BI_LIST_ALL: case BI_LIST_IS_EMPTY:
-        return hx_bool(fn, false, s->at);
-    case BI_LIST_POSITION: case BI_LIST_INDEX_OF:
-        return hx_some(fn, s->type, s->count ? hx_local(fn, s->count, s->at)
-                                             : seq_ordinal(fn, s->seq), s->at);
-    default:
-        return hx_some(fn, s->type, hx_own(fn, value_expr(fn, v, s->at)), s->at);
+    case BI_LIST_ANY:
+    case BI_LIST_CONTAINS: return hx_bool(fn, true, s->at);
+    case BI_LIST_ALL:
+    case BI_LIST_IS_EMPTY: return hx_bool(fn, false, s->at);
+    case BI_LIST_POSITION:
+    case BI_LIST_INDEX_OF:
+        return hx_some(fn, s->type,
+                       s->count ? hx_local(fn, s->count, s->at) : seq_ordinal(fn, s->seq), s->at);
+    default: return hx_some(fn, s->type, hx_own(fn, value_expr(fn, v, s->at)), s->at);
     }
 }
 
@@ -405,9 +405,7 @@ static void push_body(Fn *fn, Value *v, void *data)
               s->at);
         break;
     }
-    default:
-        fn_do(fn, hx_prim2(fn, HP_LIST_PUSH, unit, acc_of(fn, s), item, s->at), s->at);
-        break;
+    default: fn_do(fn, hx_prim2(fn, HP_LIST_PUSH, unit, acc_of(fn, s), item, s->at), s->at); break;
     }
 }
 
@@ -536,8 +534,8 @@ static HExpr *over_type(Fn *fn, Expr *e, uint32_t i)
             n = 0;
             break;
         }
-        HExpr *x = t->kind == HT_BOOL ? hx_bool(fn, k == 1, e->span)
-                                      : hx_case(fn, t, k, NULL, 0, e->span);
+        HExpr *x =
+            t->kind == HT_BOOL ? hx_bool(fn, k == 1, e->span) : hx_case(fn, t, k, NULL, 0, e->span);
         bind(fn, d, value_of(fn, x));
         HExpr *one = quant_binder(fn, e, i + 1);
         all = all ? hx_logic(fn, e->quant.exists ? HX_OR : HX_AND, all, one, e->span) : one;
@@ -586,36 +584,30 @@ static HExpr *search(Fn *fn, Sink *s, Expr *e)
         s->item = hx_is_cheap(item) ? item : fn_temp(fn, item);
     } else if (s->b != BI_LIST_FIRST && s->b != BI_LIST_IS_EMPTY)
         s->f = lw_callable(fn, e->call.args.data[0]);
-    const char *name = s->b == BI_LIST_ALL        ? "holds"
-                       : s->b == BI_LIST_IS_EMPTY ? "empty"
-                                                  : "found";
+    const char *name = s->b == BI_LIST_ALL ? "holds" : s->b == BI_LIST_IS_EMPTY ? "empty" : "found";
     return lw_search(fn, s, name);
 }
 
 static HExpr *run_sink(Fn *fn, Sink *s, Expr *e)
 {
     switch ((int)s->b) {
-    case BI_LIST_SUM: case BI_LIST_PRODUCT:
-        return lw_sum(fn, s);
-    case BI_LIST_MEAN:
-        return lw_mean(fn, s);
-    case BI_LIST_COUNT: case BI_LIST_LEN:
-        return lw_count(fn, s);
-    case BI_LIST_FOLD:
-        return lw_fold(fn, s, e);
+    case BI_LIST_SUM:
+    case BI_LIST_PRODUCT: return lw_sum(fn, s);
+    case BI_LIST_MEAN: return lw_mean(fn, s);
+    case BI_LIST_COUNT:
+    case BI_LIST_LEN: return lw_count(fn, s);
+    case BI_LIST_FOLD: return lw_fold(fn, s, e);
     case BI_LIST_FOR_EACH:
         s->f = lw_callable(fn, e->call.args.data[0]);
         seq_run(fn, s->seq, param_name(s, 0), each_body, s, s->at);
         return hx_unit(fn, s->at);
-    case BI_LIST_MIN_BY: case BI_LIST_MAX_BY:
-        s->f = lw_callable(fn, e->call.args.data[0]);
-        return lw_best(fn, s);
-    case BI_LIST_MIN: case BI_LIST_MAX:
-        return lw_extreme(fn, s);
-    case BI_LIST_TO_SET: case BI_LIST_TO_MAP:
-        return gather(fn, s, "collected");
-    default:
-        return search(fn, s, e);
+    case BI_LIST_MIN_BY:
+    case BI_LIST_MAX_BY: s->f = lw_callable(fn, e->call.args.data[0]); return lw_best(fn, s);
+    case BI_LIST_MIN:
+    case BI_LIST_MAX: return lw_extreme(fn, s);
+    case BI_LIST_TO_SET:
+    case BI_LIST_TO_MAP: return gather(fn, s, "collected");
+    default: return search(fn, s, e);
     }
 }
 
@@ -629,15 +621,23 @@ static bool is_sink(Builtin b, bool chain)
     case BI_LIST_MEAN:
     case BI_LIST_COUNT:
     case BI_LIST_FOLD:
-    case BI_LIST_FOR_EACH: case BI_LIST_MIN_BY: case BI_LIST_MAX_BY: case BI_LIST_MIN:
-    case BI_LIST_MAX: case BI_LIST_TO_SET: case BI_LIST_TO_MAP: case BI_LIST_ANY: case BI_LIST_ALL:
-    case BI_LIST_FIND: case BI_LIST_POSITION:
-        return true;
-    case BI_LIST_LEN: case BI_LIST_FIRST: case BI_LIST_CONTAINS: case BI_LIST_INDEX_OF:
-    case BI_LIST_IS_EMPTY:
-        return chain;
-    default:
-        return false;
+    case BI_LIST_FOR_EACH:
+    case BI_LIST_MIN_BY:
+    case BI_LIST_MAX_BY:
+    case BI_LIST_MIN:
+    case BI_LIST_MAX:
+    case BI_LIST_TO_SET:
+    case BI_LIST_TO_MAP:
+    case BI_LIST_ANY:
+    case BI_LIST_ALL:
+    case BI_LIST_FIND:
+    case BI_LIST_POSITION: return true;
+    case BI_LIST_LEN:
+    case BI_LIST_FIRST:
+    case BI_LIST_CONTAINS:
+    case BI_LIST_INDEX_OF:
+    case BI_LIST_IS_EMPTY: return chain;
+    default: return false;
     }
 }
 

@@ -11,9 +11,9 @@ static bool is_control_flow(Expr *e)
 {
     while (e->kind == EX_BLOCK && e->block.stmts.len == 1 && !e->has_semi)
         e = e->block.stmts.data[0];
-    return e->kind == EX_MATCH || e->kind == EX_LOOP
-           || (e->kind == EX_BLOCK && !e->block.empty_braces)
-           || (e->kind == EX_IF && (e->if_.pat || !e->if_.else_ || e->if_.else_->kind == EX_IF));
+    return e->kind == EX_MATCH || e->kind == EX_LOOP ||
+           (e->kind == EX_BLOCK && !e->block.empty_braces) ||
+           (e->kind == EX_IF && (e->if_.pat || !e->if_.else_ || e->if_.else_->kind == EX_IF));
 }
 
 static bool branches_are_blocks(Expr *e)
@@ -275,30 +275,19 @@ static void lw_jump(Fn *fn, Expr *e)
 bool lw_statement(Fn *fn, Expr *e)
 {
     switch ((int)e->kind) {
-    case EX_LET:
-        lw_let(fn, e);
-        return true;
-    case EX_ASSIGN:
-        lw_assign(fn, e);
-        return true;
-    case EX_FOR:
-        lw_for(fn, e);
-        return true;
-    case EX_WHILE:
-        lw_loop(fn, e, drop);
-        return true;
+    case EX_LET: lw_let(fn, e); return true;
+    case EX_ASSIGN: lw_assign(fn, e); return true;
+    case EX_FOR: lw_for(fn, e); return true;
+    case EX_WHILE: lw_loop(fn, e, drop); return true;
     case EX_RETURN:
         if (e->ret.value)
             lw_into(fn, e->ret.value, (Dest){DEST_RETURN, NULL});
         else
             lw_leave(fn, NULL, e->span);
         return true;
-    case EX_BREAK: case EX_CONTINUE:
-        lw_jump(fn, e);
-        return true;
-    case EX_DECL:
-        return true; /* declarations are lowered where they are used */
-    default:
-        return false;
+    case EX_BREAK:
+    case EX_CONTINUE: lw_jump(fn, e); return true;
+    case EX_DECL: return true; /* declarations are lowered where they are used */
+    default: return false;
     }
 }

@@ -149,26 +149,17 @@ static void lower_def(Lower *lw, Def *d)
                 lower_const(lw, d->info->consts.data[i]);
         }
         break;
-    case DEF_SYSTEM:
-        lower_system(lw, d);
-        break;
-    case DEF_TRAIT:
-        lower_trait(lw, d);
-        break;
+    case DEF_SYSTEM: lower_system(lw, d); break;
+    case DEF_TRAIT: lower_trait(lw, d); break;
     case DEF_FUN:
         if (is_extern(d->fun))
             lower_host(lw, d);
         else if (!is_generic(d->fun) && d->fun->body && !(d->fun->decl->flags & FUN_TEST))
             lower_fun(lw, d, NULL, 0);
         break;
-    case DEF_CONST:
-        lower_const(lw, d);
-        break;
-    case DEF_EVOLVES:
-        lower_evolves(lw, d);
-        break;
-    default:
-        break;
+    case DEF_CONST: lower_const(lw, d); break;
+    case DEF_EVOLVES: lower_evolves(lw, d); break;
+    default: break;
     }
 }
 

@@ -153,8 +153,8 @@ static HType *lower_gene(Lower *lw, Type *closed)
 {
     Def *d = closed->def;
     bool is_new;
-    HType *t = hir_named(lw->hp, HT_RECORD, instance_name(lw, d, closed), d->module->name->text,
-                         &is_new);
+    HType *t =
+        hir_named(lw->hp, HT_RECORD, instance_name(lw, d, closed), d->module->name->text, &is_new);
     map_put(lw->a, &lw->types, map_key(closed), t);
     if (!is_new)
         return t;
@@ -189,8 +189,8 @@ static HType *lower_enum(Lower *lw, Type *closed)
 {
     Def *d = closed->def;
     bool is_new;
-    HType *t = hir_named(lw->hp, HT_VARIANT, instance_name(lw, d, closed), d->module->name->text,
-                         &is_new);
+    HType *t =
+        hir_named(lw->hp, HT_VARIANT, instance_name(lw, d, closed), d->module->name->text, &is_new);
     map_put(lw->a, &lw->types, map_key(closed), t);
     if (!is_new)
         return t;
@@ -230,10 +230,15 @@ static HType *make_type(Lower *lw, Type *t)
         return hir_map(hp, lower_type(lw, t->args.data[0]), lower_type(lw, t->args.data[1]));
     case TY_TUPLE: return lower_args(lw, t, hir_tuple);
     case TY_FUN: return lower_fun_type(lw, t);
-    case TY_GENE: case TY_SYSTEM: return lower_gene(lw, t);
+    case TY_GENE:
+    case TY_SYSTEM: return lower_gene(lw, t);
     case TY_ENUM: return lower_enum(lw, t);
-    case TY_ERROR: case TY_UNKNOWN: case TY_NEVER: case TY_UNIT: case TY_PARAM: case TY_VAR:
-        break;
+    case TY_ERROR:
+    case TY_UNKNOWN:
+    case TY_NEVER:
+    case TY_UNIT:
+    case TY_PARAM:
+    case TY_VAR: break;
     }
     return hir_type(hp, HT_UNIT);
 }

@@ -8,16 +8,16 @@
 
 typedef struct Copies {
     Usage use;
-    HExpr **alias_of; /* the same as use.alias_of */
-    bool *owned;     /* by local: it is the only owner of its storage */
-    bool *moved;     /* by local: another owner has taken over its storage */
+    HExpr **alias_of;   /* the same as use.alias_of */
+    bool *owned;        /* by local: it is the only owner of its storage */
+    bool *moved;        /* by local: another owner has taken over its storage */
     uint32_t *moved_at; /* by local: the statement of its block that does so, or 0 */
-    HExpr **lender;  /* by local: the expression whose elements it shares, or NULL */
-    uint32_t *seen;  /* by local: uses in the statement so far */
-    HStmt *stmt;     /* the current statement */
-    HBlock *block;   /* the block of the statement, and the index in it */
+    HExpr **lender;     /* by local: the expression whose elements it shares, or NULL */
+    uint32_t *seen;     /* by local: uses in the statement so far */
+    HStmt *stmt;        /* the current statement */
+    HBlock *block;      /* the block of the statement, and the index in it */
     uint32_t at;
-    bool *has_let;   /* by local: a LET declares it */
+    bool *has_let; /* by local: a LET declares it */
 } Copies;
 
 /* ---- owned variables ------------------------------------------------------------------------- */
@@ -205,8 +205,7 @@ static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)
         return true;
-    return (t->kind == HT_RECORD || t->kind == HT_VARIANT) &&
-           (t->has_heap || flat_size(t, 3) >= 3);
+    return (t->kind == HT_RECORD || t->kind == HT_VARIANT) && (t->has_heap || flat_size(t, 3) >= 3);
 }
 
 /* In let x = copy(list_sort(xs)), x may share its elements with xs if nothing changes xs while x is

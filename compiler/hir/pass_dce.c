@@ -8,7 +8,7 @@
 typedef struct Reach {
     HProgram *p;
     bool *live_funcs, *live_types, *live_consts, *live_hosts, *live_systems; /* by id */
-    VEC(HFunc *) funcs;  /* functions whose bodies have not been visited yet */
+    VEC(HFunc *) funcs; /* functions whose bodies have not been visited yet */
     VEC(HType *) types;
 } Reach;
 
@@ -60,20 +60,11 @@ static void reach_expr(void *user, HExpr **slot)
     HExpr *e = *slot;
     reach_type(r, e->type);
     switch ((int)e->kind) {
-    case HX_GLOBAL:
-        reach_const(r, e->global);
-        break;
-    case HX_CALL:
-        reach_fun(r, e->call.fn);
-        break;
-    case HX_CLOSURE:
-        reach_fun(r, e->closure.fn);
-        break;
-    case HX_CALL_HOST:
-        reach_host(r, e->host.host);
-        break;
-    default:
-        break;
+    case HX_GLOBAL: reach_const(r, e->global); break;
+    case HX_CALL: reach_fun(r, e->call.fn); break;
+    case HX_CLOSURE: reach_fun(r, e->closure.fn); break;
+    case HX_CALL_HOST: reach_host(r, e->host.host); break;
+    default: break;
     }
 }
 
@@ -175,19 +166,19 @@ static void reach_roots(Reach *r)
 
 /* Removes dead items. It only writes to items that move, since most programs keep nearly
    everything. */
-#define KEEP_LIVE(list, live)                                     \
-    do {                                                          \
-        uint32_t kept_ = 0;                                       \
-        for (uint32_t i_ = 0; i_ < (list)->len; i_++) {           \
-            if (!(live)[i_])                                      \
-                continue;                                         \
-            if (kept_ != i_) {                                    \
-                (list)->data[kept_] = (list)->data[i_];           \
-                (list)->data[kept_]->id = kept_;                  \
-            }                                                     \
-            kept_++;                                              \
-        }                                                         \
-        (list)->len = kept_;                                      \
+#define KEEP_LIVE(list, live)                           \
+    do {                                                \
+        uint32_t kept_ = 0;                             \
+        for (uint32_t i_ = 0; i_ < (list)->len; i_++) { \
+            if (!(live)[i_])                            \
+                continue;                               \
+            if (kept_ != i_) {                          \
+                (list)->data[kept_] = (list)->data[i_]; \
+                (list)->data[kept_]->id = kept_;        \
+            }                                           \
+            kept_++;                                    \
+        }                                               \
+        (list)->len = kept_;                            \
     } while (0)
 
 static void keep_methods(const Reach *r, HSystem *s)

@@ -6,8 +6,8 @@
 
 typedef struct Gather {
     uint32_t found;
-    bool calls;          /* its effects depend on the functions that it calls */
-    bool runs_others;    /* it runs functions without a call: closures, checks */
+    bool calls;       /* its effects depend on the functions that it calls */
+    bool runs_others; /* it runs functions without a call: closures, checks */
     HExpr *const *alias_of;
 } Gather;
 
@@ -67,7 +67,8 @@ static void gather_expr(void *user, HExpr **slot)
             g->found |= HEFF_ALLOCS; /* the old value may be recorded for undoing the change */
         hir_changed_operands(e, gather_change, g);
         break;
-    case HX_LIST: case HX_MAP:
+    case HX_LIST:
+    case HX_MAP:
         if (e->make.args.len)
             g->found |= HEFF_ALLOCS;
         break;
@@ -75,13 +76,24 @@ static void gather_expr(void *user, HExpr **slot)
         g->runs_others = true;
         g->found |= HEFF_ALLOCS;
         break;
-    case HX_COPY:
-        g->found |= HEFF_ALLOCS;
-        break;
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_PAYLOAD:
-    case HX_ELEM: case HX_SLOT: case HX_UNARY: case HX_BINARY: case HX_CONVERT: case HX_AND:
-    case HX_OR: case HX_SELECT: case HX_RECORD: case HX_VARIANT: case HX_IS_CASE: case HX_COUNT:
-        break;
+    case HX_COPY: g->found |= HEFF_ALLOCS; break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_SELECT:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_IS_CASE:
+    case HX_COUNT: break;
     }
     if (hir_effects_of_node(e) & HE_TRAP)
         g->found |= HEFF_TRAPS;

@@ -84,8 +84,13 @@ static bool int_result(HBinary op, Wide a, Wide b, Wide *out)
         if (b != 0)
             *out = a % b;
         return b != 0;
-    case HB_POW: case HB_EQ: case HB_NE: case HB_LT: case HB_LE: case HB_GT: case HB_GE:
-        break;
+    case HB_POW:
+    case HB_EQ:
+    case HB_NE:
+    case HB_LT:
+    case HB_LE:
+    case HB_GT:
+    case HB_GE: break;
     }
     return false;
 }
@@ -99,8 +104,12 @@ static bool ordered(HBinary op, int cmp)
     case HB_LE: return cmp <= 0;
     case HB_GT: return cmp > 0;
     case HB_GE: return cmp >= 0;
-    case HB_ADD: case HB_SUB: case HB_MUL: case HB_DIV: case HB_REM: case HB_POW:
-        break;
+    case HB_ADD:
+    case HB_SUB:
+    case HB_MUL:
+    case HB_DIV:
+    case HB_REM:
+    case HB_POW: break;
     }
     return false;
 }
@@ -258,27 +267,17 @@ static void fold_expr(void *user, HExpr **slot)
     HExpr *e = *slot;
     hir_operands(e, fold_expr, p);
     switch ((int)e->kind) {
-    case HX_BINARY:
-        *slot = fold_binary(p, e);
-        break;
-    case HX_AND: case HX_OR:
-        *slot = fold_logic(e);
-        break;
-    case HX_UNARY:
-        *slot = fold_unary(p, e);
-        break;
-    case HX_CONVERT:
-        *slot = fold_convert(p, e);
-        break;
-    case HX_IS_CASE:
-        *slot = fold_is_case(p, e);
-        break;
+    case HX_BINARY: *slot = fold_binary(p, e); break;
+    case HX_AND:
+    case HX_OR: *slot = fold_logic(e); break;
+    case HX_UNARY: *slot = fold_unary(p, e); break;
+    case HX_CONVERT: *slot = fold_convert(p, e); break;
+    case HX_IS_CASE: *slot = fold_is_case(p, e); break;
     case HX_SELECT:
         if (is_const(e->select.cond))
             *slot = e->select.cond->bits ? e->select.then : e->select.else_;
         break;
-    default:
-        break;
+    default: break;
     }
 }
 

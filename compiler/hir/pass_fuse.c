@@ -41,14 +41,10 @@ static bool same(Fuse *f, const HExpr *a, const HExpr *b)
     if (a->kind != b->kind || a->type != b->type)
         return false;
     switch ((int)a->kind) {
-    case HX_CONST:
-        return a->bits == b->bits;
-    case HX_LOCAL:
-        return rename_find(&f->renames, a->local) == rename_find(&f->renames, b->local);
-    case HX_GLOBAL:
-        return a->global == b->global;
-    case HX_FIELD:
-        return a->field.index == b->field.index && same(f, a->field.base, b->field.base);
+    case HX_CONST: return a->bits == b->bits;
+    case HX_LOCAL: return rename_find(&f->renames, a->local) == rename_find(&f->renames, b->local);
+    case HX_GLOBAL: return a->global == b->global;
+    case HX_FIELD: return a->field.index == b->field.index && same(f, a->field.base, b->field.base);
     case HX_PAYLOAD:
         return a->payload.case_ == b->payload.case_ && a->payload.index == b->payload.index &&
                same(f, a->payload.base, b->payload.base);
@@ -57,10 +53,8 @@ static bool same(Fuse *f, const HExpr *a, const HExpr *b)
                same(f, a->elem.index, b->elem.index);
     case HX_SLOT:
         return same(f, a->slot.base, b->slot.base) && same(f, a->slot.index, b->slot.index);
-    case HX_PRIM:
-        return same_args(f, a, b);
-    default:
-        return false;
+    case HX_PRIM: return same_args(f, a, b);
+    default: return false;
     }
 }
 
@@ -159,8 +153,7 @@ static void look_at(Fuse *f, FuseAccess *a, HStmt *s)
 static bool may_move(const Fuse *f)
 {
     bool loses_test = f->next.does & FUSE_RELIES && f->behind.does & FUSE_ENDS;
-    return !loses_test && fuse_may_swap(&f->next, &f->loop) &&
-           fuse_may_swap(&f->next, &f->behind);
+    return !loses_test && fuse_may_swap(&f->next, &f->loop) && fuse_may_swap(&f->next, &f->behind);
 }
 
 static bool may_go_first(const Fuse *f, const HStmt *s)

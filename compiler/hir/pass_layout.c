@@ -58,7 +58,8 @@ static void declared(void *user, HBlock *b)
     for (uint32_t i = 0; i < b->stmts.len; i++) {
         HStmt *s = b->stmts.data[i];
         HLocal *l = s->kind == HS_LET || s->kind == HS_ALIAS ? s->let.local
-                    : s->kind == HS_RANGE ? s->range.local : NULL;
+                    : s->kind == HS_RANGE                    ? s->range.local
+                                                             : NULL;
         if (l) {
             l->index = f->locals.len;
             f->locals.data[f->locals.len++] = l;

@@ -16,16 +16,16 @@ enum { MOST_NUMBERS = 4 };
 
 typedef struct Parts {
     HProgram *p;
-    Map seen;            /* functions that laws call */
+    Map seen; /* functions that laws call */
     VEC(HFunc *) queue;
-    HFunc *f;            /* the function with the current loop */
+    HFunc *f; /* the function with the current loop */
     HStmt *loop;
     const HStmt *before; /* the statement before it, or NULL */
     HExpr *list;
-    HLocal *acc;         /* the variable that the loop computes */
+    HLocal *acc; /* the variable that the loop computes */
     HFuncKind kind;
     bool good;
-    VEC(HLocal *) inner; /* variables declared in the loop */
+    VEC(HLocal *) inner;          /* variables declared in the loop */
     HExpr *numbers[MOST_NUMBERS]; /* places outside of the loop that it reads */
     uint32_t nnumbers;
     HLocal *given, *result; /* parameter and result of the new function */
@@ -35,8 +35,8 @@ typedef struct Parts {
 
 static bool is_length(const HExpr *e)
 {
-    return e->kind == HX_PRIM && (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN ||
-                                  e->prim.op == HP_SET_LEN);
+    return e->kind == HX_PRIM &&
+           (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
 /* If e is the current item of the list, returns the operand of e that is the list, otherwise
@@ -150,8 +150,7 @@ static bool decides(const Parts *m, const HStmt *s, const HStmt *next)
 static bool starts_as(const Parts *m, const HLocal *acc, HExprKind kind)
 {
     const HStmt *s = m->before;
-    if (!s || s->kind != HS_LET || s->let.local != acc || !s->let.init ||
-        s->let.init->kind != kind)
+    if (!s || s->kind != HS_LET || s->let.local != acc || !s->let.init || s->let.init->kind != kind)
         return false;
     return kind == HX_CONST ? !s->let.init->bits : !s->let.init->make.case_;
 }
@@ -205,7 +204,9 @@ static void check_block(void *user, HBlock *b);
 static void check_stmt(Parts *m, HStmt *s, const HStmt *next)
 {
     HLocal *made = s->kind == HS_LET || s->kind == HS_ALIAS ? s->let.local
-                   : s->kind == HS_RANGE                      ? s->range.local : NULL, *best;
+                   : s->kind == HS_RANGE                    ? s->range.local
+                                                            : NULL,
+           *best;
     HFuncKind kind;
     if (is_extreme(m, s, &best, &kind)) {
         take_result(m, best, kind);
@@ -444,7 +445,10 @@ static HExpr *put_together(Parts *m, HExpr *call)
     HExpr *both;
     if (m->kind == HF_LEAST || m->kind == HF_MOST || m->kind == HF_SIGNED_SUM)
         return call; /* acc was None or 0 */
-    both = hir_expr(m->p, m->kind == HF_SUM ? HX_BINARY : m->kind == HF_ALL ? HX_AND : HX_OR,
+    both = hir_expr(m->p,
+                    m->kind == HF_SUM   ? HX_BINARY
+                    : m->kind == HF_ALL ? HX_AND
+                                        : HX_OR,
                     m->acc->type, m->loop->span);
     if (m->kind == HF_SUM) {
         both->binary.op = HB_ADD;

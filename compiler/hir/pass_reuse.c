@@ -10,12 +10,12 @@
 
 typedef struct Search {
     HProgram *p;
-    const bool *leaves;     /* by function: whether a call leaves memory behind */
-    bool checks_leave;      /* whether the check of some constraint does */
+    const bool *leaves; /* by function: whether a call leaves memory behind */
+    bool checks_leave;  /* whether the check of some constraint does */
     HExpr *const *alias_of;
-    bool *inside;           /* by local: declared in the loop or function */
-    bool *changed;          /* by local */
-    bool *loses;            /* by local: changed in another way than by adding to a list */
+    bool *inside;  /* by local: declared in the loop or function */
+    bool *changed; /* by local */
+    bool *loses;   /* by local: changed in another way than by adding to a list */
     bool found;
 } Search;
 

@@ -12,8 +12,8 @@ enum { CRITICAL = HE_TRAP | HE_CHANGE };
 typedef struct Sequence {
     HProgram *p;
     HFunc *f;
-    HBlock *out;     /* where statements go */
-    Map names;       /* Sym -> how often used; empty until one is needed */
+    HBlock *out; /* where statements go */
+    Map names;   /* Sym -> how often used; empty until one is needed */
     uint32_t temps;
     HExpr **alias_of; /* of the locals that the function had before this pass */
     bool copies;      /* a COPY was added */
@@ -147,8 +147,8 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
     for (uint32_t i = 0; i < n; i++) {
         HExpr **slot = o->slots.data[i];
         uint32_t own = o->effects[i];
-        bool matters = (own & CRITICAL && effects & CRITICAL) ||
-                       (own & HE_READ && effects & HE_CHANGE);
+        bool matters =
+            (own & CRITICAL && effects & CRITICAL) || (own & HE_READ && effects & HE_CHANGE);
         if (!matters)
             continue;
         uint32_t len = s->out->stmts.len;
@@ -331,13 +331,10 @@ static HExpr *sequence_select(Sequence *s, HExpr *e)
 static HExpr *sequence(Sequence *s, HExpr *e)
 {
     switch ((int)e->kind) {
-    case HX_AND: case HX_OR:
-        return sequence_logic(s, e);
-    case HX_SELECT:
-        return sequence_select(s, e);
-    default:
-        sequence_operands(s, e);
-        return e;
+    case HX_AND:
+    case HX_OR: return sequence_logic(s, e);
+    case HX_SELECT: return sequence_select(s, e);
+    default: sequence_operands(s, e); return e;
     }
 }
 

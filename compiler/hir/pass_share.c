@@ -99,26 +99,42 @@ static void follow(Share *s, HExpr *e, bool taken)
         e->copy.shares = !taken && is_steady(s, e->copy.operand);
         taken = false;
         break;
-    case HX_CALL: case HX_CALL_VALUE: /* a function copies what it keeps of its arguments */
-        taken = false;
-        break;
-    case HX_CALL_HOST: case HX_CLOSURE:
-        taken = true;
-        break;
-    case HX_PRIM:
-        taken |= hir_prim(e->prim.op)->mutates;
-        break;
-    case HX_CONST: case HX_STRING: case HX_GLOBAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM:
-    case HX_SLOT: case HX_UNARY: case HX_BINARY: case HX_CONVERT: case HX_AND: case HX_OR:
-    case HX_SELECT: case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP: case HX_IS_CASE:
-    case HX_COUNT:
-        break;
+    case HX_CALL:
+    case HX_CALL_VALUE: /* a function copies what it keeps of its arguments */ taken = false; break;
+    case HX_CALL_HOST:
+    case HX_CLOSURE: taken = true; break;
+    case HX_PRIM: taken |= hir_prim(e->prim.op)->mutates; break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_GLOBAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_SELECT:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_IS_CASE:
+    case HX_COUNT: break;
     }
     hir_operands(e, taken ? take_value : read_value, s);
 }
 
-static void read_value(void *user, HExpr **e) { follow(user, *e, false); }
-static void take_value(void *user, HExpr **e) { follow(user, *e, true); }
+static void read_value(void *user, HExpr **e)
+{
+    follow(user, *e, false);
+}
+static void take_value(void *user, HExpr **e)
+{
+    follow(user, *e, true);
+}
 
 /* Follows a value into a variable, which takes it if its role is at least `takes`. */
 static void put(Share *s, const HLocal *variable, HExpr *value, Role takes)
@@ -176,7 +192,8 @@ bool pass_share(HProgram *p)
         if (!(f->effects & HEFF_ALLOCS))
             continue;
         Share s = {.alias_of = hir_aliases(p, f),
-                   .role = ARENA_ARRAY(p->arena, Role, f->locals.len + 1), .changed = true};
+                   .role = ARENA_ARRAY(p->arena, Role, f->locals.len + 1),
+                   .changed = true};
         for (uint32_t round = 1; s.changed; round++) {
             for (uint32_t k = 0; round == MOST_ROUNDS && k < f->locals.len; k++)
                 s.role[k] = OWNER;

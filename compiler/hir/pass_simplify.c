@@ -51,12 +51,8 @@ static bool tidy_stmt(Simplify *s, HStmt *st)
     case HS_BLOCK:
         trim_tail(s, &st->loop.body, HS_BREAK, st->loop.label);
         return !is_empty(&st->loop.body);
-    case HS_LOOP:
-        trim_tail(s, &st->loop.body, HS_CONTINUE, st->loop.label);
-        return true;
-    case HS_RANGE:
-        trim_tail(s, &st->range.body, HS_CONTINUE, st->range.label);
-        return true;
+    case HS_LOOP: trim_tail(s, &st->loop.body, HS_CONTINUE, st->loop.label); return true;
+    case HS_RANGE: trim_tail(s, &st->range.body, HS_CONTINUE, st->range.label); return true;
     case HS_IF:
         if (is_empty(&st->if_.then) && is_empty(&st->if_.else_))
             return (hir_effects_of(st->if_.cond) & ~(uint32_t)HE_READ) != 0;
@@ -67,8 +63,7 @@ static bool tidy_stmt(Simplify *s, HStmt *st)
             s->changed = true;
         }
         return true;
-    default:
-        return true;
+    default: return true;
     }
 }
 
@@ -281,7 +276,8 @@ static void count_based(void *user, HExpr **slot)
     const HExpr *base = e->kind == HX_FIELD     ? e->field.base
                         : e->kind == HX_PAYLOAD ? e->payload.base
                         : e->kind == HX_ELEM    ? e->elem.base
-                        : e->kind == HX_SLOT    ? e->slot.base : NULL;
+                        : e->kind == HX_SLOT    ? e->slot.base
+                                                : NULL;
     if (base && base->kind == HX_LOCAL && base->local == b->t)
         b->n++;
 }
@@ -301,16 +297,13 @@ static bool needs_place(HStmt *st, HLocal *t, const HExpr *value)
 static bool in_own_exprs(HStmt *st, const HLocal *t)
 {
     switch ((int)st->kind) {
-    case HS_IF:
-        return hir_uses_in_expr(&st->if_.cond, t) > 0;
-    case HS_SWITCH:
-        return hir_uses_in_expr(&st->switch_.subject, t) > 0;
+    case HS_IF: return hir_uses_in_expr(&st->if_.cond, t) > 0;
+    case HS_SWITCH: return hir_uses_in_expr(&st->switch_.subject, t) > 0;
     case HS_RANGE:
         return hir_uses_in_expr(&st->range.lo, t) + hir_uses_in_expr(&st->range.hi, t) > 0;
-    case HS_LOOP: case HS_BLOCK:
-        return false;
-    default:
-        return true;
+    case HS_LOOP:
+    case HS_BLOCK: return false;
+    default: return true;
     }
 }
 

@@ -8,11 +8,28 @@ HExpr *hir_base(const HExpr *e)
     case HX_PAYLOAD: return e->payload.base;
     case HX_ELEM: return e->elem.base;
     case HX_SLOT: return e->slot.base;
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_UNARY:
-    case HX_BINARY: case HX_CONVERT: case HX_AND: case HX_OR: case HX_SELECT: case HX_CALL:
-    case HX_CALL_VALUE: case HX_CALL_HOST: case HX_PRIM: case HX_RECORD: case HX_VARIANT:
-    case HX_LIST: case HX_MAP: case HX_IS_CASE: case HX_CLOSURE: case HX_COPY: case HX_COUNT:
-        break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_SELECT:
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST:
+    case HX_PRIM:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_IS_CASE:
+    case HX_CLOSURE:
+    case HX_COPY:
+    case HX_COUNT: break;
     }
     return NULL;
 }

@@ -34,7 +34,7 @@ typedef struct HPath {
     const HLocal *root;           /* NULL if the expression is not a place */
     const HExpr *steps[HIR_PATH]; /* in reverse order: the last step comes first */
     uint32_t n;
-    bool cut;                     /* there are more steps than fit */
+    bool cut; /* there are more steps than fit */
 } HPath;
 void hir_path(HPath *p, const HExpr *place, HExpr *const *alias_of);
 /* Whether a and b, two steps from the same place, cannot lead to the same part. */

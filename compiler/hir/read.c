@@ -7,19 +7,29 @@
 #include <string.h>
 
 typedef enum ItemKind {
-    I_MODULE, I_RECORD, I_VARIANT, I_VIOLATION, I_CONSTRAINT, I_HOST, I_CONST, I_FUN, I_SYSTEM,
-    I_TRAIT, I_MIGRATION, I_LAW
+    I_MODULE,
+    I_RECORD,
+    I_VARIANT,
+    I_VIOLATION,
+    I_CONSTRAINT,
+    I_HOST,
+    I_CONST,
+    I_FUN,
+    I_SYSTEM,
+    I_TRAIT,
+    I_MIGRATION,
+    I_LAW
 } ItemKind;
 
-static const char *const item_words[] = {"module", "record", "variant", "violation", "constraint",
-                                         "host",   "const",  "fun",     "system",    "trait",
-                                         "migration", "law", NULL};
+static const char *const item_words[] = {
+    "module", "record", "variant", "violation", "constraint", "host", "const",
+    "fun",    "system", "trait",   "migration", "law",        NULL};
 
 typedef struct Item {
     ItemKind kind;
-    uint32_t at;     /* the token after the keyword */
-    uint32_t body;   /* FUN, CONST: where its body or value starts */
-    void *object;    /* HFunc, HConst, HSystem, HType */
+    uint32_t at;   /* the token after the keyword */
+    uint32_t body; /* FUN, CONST: where its body or value starts */
+    void *object;  /* HFunc, HConst, HSystem, HType */
     Span span;
 } Item;
 
@@ -65,8 +75,8 @@ static void declare(Reader *r, Item *it)
     bool is_new;
     if (it->kind == I_RECORD || it->kind == I_VARIANT) {
         name = read_name(r);
-        it->object = hir_named(r->program, it->kind == I_RECORD ? HT_RECORD : HT_VARIANT, name, "",
-                               &is_new);
+        it->object =
+            hir_named(r->program, it->kind == I_RECORD ? HT_RECORD : HT_VARIANT, name, "", &is_new);
         if (!is_new)
             read_fail(r, at, "there are two types '%s'", name);
     } else if (it->kind == I_SYSTEM) {
@@ -245,9 +255,7 @@ static void trait(Reader *r)
 static void signatures(Reader *r, Item *it)
 {
     switch (it->kind) {
-    case I_MODULE:
-        module(r);
-        return;
+    case I_MODULE: module(r); return;
     case I_RECORD:
         record(r, it->object);
         ((HType *)it->object)->span = read_since(r, it->span);
@@ -256,24 +264,15 @@ static void signatures(Reader *r, Item *it)
         variant(r, it->object);
         ((HType *)it->object)->span = read_since(r, it->span);
         return;
-    case I_VIOLATION:
-        r->program->violation = read_type(r);
-        return;
-    case I_HOST:
-        host(r, it);
-        return;
-    case I_FUN:
-        func_head(r, it);
-        return;
-    case I_TRAIT:
-        trait(r);
-        return;
+    case I_VIOLATION: r->program->violation = read_type(r); return;
+    case I_HOST: host(r, it); return;
+    case I_FUN: func_head(r, it); return;
+    case I_TRAIT: trait(r); return;
     case I_CONSTRAINT:
     case I_CONST:
     case I_SYSTEM:
     case I_MIGRATION:
-    case I_LAW:
-        return;
+    case I_LAW: return;
     }
 }
 

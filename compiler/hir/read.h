@@ -10,11 +10,11 @@ typedef enum TokenKind { T_END, T_NAME, T_NUMBER, T_STRING, T_CHAR, T_PUNCT } To
 
 typedef struct Token {
     TokenKind kind;
-    bool quoted;         /* a name in backticks: never a keyword */
-    bool glued;          /* no white space precedes it */
-    bool first;          /* it is the first token on its line */
+    bool quoted; /* a name in backticks: never a keyword */
+    bool glued;  /* no white space precedes it */
+    bool first;  /* it is the first token on its line */
     Span span;
-    const char *text;    /* with escapes decoded */
+    const char *text; /* with escapes decoded */
     uint32_t len;
 } Token;
 
@@ -36,12 +36,12 @@ bool hir_lex(Reader *r, SourceFile *f);
 
 const Token *read_peek(const Reader *r);
 const Token *read_next(Reader *r);
-bool read_is(const Reader *r, const char *text);      /* punctuation or unquoted word */
+bool read_is(const Reader *r, const char *text); /* punctuation or unquoted word */
 bool read_accept(Reader *r, const char *text);
 bool read_expect(Reader *r, const char *text);
-const char *read_name(Reader *r);                     /* any name */
+const char *read_name(Reader *r); /* any name */
 const char *read_string(Reader *r, uint32_t *len);
-bool read_number(Reader *r, uint64_t *out);           /* plain decimal, maybe with '-' */
+bool read_number(Reader *r, uint64_t *out); /* plain decimal, maybe with '-' */
 void read_fail(Reader *r, Span at, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 Span read_since(const Reader *r, Span start);
 

@@ -48,8 +48,8 @@ static uint64_t double_bits(double v)
     return bits;
 }
 
-static const char *const number_suffixes[] = {"i8",  "i16", "i32", "i64", "u8",
-                                              "u16", "u32", "u64", "f32", "f64", NULL};
+static const char *const number_suffixes[] = {"i8",  "i16", "i32", "i64", "u8", "u16",
+                                              "u32", "u64", "f32", "f64", NULL};
 
 /* Splits "42u64"; the kind is HT_COUNT when there is no suffix. */
 static HTypeKind suffix_of(const Token *t, size_t *digits)
@@ -455,8 +455,7 @@ static HExpr *payload(Reader *r, HExpr *base)
     uint32_t i = field_index(r, t->cases.data[c].fields.data, t->cases.data[c].fields.len, t);
     if (i == UINT32_MAX)
         return base;
-    HExpr *e = node(r, HX_PAYLOAD, t->cases.data[c].fields.data[i].type,
-                    read_since(r, base->span));
+    HExpr *e = node(r, HX_PAYLOAD, t->cases.data[c].fields.data[i].type, read_since(r, base->span));
     e->payload.base = base;
     e->payload.case_ = c;
     e->payload.index = i;
@@ -592,8 +591,7 @@ static HLocal *declaration(Reader *r, HLocalKind kind)
     if (kind == HL_PARAM && is_mut)
         kind = HL_REF;
     const char *hash = t->quoted ? NULL : strchr(t->text, '#');
-    const char *name =
-        hash ? arena_strndup(r->arena, t->text, (size_t)(hash - t->text)) : t->text;
+    const char *name = hash ? arena_strndup(r->arena, t->text, (size_t)(hash - t->text)) : t->text;
     HLocal *l = hir_local(r->program, r->func, kind, name, type, t->span);
     l->mutable_ = is_mut;
     if (!r->failed)
@@ -711,43 +709,32 @@ static void fill(Reader *r, HStmt *s)
         read_expect(r, "=");
         s->set.value = read_expr(r);
         return;
-    case HS_EXPR:
-        s->expr = read_expr(r);
-        return;
+    case HS_EXPR: s->expr = read_expr(r); return;
     case HS_IF:
         s->if_.cond = read_expr(r);
         s->if_.then = block(r);
         if (read_accept(r, "else"))
             s->if_.else_ = block(r);
         return;
-    case HS_SWITCH:
-        switch_(r, s);
-        return;
+    case HS_SWITCH: switch_(r, s); return;
     case HS_LOOP:
     case HS_BLOCK:
         s->loop.label = label(r);
         s->loop.body = block(r);
         return;
-    case HS_RANGE:
-        range(r, s);
-        return;
+    case HS_RANGE: range(r, s); return;
     case HS_BREAK:
-    case HS_CONTINUE:
-        s->jump.label = label(r);
-        return;
+    case HS_CONTINUE: s->jump.label = label(r); return;
     case HS_RETURN:
         if (!read_peek(r)->first && !read_is(r, "}"))
             s->value = read_expr(r);
         return;
-    case HS_TRAP:
-        trap(r, s);
-        return;
+    case HS_TRAP: trap(r, s); return;
     case HS_CHECK:
         s->check.value = read_expr(r);
         s->check.parts = read_accept(r, "at") ? read_expr(r) : NULL;
         return;
-    case HS_COUNT:
-        return;
+    case HS_COUNT: return;
     }
 }
 

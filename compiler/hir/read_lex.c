@@ -160,8 +160,7 @@ static void punctuation(Lexer *l)
 
 static bool after_dot(const Lexer *l)
 {
-    return l->p > l->f->text && l->p[-1] == '.' &&
-           (l->p - 1 == l->f->text || l->p[-2] != '.');
+    return l->p > l->f->text && l->p[-1] == '.' && (l->p - 1 == l->f->text || l->p[-2] != '.');
 }
 
 static void token(Lexer *l)

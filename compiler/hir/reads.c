@@ -8,7 +8,7 @@ enum { MAX_CALLS = 16 }; /* nesting depth; beyond it, a function is assumed to r
 
 typedef struct Question {
     HProgram *p;
-    HExpr **alias_of;     /* also contains names of values that never change */
+    HExpr **alias_of; /* also contains names of values that never change */
     const HLocal *param;
     const HExpr *const *steps; /* from the parameter to the changed part, the last step first */
     uint32_t n;
@@ -18,8 +18,8 @@ typedef struct Question {
 
 static bool asks_length(const HExpr *e)
 {
-    return e->kind == HX_PRIM && (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN ||
-                                  e->prim.op == HP_SET_LEN);
+    return e->kind == HX_PRIM &&
+           (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
 /* Whether `place` is the changed part, a part of it, or contains it. *way receives the steps to
@@ -112,8 +112,7 @@ static void read_block(void *user, HBlock *b)
     Question *q = user;
     for (uint32_t i = 0; i < b->stmts.len && !q->yes; i++) {
         HStmt *s = b->stmts.data[i];
-        bool names = (s->kind == HS_LET || s->kind == HS_ALIAS) &&
-                     q->alias_of[s->let.local->index];
+        bool names = (s->kind == HS_LET || s->kind == HS_ALIAS) && q->alias_of[s->let.local->index];
         if (names)
             read_indexes(q, q->alias_of[s->let.local->index]);
         else

@@ -24,7 +24,10 @@ typedef struct Graph {
 
 /* ---- edges ---- */
 
-static uint32_t closures_of(const Graph *gr, const HType *t) { return gr->p->funcs.len + t->id; }
+static uint32_t closures_of(const Graph *gr, const HType *t)
+{
+    return gr->p->funcs.len + t->id;
+}
 
 static uint32_t checks_of(const Graph *gr, const HType *t)
 {
@@ -142,8 +145,8 @@ static void pop_component(Graph *gr, uint32_t *stack, uint32_t *top, uint32_t ro
     }
 }
 
-static void search_from(Graph *gr, uint32_t start, uint32_t *path, uint32_t *stack,
-                        uint32_t *top, uint32_t *order)
+static void search_from(Graph *gr, uint32_t start, uint32_t *path, uint32_t *stack, uint32_t *top,
+                        uint32_t *order)
 {
     uint32_t depth = 0;
     path[depth++] = start;
@@ -174,7 +177,9 @@ static void search_from(Graph *gr, uint32_t start, uint32_t *path, uint32_t *sta
 bool *hir_recursive(HProgram *p, Arena *arena)
 {
     uint32_t n = p->funcs.len + 2 * p->types.len, order = 0, top = 0;
-    Graph gr = {.p = p, .arena = arena, .nodes = ARENA_ARRAY(arena, Node, n + 1),
+    Graph gr = {.p = p,
+                .arena = arena,
+                .nodes = ARENA_ARRAY(arena, Node, n + 1),
                 .recursive = ARENA_ARRAY(arena, bool, n + 1)};
     uint32_t *path = ARENA_ARRAY(arena, uint32_t, n + 1);
     uint32_t *stack = ARENA_ARRAY(arena, uint32_t, n + 1);

@@ -24,15 +24,25 @@ const char *hir_stmt_keyword(HStmtKind kind)
 
 const char *const hir_binary_text[] = {
     [HB_ADD] = "+", [HB_SUB] = "-", [HB_MUL] = "*", [HB_DIV] = "/", [HB_REM] = "%",
-    [HB_POW] = "^", [HB_EQ] = "==", [HB_NE] = "!=", [HB_LT] = "<", [HB_LE] = "<=",
-    [HB_GT] = ">", [HB_GE] = ">=", NULL,
+    [HB_POW] = "^", [HB_EQ] = "==", [HB_NE] = "!=", [HB_LT] = "<",  [HB_LE] = "<=",
+    [HB_GT] = ">",  [HB_GE] = ">=", NULL,
 };
 const char *const hir_func_kind_text[] = {
-    [HF_FUN] = "free",       [HF_METHOD] = "method",         [HF_SYSTEM] = "system",
-    [HF_CLOSURE] = "lambda", [HF_CONSTRAINT] = "constraint", [HF_LAW] = "law",
-    [HF_SUM] = "sum",        [HF_SIGNED_SUM] = "signed_sum", [HF_LEAST] = "least",
-    [HF_MOST] = "most",      [HF_ALL] = "all",               [HF_ANY] = "any",
-    [HF_MIGRATE] = "migrate", [HF_CONST] = "const", NULL,
+    [HF_FUN] = "free",
+    [HF_METHOD] = "method",
+    [HF_SYSTEM] = "system",
+    [HF_CLOSURE] = "lambda",
+    [HF_CONSTRAINT] = "constraint",
+    [HF_LAW] = "law",
+    [HF_SUM] = "sum",
+    [HF_SIGNED_SUM] = "signed_sum",
+    [HF_LEAST] = "least",
+    [HF_MOST] = "most",
+    [HF_ALL] = "all",
+    [HF_ANY] = "any",
+    [HF_MIGRATE] = "migrate",
+    [HF_CONST] = "const",
+    NULL,
 };
 const char *const hir_record_origin_text[] = {
     [HR_GENE] = "gene", [HR_TUPLE] = "tuple", [HR_NAMED] = "named", [HR_SYSTEM] = "system", NULL,
@@ -60,9 +70,9 @@ static bool in_word(char c)
 /* Whether the word has another meaning where an expression or statement may start. */
 static bool is_reserved(const char *w, size_t n)
 {
-    static const char *const words[] = {"true", "false", "NaNf32", "NaNf64", "Infinityf32",
-                                        "Infinityf64", "unchecked", "mut", "else", "default",
-                                        "neg",  "not",   "as",     "in"};
+    static const char *const words[] = {
+        "true", "false", "NaNf32",  "NaNf64", "Infinityf32", "Infinityf64", "unchecked",
+        "mut",  "else",  "default", "neg",    "not",         "as",          "in"};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         if (strlen(words[i]) == n && memcmp(words[i], w, n) == 0)
             return true;

@@ -18,10 +18,10 @@
 /* Words of the text form; NULL-terminated tables indexed by the enums of hir.h. */
 const char *hir_expr_keyword(HExprKind kind);
 const char *hir_stmt_keyword(HStmtKind kind);
-extern const char *const hir_binary_text[];       /* HBinary */
-extern const char *const hir_func_kind_text[];    /* HFuncKind */
+extern const char *const hir_binary_text[];    /* HBinary */
+extern const char *const hir_func_kind_text[]; /* HFuncKind */
 extern const char *const hir_record_origin_text[];
-extern const char *const hir_effect_text[];       /* bit numbers of HEFF_* */
+extern const char *const hir_effect_text[]; /* bit numbers of HEFF_* */
 
 /* Writes a dotted name with optional <arguments>, in backticks if it is not a plain word. */
 void hir_out_name(Out *o, const char *name);

@@ -20,10 +20,10 @@ const char *hir_type_keyword(HTypeKind kind)
 }
 
 static const char *const spelled[HT_COUNT] = {
-    [HT_UNIT] = "Void",   [HT_BOOL] = "Bool",   [HT_CHAR] = "Char",     [HT_I8] = "Int8",
-    [HT_I16] = "Int16",   [HT_I32] = "Int32",   [HT_I64] = "Int64",     [HT_U8] = "UInt8",
-    [HT_U16] = "UInt16",  [HT_U32] = "UInt32",  [HT_U64] = "UInt64",    [HT_F32] = "Float32",
-    [HT_F64] = "Float64", [HT_STRING] = "String", [HT_LIST] = "List",   [HT_MAP] = "Map",
+    [HT_UNIT] = "Void",   [HT_BOOL] = "Bool",     [HT_CHAR] = "Char",  [HT_I8] = "Int8",
+    [HT_I16] = "Int16",   [HT_I32] = "Int32",     [HT_I64] = "Int64",  [HT_U8] = "UInt8",
+    [HT_U16] = "UInt16",  [HT_U32] = "UInt32",    [HT_U64] = "UInt64", [HT_F32] = "Float32",
+    [HT_F64] = "Float64", [HT_STRING] = "String", [HT_LIST] = "List",  [HT_MAP] = "Map",
     [HT_SET] = "Set",
 };
 
@@ -130,18 +130,14 @@ static bool has_shape(const HType *t, const Shape *s)
     switch (s->kind) {
     case HT_LIST:
     case HT_SET:
-    case HT_MAP:
-        return t->elem == s->a && t->key == s->b;
-    case HT_RECORD:
-        return fields_are(t, s);
+    case HT_MAP: return t->elem == s->a && t->key == s->b;
+    case HT_RECORD: return fields_are(t, s);
     case HT_VARIANT:
         return (uint32_t)t->variant_origin == s->tag &&
                t->cases.data[1].fields.data[0].type == s->a &&
                (s->tag != HV_RESULT || t->cases.data[0].fields.data[0].type == s->b);
-    case HT_FUN:
-        return params_are(t, s);
-    default:
-        return true; /* scalars */
+    case HT_FUN: return params_are(t, s);
+    default: return true; /* scalars */
     }
 }
 
@@ -152,8 +148,9 @@ static HType *shape_find(const HProgram *p, const Shape *s, uint64_t *hash)
 {
     *hash = shape_hash(s);
     for (const TypeLink *l = type_chain(p, *hash); l; l = l->next) {
-        bool named = l->type->kind == HT_RECORD ? l->type->origin != HR_TUPLE
-                     : l->type->kind == HT_VARIANT && l->type->variant_origin == HV_ENUM;
+        bool named = l->type->kind == HT_RECORD
+                         ? l->type->origin != HR_TUPLE
+                         : l->type->kind == HT_VARIANT && l->type->variant_origin == HV_ENUM;
         if (!named && has_shape(l->type, s))
             return l->type;
     }

@@ -38,7 +38,8 @@ static void declare(Walk *w, HBlock *b, uint32_t i)
 {
     HStmt *s = b->stmts.data[i];
     HLocal *l = s->kind == HS_LET || s->kind == HS_ALIAS ? s->let.local
-                : s->kind == HS_RANGE ? s->range.local : NULL;
+                : s->kind == HS_RANGE                    ? s->range.local
+                                                         : NULL;
     if (!l)
         return;
     LocalUse *x = &w->u->local[l->index];

@@ -5,12 +5,12 @@
 #include "hir/walk.h"
 
 typedef struct LocalUse {
-    HBlock *home;     /* block of its LET, ALIAS or RANGE; NULL for parameters */
-    uint32_t depth;   /* nesting depth of home; the body of the function has depth 0 */
-    uint32_t at;      /* its declaration's position in home */
-    uint32_t last;    /* position in home of the last statement that uses it or an alias of it */
-    uint32_t count;   /* number of uses, without the declaration */
-    bool aliased;     /* an alias names it or a part of it */
+    HBlock *home;   /* block of its LET, ALIAS or RANGE; NULL for parameters */
+    uint32_t depth; /* nesting depth of home; the body of the function has depth 0 */
+    uint32_t at;    /* its declaration's position in home */
+    uint32_t last;  /* position in home of the last statement that uses it or an alias of it */
+    uint32_t count; /* number of uses, without the declaration */
+    bool aliased;   /* an alias names it or a part of it */
 } LocalUse;
 
 typedef struct Usage {

@@ -89,15 +89,11 @@ static void want_bool(Verify *v, const HStmt *s, const HExpr *e)
 static uint64_t values_of(const HType *t)
 {
     switch (t->kind) {
-    case HT_VARIANT:
-        return t->cases.len;
-    case HT_BOOL:
-        return 2;
+    case HT_VARIANT: return t->cases.len;
+    case HT_BOOL: return 2;
     case HT_I8:
-    case HT_U8:
-        return 256;
-    default:
-        return 0;
+    case HT_U8: return 256;
+    default: return 0;
     }
 }
 
@@ -200,48 +196,29 @@ static void statement(Verify *v, const HStmt *s)
 {
     switch (s->kind) {
     case HS_LET:
-    case HS_ALIAS:
-        let(v, s);
-        return;
-    case HS_SET:
-        set(v, s);
-        return;
-    case HS_EXPR:
-        verify_expr(v, s->expr);
-        return;
+    case HS_ALIAS: let(v, s); return;
+    case HS_SET: set(v, s); return;
+    case HS_EXPR: verify_expr(v, s->expr); return;
     case HS_IF:
         want_bool(v, s, s->if_.cond);
         block(v, &s->if_.then);
         block(v, &s->if_.else_);
         return;
-    case HS_SWITCH:
-        switch_(v, s);
-        return;
+    case HS_SWITCH: switch_(v, s); return;
     case HS_LOOP:
-    case HS_BLOCK:
-        labelled(v, s, s->loop.label, &s->loop.body);
-        return;
-    case HS_RANGE:
-        range(v, s);
-        return;
+    case HS_BLOCK: labelled(v, s, s->loop.label, &s->loop.body); return;
+    case HS_RANGE: range(v, s); return;
     case HS_BREAK:
-    case HS_CONTINUE:
-        jump(v, s);
-        return;
-    case HS_RETURN:
-        return_(v, s);
-        return;
+    case HS_CONTINUE: jump(v, s); return;
+    case HS_RETURN: return_(v, s); return;
     case HS_TRAP:
         if (s->trap.message)
             verify_expr(v, s->trap.message);
         if (s->trap.message && s->trap.message->type->kind != HT_STRING)
             FAIL(v, s, "the message has type %s", s->trap.message->type->name);
         return;
-    case HS_CHECK:
-        check(v, s);
-        return;
-    case HS_COUNT:
-        break;
+    case HS_CHECK: check(v, s); return;
+    case HS_COUNT: break;
     }
     FAIL(v, s, "no such kind of statement: %d", (int)s->kind);
 }
@@ -286,8 +263,8 @@ static void function(Verify *v, HFunc *f)
         return;
     }
     params(v, f);
-    if (f->kind == HF_SYSTEM && (!f->system || !f->nparams ||
-                                 f->locals.data[0]->type != f->system->state))
+    if (f->kind == HF_SYSTEM &&
+        (!f->system || !f->nparams || f->locals.data[0]->type != f->system->state))
         verify_fail(v, f->span, NULL, NULL, "the first parameter is not the state");
     block(v, &f->body);
     HFunc seen = *f;
@@ -322,15 +299,14 @@ static bool is_holds(const HFunc *f, const HType *t)
 static void constraint(Verify *v, const HType *t, const HConstraint *c)
 {
     if (!is_holds(c->holds, t))
-        verify_fail(v, c->span, NULL, NULL, "constraint '%s' has no function (%s) -> bool",
-                    c->name, t->name);
+        verify_fail(v, c->span, NULL, NULL, "constraint '%s' has no function (%s) -> bool", c->name,
+                    t->name);
     for (uint32_t i = 0; i < c->conjuncts.len; i++) {
         const HConjunct *j = &c->conjuncts.data[i];
         if (j->holds && !is_holds(j->holds, t))
             verify_fail(v, c->span, NULL, NULL, "conjunct '%s' has a wrong function", j->text);
         for (uint32_t k = 0; k < j->values.len; k++)
-            if (j->values.data[k]->nparams != 1 ||
-                j->values.data[k]->locals.data[0]->type != t)
+            if (j->values.data[k]->nparams != 1 || j->values.data[k]->locals.data[0]->type != t)
                 verify_fail(v, c->span, NULL, NULL, "value '%s' has a wrong function",
                             j->labels.data[k]);
     }
@@ -403,13 +379,13 @@ static void number(Verify *v, const char *name, uint32_t id, uint32_t position)
                     id, position);
 }
 
-#define NAMES(v, what, list, span_of)                                                        \
-    do {                                                                                     \
-        Map seen_ = {0};                                                                     \
-        for (uint32_t i_ = 0; i_ < (list)->len; i_++) {                                      \
+#define NAMES(v, what, list, span_of)                                                         \
+    do {                                                                                      \
+        Map seen_ = {0};                                                                      \
+        for (uint32_t i_ = 0; i_ < (list)->len; i_++) {                                       \
             own_name((v), &seen_, (what), (list)->data[i_]->name, span_of((list)->data[i_])); \
-            number((v), (list)->data[i_]->name, (list)->data[i_]->id, i_);                   \
-        }                                                                                    \
+            number((v), (list)->data[i_]->name, (list)->data[i_]->id, i_);                    \
+        }                                                                                     \
     } while (0)
 #define OWN_SPAN(x) ((x)->span)
 #define NO_SPAN(x) (program_span())

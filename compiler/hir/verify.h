@@ -15,12 +15,12 @@ typedef struct OpenLabel {
 typedef struct Verify {
     HProgram *p;
     const char *after;
-    HFunc *f;              /* NULL in constants */
+    HFunc *f; /* NULL in constants */
     uint32_t errors;
-    uint8_t *locals;       /* LocalState by index */
+    uint8_t *locals; /* LocalState by index */
     VEC(OpenLabel) open;
-    VEC(HLocal *) live;    /* in order of declaration */
-    uint8_t *labels;       /* by number: whether the label was used before */
+    VEC(HLocal *) live; /* in order of declaration */
+    uint8_t *labels;    /* by number: whether the label was used before */
 } Verify;
 
 /* "internal error: after PASS, in FUNCTION: TEXT: what is wrong"; `e` or `s` give the text. */

@@ -243,8 +243,7 @@ static void apply(Verify *v, const HExpr *e)
     if (!count(v, e, e->apply.args.len, t->params.len))
         return;
     for (uint32_t i = 0; i < t->params.len; i++)
-        argument(v, e, e->apply.args.data[i], t->params.data[i], hir_takes_ref(t, i),
-                 i);
+        argument(v, e, e->apply.args.data[i], t->params.data[i], hir_takes_ref(t, i), i);
 }
 
 static void host(Verify *v, const HExpr *e)
@@ -281,8 +280,7 @@ static void closure(Verify *v, const HExpr *e)
     const HType *t = e->type;
     if (f->kind != HF_CLOSURE)
         FAIL(v, e, "'%s' is no closure function", f->name);
-    if (t->kind != HT_FUN || t->result != f->result ||
-        t->params.len != f->nparams - f->ncaptures) {
+    if (t->kind != HT_FUN || t->result != f->result || t->params.len != f->nparams - f->ncaptures) {
         FAIL(v, e, "'%s' does not make a %s", f->name, t->name);
         return;
     }
@@ -343,83 +341,40 @@ static void is_case(Verify *v, const HExpr *e)
 void verify_expr(Verify *v, const HExpr *e)
 {
     switch (e->kind) {
-    case HX_CONST:
-        constant(v, e);
-        return;
-    case HX_STRING:
-        gives(v, e, hir_type(v->p, HT_STRING));
-        return;
-    case HX_LOCAL:
-        local(v, e);
-        return;
-    case HX_GLOBAL:
-        gives(v, e, e->global->type);
-        return;
-    case HX_FIELD:
-        field(v, e);
-        return;
-    case HX_PAYLOAD:
-        payload(v, e);
-        return;
-    case HX_ELEM:
-        element(v, e);
-        return;
-    case HX_SLOT:
-        slot(v, e);
-        return;
-    case HX_UNARY:
-        unary(v, e);
-        return;
-    case HX_BINARY:
-        binary(v, e);
-        return;
-    case HX_CONVERT:
-        convert(v, e);
-        return;
+    case HX_CONST: constant(v, e); return;
+    case HX_STRING: gives(v, e, hir_type(v->p, HT_STRING)); return;
+    case HX_LOCAL: local(v, e); return;
+    case HX_GLOBAL: gives(v, e, e->global->type); return;
+    case HX_FIELD: field(v, e); return;
+    case HX_PAYLOAD: payload(v, e); return;
+    case HX_ELEM: element(v, e); return;
+    case HX_SLOT: slot(v, e); return;
+    case HX_UNARY: unary(v, e); return;
+    case HX_BINARY: binary(v, e); return;
+    case HX_CONVERT: convert(v, e); return;
     case HX_AND:
-    case HX_OR:
-        logic(v, e);
-        return;
-    case HX_SELECT:
-        select_(v, e);
-        return;
-    case HX_CALL:
-        call(v, e);
-        return;
-    case HX_CALL_VALUE:
-        apply(v, e);
-        return;
-    case HX_CALL_HOST:
-        host(v, e);
-        return;
-    case HX_PRIM:
-        prim(v, e);
-        return;
+    case HX_OR: logic(v, e); return;
+    case HX_SELECT: select_(v, e); return;
+    case HX_CALL: call(v, e); return;
+    case HX_CALL_VALUE: apply(v, e); return;
+    case HX_CALL_HOST: host(v, e); return;
+    case HX_PRIM: prim(v, e); return;
     case HX_RECORD:
         if (e->type->kind != HT_RECORD)
             FAIL(v, e, "%s is no record", e->type->name);
         else
             made_of(v, e, e->type->fields.data, e->type->fields.len);
         return;
-    case HX_VARIANT:
-        make_variant(v, e);
-        return;
+    case HX_VARIANT: make_variant(v, e); return;
     case HX_LIST:
-    case HX_MAP:
-        make_sequence(v, e);
-        return;
-    case HX_IS_CASE:
-        is_case(v, e);
-        return;
-    case HX_CLOSURE:
-        closure(v, e);
-        return;
+    case HX_MAP: make_sequence(v, e); return;
+    case HX_IS_CASE: is_case(v, e); return;
+    case HX_CLOSURE: closure(v, e); return;
     case HX_COPY:
         verify_expr(v, e->copy.operand);
         gives(v, e, e->copy.operand->type);
         return;
-    case HX_COUNT:
-        break;
+    case HX_COUNT: break;
     }
     FAIL(v, e, "no such kind of expression: %d", (int)e->kind);
 }

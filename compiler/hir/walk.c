@@ -10,14 +10,13 @@ static void each(HExpr **list, uint32_t n, HExprFn *f, void *user)
 void hir_operands(HExpr *e, HExprFn *f, void *user)
 {
     switch (e->kind) {
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_COUNT:
-        break;
-    case HX_FIELD:
-        f(user, &e->field.base);
-        break;
-    case HX_PAYLOAD:
-        f(user, &e->payload.base);
-        break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_COUNT: break;
+    case HX_FIELD: f(user, &e->field.base); break;
+    case HX_PAYLOAD: f(user, &e->payload.base); break;
     case HX_ELEM:
         f(user, &e->elem.base);
         f(user, &e->elem.index);
@@ -26,17 +25,14 @@ void hir_operands(HExpr *e, HExprFn *f, void *user)
         f(user, &e->slot.base);
         f(user, &e->slot.index);
         break;
-    case HX_UNARY:
-        f(user, &e->unary.operand);
-        break;
+    case HX_UNARY: f(user, &e->unary.operand); break;
     case HX_BINARY:
         f(user, &e->binary.left);
         f(user, &e->binary.right);
         break;
-    case HX_CONVERT:
-        f(user, &e->convert.operand);
-        break;
-    case HX_AND: case HX_OR:
+    case HX_CONVERT: f(user, &e->convert.operand); break;
+    case HX_AND:
+    case HX_OR:
         f(user, &e->logic.left);
         f(user, &e->logic.right);
         break;
@@ -45,31 +41,20 @@ void hir_operands(HExpr *e, HExprFn *f, void *user)
         f(user, &e->select.then);
         f(user, &e->select.else_);
         break;
-    case HX_CALL:
-        each(e->call.args.data, e->call.args.len, f, user);
-        break;
+    case HX_CALL: each(e->call.args.data, e->call.args.len, f, user); break;
     case HX_CALL_VALUE:
         f(user, &e->apply.fn);
         each(e->apply.args.data, e->apply.args.len, f, user);
         break;
-    case HX_CALL_HOST:
-        each(e->host.args.data, e->host.args.len, f, user);
-        break;
-    case HX_PRIM:
-        each(e->prim.args.data, e->prim.args.len, f, user);
-        break;
-    case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP:
-        each(e->make.args.data, e->make.args.len, f, user);
-        break;
-    case HX_IS_CASE:
-        f(user, &e->is.operand);
-        break;
-    case HX_CLOSURE:
-        each(e->closure.captures.data, e->closure.captures.len, f, user);
-        break;
-    case HX_COPY:
-        f(user, &e->copy.operand);
-        break;
+    case HX_CALL_HOST: each(e->host.args.data, e->host.args.len, f, user); break;
+    case HX_PRIM: each(e->prim.args.data, e->prim.args.len, f, user); break;
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP: each(e->make.args.data, e->make.args.len, f, user); break;
+    case HX_IS_CASE: f(user, &e->is.operand); break;
+    case HX_CLOSURE: each(e->closure.captures.data, e->closure.captures.len, f, user); break;
+    case HX_COPY: f(user, &e->copy.operand); break;
     }
 }
 
@@ -82,38 +67,30 @@ static void maybe(HExpr **e, HExprFn *f, void *user)
 void hir_stmt_exprs(HStmt *s, HExprFn *f, void *user)
 {
     switch (s->kind) {
-    case HS_LET: case HS_ALIAS:
-        maybe(&s->let.init, f, user);
-        break;
+    case HS_LET:
+    case HS_ALIAS: maybe(&s->let.init, f, user); break;
     case HS_SET:
         f(user, &s->set.value);
         f(user, &s->set.place);
         break;
-    case HS_EXPR:
-        f(user, &s->expr);
-        break;
-    case HS_IF:
-        f(user, &s->if_.cond);
-        break;
-    case HS_SWITCH:
-        f(user, &s->switch_.subject);
-        break;
+    case HS_EXPR: f(user, &s->expr); break;
+    case HS_IF: f(user, &s->if_.cond); break;
+    case HS_SWITCH: f(user, &s->switch_.subject); break;
     case HS_RANGE:
         f(user, &s->range.lo);
         f(user, &s->range.hi);
         break;
-    case HS_RETURN:
-        maybe(&s->value, f, user);
-        break;
-    case HS_TRAP:
-        maybe(&s->trap.message, f, user);
-        break;
+    case HS_RETURN: maybe(&s->value, f, user); break;
+    case HS_TRAP: maybe(&s->trap.message, f, user); break;
     case HS_CHECK:
         f(user, &s->check.value);
         maybe(&s->check.parts, f, user);
         break;
-    case HS_LOOP: case HS_BLOCK: case HS_BREAK: case HS_CONTINUE: case HS_COUNT:
-        break;
+    case HS_LOOP:
+    case HS_BLOCK:
+    case HS_BREAK:
+    case HS_CONTINUE:
+    case HS_COUNT: break;
     }
 }
 
@@ -130,15 +107,19 @@ void hir_stmt_blocks(HStmt *s, HBlockFn *f, void *user)
         if (s->switch_.has_default)
             f(user, &s->switch_.default_);
         break;
-    case HS_LOOP: case HS_BLOCK:
-        f(user, &s->loop.body);
-        break;
-    case HS_RANGE:
-        f(user, &s->range.body);
-        break;
-    case HS_LET: case HS_ALIAS: case HS_SET: case HS_EXPR: case HS_BREAK: case HS_CONTINUE:
-    case HS_RETURN: case HS_TRAP: case HS_CHECK: case HS_COUNT:
-        break;
+    case HS_LOOP:
+    case HS_BLOCK: f(user, &s->loop.body); break;
+    case HS_RANGE: f(user, &s->range.body); break;
+    case HS_LET:
+    case HS_ALIAS:
+    case HS_SET:
+    case HS_EXPR:
+    case HS_BREAK:
+    case HS_CONTINUE:
+    case HS_RETURN:
+    case HS_TRAP:
+    case HS_CHECK:
+    case HS_COUNT: break;
     }
 }
 
@@ -213,26 +194,29 @@ bool hir_block_ends(const HBlock *b)
     HStmt *s = b->stmts.data[b->stmts.len - 1];
     bool all = true;
     switch (s->kind) {
-    case HS_RETURN: case HS_BREAK: case HS_CONTINUE: case HS_TRAP:
-        return true;
-    case HS_IF: case HS_SWITCH:
-        hir_stmt_blocks(s, all_end, &all);
-        return all;
-    case HS_LOOP:
-        return !hir_leaves(&s->loop.body, s->loop.label);
+    case HS_RETURN:
+    case HS_BREAK:
+    case HS_CONTINUE:
+    case HS_TRAP: return true;
+    case HS_IF:
+    case HS_SWITCH: hir_stmt_blocks(s, all_end, &all); return all;
+    case HS_LOOP: return !hir_leaves(&s->loop.body, s->loop.label);
     case HS_BLOCK:
         return hir_block_ends(&s->loop.body) && !hir_leaves(&s->loop.body, s->loop.label);
-    case HS_LET: case HS_ALIAS: case HS_SET: case HS_EXPR: case HS_RANGE: case HS_CHECK:
-    case HS_COUNT:
-        return false;
+    case HS_LET:
+    case HS_ALIAS:
+    case HS_SET:
+    case HS_EXPR:
+    case HS_RANGE:
+    case HS_CHECK:
+    case HS_COUNT: return false;
     }
     return false;
 }
 
 bool hir_is_one_return(const HFunc *f)
 {
-    return f->one_return ||
-           (f->body.stmts.len == 1 && f->body.stmts.data[0]->kind == HS_RETURN);
+    return f->one_return || (f->body.stmts.len == 1 && f->body.stmts.data[0]->kind == HS_RETURN);
 }
 
 static bool gives_member(const HFunc *f)
@@ -304,7 +288,6 @@ static void mark_root(void *user, HExpr **place)
     if (root)
         root->mutable_ = true;
 }
-
 
 static void mark_aliased(void *user, HBlock *b)
 {

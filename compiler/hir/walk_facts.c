@@ -39,29 +39,35 @@ static uint32_t own_effects(const HExpr *e)
         return e->local->kind == HL_REF || e->local->kind == HL_ALIAS || e->local->mutable_
                    ? HE_READ
                    : 0;
-    case HX_ELEM:
-        return e->elem.unchecked ? 0 : HE_TRAP;
-    case HX_UNARY:
-        return e->unary.op == HU_NEG && !e->type->has_float ? HE_TRAP : 0;
-    case HX_BINARY:
-        return binary_effects(e);
-    case HX_CONVERT:
-        return widens(e->convert.operand->type->kind, e->type->kind) ? 0 : HE_TRAP;
-    case HX_CALL:
-        return call_effects(e->call.fn);
-    case HX_CALL_VALUE: case HX_CALL_HOST:
-        return HE_TRAP | HE_CHANGE;
-    case HX_MAP:
-        return e->make.args.len > 2 ? HE_TRAP : 0;
+    case HX_ELEM: return e->elem.unchecked ? 0 : HE_TRAP;
+    case HX_UNARY: return e->unary.op == HU_NEG && !e->type->has_float ? HE_TRAP : 0;
+    case HX_BINARY: return binary_effects(e);
+    case HX_CONVERT: return widens(e->convert.operand->type->kind, e->type->kind) ? 0 : HE_TRAP;
+    case HX_CALL: return call_effects(e->call.fn);
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST: return HE_TRAP | HE_CHANGE;
+    case HX_MAP: return e->make.args.len > 2 ? HE_TRAP : 0;
     case HX_PRIM: {
         const HPrimInfo *info = hir_prim(e->prim.op);
         bool float_abs = e->prim.op == HP_ABS && e->type->has_float;
         return (info->traps && !float_abs ? HE_TRAP : 0) | (info->mutates ? HE_CHANGE : 0);
     }
-    case HX_CONST: case HX_STRING: case HX_GLOBAL: case HX_FIELD: case HX_PAYLOAD: case HX_SLOT:
-    case HX_AND: case HX_OR: case HX_SELECT: case HX_RECORD: case HX_VARIANT: case HX_LIST:
-    case HX_IS_CASE: case HX_CLOSURE: case HX_COPY: case HX_COUNT:
-        break;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_GLOBAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_SLOT:
+    case HX_AND:
+    case HX_OR:
+    case HX_SELECT:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_IS_CASE:
+    case HX_CLOSURE:
+    case HX_COPY:
+    case HX_COUNT: break;
     }
     return 0;
 }
@@ -192,12 +198,20 @@ bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of)
 static bool gives_part(HPrim op)
 {
     switch ((int)op) {
-    case HP_MAP_KEY_AT: case HP_SET_AT: case HP_MIN: case HP_MAX: case HP_LIST_SLICE:
-    case HP_LIST_CONCAT: case HP_LIST_REVERSE: case HP_LIST_SORT: case HP_LIST_SORT_KEYS:
-    case HP_LIST_DEDUP: case HP_SET_UNION: case HP_SET_INTERSECT: case HP_SET_DIFF:
-        return true;
-    default:
-        return false;
+    case HP_MAP_KEY_AT:
+    case HP_SET_AT:
+    case HP_MIN:
+    case HP_MAX:
+    case HP_LIST_SLICE:
+    case HP_LIST_CONCAT:
+    case HP_LIST_REVERSE:
+    case HP_LIST_SORT:
+    case HP_LIST_SORT_KEYS:
+    case HP_LIST_DEDUP:
+    case HP_SET_UNION:
+    case HP_SET_INTERSECT:
+    case HP_SET_DIFF: return true;
+    default: return false;
     }
 }
 
@@ -218,21 +232,37 @@ static bool type_holds_heap(const HType *t)
 bool hir_is_fresh(const HExpr *e)
 {
     switch (e->kind) {
-    case HX_LOCAL: case HX_GLOBAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM: case HX_SLOT:
-        return false;
-    case HX_SELECT:
-        return hir_is_fresh(e->select.then) && hir_is_fresh(e->select.else_);
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT: return false;
+    case HX_SELECT: return hir_is_fresh(e->select.then) && hir_is_fresh(e->select.else_);
     case HX_PRIM:
         if (!gives_part(e->prim.op))
             return true;
         /* The list is new, but it shares the storage of its elements. */
-        return (e->type->kind == HT_LIST || e->type->kind == HT_SET)
-               && !type_holds_heap(e->type->elem);
-    case HX_CONST: case HX_STRING: case HX_UNARY: case HX_BINARY: case HX_CONVERT:
-    case HX_AND: case HX_OR: case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: case HX_RECORD:
-    case HX_VARIANT: case HX_LIST: case HX_MAP: case HX_IS_CASE: case HX_CLOSURE: case HX_COPY:
-    case HX_COUNT:
-        break;
+        return (e->type->kind == HT_LIST || e->type->kind == HT_SET) &&
+               !type_holds_heap(e->type->elem);
+    case HX_CONST:
+    case HX_STRING:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST:
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_IS_CASE:
+    case HX_CLOSURE:
+    case HX_COPY:
+    case HX_COUNT: break;
     }
     return true;
 }

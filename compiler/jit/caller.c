@@ -11,7 +11,7 @@ enum {
 };
 
 struct JitCaller {
-    JitProgram *finished;  /* NULL after it has been called */
+    JitProgram *finished; /* NULL after it has been called */
     void *user;
     HProgram *program;     /* what it returned */
     const HFunc *function; /* the one that was called last */

@@ -78,8 +78,8 @@ static void put_fixes(Request *r, Cursor *c, uint32_t lo, uint32_t hi)
     diags_sorted(s->session->diags, &list, &n);
     for (uint32_t i = 0; i < n; i++) {
         const Diag *d = list[i];
-        if (sources_find(&s->session->sources, d->span.lo) != c->file
-            || !touches(&c->document->lines, d->span, c->file->base, lo, hi))
+        if (sources_find(&s->session->sources, d->span.lo) != c->file ||
+            !touches(&c->document->lines, d->span, c->file->base, lo, hi))
             continue;
         for (uint32_t k = 0; k < d->fixes.len; k++)
             if (may_edit(s, &d->fixes.data[k]))
@@ -120,8 +120,7 @@ static void put_rewrite(Request *r, const Lines *l, const FixedFile *f)
     size_t lo = 0, tail = 0, shorter = f->before_len < f->len ? f->before_len : f->len;
     while (lo < shorter && f->before[lo] == f->text[lo])
         lo++;
-    while (tail < shorter - lo
-           && f->before[f->before_len - 1 - tail] == f->text[f->len - 1 - tail])
+    while (tail < shorter - lo && f->before[f->before_len - 1 - tail] == f->text[f->len - 1 - tail])
         tail++;
     /* Do not split a UTF-8 character. */
     while (lo && (f->before[lo] & 0xC0) == 0x80)
@@ -180,8 +179,7 @@ static void put_organized(Request *r, Cursor *c)
     FixedFile *file = files.len ? &files.data[0] : &same;
     if (sort_imports(r->arena, file->path, &file->text, &file->len) && !files.len)
         vec_push(r->arena, &files, same);
-    put_files(r, c, "source.organizeImports", "Sort imports and remove unused ones",
-              &files);
+    put_files(r, c, "source.organizeImports", "Sort imports and remove unused ones", &files);
 }
 
 /* Whether the client has asked for actions of this kind. A client that asks for "source.fixAll"
@@ -193,9 +191,8 @@ static bool wanted(const Request *r, const char *kind, bool unless_named)
         return unless_named;
     for (uint32_t i = 0; i < only->len; i++) {
         const JsonValue *v = &only->items[i];
-        if (v->kind == JSON_STRING && v->len <= strlen(kind)
-            && memcmp(kind, v->text, v->len) == 0
-            && (kind[v->len] == '\0' || kind[v->len] == '.'))
+        if (v->kind == JSON_STRING && v->len <= strlen(kind) &&
+            memcmp(kind, v->text, v->len) == 0 && (kind[v->len] == '\0' || kind[v->len] == '.'))
             return true;
     }
     return false;
@@ -205,8 +202,8 @@ void lsp_code_action(Request *r)
 {
     Cursor c;
     uint32_t lo, hi;
-    if (!request_file(r, &c)
-        || !request_range(r, c.document, json_at(r->params, "range"), &lo, &hi))
+    if (!request_file(r, &c) ||
+        !request_range(r, c.document, json_at(r->params, "range"), &lo, &hi))
         return;
     json_open(r->out, '[');
     if (wanted(r, "quickfix", true))
@@ -219,8 +216,7 @@ void lsp_code_action(Request *r)
     }
     if (wanted(r, "source.dolc.fixAll", false)) {
         FixedFiles files = fixed(r, &c, DIAG_COUNT, false);
-        put_files(r, &c, "source.dolc.fixAll", "Apply all certain fixes, like 'dolc fix'",
-                  &files);
+        put_files(r, &c, "source.dolc.fixAll", "Apply all certain fixes, like 'dolc fix'", &files);
     }
     json_close(r->out, ']');
     if (*pump_cancel(r->server->pump, false))

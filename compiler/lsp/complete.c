@@ -11,8 +11,8 @@ static const char placeholder[] = "completed_here";
 
 static bool is_word(char c)
 {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_'
-           || (unsigned char)c >= 0x80;
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           (unsigned char)c >= 0x80;
 }
 
 static void read_word(Completion *k)
@@ -41,8 +41,8 @@ static bool in_text(const Completion *k)
     }
     for (uint32_t i = 0; i < t->len && t->data[i].lo < at; i++) {
         TokenKind kind = (TokenKind)t->data[i].kind;
-        bool text = kind == T_STRING || kind == T_CHAR || kind == T_DOC || kind == T_DOC_FIRST
-                    || kind == T_RAW;
+        bool text = kind == T_STRING || kind == T_CHAR || kind == T_DOC || kind == T_DOC_FIRST ||
+                    kind == T_RAW;
         bool number = kind == T_INT || kind == T_FLOAT || kind == T_VERSION;
         if ((text && at < t->data[i].hi) || (number && at == t->data[i].hi))
             return true;
@@ -191,8 +191,8 @@ static Type *type_before(Completion *k, uint32_t dot)
     node_path(k->r->arena, k->c.unit, dot, &path);
     for (uint32_t i = path.len; i-- > 0;) {
         const Expr *e = path.data[i].kind == NODE_EXPR ? path.data[i].expr : NULL;
-        if (e && e->span.hi == dot && e->type && e->type->kind != TY_ERROR
-            && e->type->kind != TY_VAR)
+        if (e && e->span.hi == dot && e->type && e->type->kind != TY_ERROR &&
+            e->type->kind != TY_VAR)
             return e->type;
     }
     return NULL;
@@ -229,8 +229,8 @@ static bool after_path(Completion *k, const Token *sep)
 
 static bool names_type(const Def *d)
 {
-    return d->kind == DEF_GENE || d->kind == DEF_SYSTEM || d->kind == DEF_TRAIT
-           || d->kind == DEF_TYPARAM || d->kind == DEF_MODULE || d->kind == DEF_ENUM;
+    return d->kind == DEF_GENE || d->kind == DEF_SYSTEM || d->kind == DEF_TRAIT ||
+           d->kind == DEF_TYPARAM || d->kind == DEF_MODULE || d->kind == DEF_ENUM;
 }
 
 static void give_visible(void *user, Sym name, Def *d)
@@ -348,8 +348,8 @@ static const Def *bare_owner(const Completion *k)
         Node n = k->path.data[i];
         if (n.kind == NODE_FUN)
             return NULL;
-        if (n.kind == NODE_MEMBER && (n.member->kind == MEM_CONSTRAINT
-                                      || n.member->kind == MEM_FIELD))
+        if (n.kind == NODE_MEMBER &&
+            (n.member->kind == MEM_CONSTRAINT || n.member->kind == MEM_FIELD))
             return owner_at(&k->path);
     }
     return NULL;
@@ -395,8 +395,9 @@ static bool complete_pattern(Completion *k)
     for (uint32_t i = k->path.len; i-- > 0;) {
         Node n = k->path.data[i];
         const Expr *e = n.kind == NODE_EXPR ? n.expr : NULL;
-        Type *t = n.kind == NODE_PAT ? n.pat->type
-                  : e && e->kind == EX_MATCH ? e->match.subject->type : NULL;
+        Type *t = n.kind == NODE_PAT         ? n.pat->type
+                  : e && e->kind == EX_MATCH ? e->match.subject->type
+                                             : NULL;
         if (t && t->kind != TY_ERROR) {
             give_variants(k, sema_enum(p, t), RANK_EXPECTED);
             offer_word(k, "_", "anything", 0, RANK_KEYWORD);
@@ -422,12 +423,12 @@ static bool complete_record(Completion *k)
             return false;
         uint32_t n = variant ? d->variant->fields.len : d->info->fields.len;
         for (uint32_t f = 0; f < n; f++) {
-            const FieldInfo *field = variant ? &d->variant->fields.data[f]
-                                             : &d->info->fields.data[f];
+            const FieldInfo *field =
+                variant ? &d->variant->fields.data[f] : &d->info->fields.data[f];
             bool given = false;
             for (uint32_t g = 0; g < e->record.fields.len; g++)
-                given = given || (e->record.fields.data[g].name.sym == field->name
-                                  && e->record.fields.data[g].name.span.hi < k->c.offset);
+                given = given || (e->record.fields.data[g].name.sym == field->name &&
+                                  e->record.fields.data[g].name.span.hi < k->c.offset);
             if (!given && field->def)
                 offer_field_init(k, field->def);
         }
@@ -443,9 +444,9 @@ static const UseDecl *use_at(const Completion *k)
     const Document *d = k->c.document;
     for (uint32_t i = 0; i < k->c.unit->uses.len; i++) {
         const UseDecl *u = k->c.unit->uses.data[i];
-        if (u->span.lo < k->c.offset && k->c.offset <= u->span.hi + 1
-            && !memchr(d->text + (u->span.hi - k->c.file->base), '\n',
-                       k->c.offset > u->span.hi ? k->c.offset - u->span.hi : 0))
+        if (u->span.lo < k->c.offset && k->c.offset <= u->span.hi + 1 &&
+            !memchr(d->text + (u->span.hi - k->c.file->base), '\n',
+                    k->c.offset > u->span.hi ? k->c.offset - u->span.hi : 0))
             return u;
     }
     return NULL;
@@ -454,8 +455,8 @@ static const UseDecl *use_at(const Completion *k)
 static bool spells(const Tokens *t, uint32_t i, const char *word)
 {
     size_t n = strlen(word);
-    return i < t->len && t->data[i].hi - t->data[i].lo == n
-           && memcmp(token_at(t, &t->data[i]), word, n) == 0;
+    return i < t->len && t->data[i].hi - t->data[i].lo == n &&
+           memcmp(token_at(t, &t->data[i]), word, n) == 0;
 }
 
 /* Whether the line begins with `use`. The lexer only recognises this keyword if something follows
@@ -506,10 +507,10 @@ static bool complete_use(Completion *k, const Token *bracket)
 static bool complete_attribute(Completion *k, const Token *before, const Token *bracket)
 {
     bool at = before && before->pkind == T_ATTR;
-    bool hash = bracket && bracket->kind == T_LBRACKET && bracket > k->x->tokens.data
-                && bracket[-1].pkind == T_HASH && before == bracket;
-    bool crdt = bracket && bracket->kind == T_LPAREN && before == bracket
-                && bracket - k->x->tokens.data > 1 && bracket[-2].pkind == T_ATTR;
+    bool hash = bracket && bracket->kind == T_LBRACKET && bracket > k->x->tokens.data &&
+                bracket[-1].pkind == T_HASH && before == bracket;
+    bool crdt = bracket && bracket->kind == T_LPAREN && before == bracket &&
+                bracket - k->x->tokens.data > 1 && bracket[-2].pkind == T_ATTR;
     for (uint32_t i = 0; (at || hash) && sema_attribute(i); i++)
         offer_word(k, sema_attribute(i), "attribute", 0, RANK_GLOBAL);
     for (uint32_t i = 0; crdt && sema_crdt_strategy(i); i++)
@@ -524,7 +525,10 @@ static bool wants_type(const Token *before, const Token *bracket)
         return false;
     switch (before->pkind) {
     case T_COLON: return !values;
-    case T_ARROW: case T_K_EXTENDS: case T_AS: case T_K_IMPL: return true;
+    case T_ARROW:
+    case T_K_EXTENDS:
+    case T_AS:
+    case T_K_IMPL: return true;
     case T_LT: return (before->flags & TF_ANGLE) != 0;
     default: return false;
     }
@@ -595,8 +599,8 @@ static Snapshot *check_with_name(Completion *k)
 {
     const Token *before = token_before(k);
     Workspace *w = workspace_reading(k->r->server, k->c.document->path);
-    if (*k->prefix || !before || (before->kind != T_DOT && before->kind != T_PATHSEP) || !w
-        || !w->stale)
+    if (*k->prefix || !before || (before->kind != T_DOT && before->kind != T_PATHSEP) || !w ||
+        !w->stale)
         return NULL;
     k->c.workspace = w;
     return with_name(k);

@@ -3,10 +3,26 @@
 
 #include <string.h>
 
-enum { CI_TEXT = 1, CI_METHOD = 2, CI_FUNCTION = 3, CI_FIELD = 5, CI_VARIABLE = 6, CI_CLASS = 7,
-       CI_INTERFACE = 8, CI_MODULE = 9, CI_PROPERTY = 10, CI_VALUE = 12, CI_ENUM = 13,
-       CI_KEYWORD = 14, CI_SNIPPET = 15, CI_ENUM_MEMBER = 20, CI_CONSTANT = 21, CI_STRUCT = 22,
-       CI_EVENT = 23, CI_TYPE_PARAMETER = 25 };
+enum {
+    CI_TEXT = 1,
+    CI_METHOD = 2,
+    CI_FUNCTION = 3,
+    CI_FIELD = 5,
+    CI_VARIABLE = 6,
+    CI_CLASS = 7,
+    CI_INTERFACE = 8,
+    CI_MODULE = 9,
+    CI_PROPERTY = 10,
+    CI_VALUE = 12,
+    CI_ENUM = 13,
+    CI_KEYWORD = 14,
+    CI_SNIPPET = 15,
+    CI_ENUM_MEMBER = 20,
+    CI_CONSTANT = 21,
+    CI_STRUCT = 22,
+    CI_EVENT = 23,
+    CI_TYPE_PARAMETER = 25
+};
 
 enum { MOST_ITEMS = 400 };
 
@@ -22,10 +38,12 @@ static unsigned kind_of(const Def *d)
     case DEF_FIELD: return CI_FIELD;
     case DEF_FUN: return d->parent ? CI_METHOD : CI_FUNCTION;
     case DEF_CONST: return CI_CONSTANT;
-    case DEF_CONSTRAINT: case DEF_LAW: return CI_VALUE;
+    case DEF_CONSTRAINT:
+    case DEF_LAW: return CI_VALUE;
     case DEF_EVOLVES: return CI_EVENT;
     case DEF_TYPARAM: return CI_TYPE_PARAMETER;
-    case DEF_LOCAL: case DEF_ERROR: break;
+    case DEF_LOCAL:
+    case DEF_ERROR: break;
     }
     return CI_VARIABLE;
 }
@@ -124,8 +142,8 @@ static void put_def_insert(Completion *k, const char *name, const Def *d)
 /* Writes the place of the declaration, so that a later request can ask for its documentation. */
 static void put_data(Completion *k, const Def *d)
 {
-    const SourceFile *f = def_has_place(d)
-                              ? sources_find(&k->c.snapshot->session->sources, d->span.lo) : NULL;
+    const SourceFile *f =
+        def_has_place(d) ? sources_find(&k->c.snapshot->session->sources, d->span.lo) : NULL;
     Json *j = k->r->out;
     if (!f)
         return;
@@ -150,8 +168,7 @@ static void put_import(Completion *k, const FixEdit *e)
     json_close(j, ']');
 }
 
-void offer_def(Completion *k, const char *name, const Def *d, unsigned rank,
-               const FixEdit *import)
+void offer_def(Completion *k, const char *name, const Def *d, unsigned rank, const FixEdit *import)
 {
     Json *j = k->r->out;
     bool nameless = !d->name || d->kind == DEF_ERROR || d->kind == DEF_EVOLVES;
@@ -190,9 +207,10 @@ void offer_builtin(Completion *k, const char *name, const char *signature, bool 
     else if (none)
         put_insert(k, arena_printf(k->r->arena, "%s()", name), false);
     else if (k->r->server->client.snippets)
-        put_insert(k, arena_printf(k->r->arena, strncmp(signature, "(fun(", 5) ? "%s($1)"
-                                                                               : "%s(|$1| $2)",
-                                   name), true);
+        put_insert(k,
+                   arena_printf(k->r->arena,
+                                strncmp(signature, "(fun(", 5) ? "%s($1)" : "%s(|$1| $2)", name),
+                   true);
     else
         put_insert(k, name, false);
     json_close(k->r->out, '}');
@@ -267,7 +285,8 @@ void lsp_completion_resolve(Request *r)
     Snapshot *s = p ? workspace_snapshot(r->server, p, false) : NULL;
     SourceFile *f = s ? snapshot_file(s, path) : NULL;
     const Ref *ref = f && json_u32(json_at(item, "data.offset"), &offset) && offset <= f->len
-                         ? snapshot_ref(s, f->base + offset) : NULL;
+                         ? snapshot_ref(s, f->base + offset)
+                         : NULL;
     const char *doc = ref ? def_documentation(r->arena, s->program, ref->def, true) : "";
     json_open(j, '{');
     for (uint32_t i = 0; i < item->len; i++) {

@@ -2,9 +2,23 @@
 #include "lsp/server.h"
 
 /* values of SymbolKind */
-enum { SK_MODULE = 2, SK_CLASS = 5, SK_METHOD = 6, SK_FIELD = 8, SK_ENUM = 10, SK_INTERFACE = 11,
-       SK_FUNCTION = 12, SK_VARIABLE = 13, SK_CONSTANT = 14, SK_BOOLEAN = 17, SK_OBJECT = 19,
-       SK_ENUM_MEMBER = 22, SK_STRUCT = 23, SK_EVENT = 24, SK_TYPE_PARAMETER = 26 };
+enum {
+    SK_MODULE = 2,
+    SK_CLASS = 5,
+    SK_METHOD = 6,
+    SK_FIELD = 8,
+    SK_ENUM = 10,
+    SK_INTERFACE = 11,
+    SK_FUNCTION = 12,
+    SK_VARIABLE = 13,
+    SK_CONSTANT = 14,
+    SK_BOOLEAN = 17,
+    SK_OBJECT = 19,
+    SK_ENUM_MEMBER = 22,
+    SK_STRUCT = 23,
+    SK_EVENT = 24,
+    SK_TYPE_PARAMETER = 26
+};
 
 uint32_t def_symbol_kind(const Def *d)
 {
@@ -18,10 +32,12 @@ uint32_t def_symbol_kind(const Def *d)
     case DEF_FIELD: return SK_FIELD;
     case DEF_FUN: return d->parent ? SK_METHOD : SK_FUNCTION;
     case DEF_CONST: return SK_CONSTANT;
-    case DEF_CONSTRAINT: case DEF_LAW: return SK_BOOLEAN;
+    case DEF_CONSTRAINT:
+    case DEF_LAW: return SK_BOOLEAN;
     case DEF_EVOLVES: return SK_EVENT;
     case DEF_TYPARAM: return SK_TYPE_PARAMETER;
-    case DEF_LOCAL: case DEF_ERROR: break;
+    case DEF_LOCAL:
+    case DEF_ERROR: break;
     }
     return SK_VARIABLE;
 }

@@ -170,8 +170,8 @@ static void report_files(Server *srv, Workspace *p)
         Json j = {0};
         Arena *a = arena_new(0, NULL, NULL);
         json_open(&j, '[');
-        for (next = i; next < n
-                       && sources_find(&s->session->sources, list[next]->span.lo) == f; next++)
+        for (next = i; next < n && sources_find(&s->session->sources, list[next]->span.lo) == f;
+             next++)
             if (f)
                 put_diagnostic(srv, a, &j, s, list[next]);
         json_close(&j, ']');

@@ -155,10 +155,10 @@ static void apply(Document *d, const JsonValue *change, Encoding e)
         set_text(d, text->text, text->len);
         return;
     }
-    if (!json_u32(json_at(range, "start.line"), &from.line)
-        || !json_u32(json_at(range, "start.character"), &from.character)
-        || !json_u32(json_at(range, "end.line"), &to.line)
-        || !json_u32(json_at(range, "end.character"), &to.character))
+    if (!json_u32(json_at(range, "start.line"), &from.line) ||
+        !json_u32(json_at(range, "start.character"), &from.character) ||
+        !json_u32(json_at(range, "end.line"), &to.line) ||
+        !json_u32(json_at(range, "end.character"), &to.character))
         return;
     uint32_t lo = lines_offset(&d->lines, from, e, NULL), hi = lines_offset(&d->lines, to, e, NULL);
     if (hi < lo)
@@ -273,8 +273,8 @@ static bool place(Request *r, const JsonValue *v, const Lines *l, uint32_t *offs
 bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *lo, uint32_t *hi)
 {
     Position from, to;
-    if (!request_position(r, json_at(v, "start"), &from)
-        || !request_position(r, json_at(v, "end"), &to))
+    if (!request_position(r, json_at(v, "start"), &from) ||
+        !request_position(r, json_at(v, "end"), &to))
         return false;
     /* These lines may not exist, because editors use the line after the last one for the end of the
        text. */
@@ -287,8 +287,7 @@ bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *
 
 bool request_offset(Request *r, Document **d, uint32_t *offset)
 {
-    return request_document(r, d)
-           && place(r, json_at(r->params, "position"), &(*d)->lines, offset);
+    return request_document(r, d) && place(r, json_at(r->params, "position"), &(*d)->lines, offset);
 }
 
 bool request_cursor(Request *r, Cursor *c)
@@ -311,9 +310,8 @@ bool request_item(Request *r, const JsonValue *item, Cursor *c)
         request_fail(r, RPC_INVALID_PARAMS, "item.uri is missing");
         return false;
     }
-    if (!find_file(r, uri_to_path(r->arena, uri), c)
-        || !place(r, json_at(item, "selectionRange.start"), snapshot_lines(c->snapshot, c->file),
-                  &at))
+    if (!find_file(r, uri_to_path(r->arena, uri), c) ||
+        !place(r, json_at(item, "selectionRange.start"), snapshot_lines(c->snapshot, c->file), &at))
         return false;
     c->offset = c->file->base + at;
     c->module = snapshot_module(c->snapshot, c->unit, c->offset);

@@ -47,8 +47,9 @@ static void put_comments(const Folds *f)
     const Tokens *t = &f->x->tokens;
     for (uint32_t i = 0, next; i < t->comment_len; i = next) {
         uint32_t from = line_of(f, t->comments[i].lo), to = line_of(f, t->comments[i].hi);
-        for (next = i + 1; next < t->comment_len && t->comments[next].own_line
-                           && line_of(f, t->comments[next].lo) == to + 1; next++)
+        for (next = i + 1; next < t->comment_len && t->comments[next].own_line &&
+                           line_of(f, t->comments[next].lo) == to + 1;
+             next++)
             to = line_of(f, t->comments[next].hi);
         put_fold(f, from, to, "comment");
     }

@@ -10,9 +10,11 @@ static void put_item(Request *r, Snapshot *s, const Def *d)
     json_open(j, '{');
     json_put_str(j, "name", sym_text(d->name));
     json_put_uint(j, "kind", def_symbol_kind(d));
-    json_put_str(j, "detail", d->parent ? arena_printf(r->arena, "%s.%s", sym_text(d->module->name),
-                                                       sym_text(d->parent->name))
-                              : d->module ? sym_text(d->module->name) : "");
+    json_put_str(j, "detail",
+                 d->parent   ? arena_printf(r->arena, "%s.%s", sym_text(d->module->name),
+                                            sym_text(d->parent->name))
+                 : d->module ? sym_text(d->module->name)
+                             : "");
     json_put_str(j, "uri", uri_of(r->server, r->arena, f->path));
     put_span(r->server, j, "range", s, def_extent(d));
     put_span(r->server, j, "selectionRange", s, d->span);
@@ -94,10 +96,10 @@ static void put_edges(Request *r, Snapshot *s, const Edges *edges, const char *k
             const SourceFile *f = sources_find(&s->session->sources, edges->data[k].at.lo);
             const Lines *l = snapshot_lines(s, f);
             json_open(j, '{');
-            put_position(j, "start", lines_position(l, edges->data[k].at.lo - f->base,
-                                                    r->server->encoding));
-            put_position(j, "end", lines_position(l, edges->data[k].at.hi - f->base,
-                                                  r->server->encoding));
+            put_position(j, "start",
+                         lines_position(l, edges->data[k].at.lo - f->base, r->server->encoding));
+            put_position(j, "end",
+                         lines_position(l, edges->data[k].at.hi - f->base, r->server->encoding));
             json_close(j, '}');
         }
         json_close(j, ']');
@@ -141,8 +143,8 @@ void lsp_outgoing_calls(Request *r)
     for (uint32_t i = from; i < to; i++) {
         const Ref *ref = &c.snapshot->program->refs.data[i];
         Edge e = {ref->def, ref->span};
-        if (ref->def->kind == DEF_FUN && ref->span.lo != ref->def->span.lo
-            && def_has_place(ref->def))
+        if (ref->def->kind == DEF_FUN && ref->span.lo != ref->def->span.lo &&
+            def_has_place(ref->def))
             vec_push(r->arena, &edges, e);
     }
     put_edges(r, c.snapshot, &edges, "to");
@@ -199,8 +201,8 @@ void lsp_subtypes(Request *r)
     for (uint32_t i = 0; d->kind != DEF_TRAIT && i < p->modules.len; i++)
         for (uint32_t k = 0; k < p->modules.data[i]->defs.len; k++) {
             const Def *other = p->modules.data[i]->defs.data[k];
-            if ((other->kind == DEF_GENE || other->kind == DEF_SYSTEM) && other->info->extends
-                && other->info->extends->def == d)
+            if ((other->kind == DEF_GENE || other->kind == DEF_SYSTEM) && other->info->extends &&
+                other->info->extends->def == d)
                 put_item(r, c.snapshot, other);
         }
     json_close(r->out, ']');

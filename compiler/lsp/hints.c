@@ -15,8 +15,9 @@ static void put_hint(const Hints *h, uint32_t at, const char *label, unsigned ki
     if (at < h->lo || at > h->hi)
         return;
     json_open(j, '{');
-    put_position(j, "position", lines_position(&h->c->document->lines, at - h->c->file->base,
-                                               h->r->server->encoding));
+    put_position(
+        j, "position",
+        lines_position(&h->c->document->lines, at - h->c->file->base, h->r->server->encoding));
     json_put_str(j, "label", label);
     json_put_uint(j, "kind", kind);
     json_put_bool(j, before ? "paddingRight" : "paddingLeft", before);
@@ -25,17 +26,17 @@ static void put_hint(const Hints *h, uint32_t at, const char *label, unsigned ki
 
 static void type_hint(const Hints *h, const Def *d)
 {
-    if (!d || d->kind != DEF_LOCAL || d->local->written || !d->type || d->type->has_var
-        || d->type->kind == TY_ERROR || !h->r->server->settings.hint_types)
+    if (!d || d->kind != DEF_LOCAL || d->local->written || !d->type || d->type->has_var ||
+        d->type->kind == TY_ERROR || !h->r->server->settings.hint_types)
         return;
     const char *name = type_written(h->c->snapshot->program->types, d->type);
     Json *j = h->r->out;
     if (d->span.hi < h->lo || d->span.hi > h->hi)
         return;
     json_open(j, '{');
-    put_position(j, "position", lines_position(&h->c->document->lines,
-                                               d->span.hi - h->c->file->base,
-                                               h->r->server->encoding));
+    put_position(j, "position",
+                 lines_position(&h->c->document->lines, d->span.hi - h->c->file->base,
+                                h->r->server->encoding));
     json_put_str(j, "label", arena_printf(h->r->arena, ": %s", name));
     json_put_uint(j, "kind", HINT_TYPE);
     json_close(j, '}');
@@ -44,10 +45,15 @@ static void type_hint(const Hints *h, const Def *d)
 static bool is_literal(const Expr *e)
 {
     switch (e->kind) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_NULL:
-        return true;
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR:
+    case EX_NULL: return true;
     case EX_UNARY: return e->unary.op == OP_NEG && is_literal(e->unary.operand);
-    case EX_LIST: case EX_MAP: return true;
+    case EX_LIST:
+    case EX_MAP: return true;
     default: return false;
     }
 }
@@ -55,8 +61,8 @@ static bool is_literal(const Expr *e)
 static void parameter_hints(const Hints *h, const Expr *e)
 {
     const CallTarget *t = e->call.target;
-    bool known = t && (t->kind == CALL_FUN || t->kind == CALL_METHOD || t->kind == CALL_TRAIT)
-                 && t->def && t->def->kind == DEF_FUN;
+    bool known = t && (t->kind == CALL_FUN || t->kind == CALL_METHOD || t->kind == CALL_TRAIT) &&
+                 t->def && t->def->kind == DEF_FUN;
     if (!known || !h->r->server->settings.hint_parameters)
         return;
     const FunInfo *f = t->def->fun;
@@ -124,8 +130,8 @@ void lsp_inlay_hint(Request *r)
 {
     Cursor c;
     uint32_t lo, hi;
-    if (!request_file(r, &c)
-        || !request_range(r, c.document, json_at(r->params, "range"), &lo, &hi))
+    if (!request_file(r, &c) ||
+        !request_range(r, c.document, json_at(r->params, "range"), &lo, &hi))
         return;
     Hints h = {r, &c, c.file->base + lo, c.file->base + hi};
     json_open(r->out, '[');

@@ -55,10 +55,10 @@ static const char *where_from(Arena *a, const Def *d, const char *text)
     const Def *owner = d->parent;
     if (d->kind == DEF_LOCAL || d->kind == DEF_MODULE || d->kind == DEF_TYPARAM || !d->module)
         return text;
-    const char *at = owner && owner->kind != DEF_MODULE
-                         ? arena_printf(a, "%s.%s", sym_text(d->module->name),
-                                        sym_text(owner->name))
-                         : sym_text(d->module->name);
+    const char *at =
+        owner && owner->kind != DEF_MODULE
+            ? arena_printf(a, "%s.%s", sym_text(d->module->name), sym_text(owner->name))
+            : sym_text(d->module->name);
     return arena_printf(a, "%s%s*in* `%s`", text, *text ? "\n\n" : "", at);
 }
 
@@ -128,11 +128,13 @@ static bool hover_type(Request *r, Cursor *c, const NodePath *path)
 {
     for (uint32_t i = path->len; i-- > 0;) {
         Node n = path->data[i];
-        Type *t = n.kind == NODE_EXPR ? n.expr->type : n.kind == NODE_PAT ? n.pat->type
-                  : n.kind == NODE_TYPE ? n.type->type : NULL;
-        if (n.kind == NODE_EXPR && n.expr->kind == EX_CALL
-            && covers(callee_name(n.expr), c->offset)
-            && hover_builtin(r, c, n.expr, callee_name(n.expr)))
+        Type *t = n.kind == NODE_EXPR   ? n.expr->type
+                  : n.kind == NODE_PAT  ? n.pat->type
+                  : n.kind == NODE_TYPE ? n.type->type
+                                        : NULL;
+        if (n.kind == NODE_EXPR && n.expr->kind == EX_CALL &&
+            covers(callee_name(n.expr), c->offset) &&
+            hover_builtin(r, c, n.expr, callee_name(n.expr)))
             return true;
         if (n.kind == NODE_EXPR && n.expr->kind == EX_BLOCK)
             return false;

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-
 static void read_client(Client *c, const JsonValue *caps)
 {
     const JsonValue *doc = json_at(caps, "textDocument"), *work = json_at(caps, "workspace");
@@ -18,8 +17,8 @@ static void read_client(Client *c, const JsonValue *caps)
     c->document_changes = json_true(work, "workspaceEdit.documentChanges");
     c->snippets = json_true(doc, "completion.completionItem.snippetSupport");
     c->tree_symbols = json_true(doc, "documentSymbol.hierarchicalDocumentSymbolSupport");
-    c->related = json_true(doc, "publishDiagnostics.relatedInformation")
-                 || json_true(doc, "diagnostic.relatedInformation");
+    c->related = json_true(doc, "publishDiagnostics.relatedInformation") ||
+                 json_true(doc, "diagnostic.relatedInformation");
     c->link_support = json_true(doc, "definition.linkSupport");
     c->refresh_tokens = json_true(work, "semanticTokens.refreshSupport");
     c->refresh_hints = json_true(work, "inlayHint.refreshSupport");
@@ -27,8 +26,8 @@ static void read_client(Client *c, const JsonValue *caps)
     const JsonValue *formats = json_at(doc, "hover.contentFormat");
     c->markdown = !formats;
     for (uint32_t i = 0; formats && formats->kind == JSON_ARRAY && i < formats->len; i++)
-        if (formats->items[i].kind == JSON_STRING
-            && strcmp(formats->items[i].text, "markdown") == 0)
+        if (formats->items[i].kind == JSON_STRING &&
+            strcmp(formats->items[i].text, "markdown") == 0)
             c->markdown = true;
     c->insert_replace = json_true(doc, "completion.completionItem.insertReplaceSupport");
 }
@@ -40,8 +39,8 @@ static Encoding choose_encoding(const JsonValue *caps)
     const JsonValue *list = json_at(caps, "general.positionEncodings");
     for (uint32_t i = 0; list && list->kind == JSON_ARRAY && i < list->len; i++)
         for (int e = ENC_UTF8; e <= ENC_UTF32; e++)
-            if (list->items[i].kind == JSON_STRING
-                && strcmp(list->items[i].text, encoding_names[e]) == 0)
+            if (list->items[i].kind == JSON_STRING &&
+                strcmp(list->items[i].text, encoding_names[e]) == 0)
                 return (Encoding)e;
     return ENC_UTF16;
 }
@@ -124,8 +123,8 @@ static void put_document_sync(Json *j)
 static void put_writing(Json *j)
 {
     static const char *const dots[] = {".", ":", "@", NULL}, *const opens[] = {"(", ",", NULL};
-    static const char *const kinds[] = {"quickfix", "source.organizeImports",
-                                        "source.fixAll", "source.dolc.fixAll", NULL};
+    static const char *const kinds[] = {"quickfix", "source.organizeImports", "source.fixAll",
+                                        "source.dolc.fixAll", NULL};
     static const char *const more[] = {"\n", NULL};
     put_options(j, "completionProvider");
     put_list(j, "triggerCharacters", dots);
@@ -184,12 +183,21 @@ static void put_workspace(Json *j)
 
 static void put_capabilities(Json *j, Encoding e)
 {
-    static const char *const plain[] = {
-        "hoverProvider", "declarationProvider", "definitionProvider", "typeDefinitionProvider",
-        "implementationProvider", "referencesProvider", "documentHighlightProvider",
-        "documentSymbolProvider", "workspaceSymbolProvider", "foldingRangeProvider",
-        "selectionRangeProvider", "inlayHintProvider", "callHierarchyProvider",
-        "typeHierarchyProvider", NULL};
+    static const char *const plain[] = {"hoverProvider",
+                                        "declarationProvider",
+                                        "definitionProvider",
+                                        "typeDefinitionProvider",
+                                        "implementationProvider",
+                                        "referencesProvider",
+                                        "documentHighlightProvider",
+                                        "documentSymbolProvider",
+                                        "workspaceSymbolProvider",
+                                        "foldingRangeProvider",
+                                        "selectionRangeProvider",
+                                        "inlayHintProvider",
+                                        "callHierarchyProvider",
+                                        "typeHierarchyProvider",
+                                        NULL};
     put_options(j, "capabilities");
     json_put_str(j, "positionEncoding", encoding_names[e]);
     put_document_sync(j);

@@ -70,7 +70,6 @@ void lsp_document_link(Request *r)
                       x->tokens.comments[i].hi - base);
     for (uint32_t i = 0; i < x->tokens.len; i++)
         if (x->tokens.data[i].kind == T_DOC || x->tokens.data[i].kind == T_DOC_FIRST)
-            put_addresses(r, c.document, x->tokens.data[i].lo - base,
-                          x->tokens.data[i].hi - base);
+            put_addresses(r, c.document, x->tokens.data[i].lo - base, x->tokens.data[i].hi - base);
     json_close(r->out, ']');
 }

@@ -106,8 +106,8 @@ static void heirs(Arena *a, const Program *p, const Def *type, Defs *out)
         const Module *m = p->modules.data[i];
         for (uint32_t k = 0; k < m->defs.len; k++) {
             Def *d = m->defs.data[k];
-            if ((d->kind == DEF_GENE || d->kind == DEF_SYSTEM) && d->info->extends
-                && d->info->extends->def == type)
+            if ((d->kind == DEF_GENE || d->kind == DEF_SYSTEM) && d->info->extends &&
+                d->info->extends->def == type)
                 vec_push(a, out, d);
         }
     }

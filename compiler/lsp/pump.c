@@ -159,8 +159,8 @@ static void message_free(Message *m)
 
 static bool same_id(const JsonValue *a, const JsonValue *b)
 {
-    return a && b && a->kind == b->kind && (a->kind == JSON_NUMBER || a->kind == JSON_STRING)
-           && a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
+    return a && b && a->kind == b->kind && (a->kind == JSON_NUMBER || a->kind == JSON_STRING) &&
+           a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
 }
 
 /* The caller must hold the lock. */

@@ -62,8 +62,8 @@ static const char *unfit(const Snapshot *s, const Def *d)
 {
     if (d->kind == DEF_MODULE)
         return "a module is named after its place: rename it in its file and where it is used";
-    if (!def_has_place(d) || d->is_std || (d->module && d->module->is_std)
-        || !is_own_file(s, sources_find(&s->session->sources, d->span.lo)))
+    if (!def_has_place(d) || d->is_std || (d->module && d->module->is_std) ||
+        !is_own_file(s, sources_find(&s->session->sources, d->span.lo)))
         return "it is not declared in this workspace";
     if (d->kind == DEF_FUN && d->fun->decl && d->fun->decl->flags & FUN_OPERATOR)
         return "an operator has no name";
@@ -87,8 +87,8 @@ static bool imports_as(const SourceUnit *u, const char *name)
         if (use->alias.sym && strcmp(use->alias.sym->text, name) == 0)
             return true;
         for (uint32_t k = 0; k < use->items.len; k++)
-            if (use->items.data[k].alias.sym
-                && strcmp(use->items.data[k].alias.sym->text, name) == 0)
+            if (use->items.data[k].alias.sym &&
+                strcmp(use->items.data[k].alias.sym->text, name) == 0)
                 return true;
     }
     return false;
@@ -162,8 +162,8 @@ static bool collect(Renaming *n)
     const Snapshot *s = n->c->snapshot;
     const Program *p = s->program;
     for (uint32_t i = 0; i < p->refs.len; i++)
-        if (in_family(n, p->refs.data[i].def) && !n->only
-            && !is_own_file(s, sources_find(&s->session->sources, p->refs.data[i].span.lo))) {
+        if (in_family(n, p->refs.data[i].def) && !n->only &&
+            !is_own_file(s, sources_find(&s->session->sources, p->refs.data[i].span.lo))) {
             request_fail(n->r, RPC_REQUEST_FAILED, "it is used outside of this workspace");
             return false;
         }
@@ -229,8 +229,8 @@ static bool try_out(Renaming *n)
     Snapshot *s = n->c->snapshot;
     for (uint32_t i = 0, next; i < n->changes.len; i = next) {
         const SourceFile *f = sources_find(&s->session->sources, n->changes.data[i].at.lo);
-        for (next = i; next < n->changes.len
-                       && sources_find(&s->session->sources, n->changes.data[next].at.lo) == f;)
+        for (next = i; next < n->changes.len &&
+                       sources_find(&s->session->sources, n->changes.data[next].at.lo) == f;)
             next++;
         Overlay o = {f->path, NULL, 0};
         o.text = rewritten(n, f, i, next, &o.len);
@@ -251,8 +251,8 @@ static bool try_out(Renaming *n)
 static bool is_name(const char *s)
 {
     Syntax *x = syntax_new("name", s, (uint32_t)strlen(s));
-    bool good = x->tokens.len == 2 && x->tokens.data[0].kind == T_NAME
-                && x->tokens.data[0].hi - x->tokens.data[0].lo == strlen(s);
+    bool good = x->tokens.len == 2 && x->tokens.data[0].kind == T_NAME &&
+                x->tokens.data[0].hi - x->tokens.data[0].lo == strlen(s);
     syntax_free(x);
     return good;
 }
@@ -264,8 +264,8 @@ static void put_changes(Renaming *n)
     for (uint32_t i = 0, next; i < n->changes.len; i = next) {
         const SourceFile *f = sources_find(&s->session->sources, n->changes.data[i].at.lo);
         workspace_edit_file(n->r, j, f->path);
-        for (next = i; next < n->changes.len
-                       && sources_find(&s->session->sources, n->changes.data[next].at.lo) == f;
+        for (next = i; next < n->changes.len &&
+                       sources_find(&s->session->sources, n->changes.data[next].at.lo) == f;
              next++) {
             json_open(j, '{');
             put_span(n->r->server, j, "range", s, n->changes.data[next].at);

@@ -94,9 +94,7 @@ void locals_at(const NodePath *path, uint32_t offset, LocalFn *f, void *user)
         switch (n.kind) {
         case NODE_EXPR: expression(&l, n.expr); break;
         case NODE_ARM: pattern(&l, n.arm->pat); break;
-        case NODE_FUN:
-            params(&l, n.fun->params.data, n.fun->params.len);
-            return;
+        case NODE_FUN: params(&l, n.fun->params.data, n.fun->params.len); return;
         case NODE_MEMBER:
             if (n.member->kind == MEM_LAW)
                 params(&l, n.member->law->params.data, n.member->law->params.len);
@@ -120,12 +118,12 @@ Def *owner_at(const NodePath *path)
 {
     for (uint32_t i = path->len; i-- > 0;) {
         Node n = path->data[i];
-        if (n.kind == NODE_FUN && n.fun->def && n.fun->def->kind == DEF_FUN
-            && n.fun->def->fun->owner)
+        if (n.kind == NODE_FUN && n.fun->def && n.fun->def->kind == DEF_FUN &&
+            n.fun->def->fun->owner)
             return n.fun->def->fun->owner;
-        if (n.kind == NODE_DECL && n.decl->def
-            && (n.decl->kind == DECL_GENE || n.decl->kind == DECL_TRAIT
-                || n.decl->kind == DECL_SYSTEM))
+        if (n.kind == NODE_DECL && n.decl->def &&
+            (n.decl->kind == DECL_GENE || n.decl->kind == DECL_TRAIT ||
+             n.decl->kind == DECL_SYSTEM))
             return n.decl->def;
     }
     return NULL;

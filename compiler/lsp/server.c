@@ -110,8 +110,7 @@ static void send_result(Server *srv, const JsonValue *id, const Json *result)
 /* ---- dispatch ------------------------------------------------------------------------------ */
 
 /* Returns the error code if a request cannot be answered in the current state, or 0. */
-static int refusal(const Server *srv, const struct Method *m, const char *name,
-                   const char **why)
+static int refusal(const Server *srv, const struct Method *m, const char *name, const char **why)
 {
     if (srv->state == SERVER_NEW && strcmp(name, "initialize") != 0) {
         *why = "the first request is 'initialize'";
@@ -136,8 +135,8 @@ static void answer(Server *srv, Message *msg, const struct Method *m)
 {
     Json out = {0};
     const JsonValue *token = json_at(msg->root, "params.workDoneToken");
-    Request r = {.server = srv, .arena = msg->arena, .params = json_get(msg->root, "params"),
-                 .out = &out};
+    Request r = {
+        .server = srv, .arena = msg->arena, .params = json_get(msg->root, "params"), .out = &out};
     int code = refusal(srv, m, msg->method, &r.message);
     if (code) {
         r.error = code;
@@ -163,8 +162,8 @@ static void notice(Server *srv, Message *msg, const struct Method *m)
     if (!m || m->kind != NOTE || (srv->state != SERVER_INITIALIZED && !exits))
         return;
     Json out = {0};
-    Request r = {.server = srv, .arena = msg->arena, .params = json_get(msg->root, "params"),
-                 .out = &out};
+    Request r = {
+        .server = srv, .arena = msg->arena, .params = json_get(msg->root, "params"), .out = &out};
     m->handler(&r);
     json_free(&out);
 }
@@ -181,11 +180,11 @@ static const char *malformed(const Message *m)
         return "\"jsonrpc\" is \"2.0\"";
     if (!m->method && (json_get(m->root, "method") || !m->id))
         return "\"method\" is a string";
-    if (m->id && m->id->kind != JSON_STRING && m->id->kind != JSON_NUMBER
-        && (m->method || m->id->kind != JSON_NULL))
+    if (m->id && m->id->kind != JSON_STRING && m->id->kind != JSON_NUMBER &&
+        (m->method || m->id->kind != JSON_NULL))
         return "\"id\" is a number or a string";
-    if (params && params->kind != JSON_OBJECT && params->kind != JSON_ARRAY
-        && params->kind != JSON_NULL)
+    if (params && params->kind != JSON_OBJECT && params->kind != JSON_ARRAY &&
+        params->kind != JSON_NULL)
         return "\"params\" is an object";
     return NULL;
 }

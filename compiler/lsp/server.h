@@ -24,15 +24,15 @@ typedef struct Syntax {
 } Syntax;
 
 typedef struct Document {
-    char *uri;   /* exactly as the client writes it */
-    char *path;  /* the URI itself if it does not denote a file */
+    char *uri;  /* exactly as the client writes it */
+    char *path; /* the URI itself if it does not denote a file */
     char *text;
     uint32_t len;
     int64_t version;
-    bool placed; /* the workspace that checks it is known */
-    bool is_toml; /* it is a dol.toml, which no workspace checks */
-    Lines lines; /* lines of text */
-    Syntax *syntax; /* syntax of text; NULL until it is needed */
+    bool placed;          /* the workspace that checks it is known */
+    bool is_toml;         /* it is a dol.toml, which no workspace checks */
+    Lines lines;          /* lines of text */
+    Syntax *syntax;       /* syntax of text; NULL until it is needed */
     char *tokens_id;      /* result id of the semantic tokens that the client has */
     uint32_t *token_data; /* the semantic tokens that the client has */
     uint32_t token_count;
@@ -54,7 +54,7 @@ typedef struct Snapshot {
 typedef enum WorkspaceKind {
     WORKSPACE_TOML,   /* the files that the dol.toml in root names */
     WORKSPACE_FOLDER, /* all .dol files below root that belong to no WORKSPACE_TOML */
-    WORKSPACE_FILE   /* only the file root */
+    WORKSPACE_FILE    /* only the file root */
 } WorkspaceKind;
 
 typedef struct Report { /* diagnostics of one file */
@@ -79,7 +79,7 @@ typedef struct Workspace {
 /* ---- client and settings ------------------------------------------------------------------- */
 
 typedef struct Client {
-    bool pulls;            /* requests diagnostics itself, so none are pushed */
+    bool pulls; /* requests diagnostics itself, so none are pushed */
     bool progress, configuration, watches, document_changes, markdown, snippets, tree_symbols,
         related, link_support, refresh_tokens, refresh_hints, refresh_diagnostics,
         watches_configuration, insert_replace;
@@ -109,10 +109,10 @@ typedef struct Server {
     uint32_t workspace_count, workspace_cap;
     char **folders;
     uint32_t folder_count, folder_cap;
-    uint32_t next_id;       /* next id of requests to the client, progress tokens and results */
+    uint32_t next_id;          /* next id of requests to the client, progress tokens and results */
     uint32_t configuration_id; /* id of the pending request for the configuration, or 0 */
-    uint32_t given_way;     /* consecutive checks that were abandoned for a newer text */
-    bool gone;              /* the client has closed the connection */
+    uint32_t given_way;        /* consecutive checks that were abandoned for a newer text */
+    bool gone;                 /* the client has closed the connection */
     bool exited;
     int exit_code;
 } Server;
@@ -120,8 +120,12 @@ typedef struct Server {
 /* ---- requests ------------------------------------------------------------------------------ */
 
 enum {
-    RPC_PARSE_ERROR = -32700, RPC_INVALID_REQUEST = -32600, RPC_METHOD_NOT_FOUND = -32601,
-    RPC_INVALID_PARAMS = -32602, RPC_NOT_INITIALIZED = -32002, RPC_REQUEST_FAILED = -32803,
+    RPC_PARSE_ERROR = -32700,
+    RPC_INVALID_REQUEST = -32600,
+    RPC_METHOD_NOT_FOUND = -32601,
+    RPC_INVALID_PARAMS = -32602,
+    RPC_NOT_INITIALIZED = -32002,
+    RPC_REQUEST_FAILED = -32803,
     RPC_CANCELLED = -32800
 };
 
@@ -129,15 +133,14 @@ typedef struct Request {
     Server *server;
     Arena *arena; /* memory of the message */
     const JsonValue *params;
-    Json *out;    /* the handler of a request must write exactly one value, or fail */
-    int error;    /* 0 if there is none */
+    Json *out; /* the handler of a request must write exactly one value, or fail */
+    int error; /* 0 if there is none */
     const char *message;
 } Request;
 
 typedef void Handler(Request *r);
 
-void request_fail(Request *r, int code, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+void request_fail(Request *r, int code, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 /* The handlers of the methods in methods.def. */
 #define METHOD(name, handler, kind) Handler lsp_##handler;

@@ -6,8 +6,10 @@
 void settings_init(Server *srv)
 {
     arena_free(srv->settings.arena);
-    srv->settings = (Settings){.arena = arena_new(0, NULL, NULL), .hint_types = true,
-                               .hint_parameters = true, .hint_effects = false};
+    srv->settings = (Settings){.arena = arena_new(0, NULL, NULL),
+                               .hint_types = true,
+                               .hint_parameters = true,
+                               .hint_effects = false};
     srv->settings.allow_unfinished = opt_given(srv->options, OPT_UNFINISHED);
 }
 
@@ -16,8 +18,8 @@ static void read_list(Arena *a, const JsonValue *v, const char *key, Strings *to
     const JsonValue *list = json_at(v, key);
     for (uint32_t i = 0; list && list->kind == JSON_ARRAY && i < list->len; i++)
         if (list->items[i].kind == JSON_STRING)
-            vec_push(a, to, (const char *)arena_strndup(a, list->items[i].text,
-                                                        list->items[i].len));
+            vec_push(a, to,
+                     (const char *)arena_strndup(a, list->items[i].text, list->items[i].len));
 }
 
 static const char *read_text(Arena *a, const JsonValue *v, const char *key)

@@ -54,8 +54,8 @@ static void label_types(Label *l, TypeTable *tt, const FunInfo *f)
     for (uint32_t i = 0; i < f->params.len; i++) {
         const Def *p = f->params.data[i];
         out_str(&l->text, i ? ", " : "");
-        label_parameter(l, arena_printf(l->a, "%s: %s", sym_text(p->name),
-                                        type_written(tt, p->type)));
+        label_parameter(l,
+                        arena_printf(l->a, "%s: %s", sym_text(p->name), type_written(tt, p->type)));
     }
 }
 
@@ -116,8 +116,8 @@ static const Expr *call_at(const NodePath *path, uint32_t open)
 {
     for (uint32_t i = path->len; i-- > 0;) {
         const Expr *e = path->data[i].kind == NODE_EXPR ? path->data[i].expr : NULL;
-        if (e && e->kind == EX_CALL && e->call.callee->span.hi <= open + 1
-            && e->call.callee->span.hi + 8 >= open)
+        if (e && e->kind == EX_CALL && e->call.callee->span.hi <= open + 1 &&
+            e->call.callee->span.hi + 8 >= open)
             return e;
     }
     return NULL;

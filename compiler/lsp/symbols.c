@@ -3,9 +3,22 @@
 
 #include <string.h>
 
-enum { SK_MODULE = 2, SK_CLASS = 5, SK_METHOD = 6, SK_FIELD = 8, SK_ENUM = 10, SK_INTERFACE = 11,
-       SK_FUNCTION = 12, SK_CONSTANT = 14, SK_BOOLEAN = 17, SK_OBJECT = 19, SK_ENUM_MEMBER = 22,
-       SK_STRUCT = 23, SK_EVENT = 24, SK_OPERATOR = 25 };
+enum {
+    SK_MODULE = 2,
+    SK_CLASS = 5,
+    SK_METHOD = 6,
+    SK_FIELD = 8,
+    SK_ENUM = 10,
+    SK_INTERFACE = 11,
+    SK_FUNCTION = 12,
+    SK_CONSTANT = 14,
+    SK_BOOLEAN = 17,
+    SK_OBJECT = 19,
+    SK_ENUM_MEMBER = 22,
+    SK_STRUCT = 23,
+    SK_EVENT = 24,
+    SK_OPERATOR = 25
+};
 
 typedef struct Outline {
     Request *r;
@@ -107,8 +120,8 @@ static void put_variants(const Outline *o, const EnumBody *e)
 {
     for (uint32_t i = 0; i < e->variants.len; i++) {
         const VariantDecl *v = e->variants.data[i];
-        open_entry(o, (Entry){name_text(v->name), NULL, SK_ENUM_MEMBER, v->span, v->name.span,
-                              false});
+        open_entry(o,
+                   (Entry){name_text(v->name), NULL, SK_ENUM_MEMBER, v->span, v->name.span, false});
         close_entry(o);
     }
 }
@@ -145,8 +158,8 @@ static void put_impl(const Outline *o, const ImplDecl *d)
 
 static void put_constraint(const Outline *o, const ConstraintDecl *c)
 {
-    open_entry(o, (Entry){name_text(c->name), "constraint", SK_BOOLEAN, c->span, c->name.span,
-                          false});
+    open_entry(o,
+               (Entry){name_text(c->name), "constraint", SK_BOOLEAN, c->span, c->name.span, false});
     put_members(o, c->members.data, c->members.len);
     close_entry(o);
 }
@@ -172,7 +185,10 @@ static void put_member(const Outline *o, const Member *m)
     case MEM_FUN: put_fun(o, m->fun, true); break;
     case MEM_IMPL: put_impl(o, m->impl); break;
     case MEM_CONST: put_const(o, m->constant); break;
-    case MEM_ERROR: case MEM_ALIAS: case MEM_SENTENCE: case MEM_DOC: break;
+    case MEM_ERROR:
+    case MEM_ALIAS:
+    case MEM_SENTENCE:
+    case MEM_DOC: break;
     }
 }
 
@@ -186,8 +202,12 @@ static void put_members(const Outline *o, Member *const *data, uint32_t n)
 
 static void put_type(const Outline *o, const Decl *d)
 {
-    static const struct { const char *word; unsigned kind; } kinds[] = {
-        [DECL_GENE] = {"gene", SK_STRUCT}, [DECL_TRAIT] = {"trait", SK_INTERFACE},
+    static const struct {
+        const char *word;
+        unsigned kind;
+    } kinds[] = {
+        [DECL_GENE] = {"gene", SK_STRUCT},
+        [DECL_TRAIT] = {"trait", SK_INTERFACE},
         [DECL_SYSTEM] = {"system", SK_CLASS},
     };
     unsigned kind = kinds[d->kind].kind;
@@ -205,7 +225,9 @@ static void put_type(const Outline *o, const Decl *d)
 static void put_decl(const Outline *o, const Decl *d)
 {
     switch (d->kind) {
-    case DECL_GENE: case DECL_TRAIT: case DECL_SYSTEM: put_type(o, d); break;
+    case DECL_GENE:
+    case DECL_TRAIT:
+    case DECL_SYSTEM: put_type(o, d); break;
     case DECL_CONSTRAINT: put_constraint(o, d->constraint); break;
     case DECL_FUN: put_fun(o, d->fun, false); break;
     case DECL_CONST: put_const(o, d->constant); break;
@@ -216,13 +238,14 @@ static void put_decl(const Outline *o, const Decl *d)
         close_entry(o);
         break;
     case DECL_SUBMOD:
-        open_entry(o, (Entry){name_text(d->name), "module", SK_MODULE, d->span, d->name.span,
-                              false});
+        open_entry(o,
+                   (Entry){name_text(d->name), "module", SK_MODULE, d->span, d->name.span, false});
         for (uint32_t i = 0; i < d->submod.decls.len; i++)
             put_decl(o, d->submod.decls.data[i]);
         close_entry(o);
         break;
-    case DECL_ERROR: case DECL_OTHER: break;
+    case DECL_ERROR:
+    case DECL_OTHER: break;
     }
 }
 
@@ -281,9 +304,9 @@ static uint32_t put_symbols(Request *r, Snapshot *s, const char *query, uint32_t
     const Program *p = s->program;
     for (uint32_t i = 0; i < p->refs.len && n < MOST_SYMBOLS; i++) {
         const Def *d = p->refs.data[i].def;
-        if (d->span.lo != p->refs.data[i].span.lo || d->kind == DEF_LOCAL
-            || d->kind == DEF_TYPARAM || d->kind == DEF_MODULE || d->kind == DEF_ERROR
-            || !d->module || d->module->is_std || !matches(sym_text(d->name), query))
+        if (d->span.lo != p->refs.data[i].span.lo || d->kind == DEF_LOCAL ||
+            d->kind == DEF_TYPARAM || d->kind == DEF_MODULE || d->kind == DEF_ERROR || !d->module ||
+            d->module->is_std || !matches(sym_text(d->name), query))
             continue;
         put_symbol(r, s, d);
         n++;

@@ -162,8 +162,8 @@ char *path_to_uri(Arena *a, const char *path)
     Out o = {0};
     out_str(&o, "file://");
     for (const char *p = path; *p; p++) {
-        bool word = (*p >= 'a' && *p <= 'z') || (*p >= 'A' && *p <= 'Z')
-                    || (*p >= '0' && *p <= '9') || strchr(plain, *p);
+        bool word = (*p >= 'a' && *p <= 'z') || (*p >= 'A' && *p <= 'Z') ||
+                    (*p >= '0' && *p <= '9') || strchr(plain, *p);
         if (word)
             out_char(&o, *p);
         else

@@ -18,11 +18,19 @@ const char *const token_types[] = {
 #undef TOKEN_TYPE
     NULL};
 
-enum { MOD_DECLARATION = 1, MOD_READONLY = 2, MOD_STATIC = 4, MOD_DEPRECATED = 8, MOD_LIBRARY = 16,
-       MOD_MODIFICATION = 32, MOD_DOCUMENTATION = 64, MOD_MUTABLE = 128 };
-const char *const token_modifiers[] = {"declaration", "readonly", "static", "deprecated",
-                                       "defaultLibrary", "modification", "documentation",
-                                       "mutable", NULL};
+enum {
+    MOD_DECLARATION = 1,
+    MOD_READONLY = 2,
+    MOD_STATIC = 4,
+    MOD_DEPRECATED = 8,
+    MOD_LIBRARY = 16,
+    MOD_MODIFICATION = 32,
+    MOD_DOCUMENTATION = 64,
+    MOD_MUTABLE = 128
+};
+const char *const token_modifiers[] = {"declaration",   "readonly",       "static",
+                                       "deprecated",    "defaultLibrary", "modification",
+                                       "documentation", "mutable",        NULL};
 
 typedef struct Painter {
     const Cursor *c;
@@ -39,8 +47,9 @@ static void put(Painter *p, uint32_t line, uint32_t lo, uint32_t hi, TokenType t
     const Lines *l = &p->c->document->lines;
     uint32_t start = text_units(l->text, l->starts[line], lo, p->encoding);
     uint32_t length = text_units(l->text, lo, hi, p->encoding);
-    uint32_t five[5] = {line - p->last.line, line == p->last.line ? start - p->last.character
-                                                                  : start, length, type, mods};
+    uint32_t five[5] = {line - p->last.line,
+                        line == p->last.line ? start - p->last.character : start, length, type,
+                        mods};
     if (!length)
         return;
     for (int i = 0; i < 5; i++)
@@ -79,7 +88,8 @@ static TokenType type_of_def(const Def *d)
     case DEF_FIELD: return ST_PROPERTY;
     case DEF_FUN: return d->parent ? ST_METHOD : ST_FUNCTION;
     case DEF_CONST: return ST_VARIABLE;
-    case DEF_CONSTRAINT: case DEF_LAW: return ST_FUNCTION;
+    case DEF_CONSTRAINT:
+    case DEF_LAW: return ST_FUNCTION;
     case DEF_EVOLVES: return ST_EVENT;
     case DEF_TYPARAM: return ST_TYPE_PARAMETER;
     case DEF_LOCAL: return d->local->is_param ? ST_PARAMETER : ST_VARIABLE;
@@ -141,8 +151,8 @@ static bool bare_name(const Painter *p, uint32_t i, TokenType *type, uint32_t *m
 static bool is_attribute(const Painter *p, uint32_t i)
 {
     const Token *t = &p->x->tokens.data[i];
-    return (i && t[-1].pkind == T_ATTR)
-           || (i > 1 && t[-1].kind == T_LBRACKET && t[-2].pkind == T_HASH);
+    return (i && t[-1].pkind == T_ATTR) ||
+           (i > 1 && t[-1].kind == T_LBRACKET && t[-2].pkind == T_HASH);
 }
 
 static void paint_name(Painter *p, uint32_t i, uint32_t shift)
@@ -165,8 +175,8 @@ static void paint_name(Painter *p, uint32_t i, uint32_t shift)
 
 static bool is_punctuation(TokenKind k)
 {
-    return (k >= T_LPAREN && k <= T_SEMI) || k == T_COLON || k == T_QCOLON || k == T_PATHSEP
-           || k == T_DOT || k == T_VERSION_AT || k == T_HASH || k == T_ATTR;
+    return (k >= T_LPAREN && k <= T_SEMI) || k == T_COLON || k == T_QCOLON || k == T_PATHSEP ||
+           k == T_DOT || k == T_VERSION_AT || k == T_HASH || k == T_ATTR;
 }
 
 /* Writes tokens for `exegesis { … }`: the keyword, and then its text. */
@@ -204,8 +214,8 @@ static void paint_token(Painter *p, uint32_t i, uint32_t shift)
         paint_name(p, i, shift);
     else if (token_class[k] & TC_WORD)
         paint(p, lo, hi, ST_KEYWORD, 0);
-    else if (k != T_EOF && k != T_BAD && k != T_NL && !is_punctuation(as) && !is_punctuation(k)
-             && !(t->flags & TF_ANGLE))
+    else if (k != T_EOF && k != T_BAD && k != T_NL && !is_punctuation(as) && !is_punctuation(k) &&
+             !(t->flags & TF_ANGLE))
         paint(p, lo, hi, ST_OPERATOR, 0);
 }
 
@@ -235,11 +245,11 @@ static void paint_all(Painter *p, uint32_t lo, uint32_t hi)
 static bool tokens_of(Request *r, Cursor *c, Painter *p, bool whole)
 {
     uint32_t lo = 0, hi = UINT32_MAX;
-    if (!request_file(r, c)
-        || (!whole && !request_range(r, c->document, json_at(r->params, "range"), &lo, &hi)))
+    if (!request_file(r, c) ||
+        (!whole && !request_range(r, c->document, json_at(r->params, "range"), &lo, &hi)))
         return false;
-    *p = (Painter){.c = c, .x = document_syntax(c->document), .encoding = r->server->encoding,
-                   .a = r->arena};
+    *p = (Painter){
+        .c = c, .x = document_syntax(c->document), .encoding = r->server->encoding, .a = r->arena};
     paint_all(p, lo, hi);
     return true;
 }

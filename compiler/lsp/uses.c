@@ -39,8 +39,8 @@ static int by_place(const void *x, const void *y)
 static bool is_short(const Program *p, uint32_t i)
 {
     const Ref *r = &p->refs.data[i];
-    return (i && r[-1].span.lo == r->span.lo && r[-1].span.hi == r->span.hi)
-           || (i + 1 < p->refs.len && r[1].span.lo == r->span.lo && r[1].span.hi == r->span.hi);
+    return (i && r[-1].span.lo == r->span.lo && r[-1].span.hi == r->span.hi) ||
+           (i + 1 < p->refs.len && r[1].span.lo == r->span.lo && r[1].span.hi == r->span.hi);
 }
 
 void uses_find(Arena *a, const Snapshot *s, Uses *out)
@@ -93,14 +93,14 @@ static bool same_declaration(const Edited *e, const Def *old, const Def *new)
 {
     if (old->kind != new->kind)
         return false;
-    const SourceFile *f = old->span.lo ? sources_find(&e->before->session->sources, old->span.lo)
-                                       : NULL;
+    const SourceFile *f =
+        old->span.lo ? sources_find(&e->before->session->sources, old->span.lo) : NULL;
     if (f && is_own_file(e->before, f))
-        return new->span.lo && is_at(e, old->span, old, new->span);
-    return same_name(old->name, new->name) && !old->module == !new->module
-           && (!old->module || same_name(old->module->name, new->module->name))
-           && !old->parent == !new->parent
-           && (!old->parent || same_name(old->parent->name, new->parent->name));
+        return new->span.lo &&is_at(e, old->span, old, new->span);
+    return same_name(old->name, new->name) && !old->module == !new->module &&
+           (!old->module || same_name(old->module->name, new->module->name)) &&
+           !old->parent == !new->parent &&
+           (!old->parent || same_name(old->parent->name, new->parent->name));
 }
 
 static const Use *next_in_code(const Uses *u, uint32_t *i)
@@ -113,9 +113,9 @@ static const Use *next_in_code(const Uses *u, uint32_t *i)
 static bool is_mentioned(const Edited *e, const Uses *new, const Use *old)
 {
     for (uint32_t i = 0; i < new->len; i++)
-        if (new->data[i].in_docs && new->data[i].def->kind == old->def->kind
-            && is_at(e, old->at, old->def, new->data[i].at)
-            && same_declaration(e, old->def, new->data[i].def))
+        if (new->data[i].in_docs &&new->data[i].def->kind == old->def->kind &&
+            is_at(e, old->at, old->def, new->data[i].at) &&
+            same_declaration(e, old->def, new->data[i].def))
             return true;
     return false;
 }
@@ -137,8 +137,8 @@ const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses 
         const Use *was = next_in_code(old, &i), *is = next_in_code(new, &k);
         if (!was && !is)
             break;
-        if (was && is && is_at(e, was->at, was->def, is->at)
-            && same_declaration(e, was->def, is->def))
+        if (was && is && is_at(e, was->at, was->def, is->at) &&
+            same_declaration(e, was->def, is->def))
             continue;
         return other_meaning(a, was ? e->before : e->after, was ? was : is);
     }

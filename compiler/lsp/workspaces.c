@@ -98,8 +98,8 @@ void workspaces_plan(Server *srv)
             if (!workspace_at(srv, WORKSPACE_TOML, root))
                 workspace_add(srv, WORKSPACE_TOML, root);
         }
-        if (!workspace_at(srv, WORKSPACE_TOML, srv->folders[i])
-            && !workspace_at(srv, WORKSPACE_FOLDER, srv->folders[i]))
+        if (!workspace_at(srv, WORKSPACE_TOML, srv->folders[i]) &&
+            !workspace_at(srv, WORKSPACE_FOLDER, srv->folders[i]))
             workspace_add(srv, WORKSPACE_FOLDER, srv->folders[i]);
     }
     for (uint32_t i = 0; i < old_count; i++) {
@@ -139,8 +139,8 @@ static bool belongs_elsewhere(const Server *srv, const Workspace *p, const char 
 {
     for (uint32_t i = 0; i < srv->workspace_count; i++) {
         const Workspace *q = srv->workspaces[i];
-        if (q != p && q->kind != WORKSPACE_FILE && path_below(path, q->root)
-            && strlen(q->root) >= strlen(p->root))
+        if (q != p && q->kind != WORKSPACE_FILE && path_below(path, q->root) &&
+            strlen(q->root) >= strlen(p->root))
             return true;
     }
     return false;
@@ -160,8 +160,8 @@ static void add_folder_files(const Server *srv, const Workspace *p, Session *s, 
             vec_push(a, &o->args, paths[i]);
     for (uint32_t i = 0; i < srv->document_count; i++) {
         const char *path = srv->documents[i]->path;
-        if (path_below(path, p->root) && has_suffix(path, ".dol") && !fs_exists(path)
-            && !belongs_elsewhere(srv, p, path))
+        if (path_below(path, p->root) && has_suffix(path, ".dol") && !fs_exists(path) &&
+            !belongs_elsewhere(srv, p, path))
             vec_push(a, &o->args, path);
     }
 }
@@ -194,7 +194,8 @@ static void set_warnings(Session *s, const Options *o, const Settings *set)
     for (uint32_t i = 0; i < o->given[OPT_DENY].values.len; i++) {
         const char *name = o->given[OPT_DENY].values.data[i];
         diags_set_warning(s->diags, strcmp(name, "warnings") == 0
-                                        ? "error" : arena_printf(s->arena, "error=%s", name));
+                                        ? "error"
+                                        : arena_printf(s->arena, "error=%s", name));
     }
 }
 
@@ -309,8 +310,8 @@ static Workspace *nearest(const Server *srv, const char *path)
     Workspace *best = NULL;
     for (uint32_t i = 0; i < srv->workspace_count; i++) {
         Workspace *p = srv->workspaces[i];
-        if (p->kind != WORKSPACE_FILE && path_below(path, p->root)
-            && (!best || strlen(p->root) > strlen(best->root)))
+        if (p->kind != WORKSPACE_FILE && path_below(path, p->root) &&
+            (!best || strlen(p->root) > strlen(best->root)))
             best = p;
     }
     return best;

@@ -26,9 +26,9 @@ static bool is_lost(void *user, const Sample *old)
     EvalJsonErrors errors = {0};
     Out json = {0}, text = {0};
     eval_settle(v->later, NULL, 0);
-    bool lost = eval_json(&json, v->earlier, sample_value(v->earlier, old))
-                && eval_json_read(v->later, v->new, json.data, json.len, &new, &errors)
-                && (!eval_validate(v->later, new, NULL, &after) || after.items.len);
+    bool lost = eval_json(&json, v->earlier, sample_value(v->earlier, old)) &&
+                eval_json_read(v->later, v->new, json.data, json.len, &new, &errors) &&
+                (!eval_validate(v->later, new, NULL, &after) || after.items.len);
     if (lost) {
         text_value(&text, old);
         v->found.lost = arena_strndup(v->after->session->arena, text.data, text.len);
@@ -88,8 +88,12 @@ static void compare(void *user)
 Acceptance prove_acceptance(HProgram *before, HType *old, HProgram *after, HType *new,
                             const HConstraint *constraint)
 {
-    Versions v = {.before = before, .after = after, .old = old, .new = new,
-                  .constraint = constraint, .arena = arena_new(0, NULL, NULL),
+    Versions v = {.before = before,
+                  .after = after,
+                  .old = old,
+                  .new = new,
+                  .constraint = constraint,
+                  .arena = arena_new(0, NULL, NULL),
                   .found = {.kind = ACCEPTANCE_UNKNOWN}};
     on_large_stack(compare, &v);
     arena_free(v.arena);
@@ -111,12 +115,12 @@ typedef struct Callee {
 static bool carry_over(const Callee *c, Sample *const *args)
 {
     bool good = true;
-    for (uint32_t i = 0; i < c->new->nparams && good; i++) {
+    for (uint32_t i = 0; i < c->new->nparams &&good; i++) {
         EvalJsonErrors errors = {0};
         Out json = {0};
-        good = eval_json(&json, c->earlier, sample_value(c->earlier, args[i]))
-               && eval_json_read(c->later, c->new->locals.data[i]->type, json.data, json.len,
-                                 &c->args[i], &errors);
+        good = eval_json(&json, c->earlier, sample_value(c->earlier, args[i])) &&
+               eval_json_read(c->later, c->new->locals.data[i]->type, json.data, json.len,
+                              &c->args[i], &errors);
         out_free(&json);
     }
     return good;
@@ -127,8 +131,8 @@ static bool is_refused(void *user, Sample *const *args)
     Callee *c = user;
     EvalValue result;
     eval_settle(c->later, NULL, 0);
-    if (inputs_trap(c->earlier, c->old, args) || !carry_over(c, args)
-        || eval_call(c->later, c->new, c->args, c->new->nparams, &result))
+    if (inputs_trap(c->earlier, c->old, args) || !carry_over(c, args) ||
+        eval_call(c->later, c->new, c->args, c->new->nparams, &result))
         return false;
     const EvalTrap *trap = eval_trap(c->later);
     bool refused = trap->kind == HTRAP_REQUIRES && trap->span.lo == c->requires.lo;
@@ -149,7 +153,9 @@ static void look_for_refusal(void *user)
     EvalOptions limits = {.steps = 100000};
     const ProveOptions options = {0};
     Arena *a = arena_new(0, NULL, NULL);
-    Prover p = {.program = c->before, .options = &options, .arena = a,
+    Prover p = {.program = c->before,
+                .options = &options,
+                .arena = a,
                 .contents = contents_new(c->before, a)};
     p.eval = c->earlier = eval_new(c->before, &limits);
     c->later = eval_new(c->after, &limits);

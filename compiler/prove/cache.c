@@ -18,13 +18,13 @@ typedef struct Record {
     Fingerprint print;
     const char *text; /* the claims, as they are in the file */
     size_t len;
-    bool used;        /* in this run */
+    bool used; /* in this run */
 } Record;
 
 struct Cache {
     Arena *arena;
     const char *folder, *path;
-    Map records;      /* Print.a -> Record */
+    Map records; /* Print.a -> Record */
     bool changed;
 };
 
@@ -79,10 +79,10 @@ Cache *cache_open(Arena *a, const char *folder, const char *module)
     Cache *c = ARENA_NEW(a, Cache);
     char *text, sum[SUM + 1];
     size_t n, first = sizeof header - 1;
-    *c = (Cache){.arena = a, .folder = folder,
-                 .path = arena_printf(a, "%s/%s.proofs", folder, module)};
-    if (fs_read(a, c->path, MOST_BYTES, &text, &n) || n < first + SUM
-        || memcmp(text, header, first) != 0)
+    *c = (Cache){
+        .arena = a, .folder = folder, .path = arena_printf(a, "%s/%s.proofs", folder, module)};
+    if (fs_read(a, c->path, MOST_BYTES, &text, &n) || n < first + SUM ||
+        memcmp(text, header, first) != 0)
         return c;
     Fingerprint is = checksum(text, n - SUM);
     snprintf(sum, sizeof sum, "%016" PRIx64 " %016" PRIx64 "\n", is.a, is.b);

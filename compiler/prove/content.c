@@ -10,7 +10,7 @@
 
 typedef struct Item {
     bool known;
-    Fingerprint own;          /* of its HIR text */
+    Fingerprint own;    /* of its HIR text */
     VEC(uint32_t) uses; /* indexes of other items */
     uint32_t seen;      /* the latest search that came here */
 } Item;

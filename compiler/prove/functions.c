@@ -20,8 +20,8 @@ typedef struct Subject {
     uint32_t constraint; /* fn is this constraint of a gene: only those before it hold; or
                             UINT32_MAX */
     Arena *arena;
-    Run whole;      /* loops are not followed */
-    Run rounds;     /* loops are followed for some rounds; made when it is needed */
+    Run whole;  /* loops are not followed */
+    Run rounds; /* loops are followed for some rounds; made when it is needed */
 } Subject;
 
 /* Whether a gene that is the state of a system keeps its laws when f gets it. */
@@ -41,9 +41,9 @@ static Run run(Subject *s, uint32_t unroll)
     Arg *args = ARENA_ARRAY(s->arena, Arg, f->nparams);
     const HSystem *lawful = hir_lawful(p, f);
     for (uint32_t i = 0; i < f->nparams; i++) {
-        r.inputs[i] = sym_new(&w->syms, f->locals.data[i]->type,
-                              arena_printf(s->arena, "$%s", f->locals.data[i]->name), NULL, 0,
-                              true);
+        r.inputs[i] =
+            sym_new(&w->syms, f->locals.data[i]->type,
+                    arena_printf(s->arena, "$%s", f->locals.data[i]->name), NULL, 0, true);
         if (unroll)
             symex_limit(w, r.inputs[i]);
         symex_assume(w, symex_trusted_before(w, r.inputs[i], s->constraint));
@@ -98,8 +98,8 @@ static bool is_at(const Obligation *g, Span at)
 static bool is_same_trap(const Subject *s, const Obligation *g, const EvalTrap *t, bool only_own)
 {
     bool known = g->trap != HTRAP_DEPTH && g->trap != HTRAP_USER && g->trap != HTRAP_VIOLATION;
-    if (t->kind == HTRAP_STEPS || t->kind == HTRAP_DEPTH || t->kind == HTRAP_MEMORY
-        || t->kind == HTRAP_HOST || (known && t->kind != g->trap))
+    if (t->kind == HTRAP_STEPS || t->kind == HTRAP_DEPTH || t->kind == HTRAP_MEMORY ||
+        t->kind == HTRAP_HOST || (known && t->kind != g->trap))
         return false;
     if (g->constraint && !names_constraint(g, t))
         return false;
@@ -138,8 +138,8 @@ static bool are_valid(const Subject *s, Sample *const *args)
 {
     Eval *ev = s->prover->eval;
     for (uint32_t i = 0; i < s->fn->nparams; i++) {
-        const HSystem *around = is_for_lawful(s->fn) ? symex_system_around(s->prover->program,
-                                                                          args[i]->type) : NULL;
+        const HSystem *around =
+            is_for_lawful(s->fn) ? symex_system_around(s->prover->program, args[i]->type) : NULL;
         if (!is_valid(s, sample_value(ev, args[i])))
             return false;
         if (!around)
@@ -158,8 +158,8 @@ static bool still_traps(void *user)
     Eval *ev = r->subject->prover->eval;
     if (!are_valid(r->subject, r->args))
         return false;
-    return inputs_trap(ev, r->subject->fn, r->args)
-           && is_same_trap(r->subject, r->goal, eval_trap(ev), false);
+    return inputs_trap(ev, r->subject->fn, r->args) &&
+           is_same_trap(r->subject, r->goal, eval_trap(ev), false);
 }
 
 /* The call as a test, which fails until the fault is mended. A constraint that traps does so when
@@ -202,9 +202,12 @@ static void keep_call(const Subject *s, Sample *const *args, Claim *c)
     }
     out_char(&rest, ']');
     if (good && inputs_trap(ev, s->fn, args))
-        c->call = (ClaimCall){f->name, first ? arena_strndup(a, state.data, state.len) : NULL,
+        c->call = (ClaimCall){f->name,
+                              first ? arena_strndup(a, state.data, state.len) : NULL,
                               arena_strndup(a, rest.data, rest.len),
-                              hir_trap(eval_trap(ev)->kind)->name, NULL, false};
+                              hir_trap(eval_trap(ev)->kind)->name,
+                              NULL,
+                              false};
     c->call.test = test_of(s, args);
     out_free(&state);
     out_free(&rest);
@@ -252,7 +255,8 @@ static const char *text_of(Prover *p, const Obligation *g)
     case HTRAP_SHIFT: return "the shift count is in range";
     case HTRAP_CAST: return "the value fits the target type";
     case HTRAP_INDEX: return "the index is in range";
-    case HTRAP_UNWRAP: case HTRAP_EXPECT: return "the value is there";
+    case HTRAP_UNWRAP:
+    case HTRAP_EXPECT: return "the value is there";
     case HTRAP_VIOLATION:
         if (!g->constraint)
             return arena_printf(p->arena, "the constraints of %s hold",
@@ -275,8 +279,8 @@ static const Obligation *same_goal(const Run *r, const Obligation *g)
 {
     for (uint32_t i = 0; i < r->walk->goals.len; i++) {
         const Obligation *o = &r->walk->goals.data[i];
-        if (o->trap == g->trap && o->span.lo == g->span.lo && o->span.hi == g->span.hi
-            && o->constraint == g->constraint && o->law == g->law)
+        if (o->trap == g->trap && o->span.lo == g->span.lo && o->span.hi == g->span.hi &&
+            o->constraint == g->constraint && o->law == g->law)
             return o;
     }
     return NULL;
@@ -372,10 +376,9 @@ typedef struct Trials {
 /* Whether a trap is the fault of the function itself, as the walk counts it. */
 static bool is_own_trap(const Subject *s, const EvalTrap *t)
 {
-    return t->calls == 1 && t->trace[0].fn == s->fn && t->kind != HTRAP_USER
-           && t->kind != HTRAP_STEPS
-           && t->kind != HTRAP_DEPTH && t->kind != HTRAP_MEMORY && t->kind != HTRAP_HOST
-           && t->kind != HTRAP_REQUIRES && t->kind != HTRAP_LAW;
+    return t->calls == 1 && t->trace[0].fn == s->fn && t->kind != HTRAP_USER &&
+           t->kind != HTRAP_STEPS && t->kind != HTRAP_DEPTH && t->kind != HTRAP_MEMORY &&
+           t->kind != HTRAP_HOST && t->kind != HTRAP_REQUIRES && t->kind != HTRAP_LAW;
 }
 
 /* A call has trapped. That refutes what was not decided, and whatever was called proved. */
@@ -468,8 +471,7 @@ static void find_dead_branches(Subject *s)
 static void prove_subject(Prover *p, HFunc *f, uint32_t constraint)
 {
     enum { FEW = 500, MANY = 10000 };
-    Subject s = {.prover = p, .fn = f, .constraint = constraint,
-                 .arena = arena_new(0, NULL, NULL)};
+    Subject s = {.prover = p, .fn = f, .constraint = constraint, .arena = arena_new(0, NULL, NULL)};
     uint32_t first = p->proof->claims.len;
     p->by_solver = false;
     p->asked = 0;
@@ -481,8 +483,8 @@ static void prove_subject(Prover *p, HFunc *f, uint32_t constraint)
     }
     if (!decide_by_running(&s, first) && decide_open(&s, first, decide_whole, solve_builtin)) {
         try_calls(&s, first, FEW);
-        if (decide_open(&s, first, decide_rounds, solve_builtin)
-            && decide_open(&s, first, decide_whole, solve_external))
+        if (decide_open(&s, first, decide_rounds, solve_builtin) &&
+            decide_open(&s, first, decide_whole, solve_external))
             decide_open(&s, first, decide_rounds, solve_external);
         decide_by_trying(&s, first);
     }

@@ -7,7 +7,7 @@
 typedef struct Condition {
     const HConjunct *conjunct;
     const Formula *holds, *refuses; /* neither is true if it traps */
-    bool idle; /* follows from others */
+    bool idle;                      /* follows from others */
 } Condition;
 
 typedef struct Gene {
@@ -82,7 +82,8 @@ static bool has_short_value(const Gene *g)
 {
     Model m;
     Prover *p = g->prover;
-    Gene s = {.prover = p, .type = g->type,
+    Gene s = {.prover = p,
+              .type = g->type,
               .walk = symex_new(p->program, g->walk->syms.arena, p->unroll)};
     read_conditions(&s);
     return ask(&s, others(&s, UINT32_MAX), &m) == RESULT_SAT && is_valid_value(&s, &m);
@@ -115,8 +116,8 @@ static bool can_exist(Gene *g)
     if (a == RESULT_UNSAT) {
         c->verdict = VERDICT_REFUTED;
         find_conflict(g, c);
-    } else if ((a != RESULT_SAT || !is_valid_value(g, &m)) && !has_short_value(g)
-               && !has_random_value(g)) {
+    } else if ((a != RESULT_SAT || !is_valid_value(g, &m)) && !has_short_value(g) &&
+               !has_random_value(g)) {
         c->verdict = VERDICT_UNKNOWN;
         c->reason = "no such value was found";
     }
@@ -147,9 +148,9 @@ static void find_idle(Gene *g)
         if (ask(g, f_and(f, no_other_refuses(g, i), not_this), &m) != RESULT_UNSAT)
             continue;
         c->idle = true;
-        Claim *claim = claim_add(g->prover, VERDICT_REFUTED, c->conjunct->span, g->type->name,
-                                 arena_printf(g->prover->arena, "the condition `%s` is needed",
-                                              c->conjunct->text));
+        Claim *claim = claim_add(
+            g->prover, VERDICT_REFUTED, c->conjunct->span, g->type->name,
+            arena_printf(g->prover->arena, "the condition `%s` is needed", c->conjunct->text));
         bool always = ask(g, not_this, &m) == RESULT_UNSAT;
         claim->reason = always ? "it is always true" : NULL;
         for (uint32_t k = 0; !always && k < g->conditions.len; k++) {

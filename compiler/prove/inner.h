@@ -25,10 +25,10 @@ typedef struct Finding {
 typedef struct Prover {
     HProgram *program;
     const ProveOptions *options;
-    Arena *arena;   /* of the results */
-    Arena *own;     /* for the duration of the proof */
+    Arena *arena; /* of the results */
+    Arena *own;   /* for the duration of the proof */
     Contents *contents;
-    Map caches;     /* print of a module's name -> Cache */
+    Map caches; /* print of a module's name -> Cache */
     VEC(Finding) findings;
     Proof *proof;
     uint32_t unroll;
@@ -53,7 +53,7 @@ bool inputs_trap(Eval *ev, HFunc *f, Sample *const *args);
    UINT32_MAX). The arguments are gone after `trapped` returns, which may change them. */
 typedef void ConcreteFn(void *user, Sample **args);
 void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, ConcreteFn *trapped,
-                void *user);
+                  void *user);
 
 /* Does the same with all arguments there are, also with invalid ones, if they are few and f calls
    no host. Returns false if they are not, or some call did not end. */
@@ -62,7 +62,7 @@ bool concrete_all(Prover *p, HFunc *f, ConcreteFn *trapped, void *user);
 /* Makes valid arguments of f until `wanted` returns true. Also tries the constants in `other`. */
 typedef bool ArgumentsFn(void *user, Sample *const *args);
 void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, ArgumentsFn *wanted,
-                      void *user);
+                        void *user);
 
 /* Makes valid values until `wanted` returns true: random ones, or all if there are few. */
 typedef bool ValueFn(void *user, const Sample *s);

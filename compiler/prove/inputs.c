@@ -119,8 +119,8 @@ static Sample *make_fields(Input *m, const SVal *v)
     HType *t = v->type;
     uint32_t case_ = t->kind == HT_VARIANT ? (uint32_t)number(m, v->value) : 0;
     uint32_t first = t->kind == HT_VARIANT ? payload_index(t, case_, 0) : 0;
-    Sample *s = blank(m, t, t->kind == HT_VARIANT ? t->cases.data[case_].fields.len
-                                                  : t->fields.len);
+    Sample *s =
+        blank(m, t, t->kind == HT_VARIANT ? t->cases.data[case_].fields.len : t->fields.len);
     s->bits = case_;
     for (uint32_t i = 0; i < s->n; i++)
         s->parts[i] = make(m, sym_part(&m->walk->syms, v, first + i));
@@ -132,8 +132,10 @@ static Sample *make(Input *m, const SVal *v)
     switch (v->type->kind) {
     case HT_STRING: return make_text(m, v);
     case HT_LIST: return make_list(m, v);
-    case HT_MAP: case HT_SET: return make_map(m, v);
-    case HT_RECORD: case HT_VARIANT: return make_fields(m, v);
+    case HT_MAP:
+    case HT_SET: return make_map(m, v);
+    case HT_RECORD:
+    case HT_VARIANT: return make_fields(m, v);
     default: break;
     }
     Sample *s = blank(m, v->type, 0);

@@ -14,9 +14,9 @@ static const Formula *law_holds(SymExec *w, const HSystem *s, const HLaw *l, con
     const SVal **args = ARENA_ARRAY(w->syms.arena, const SVal *, l->holds->nparams);
     uint32_t n = hir_law_quantified(s, l);
     for (uint32_t i = 0; i < n; i++)
-        args[i] = sym_new(&w->syms, l->holds->locals.data[i]->type,
-                          arena_printf(w->syms.arena, "$law %s %u", l->name, (unsigned)i), NULL, 0,
-                          true);
+        args[i] =
+            sym_new(&w->syms, l->holds->locals.data[i]->type,
+                    arena_printf(w->syms.arena, "$law %s %u", l->name, (unsigned)i), NULL, 0, true);
     if (l->two_state)
         args[n++] = old;
     args[n] = new;

@@ -25,8 +25,8 @@ Verdict proof_within(const Proof *p, Span span)
     Verdict worst = VERDICT_COUNT;
     for (uint32_t i = 0; i < p->claims.len; i++) {
         const Claim *c = &p->claims.data[i];
-        if (span.lo <= c->span.lo && c->span.hi <= span.hi
-            && (worst == VERDICT_COUNT || c->verdict > worst))
+        if (span.lo <= c->span.lo && c->span.hi <= span.hi &&
+            (worst == VERDICT_COUNT || c->verdict > worst))
             worst = c->verdict;
     }
     return worst;
@@ -62,8 +62,8 @@ static bool is_requested(const HProgram *p, const char *module)
 
 bool is_subject(const HProgram *p, const HFunc *f)
 {
-    bool is_kind = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM
-                   || f->kind == HF_CLOSURE;
+    bool is_kind =
+        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_CLOSURE;
     return is_kind && is_requested(p, f->module);
 }
 
@@ -144,9 +144,13 @@ void prove_program(HProgram *p, const ProveOptions *o, Proof *out)
 {
     enum { UNROLL = 3 };
     EvalOptions limits = {.steps = 1000000};
-    Prover prover = {.program = p, .options = o, .arena = p->session->arena, .proof = out,
+    Prover prover = {.program = p,
+                     .options = o,
+                     .arena = p->session->arena,
+                     .proof = out,
                      .own = arena_new(0, NULL, NULL),
-                     .unroll = o->unroll ? o->unroll : UNROLL, .eval = eval_new(p, &limits)};
+                     .unroll = o->unroll ? o->unroll : UNROLL,
+                     .eval = eval_new(p, &limits)};
     prover.contents = contents_new(p, prover.own);
     *out = (Proof){.is_final = true};
     on_large_stack(prove_all, &prover);

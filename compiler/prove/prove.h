@@ -32,18 +32,18 @@ typedef struct ClaimCall {
 typedef struct Claim {
     Verdict verdict;
     Span span;
-    const char *about;  /* the function or gene: "bank.Account.withdraw" */
-    const char *text;   /* what is claimed: "`a - b` fits its type" */
-    const char *reason; /* BOUNDED, UNKNOWN: why it is not proved */
-    VEC(const char *) inputs;  /* REFUTED: "amount = 3" */
-    VEC(Span) conflict;        /* REFUTED: conditions that exclude each other */
-    ClaimCall call;            /* REFUTED */
+    const char *about;        /* the function or gene: "bank.Account.withdraw" */
+    const char *text;         /* what is claimed: "`a - b` fits its type" */
+    const char *reason;       /* BOUNDED, UNKNOWN: why it is not proved */
+    VEC(const char *) inputs; /* REFUTED: "amount = 3" */
+    VEC(Span) conflict;       /* REFUTED: conditions that exclude each other */
+    ClaimCall call;           /* REFUTED */
 } Claim;
 
 typedef struct Proof {
-    VEC(Claim) claims;         /* in the order of the program */
+    VEC(Claim) claims; /* in the order of the program */
     uint32_t count[VERDICT_COUNT];
-    bool is_final;             /* another run would find the same; a solver has not failed */
+    bool is_final; /* another run would find the same; a solver has not failed */
 } Proof;
 
 /* Repeats the calls of all claims for which claim_is_unconfirmed. If one of them does not trap, the
@@ -54,10 +54,10 @@ typedef struct ProveOptions {
     const char *solver; /* program that speaks SMT-LIB 2, "" for none; NULL: z3, if there is one */
     ProveConfirm *confirm; /* or NULL */
     void *confirm_user;
-    const char *cache;  /* folder in which verdicts are kept for the next run; NULL: none */
-    uint32_t unroll;    /* rounds of each loop that are tried; 0: 3 */
-    uint32_t trials;    /* random calls by which everything that is proved is tried, too; 0: only
-                           what the solver calls proved is tried, 10,000 times */
+    const char *cache; /* folder in which verdicts are kept for the next run; NULL: none */
+    uint32_t unroll;   /* rounds of each loop that are tried; 0: 3 */
+    uint32_t trials;   /* random calls by which everything that is proved is tried, too; 0: only
+                          what the solver calls proved is tried, 10,000 times */
 } ProveOptions;
 
 /* Proves the requested modules. The program must have been through the passes `const` and
@@ -65,10 +65,11 @@ typedef struct ProveOptions {
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out);
 bool claim_is_unconfirmed(const Claim *c);
 void proof_change(Proof *p, Claim *c, Verdict v); /* gives the claim another verdict */
-/* Finds the verdicts that prove_cache_store has kept about the same sources. Returns false if there are
-   none. */
+/* Finds the verdicts that prove_cache_store has kept about the same sources. Returns false if there
+   are none. */
 bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out);
-void prove_cache_store(Session *s, const Program *program, const ProveOptions *o, const Proof *proof);
+void prove_cache_store(Session *s, const Program *program, const ProveOptions *o,
+                       const Proof *proof);
 Verdict proof_verdict(const Proof *p);
 /* Returns the worst verdict of the claims whose places are in the span, or VERDICT_COUNT if there
    are none. */

@@ -8,7 +8,7 @@
 /* Everything that the verdicts about a program and their places depend on. *names identifies the
    program itself, so that only its latest verdicts are kept. */
 static Fingerprint sources_of(const Session *s, const Program *program, const ProveOptions *o,
-                        Fingerprint *names)
+                              Fingerprint *names)
 {
     Fingerprint all = {o->trials, o->unroll};
     *names = (Fingerprint){0, 0};
@@ -43,7 +43,8 @@ bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *
     return found;
 }
 
-void prove_cache_store(Session *s, const Program *program, const ProveOptions *o, const Proof *proof)
+void prove_cache_store(Session *s, const Program *program, const ProveOptions *o,
+                       const Proof *proof)
 {
     Fingerprint names, all;
     if (!o->cache || !proof->is_final)

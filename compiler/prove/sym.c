@@ -26,24 +26,40 @@ void type_limits(const HType *t, Wide *low, Wide *high)
 {
     const Wide one = 1;
     switch (t->kind) {
-    case HT_I8: case HT_I16: case HT_I32: case HT_I64: {
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64: {
         unsigned bits = 8u << (t->kind - HT_I8);
         *low = -(one << (bits - 1));
         *high = (one << (bits - 1)) - 1;
         return;
     }
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64:
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64:
         *low = 0;
         *high = (one << (8u << (t->kind - HT_U8))) - 1;
         return;
     case HT_UNIT: *low = *high = 0; return;
-    case HT_CHAR: *low = 0; *high = 0x10ffff; return;
-    case HT_F32: case HT_F64:
+    case HT_CHAR:
+        *low = 0;
+        *high = 0x10ffff;
+        return;
+    case HT_F32:
+    case HT_F64:
         *high = ((Wide)INFINITE_HIGH << 32) + 1;
         *low = -((Wide)INFINITE_HIGH << 32) - 1;
         return;
-    case HT_VARIANT: *low = 0; *high = (Wide)t->cases.len - 1; return;
-    default: *low = WIDE_MIN; *high = WIDE_MAX; return;
+    case HT_VARIANT:
+        *low = 0;
+        *high = (Wide)t->cases.len - 1;
+        return;
+    default:
+        *low = WIDE_MIN;
+        *high = WIDE_MAX;
+        return;
     }
 }
 
@@ -65,8 +81,9 @@ HType *payload_type(const HType *t, uint32_t index)
 
 static uint32_t part_count(const HType *t)
 {
-    return t->kind == HT_RECORD ? t->fields.len
-           : t->kind == HT_VARIANT ? payload_index(t, t->cases.len, 0) : 0;
+    return t->kind == HT_RECORD    ? t->fields.len
+           : t->kind == HT_VARIANT ? payload_index(t, t->cases.len, 0)
+                                   : 0;
 }
 
 static HType *part_type(const HType *t, uint32_t index)
@@ -142,8 +159,8 @@ const SVal *sym_bool(SVals *s, const Formula *truth)
 const SVal *sym_text(SVals *s, const char *text, uint32_t len)
 {
     uint32_t i = 0;
-    while (i < s->texts.len
-           && (s->lengths.data[i] != len || memcmp(s->texts.data[i], text, len) != 0))
+    while (i < s->texts.len &&
+           (s->lengths.data[i] != len || memcmp(s->texts.data[i], text, len) != 0))
         i++;
     if (i == s->texts.len) {
         vec_push(s->arena, &s->texts, arena_strndup(s->arena, text, len));
@@ -159,8 +176,7 @@ const SVal *sym_constant(SVals *s, HType *t, uint64_t bits)
 {
     if (t->kind == HT_BOOL)
         return sym_bool(s, f_bool(s->f, bits != 0));
-    Wide v = is_float(t) ? sym_float(bits)
-             : t->kind == HT_U64 ? (Wide)bits : (Wide)(int64_t)bits;
+    Wide v = is_float(t) ? sym_float(bits) : t->kind == HT_U64 ? (Wide)bits : (Wide)(int64_t)bits;
     return sym_scalar(s, t, f_number(s->f, v));
 }
 
@@ -200,8 +216,8 @@ const SVal *sym_part(SVals *s, const SVal *of, uint32_t index)
     assert(index < of->n);
     if (!of->parts[index]) {
         const char *name = part_name(s->arena, of->name ? of->name : "part", of->type, index);
-        of->parts[index] = sym_new(s, part_type(of->type, index), name, of->args, of->nargs,
-                                   of->valid);
+        of->parts[index] =
+            sym_new(s, part_type(of->type, index), name, of->args, of->nargs, of->valid);
     }
     return of->parts[index];
 }
@@ -289,8 +305,8 @@ const Formula *sym_length(SVals *s, const SVal *of)
         Wide low, high;
         type_limits(sym_key_type(of->type), &low, &high);
         bool few = type_is_whole(sym_key_type(of->type)) && high - low < MOST_LENGTH;
-        f_add_lemma(s->f, n, few ? f_le(s->f, n, f_number(s->f, high - low + 1))
-                            : f_bool(s->f, true));
+        f_add_lemma(s->f, n,
+                    few ? f_le(s->f, n, f_number(s->f, high - low + 1)) : f_bool(s->f, true));
     }
     return n;
 }
@@ -334,8 +350,7 @@ const Formula *sym_is_case(SVals *s, const SVal *of, uint32_t case_)
 void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
 {
     if (of->type->kind == HT_BOOL) {
-        vec_push(s->arena, out,
-                 f_ite(s->f, of->value, f_number(s->f, 1), f_number(s->f, 0)));
+        vec_push(s->arena, out, f_ite(s->f, of->value, f_number(s->f, 1), f_number(s->f, 0)));
         return;
     }
     if (of->value)
@@ -348,8 +363,8 @@ void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
         while (payload_index(of->type, case_ + 1, 0) <= i)
             case_++;
         for (; before < out->len; before++) /* payloads of other cases do not count */
-            out->data[before] = f_ite(s->f, sym_is_case(s, of, case_), out->data[before],
-                                     f_number(s->f, 0));
+            out->data[before] =
+                f_ite(s->f, sym_is_case(s, of, case_), out->data[before], f_number(s->f, 0));
     }
 }
 
@@ -361,8 +376,7 @@ static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uin
     const Formula *all = f_bool(s->f, true);
     uint32_t n = a->type->cases.data[case_].fields.len, first = payload_index(a->type, case_, 0);
     for (uint32_t i = 0; i < n; i++)
-        all = f_and(s->f, all,
-                    sym_equal(s, sym_part(s, a, first + i), sym_part(s, b, first + i)));
+        all = f_and(s->f, all, sym_equal(s, sym_part(s, a, first + i), sym_part(s, b, first + i)));
     return n ? f_or(s->f, f_not(s->f, sym_is_case(s, a, case_)), all) : all;
 }
 
@@ -382,7 +396,8 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
     const Formula *all;
     switch (a->type->kind) {
     case HT_BOOL: return f_iff(s->f, a->value, b->value);
-    case HT_F32: case HT_F64: return float_equal(s, a->value, b->value);
+    case HT_F32:
+    case HT_F64: return float_equal(s, a->value, b->value);
     case HT_RECORD:
         all = f_bool(s->f, true);
         for (uint32_t i = 0; i < a->n; i++)
@@ -393,7 +408,11 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
         for (uint32_t i = 0; i < a->type->cases.len; i++)
             all = f_and(s->f, all, equal_payloads(s, a, b, i));
         return all;
-    case HT_LIST: case HT_MAP: case HT_SET: case HT_STRING: case HT_FUN:
+    case HT_LIST:
+    case HT_MAP:
+    case HT_SET:
+    case HT_STRING:
+    case HT_FUN:
         if (a->type->has_float || a->type->kind == HT_FUN)
             return f_fresh_bool(s->f, "equal"); /* NaN is not equal to itself */
         if (a->type->kind == HT_STRING && (is_no_text(a) || is_no_text(b)))
@@ -437,8 +456,8 @@ const SVal *sym_if(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
         return choose_list(s, cond, a, b);
     SVal *v = blank(s, a->type);
     if (a->type->kind == HT_BOOL)
-        v->value = f_or(s->f, f_and(s->f, cond, a->value),
-                        f_and(s->f, f_not(s->f, cond), b->value));
+        v->value =
+            f_or(s->f, f_and(s->f, cond, a->value), f_and(s->f, f_not(s->f, cond), b->value));
     else if (a->value)
         v->value = f_ite(s->f, cond, a->value, b->value);
     for (uint32_t i = 0; i < v->n; i++)

@@ -18,10 +18,10 @@ struct SVal {
     HType *type;
     const Formula *value;  /* NULL for records */
     const Formula *length; /* of what has one; NULL until it is asked for */
-    const SVal **parts;     /* fields; payloads, case after case; elements if `whole` */
+    const SVal **parts;    /* fields; payloads, case after case; elements if `whole` */
     uint32_t n;
-    bool whole;            /* a list all of whose elements are in `parts` */
-    bool valid;            /* its constraints, and those of its parts, are known to hold */
+    bool whole; /* a list all of whose elements are in `parts` */
+    bool valid; /* its constraints, and those of its parts, are known to hold */
     /* A list or map can be made of two values; otherwise `first` and `second` are NULL. If `at` is
        set, the list is `second` with `first` as the element at this index. If `cond` is set, the
        value is `first` where the condition holds, and `second` elsewhere. If `key` is set, the map
@@ -30,11 +30,11 @@ struct SVal {
     const SVal *first, *second;
     const Formula *at;
     const Formula *cond;
-    const SVal *key;       /* also of a position in a map: the key that is there */
+    const SVal *key; /* also of a position in a map: the key that is there */
     const Formula *present;
-    uint32_t depth;        /* how deep values of this kind are nested in each other */
-    HFunc *fn;             /* of a function value that is known; `parts` has its captures */
-    const char *name;      /* what parts that are not made yet are called; or NULL */
+    uint32_t depth;             /* how deep values of this kind are nested in each other */
+    HFunc *fn;                  /* of a function value that is known; `parts` has its captures */
+    const char *name;           /* what parts that are not made yet are called; or NULL */
     const Formula *const *args; /* what they depend on */
     uint32_t nargs;
 };
@@ -44,9 +44,9 @@ struct SVal {
 
 /* In a loop over a list or map, one element stands for any other. */
 typedef struct SBound {
-    const Formula *list;     /* SVal.value */
-    const Formula *index;    /* of the round */
-    const SVal *key, *item;  /* or NULL */
+    const Formula *list;    /* SVal.value */
+    const Formula *index;   /* of the round */
+    const SVal *key, *item; /* or NULL */
     const struct SBound *outer;
 } SBound;
 

@@ -22,8 +22,8 @@ static bool is_same_key(SVals *s, const SVal *a, const SVal *b)
 
 static bool is_empty(const SVal *map)
 {
-    return !map->key && !map->cond && map->length && f_is_constant(map->length)
-           && map->length->constant == 0;
+    return !map->key && !map->cond && map->length && f_is_constant(map->length) &&
+           map->length->constant == 0;
 }
 
 /* The number of the map, and those of the key. */
@@ -158,8 +158,8 @@ const SVal *sym_with_key(SVals *s, const SVal *map, const SVal *key, const Formu
 {
     const Formula *one = f_number(s->f, 1), *zero = f_number(s->f, 0);
     const Formula *less = f_ite(s->f, sym_has(s, map, key), one, zero);
-    const Formula *length = f_add(s->f, f_sub(s->f, sym_length(s, map), less),
-                                  f_ite(s->f, present, one, zero));
+    const Formula *length =
+        f_add(s->f, f_sub(s->f, sym_length(s, map), less), f_ite(s->f, present, one, zero));
     return with_length(s, map, key, present, value, length);
 }
 
@@ -190,8 +190,8 @@ static void join_keys(Join *j, const SVal *map, const Formula *base)
     const Formula *present = f_or(s->f, f_and(s->f, j->cond, sym_has(s, j->a, map->key)),
                                   f_and(s->f, f_not(s->f, j->cond), sym_has(s, j->b, map->key)));
     const SVal *value = map->type->kind == HT_SET ? NULL
-                        : sym_if(s, j->cond, sym_entry(s, j->a, map->key),
-                                 sym_entry(s, j->b, map->key));
+                                                  : sym_if(s, j->cond, sym_entry(s, j->a, map->key),
+                                                           sym_entry(s, j->b, map->key));
     j->made = changed(s, j->made, map->key, present, value);
 }
 

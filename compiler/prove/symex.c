@@ -93,7 +93,8 @@ const SVal *place_read(SymExec *w, const Place *p)
     return v;
 }
 
-static const SVal *step_write(SymExec *w, const SVal *v, const Place *p, uint32_t i, const SVal *new)
+static const SVal *step_write(SymExec *w, const SVal *v, const Place *p, uint32_t i,
+                              const SVal *new)
 {
     if (i == p->steps.len)
         return new;
@@ -150,17 +151,17 @@ Place symex_place(SymExec *w, HExpr *e)
         return p;
     case HX_PAYLOAD:
         p = symex_place(w, e->payload.base);
-        add_step(w, &p, (StepTo){.kind = TO_PART,
-                                 .index = payload_index(e->payload.base->type, e->payload.case_,
-                                                        e->payload.index)});
+        add_step(w, &p,
+                 (StepTo){.kind = TO_PART,
+                          .index = payload_index(e->payload.base->type, e->payload.case_,
+                                                 e->payload.index)});
         return p;
     case HX_ELEM: {
         p = symex_place(w, e->elem.base);
         const SVal *list = place_read(w, &p);
         const Formula *at = symex_expr(w, e->elem.index)->value;
         if (!e->elem.unchecked)
-            symex_trap(w, HTRAP_INDEX, e->span,
-                      f_le(w->syms.f, sym_length(&w->syms, list), at));
+            symex_trap(w, HTRAP_INDEX, e->span, f_le(w->syms.f, sym_length(&w->syms, list), at));
         add_step(w, &p, (StepTo){.kind = TO_ELEMENT, .at = at});
         return p;
     }
@@ -190,8 +191,8 @@ static void note(SymExec *w, Obligation g, const Formula *bad)
     const Formula *when = f_and(w->syms.f, w->now.when, bad);
     for (uint32_t i = 0; i < w->goals.len; i++) {
         Obligation *old = &w->goals.data[i];
-        if (old->trap != g.trap || old->span.lo != g.span.lo || old->span.hi != g.span.hi
-            || old->constraint != g.constraint || old->law != g.law)
+        if (old->trap != g.trap || old->span.lo != g.span.lo || old->span.hi != g.span.hi ||
+            old->constraint != g.constraint || old->law != g.law)
             continue;
         old->when = f_or(w->syms.f, old->when, when);
         return;
@@ -349,13 +350,14 @@ static void enter(SymExec *w, Activation *fr, const Arg *args)
 
 /* The postconditions of a call hold even if its body is not followed. They are tested at the end of
    the body, where the result has a name. Other locals in them are unknown. */
-static void assume_postconditions(SymExec *w, HFunc *f, const Arg *args, Span at, const SVal *result)
+static void assume_postconditions(SymExec *w, HFunc *f, const Arg *args, Span at,
+                                  const SVal *result)
 {
     uint32_t n = f->body.stmts.len;
     const HStmt *last = n ? f->body.stmts.data[n - 1] : NULL;
     uint32_t depth = 0;
-    if (!last || last->kind != HS_RETURN || !last->value || last->value->kind != HX_LOCAL
-        || running(w, f, &depth) > 1) /* a postcondition can call its own function */
+    if (!last || last->kind != HS_RETURN || !last->value || last->value->kind != HX_LOCAL ||
+        running(w, f, &depth) > 1) /* a postcondition can call its own function */
         return;
     Activation fr = {.fn = f, .called_at = at};
     Slots before = slots_copy(w, &w->now);
@@ -390,8 +392,8 @@ static const SVal *unfollowed(SymExec *w, HFunc *f, const Arg *args, Span at)
         add_reads(&reads, &f->body);
     if ((f->effects & HEFF_TRAPS) && !(is_subject(w->program, f) && is_trusted(w, f, args))) {
         const char *name = arena_printf(w->syms.arena, "%s%s traps", w->syms.version, f->name);
-        symex_trap(w, HTRAP_DEPTH, at, pure ? f_bool_var(fs, name, parts.data, parts.len)
-                                           : f_fresh_bool(fs, name));
+        symex_trap(w, HTRAP_DEPTH, at,
+                   pure ? f_bool_var(fs, name, parts.data, parts.len) : f_fresh_bool(fs, name));
     }
     if (pure) {
         const char *name = arena_printf(w->syms.arena, "%s%s", w->syms.version, f->name);
@@ -509,8 +511,8 @@ static const SVal *follow(SymExec *w, HFunc *f, const Arg *args, Span at)
 static const SVal *summed(SymExec *w, HFunc *f, const Arg *args, Span at)
 {
     uint32_t depth = 0;
-    if (w->unroll || takes_places(f) || running(w, f, &depth) || depth >= MOST_CALLS
-        || map_get(&w->not_summed, map_key(f)))
+    if (w->unroll || takes_places(f) || running(w, f, &depth) || depth >= MOST_CALLS ||
+        map_get(&w->not_summed, map_key(f)))
         return NULL;
     const Slots before = slots_copy(w, &w->now);
     uint32_t jumps = w->jumps.len;

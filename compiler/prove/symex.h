@@ -12,14 +12,14 @@
 
 typedef struct Obligation {
     HTrap trap;
-    Span span;              /* of what traps, in the function that was started */
+    Span span;                     /* of what traps, in the function that was started */
     const HConstraint *constraint; /* VIOLATION: which one, or NULL */
-    const HType *owner;     /* VIOLATION: whose constraint it is */
-    const HLaw *law;        /* LAW */
-    const char *text;       /* REQUIRES, ENSURES, ASSERT: the condition; or NULL */
-    const Formula *when;    /* the inputs that trap */
-    bool whole_is_hard;     /* beyond the built-in procedure, for loops of any length */
-    bool rounds_are_hard;   /* the same for loops of a few rounds */
+    const HType *owner;            /* VIOLATION: whose constraint it is */
+    const HLaw *law;               /* LAW */
+    const char *text;              /* REQUIRES, ENSURES, ASSERT: the condition; or NULL */
+    const Formula *when;           /* the inputs that trap */
+    bool whole_is_hard;            /* beyond the built-in procedure, for loops of any length */
+    bool rounds_are_hard;          /* the same for loops of a few rounds */
 } Obligation;
 
 /* A branch of the function that was started, and the inputs that lead there. */
@@ -55,9 +55,9 @@ typedef struct Slots {
 typedef struct Activation {
     struct Activation *outer;
     HFunc *fn;
-    uint32_t first;      /* slot of its local 0 */
+    uint32_t first; /* slot of its local 0 */
     Span called_at;
-    bool trusted;        /* all arguments are valid and lawful */
+    bool trusted; /* all arguments are valid and lawful */
     VEC(Slots) returns;
     VEC(const SVal *) results;
     const SVal **before; /* of an atomic function: what its REF parameters named at the start */
@@ -66,7 +66,7 @@ typedef struct Activation {
 typedef struct Jump {
     uint32_t label;
     const Activation *frame;
-    bool again;          /* CONTINUE */
+    bool again; /* CONTINUE */
     Slots slots;
 } Jump;
 
@@ -84,28 +84,28 @@ typedef struct SymExec {
     HProgram *program;
     Session *session;
     uint32_t unroll;
-    bool cut;            /* loops or calls were followed only so far */
-    bool weak;           /* inputs were limited to simple ones: nothing is claimed about others */
-    uint32_t silent;     /* > 0: traps are not goals now */
-    uint32_t nested;     /* how many loops within each other are tried, to find what stays true */
-    uint32_t trusting;   /* how many values within each other are assumed to be valid */
-    uint64_t steps;      /* how many more statements may be followed */
-    uint64_t most_work;  /* see f_work: the function is too hard if it takes more */
+    bool cut;           /* loops or calls were followed only so far */
+    bool weak;          /* inputs were limited to simple ones: nothing is claimed about others */
+    uint32_t silent;    /* > 0: traps are not goals now */
+    uint32_t nested;    /* how many loops within each other are tried, to find what stays true */
+    uint32_t trusting;  /* how many values within each other are assumed to be valid */
+    uint64_t steps;     /* how many more statements may be followed */
+    uint64_t most_work; /* see f_work: the function is too hard if it takes more */
     bool exhausted;
     Slots now;
     Activation *frame;
     VEC(Jump) jumps;
     VEC(Obligation) goals;
     VEC(Branch) branches;
-    Map loops;           /* HFunc -> whether it has a loop */
-    VEC(double) floats;  /* whole numbers among the constants */
+    Map loops;          /* HFunc -> whether it has a loop */
+    VEC(double) floats; /* whole numbers among the constants */
     VEC(Conversion) conversions;
     VEC(WSum *) sums;
-    Map not_summed;      /* HFunc -> itself, if it has loops that are no sums */
-    uint32_t summing;    /* > 0: loops must be written as sums */
-    bool lost;           /* one could not */
-    const SVal *lawful;  /* a value that keeps the laws */
-    uint32_t questions;  /* how often the walk has looked whether a value is lawful */
+    Map not_summed;     /* HFunc -> itself, if it has loops that are no sums */
+    uint32_t summing;   /* > 0: loops must be written as sums */
+    bool lost;          /* one could not */
+    const SVal *lawful; /* a value that keeps the laws */
+    uint32_t questions; /* how often the walk has looked whether a value is lawful */
 } SymExec;
 
 SymExec *symex_new(HProgram *p, Arena *a, uint32_t unroll);
@@ -144,7 +144,8 @@ const SVal *symex_expr(SymExec *w, HExpr *e);
 const Formula *symex_truth(SymExec *w, HExpr *e);
 const SVal *symex_prim(SymExec *w, HExpr *e);
 /* An unknown value that is a function of others. */
-const SVal *symex_function(SymExec *w, HType *t, const char *name, const SVal *const *args, uint32_t n);
+const SVal *symex_function(SymExec *w, HType *t, const char *name, const SVal *const *args,
+                           uint32_t n);
 void symex_block(SymExec *w, HBlock *b);
 Place symex_place(SymExec *w, HExpr *e);
 /* The key of the entry at a position that a search has found or a loop counts. */
@@ -170,8 +171,8 @@ bool symex_sum_up(SymExec *w, HStmt *s);
 enum { MOST_GROWN = 6 };
 typedef struct WGrown {
     const WTotal *total[MOST_GROWN];
-    const SVal *start[MOST_GROWN];    /* the variable before the loop */
-    const Formula *sum[MOST_GROWN];   /* and after it */
+    const SVal *start[MOST_GROWN];  /* the variable before the loop */
+    const Formula *sum[MOST_GROWN]; /* and after it */
     uint32_t n;
 } WGrown;
 /* What the loop changes is unknown in `any`, through unknown numbers from `mark` on. */
@@ -199,7 +200,7 @@ const SVal *symex_to_float(SymExec *w, HType *to, const SVal *v);
 const SVal *symex_from_float(SymExec *w, const HExpr *e, const SVal *v);
 /* Returns r, the unknown result of a runtime operation on floats, or a better one. */
 const SVal *symex_float_prim(SymExec *w, const HExpr *e, const SVal *r, const Formula *a,
-                            const Formula *b);
+                             const Formula *b);
 
 Slots slots_copy(SymExec *w, const Slots *s);
 Slots slots_join(SymExec *w, const Slots *a, const Slots *b);

@@ -16,7 +16,8 @@ static const SVal *truth(SymExec *w, const Formula *f)
     return sym_bool(&w->syms, f);
 }
 
-const SVal *symex_function(SymExec *w, HType *t, const char *name, const SVal *const *args, uint32_t n)
+const SVal *symex_function(SymExec *w, HType *t, const char *name, const SVal *const *args,
+                           uint32_t n)
 {
     FormulaVec parts = {0};
     for (uint32_t i = 0; i < n; i++)
@@ -34,8 +35,8 @@ static const Formula *outside(SymExec *w, const HType *t, const Formula *v)
     const Formula *out = f_or(f, f_less(f, v, f_number(f, low)), f_less(f, f_number(f, high), v));
     if (t->kind != HT_CHAR)
         return out;
-    const Formula *surrogate = f_and(f, f_le(f, f_number(f, 0xd800), v),
-                                     f_le(f, v, f_number(f, 0xdfff)));
+    const Formula *surrogate =
+        f_and(f, f_le(f, f_number(f, 0xd800), v), f_le(f, v, f_number(f, 0xdfff)));
     return f_or(f, out, surrogate);
 }
 
@@ -57,7 +58,7 @@ static const SVal *power(SymExec *w, const HExpr *e, const Formula *a, const For
         return checked(w, HTRAP_OVERFLOW, e, v);
     }
     const SVal *args[2] = {sym_scalar(&w->syms, e->binary.left->type, a),
-                          sym_scalar(&w->syms, e->binary.right->type, n)};
+                           sym_scalar(&w->syms, e->binary.right->type, n)};
     const Formula *small = f_or(f, f_equal(f, a, f_number(f, 0)), f_equal(f, a, f_number(f, 1)));
     symex_trap(w, HTRAP_OVERFLOW, e->span, f_and(f, f_not(f, small), f_fresh_bool(f, "overflow")));
     return symex_function(w, e->type, "power", args, 2);
@@ -70,7 +71,8 @@ static const SVal *arithmetic(SymExec *w, const HExpr *e, const Formula *a, cons
     case HB_ADD: return checked(w, HTRAP_OVERFLOW, e, f_add(f, a, b));
     case HB_SUB: return checked(w, HTRAP_OVERFLOW, e, f_sub(f, a, b));
     case HB_MUL: return checked(w, HTRAP_OVERFLOW, e, f_mul(f, a, b));
-    case HB_DIV: case HB_REM:
+    case HB_DIV:
+    case HB_REM:
         symex_trap(w, HTRAP_DIV_ZERO, e->span, f_equal(f, b, f_number(f, 0)));
         return e->binary.op == HB_DIV ? checked(w, HTRAP_OVERFLOW, e, f_div(f, a, b))
                                       : sym_scalar(&w->syms, e->type, f_rem(f, a, b));
@@ -135,8 +137,7 @@ static const SVal *unary(SymExec *w, HExpr *e)
         return checked(w, HTRAP_OVERFLOW, e, f_sub(f, f_number(f, 0), v->value));
     if (!f_is_constant(v->value))
         return symex_function(w, e->type, "float negated", &v, 1);
-    return sym_constant(&w->syms, e->type,
-                        float_of_sym(v->value->constant) ^ UINT64_C(1) << 63);
+    return sym_constant(&w->syms, e->type, float_of_sym(v->value->constant) ^ UINT64_C(1) << 63);
 }
 
 /* ---- conversions --------------------------------------------------------------------------- */
@@ -360,7 +361,8 @@ const SVal *symex_expr(SymExec *w, HExpr *e)
     case HX_UNARY: return unary(w, e);
     case HX_BINARY: return binary(w, e);
     case HX_CONVERT: return convert(w, e);
-    case HX_AND: case HX_OR: return logic(w, e);
+    case HX_AND:
+    case HX_OR: return logic(w, e);
     case HX_SELECT: return select(w, e);
     case HX_CALL: return call(w, e);
     case HX_CALL_VALUE: return call_value(w, e);
@@ -369,7 +371,10 @@ const SVal *symex_expr(SymExec *w, HExpr *e)
             symex_expr(w, e->host.args.data[i]);
         return sym_marked_valid(s, sym_any(s, e->type, "host"));
     case HX_PRIM: return symex_prim(w, e);
-    case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP: return made(w, e);
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP: return made(w, e);
     case HX_IS_CASE: return truth(w, sym_is_case(s, symex_expr(w, e->is.operand), e->is.case_));
     case HX_CLOSURE: return closure(w, e);
     case HX_COPY: return symex_expr(w, e->copy.operand);

@@ -99,8 +99,11 @@ static void know_result(const Floats *x, HBinary op, const SVal *r, const Formul
 
 static double compute(HBinary op, double a, double b)
 {
-    return op == HB_ADD ? a + b : op == HB_SUB ? a - b : op == HB_MUL ? a * b
-           : op == HB_DIV ? a / b : fmod(a, b);
+    return op == HB_ADD   ? a + b
+           : op == HB_SUB ? a - b
+           : op == HB_MUL ? a * b
+           : op == HB_DIV ? a / b
+                          : fmod(a, b);
 }
 
 static double double_of(const Formula *constant)
@@ -151,8 +154,9 @@ static void know_converted(SymExec *w, const SVal *r, const Formula *n)
 {
     enum { MOST_RELATED = 6 };
     Floats x = floats_of(w);
-    f_add_lemma(x.f, r->value, both(&x, at_most(&x, converted(&x, r->type, n->low), r->value),
-                               at_most(&x, r->value, converted(&x, r->type, n->high))));
+    f_add_lemma(x.f, r->value,
+                both(&x, at_most(&x, converted(&x, r->type, n->low), r->value),
+                     at_most(&x, r->value, converted(&x, r->type, n->high))));
     know(&x, r, f_le(x.f, f_number(x.f, 0), n), at_most(&x, x.zero, r->value));
     know(&x, r, f_le(x.f, f_number(x.f, 1), n), at_most(&x, x.one, r->value));
     for (uint32_t i = 0; i < w->conversions.len; i++) {
@@ -191,9 +195,9 @@ const SVal *symex_from_float(SymExec *w, const HExpr *e, const SVal *v)
     Wide low, high;
     type_limits(e->type, &low, &high);
     Floats x = floats_of(w);
-    const Formula *fits = low < -((Wide)1 << 62) ? at_most(&x, number(x.f, (double)low), v->value)
-                                                 : less(&x, number(x.f, (double)(low - 1)),
-                                                        v->value);
+    const Formula *fits = low < -((Wide)1 << 62)
+                              ? at_most(&x, number(x.f, (double)low), v->value)
+                              : less(&x, number(x.f, (double)(low - 1)), v->value);
     fits = both(&x, fits, less(&x, v->value, number(x.f, (double)(high + 1))));
     symex_trap(w, HTRAP_CAST, e->span, f_not(x.f, fits));
     const SVal *r = symex_function(w, e->type, "truncated", &v, 1);
@@ -236,7 +240,7 @@ static void know_reduced(const Floats *x, HPrim op, const SVal *r, const Formula
 }
 
 const SVal *symex_float_prim(SymExec *w, const HExpr *e, const SVal *r, const Formula *a,
-                            const Formula *b)
+                             const Formula *b)
 {
     Floats x = floats_of(w);
     HPrim op = e->prim.op;

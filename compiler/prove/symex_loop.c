@@ -50,27 +50,35 @@ static void forget_place(void *user, HExpr **at)
 
 /* ---- conditions that stay true ------------------------------------------------------------- */
 
-enum { MOST_TRACKED = 12, MOST_CLAIMS = 200, MOST_ATTEMPTS = 6, MOST_NESTED = 2,
-       MOST_STEPS = 10000, MOST_STATEMENTS = 2000, MOST_SIZES = 6, MOST_PARTS = 400 };
+enum {
+    MOST_TRACKED = 12,
+    MOST_CLAIMS = 200,
+    MOST_ATTEMPTS = 6,
+    MOST_NESTED = 2,
+    MOST_STEPS = 10000,
+    MOST_STATEMENTS = 2000,
+    MOST_SIZES = 6,
+    MOST_PARTS = 400
+};
 
 /* A changed place, and its value before the loop. */
 typedef struct Tracked {
     Place at;
     const SVal *start;
-    bool valid;   /* the value keeps its constraints */
+    bool valid; /* the value keeps its constraints */
 } Tracked;
 
 typedef struct Loop {
     SymExec *walk;
     HStmt *stmt;
     HBlock *body;
-    Slots before, any;    /* before the loop, and before any round */
+    Slots before, any; /* before the loop, and before any round */
     VEC(Tracked) tracked;
     Wide sizes[MOST_SIZES]; /* how much a number may grow in a round, or in all */
     uint32_t nsizes;
     bool dropped[MOST_CLAIMS];
     const Formula *index, *within; /* of a range: the number of the round; it is in the range */
-    const Formula *done;  /* of a range: how many rounds were before this one; else NULL */
+    const Formula *done;           /* of a range: how many rounds were before this one; else NULL */
     WGrown grown;
 } Loop;
 
@@ -88,8 +96,7 @@ static void claim_number(Loop *l, const Formula *x, const Formula *start, const 
     vec_push(w->syms.arena, out, f_equal(f, x, f_add(f, start, rounds)));
     vec_push(w->syms.arena, out, f_le(f, f_sub(f, start, rounds), x));
     for (uint32_t i = 0; i < l->nsizes; i++)
-        vec_push(w->syms.arena, out,
-                 f_le(f, x, f_add(f, start, f_scale(f, rounds, l->sizes[i]))));
+        vec_push(w->syms.arena, out, f_le(f, x, f_add(f, start, f_scale(f, rounds, l->sizes[i]))));
 }
 
 static void claim_float(Loop *l, const Formula *x, const Formula *start, FormulaVec *out)
@@ -107,8 +114,8 @@ static bool is_plain(const HExpr *e)
 {
     if (e->kind == HX_PRIM)
         return e->prim.op == HP_LIST_LEN && is_plain(e->prim.args.data[0]);
-    return e->kind == HX_CONST || e->kind == HX_LOCAL
-           || (e->kind == HX_FIELD && is_plain(e->field.base));
+    return e->kind == HX_CONST || e->kind == HX_LOCAL ||
+           (e->kind == HX_FIELD && is_plain(e->field.base));
 }
 
 /* `while a < b` often ends with a = b. */
@@ -120,8 +127,9 @@ static void claim_guard(Loop *l, FormulaVec *out)
     HExpr *e = first && first->kind == HS_IF ? first->if_.cond : NULL;
     while (e && e->kind == HX_UNARY && e->unary.op == HU_NOT)
         e = e->unary.operand;
-    if (!e || e->kind != HX_BINARY || e->binary.op < HB_NE || !type_is_whole(e->binary.left->type)
-        || !is_plain(e->binary.left) || !is_plain(e->binary.right))
+    if (!e || e->kind != HX_BINARY || e->binary.op < HB_NE ||
+        !type_is_whole(e->binary.left->type) || !is_plain(e->binary.left) ||
+        !is_plain(e->binary.right))
         return;
     const Formula *a = symex_expr(w, e->binary.left)->value;
     const Formula *b = symex_expr(w, e->binary.right)->value;
@@ -170,8 +178,8 @@ static FormulaVec list_claims(Loop *l, const Formula *rounds)
             claim_number(l, v->value, t->start->value, rounds, &out);
         }
         if (rounds && (kind == HT_BOOL || type_is_whole(v->type)))
-            vec_push(w->syms.arena, &out, f_or(f, f_less(f, f_number(f, 0), rounds),
-                                               sym_equal(&w->syms, v, t->start)));
+            vec_push(w->syms.arena, &out,
+                     f_or(f, f_less(f, f_number(f, 0), rounds), sym_equal(&w->syms, v, t->start)));
     }
     claim_guard(l, &out);
     claim_order(l, &out);
@@ -267,7 +275,7 @@ static void enter_round(Loop *l)
         symex_in_sums(w, &l->grown, l->index);
     if (l->done)
         symex_set_local(w, l->stmt->range.local,
-                       sym_scalar(&w->syms, l->stmt->range.local->type, l->index));
+                        sym_scalar(&w->syms, l->stmt->range.local->type, l->index));
 }
 
 /* Follows a round, and drops what is not true after it. Returns whether something was dropped. */
@@ -410,7 +418,11 @@ static void any_round(SymExec *w, HStmt *s, const Formula *lo, const Formula *la
     Wide low, high;
     type_limits(s->range.local->type, &low, &high);
     const Formula *i = f_fresh_int(f, s->range.local->name, low, high), *one = f_number(f, 1);
-    Loop l = {.walk = w, .stmt = s, .body = &s->range.body, .index = i, .done = f_sub(f, i, lo),
+    Loop l = {.walk = w,
+              .stmt = s,
+              .body = &s->range.body,
+              .index = i,
+              .done = f_sub(f, i, lo),
               .within = f_and(f, f_le(f, lo, i), f_le(f, i, last))};
     uint32_t mark = f_unknowns(f);
     prepare(&l);
@@ -421,8 +433,8 @@ static void any_round(SymExec *w, HStmt *s, const Formula *lo, const Formula *la
     symex_assume(w, in_loop);
     symex_block(w, &s->range.body);
     symex_land(w, s->range.label, true);
-    const Formula *all = f_ite(f, f_le(f, lo, last), f_add(f, f_sub(f, last, lo), one),
-                              f_number(f, 0));
+    const Formula *all =
+        f_ite(f, f_le(f, lo, last), f_add(f, f_sub(f, last, lo), one), f_number(f, 0));
     w->now = l.any;
     for (uint32_t k = 0; k < l.tracked.len; k++)
         if (l.tracked.data[k].valid)

@@ -8,7 +8,7 @@ typedef struct Prim {
     Formulas *f;
     HExpr *e;
     const SVal *args[3];
-    Place place;       /* the first argument, if the operation changes it */
+    Place place; /* the first argument, if the operation changes it */
     const Formula *a, *b, *c;
 } Prim;
 
@@ -27,8 +27,8 @@ static const SVal *unknown(const Prim *p)
     FormulaVec parts = {0};
     for (uint32_t i = 0; i < p->e->prim.args.len; i++)
         sym_flatten(&p->walk->syms, p->args[i], &parts);
-    const char *name = arena_printf(p->walk->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name,
-                                    p->e->type->name);
+    const char *name =
+        arena_printf(p->walk->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name, p->e->type->name);
     bool valid = true;
     for (uint32_t i = 0; i < p->e->prim.args.len; i++)
         valid = valid && p->args[i]->valid;
@@ -59,8 +59,12 @@ static const SVal *option(const Prim *p, const Formula *some, const SVal *v)
 static const Formula *exact(const Prim *p)
 {
     switch (p->e->prim.op) {
-    case HP_WRAP_ADD: case HP_SAT_ADD: case HP_CHK_ADD: return f_add(p->f, p->a, p->b);
-    case HP_WRAP_SUB: case HP_SAT_SUB: case HP_CHK_SUB: return f_sub(p->f, p->a, p->b);
+    case HP_WRAP_ADD:
+    case HP_SAT_ADD:
+    case HP_CHK_ADD: return f_add(p->f, p->a, p->b);
+    case HP_WRAP_SUB:
+    case HP_SAT_SUB:
+    case HP_CHK_SUB: return f_sub(p->f, p->a, p->b);
     case HP_CHK_DIV: return f_div(p->f, p->a, p->b);
     default: return f_mul(p->f, p->a, p->b);
     }
@@ -75,7 +79,7 @@ static const SVal *wrapped(const Prim *p, const Formula *v)
     const Formula *above = f_less(p->f, number(p, high), v);
     const Formula *below = f_less(p->f, v, number(p, low));
     return scalar(p, f_ite(p->f, above, f_sub(p->f, v, number(p, range)),
-                          f_ite(p->f, below, f_add(p->f, v, number(p, range)), v)));
+                           f_ite(p->f, below, f_add(p->f, v, number(p, range)), v)));
 }
 
 static const SVal *saturated(const Prim *p, const Formula *v)
@@ -113,8 +117,7 @@ static const SVal *mul_div(const Prim *p)
     if (p->e->prim.op == HP_MUL_DIV_ROUND) {
         const Formula *twice = f_scale(p->f, r, 2);
         const Formula *odd = f_equal(p->f, f_rem(p->f, q, number(p, 2)), number(p, 1));
-        up = f_or(p->f, f_less(p->f, p->c, twice),
-                  f_and(p->f, f_equal(p->f, p->c, twice), odd));
+        up = f_or(p->f, f_less(p->f, p->c, twice), f_and(p->f, f_equal(p->f, p->c, twice), odd));
     }
     const Formula *v = f_ite(p->f, up, f_add(p->f, q, number(p, 1)), q);
     know_part(p, v, p->a, p->b);
@@ -128,8 +131,9 @@ static const SVal *shifted_so_far(const Prim *p, Wide high)
     const SVal *v = unknown(p);
     Wide most = f_is_constant(p->a) ? p->a->constant : 0;
     for (Wide count = 0; most > 0 && most <= high; count++, most *= 2)
-        f_add_lemma(p->f, v->value, f_or(p->f, f_less(p->f, number(p, count), p->b),
-                                    f_le(p->f, v->value, number(p, most))));
+        f_add_lemma(p->f, v->value,
+                    f_or(p->f, f_less(p->f, number(p, count), p->b),
+                         f_le(p->f, v->value, number(p, most))));
     return v;
 }
 
@@ -153,8 +157,8 @@ static const SVal *shifted(const Prim *p)
 static const SVal *masked(const Prim *p)
 {
     const Formula *mask = f_is_constant(p->a) ? p->a : p->b, *of = mask == p->a ? p->b : p->a;
-    if (!f_is_constant(mask) || mask->constant < 0 || (mask->constant & (mask->constant + 1))
-        || of->low < 0)
+    if (!f_is_constant(mask) || mask->constant < 0 || (mask->constant & (mask->constant + 1)) ||
+        of->low < 0)
         return unknown(p);
     return scalar(p, f_rem(p->f, of, number(p, mask->constant + 1)));
 }
@@ -169,11 +173,20 @@ static const SVal *of_numbers(const Prim *p)
         return fitting(p, f_ite(p->f, less, f_sub(p->f, p->b, p->a), f_sub(p->f, p->a, p->b)));
     case HP_MIN: return scalar(p, f_ite(p->f, less, p->a, p->b));
     case HP_MAX: return scalar(p, f_ite(p->f, less, p->b, p->a));
-    case HP_WRAP_ADD: case HP_WRAP_SUB: return wrapped(p, exact(p));
-    case HP_SAT_ADD: case HP_SAT_SUB: case HP_SAT_MUL: return saturated(p, exact(p));
-    case HP_CHK_ADD: case HP_CHK_SUB: case HP_CHK_MUL: case HP_CHK_DIV: return checked(p, exact(p));
-    case HP_MUL_DIV: case HP_MUL_DIV_CEIL: case HP_MUL_DIV_ROUND: return mul_div(p);
-    case HP_SHL: case HP_SHR: return shifted(p);
+    case HP_WRAP_ADD:
+    case HP_WRAP_SUB: return wrapped(p, exact(p));
+    case HP_SAT_ADD:
+    case HP_SAT_SUB:
+    case HP_SAT_MUL: return saturated(p, exact(p));
+    case HP_CHK_ADD:
+    case HP_CHK_SUB:
+    case HP_CHK_MUL:
+    case HP_CHK_DIV: return checked(p, exact(p));
+    case HP_MUL_DIV:
+    case HP_MUL_DIV_CEIL:
+    case HP_MUL_DIV_ROUND: return mul_div(p);
+    case HP_SHL:
+    case HP_SHR: return shifted(p);
     case HP_BIT_AND: return masked(p);
     default: return unknown(p);
     }
@@ -239,9 +252,13 @@ static const SVal *changing(const Prim *p)
     case HP_LIST_POP:
         change(p, f_ite(p->f, f_equal(p->f, n, zero), zero, f_sub(p->f, n, one)), valid);
         return option(p, f_less(p->f, zero, n), popped(p));
-    case HP_LIST_CLEAR: case HP_MAP_CLEAR: case HP_SET_CLEAR: change(p, zero, true); break;
-    case HP_MAP_INSERT: case HP_SET_INSERT: return change_key(p, true);
-    case HP_MAP_REMOVE: case HP_SET_REMOVE: return change_key(p, false);
+    case HP_LIST_CLEAR:
+    case HP_MAP_CLEAR:
+    case HP_SET_CLEAR: change(p, zero, true); break;
+    case HP_MAP_INSERT:
+    case HP_SET_INSERT: return change_key(p, true);
+    case HP_MAP_REMOVE:
+    case HP_SET_REMOVE: return change_key(p, false);
     default: change(p, NULL, valid); break;
     }
     return sym_any(&p->walk->syms, p->e->type, "old");
@@ -276,7 +293,7 @@ static const SVal *position(const Prim *p)
 {
     const SVal *v = unknown(p);
     symex_assume(p->walk, f_and(p->f, f_le(p->f, number(p, -1), v->value),
-                               f_less(p->f, v->value, length(p))));
+                                f_less(p->f, v->value, length(p))));
     return v;
 }
 
@@ -293,8 +310,7 @@ static const SVal *validated(const Prim *p)
 
 static const SVal *slice(const Prim *p)
 {
-    const Formula *good = f_and(p->f, f_le(p->f, p->b, p->c),
-                                f_le(p->f, p->c, length(p)));
+    const Formula *good = f_and(p->f, f_le(p->f, p->b, p->c), f_le(p->f, p->c, length(p)));
     symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_not(p->f, good));
     /* An offset may be inside a character, unless it is an end of the string. */
     const Formula *from = f_equal(p->f, p->b, number(p, 0)), *to = f_equal(p->f, p->c, length(p));
@@ -319,12 +335,17 @@ static const SVal *of_others(const Prim *p)
     const Formula *nan = number(p, sym_float(UINT64_MAX));
     switch (p->e->prim.op) {
     case HP_IS_NAN: return sym_bool(&p->walk->syms, f_equal(p->f, p->a, nan));
-    case HP_STR_CONCAT: case HP_LIST_CONCAT: return joined(p);
-    case HP_STR_LEN: case HP_LIST_LEN: case HP_MAP_LEN: case HP_SET_LEN:
-        return scalar(p, length(p));
+    case HP_STR_CONCAT:
+    case HP_LIST_CONCAT: return joined(p);
+    case HP_STR_LEN:
+    case HP_LIST_LEN:
+    case HP_MAP_LEN:
+    case HP_SET_LEN: return scalar(p, length(p));
     case HP_LIST_INDEX_OF: return position(p);
-    case HP_MAP_FIND: case HP_SET_FIND: return found(p);
-    case HP_MAP_KEY_AT: case HP_SET_AT: return key_at(p);
+    case HP_MAP_FIND:
+    case HP_SET_FIND: return found(p);
+    case HP_MAP_KEY_AT:
+    case HP_SET_AT: return key_at(p);
     case HP_CHAR_CODE: return scalar(p, p->a);
     case HP_VALIDATE: return validated(p);
     case HP_STR_SLICE: return slice(p);

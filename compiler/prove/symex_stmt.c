@@ -33,8 +33,8 @@ static void note_branch(SymExec *w, const HBlock *b, Span whole)
 static bool makes_entry(const HBlock *b)
 {
     const HStmt *last = b->stmts.len ? b->stmts.data[b->stmts.len - 1] : NULL;
-    return last && last->kind == HS_SET && last->set.value->kind == HX_PRIM
-           && last->set.value->prim.op == HP_MAP_FIND;
+    return last && last->kind == HS_SET && last->set.value->kind == HX_PRIM &&
+           last->set.value->prim.op == HP_MAP_FIND;
 }
 
 static void symex_if(SymExec *w, HStmt *s)
@@ -112,13 +112,13 @@ void symex_land(SymExec *w, uint32_t label, bool again)
 static void undo_failure(SymExec *w, const SVal *result)
 {
     const HFunc *f = w->frame->fn;
-    bool is_result = result->type->kind == HT_VARIANT
-                     && result->type->variant_origin == HV_RESULT;
+    bool is_result = result->type->kind == HT_VARIANT && result->type->variant_origin == HV_RESULT;
     for (uint32_t i = 0; is_result && f->is_atomic && i < f->nparams; i++) {
         const Place *p = w->now.data[w->frame->first + i].place;
         if (p)
-            place_write(w, p, sym_if(&w->syms, sym_is_case(&w->syms, result, 1),
-                                     w->frame->before[i], place_read(w, p)));
+            place_write(w, p,
+                        sym_if(&w->syms, sym_is_case(&w->syms, result, 1), w->frame->before[i],
+                               place_read(w, p)));
     }
 }
 
@@ -148,8 +148,8 @@ static void symex_alias(SymExec *w, HStmt *s)
     *p = symex_place(w, s->let.init);
     w->now.data[w->frame->first + s->let.local->index] = (Slot){NULL, p};
     const SVal *v = place_read(w, p);
-    if (v->type->validated && v->valid && p->steps.len
-        && p->steps.data[p->steps.len - 1].kind != TO_PART)
+    if (v->type->validated && v->valid && p->steps.len &&
+        p->steps.data[p->steps.len - 1].kind != TO_PART)
         symex_assume(w, symex_trusted(w, v));
 }
 
@@ -158,8 +158,8 @@ static void symex_set(SymExec *w, HStmt *s)
     const SVal *v = symex_expr(w, s->set.value);
     if (!symex_is_followed(w))
         return;
-    if (s->set.place->kind == HX_LOCAL
-        && !w->now.data[w->frame->first + s->set.place->local->index].place) {
+    if (s->set.place->kind == HX_LOCAL &&
+        !w->now.data[w->frame->first + s->set.place->local->index].place) {
         symex_set_local(w, s->set.place->local, v);
         return;
     }
@@ -170,8 +170,9 @@ static void symex_set(SymExec *w, HStmt *s)
 static void symex_trapping(SymExec *w, HStmt *s)
 {
     const HExpr *m = s->trap.message;
-    Obligation g = {.trap = s->trap.kind, .span = s->span,
-              .text = m && m->kind == HX_STRING ? m->str.text : NULL};
+    Obligation g = {.trap = s->trap.kind,
+                    .span = s->span,
+                    .text = m && m->kind == HX_STRING ? m->str.text : NULL};
     symex_trap_with(w, g, f_bool(formulas(w), true));
     symex_stop(w);
 }
@@ -193,7 +194,8 @@ static void symex_stmt(SymExec *w, HStmt *s)
         symex_block(w, &s->loop.body);
         symex_land(w, s->loop.label, false);
         return;
-    case HS_BREAK: case HS_CONTINUE: jump(w, s->jump.label, s->kind == HS_CONTINUE); return;
+    case HS_BREAK:
+    case HS_CONTINUE: jump(w, s->jump.label, s->kind == HS_CONTINUE); return;
     case HS_RETURN: symex_return(w, s); return;
     case HS_TRAP: symex_trapping(w, s); return;
     case HS_CHECK: symex_check(w, s); return;

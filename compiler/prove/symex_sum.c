@@ -18,14 +18,14 @@ static const Wide MOST_TOTAL = (Wide)1 << 112; /* MOST_LENGTH numbers of 64 bits
 struct WTotal {
     HStmt *loop;
     Activation frame;
-    Slots before;        /* what the body changes is unknown */
+    Slots before; /* what the body changes is unknown */
     Place list;
     const HLocal *grown[MOST_VARIABLES]; /* variables that the body only adds to */
     uint32_t ngrown;
-    const HLocal *of;    /* one of them; NULL: whether the loop ends early */
-    const char *name;    /* the same for all loops that add the same parts */
-    bool is_nothing;     /* no element adds anything */
-    Wide most;           /* what one element adds */
+    const HLocal *of; /* one of them; NULL: whether the loop ends early */
+    const char *name; /* the same for all loops that add the same parts */
+    bool is_nothing;  /* no element adds anything */
+    Wide most;        /* what one element adds */
 };
 
 /* A total of a map that was not changed. */
@@ -56,8 +56,8 @@ static bool is_unsigned(const HType *t)
 /* An amount: a record of one number. */
 static bool is_wrapped(const HType *t)
 {
-    return t->kind == HT_RECORD && t->fields.len == 1 && !t->constraints.len
-           && is_unsigned(t->fields.data[0].type);
+    return t->kind == HT_RECORD && t->fields.len == 1 && !t->constraints.len &&
+           is_unsigned(t->fields.data[0].type);
 }
 
 static bool is_local(const HExpr *e, const HLocal *l)
@@ -67,8 +67,8 @@ static bool is_local(const HExpr *e, const HLocal *l)
 
 static bool reads(const HExpr *e, const HLocal *l)
 {
-    return is_local(e, l) || (e->kind == HX_FIELD && is_wrapped(l->type)
-                              && is_local(e->field.base, l));
+    return is_local(e, l) ||
+           (e->kind == HX_FIELD && is_wrapped(l->type) && is_local(e->field.base, l));
 }
 
 /* Whether the statement adds something to the variable. */
@@ -137,10 +137,10 @@ static const Formula *number_of(SymExec *w, const SVal *v)
 
 /* What one round does. */
 typedef struct Round {
-    const Formula *given;  /* the constraints of the element */
-    Slots next;            /* before the next round */
-    uint32_t jumps;        /* those from here on end the loop early */
-    const Formula *ends;   /* it ends early */
+    const Formula *given; /* the constraints of the element */
+    Slots next;           /* before the next round */
+    uint32_t jumps;       /* those from here on end the loop early */
+    const Formula *ends;  /* it ends early */
 } Round;
 
 /* Runs the body for an element. The caller drops its jumps and returns. */
@@ -248,11 +248,12 @@ static const Formula *total_of(SymExec *w, const WTotal *t, const SVal *v)
         return f_ite(f, v->cond, total_of(w, t, v->first), total_of(w, t, v->second));
     if (!v->key && !v->at)
         return unknown_total(w, t, v);
-    const Formula *had = v->key ? sym_has(s, v->second, v->key)
-                                : f_less(f, v->at, sym_length(s, v->second));
+    const Formula *had =
+        v->key ? sym_has(s, v->second, v->key) : f_less(f, v->at, sym_length(s, v->second));
     const Formula *has = v->key ? v->present : f_bool(f, true);
-    const SVal *old = !v->first ? NULL : v->key ? sym_entry(s, v->second, v->key)
-                                                : sym_element(s, v->second, v->at);
+    const SVal *old = !v->first ? NULL
+                      : v->key  ? sym_entry(s, v->second, v->key)
+                                : sym_element(s, v->second, v->at);
     const Formula *less = f_is_false(had) ? sum : part_of(w, t, v->key, old);
     const Formula *more = f_is_false(has) ? sum : part_of(w, t, v->key, v->first);
     sum = total_of(w, t, v->second);
@@ -309,8 +310,8 @@ static void add_change(void *user, HExpr **at)
     HPath way;
     hir_path(&way, *at, c->alias_of);
     const HLocal *l = way.root;
-    bool plain = l && (way.n == 0 || (is_wrapped(l->type) && way.n == 1)) && !l->type->has_heap
-                 && l->kind == HL_VAR;
+    bool plain = l && (way.n == 0 || (is_wrapped(l->type) && way.n == 1)) && !l->type->has_heap &&
+                 l->kind == HL_VAR;
     for (uint32_t i = 0; i < c->n; i++)
         if (c->all[i] == l)
             return;
@@ -323,9 +324,9 @@ static void add_change(void *user, HExpr **at)
 static HExpr *list_of(const HStmt *s)
 {
     const HExpr *hi = s->range.hi, *lo = s->range.lo;
-    bool whole = !s->range.inclusive && lo->kind == HX_CONST && !lo->bits && hi->kind == HX_PRIM
-                 && (hi->prim.op == HP_LIST_LEN || hi->prim.op == HP_MAP_LEN
-                     || hi->prim.op == HP_SET_LEN);
+    bool whole =
+        !s->range.inclusive && lo->kind == HX_CONST && !lo->bits && hi->kind == HX_PRIM &&
+        (hi->prim.op == HP_LIST_LEN || hi->prim.op == HP_MAP_LEN || hi->prim.op == HP_SET_LEN);
     return whole && hir_is_place(hi->prim.args.data[0]) ? hi->prim.args.data[0] : NULL;
 }
 
@@ -338,8 +339,8 @@ typedef struct End {
 
 static bool is_constant(const SVal *v)
 {
-    return v && v->value && (f_is_true(v->value) || f_is_false(v->value) || f_is_constant(v->value))
-           && !v->n;
+    return v && v->value &&
+           (f_is_true(v->value) || f_is_false(v->value) || f_is_constant(v->value)) && !v->n;
 }
 
 static End end_of(const SymExec *w, const Round *r, const Activation *frame, const Changes *c)
@@ -388,11 +389,11 @@ static WTotal *find_total(SymExec *w, HStmt *s, const Slots *any, uint32_t mark,
     HType *elem = list->type->elem;
     const char *each = arena_printf(w->syms.arena, "$each%u %s", (unsigned)depth, list->type->name);
     const char *name = arena_printf(w->syms.arena, "%s key", each);
-    const SVal *key = !sym_is_map(list->type) ? NULL
-                      : sym_new(&w->syms, sym_key_type(list->type), name, NULL, 0, list->valid);
-    const SVal *item = list->type->kind == HT_SET ? NULL
-                                                  : sym_new(&w->syms, elem, each, NULL, 0,
-                                                            list->valid);
+    const SVal *key = !sym_is_map(list->type)
+                          ? NULL
+                          : sym_new(&w->syms, sym_key_type(list->type), name, NULL, 0, list->valid);
+    const SVal *item =
+        list->type->kind == HT_SET ? NULL : sym_new(&w->syms, elem, each, NULL, 0, list->valid);
     Activation frame;
     const Kept k = keep(w);
     bool lost = w->lost;
@@ -401,11 +402,11 @@ static WTotal *find_total(SymExec *w, HStmt *s, const Slots *any, uint32_t mark,
     const Formula *part = r.ends, *next = f_apart(f, r.next.when, r.given);
     if (of)
         part = f_is_false(r.next.when) ? number(w, 0)
-               : number_of(w, r.next.data[frame.first + of->index].value);
+                                       : number_of(w, r.next.data[frame.first + of->index].value);
     const Formula *traps = f_and(f, r.given, f_and(f, f_not(f, next), f_not(f, r.ends)));
     Model m = {.arena = w->syms.arena};
-    bool good = !w->lost && !w->exhausted && f_is_older(f, part, mark)
-                && (f_is_false(traps) || solve(f, traps, FEW_STEPS, &m) == RESULT_UNSAT);
+    bool good = !w->lost && !w->exhausted && f_is_older(f, part, mark) &&
+                (f_is_false(traps) || solve(f, traps, FEW_STEPS, &m) == RESULT_UNSAT);
     if (good && end) {
         *end = end_of(w, &r, &frame, c);
         good = end->is_plain && is_steady(&r, t, c);
@@ -526,8 +527,9 @@ void symex_in_sums(SymExec *w, const WGrown *g, const Formula *index)
         const SVal *list = place_read(w, &t->list);
         bool map = sym_is_map(list->type);
         const SVal *key = map ? sym_key_at(&w->syms, list, index) : NULL;
-        const SVal *item = !map ? sym_element(&w->syms, list, index)
-                           : list->type->kind == HT_MAP ? sym_entry(&w->syms, list, key) : NULL;
+        const SVal *item = !map                         ? sym_element(&w->syms, list, index)
+                           : list->type->kind == HT_MAP ? sym_entry(&w->syms, list, key)
+                                                        : NULL;
         const Formula *now = number_of(w, local_value(w, t->of));
         const Formula *part = part_of(w, t, key, item);
         symex_assume(w, f_le(f, number_of(w, g->start[i]), now));

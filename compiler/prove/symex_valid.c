@@ -66,7 +66,8 @@ typedef void ItemFn(void *user, const SVal *item, const Formula *when);
 
 /* Calls f for each known item of a list, map or set that may be invalid, and passes the condition
    under which the item exists. Returns the condition under which there are other items. */
-static const Formula *each_item(SymExec *w, const SVal *v, const Formula *when, ItemFn *f, void *user)
+static const Formula *each_item(SymExec *w, const SVal *v, const Formula *when, ItemFn *f,
+                                void *user)
 {
     Formulas *fs = formulas(w);
     if (v->valid || f_is_false(when))
@@ -122,8 +123,9 @@ static const Formula *conditions(SymExec *w, const SVal *v, bool given, uint32_t
     if (is_open(v))
         return given ? all : valid_items(w, v);
     for (uint32_t i = 0; i < v->n; i++) {
-        const HType *part = v->whole ? t->elem
-                            : t->kind == HT_RECORD ? t->fields.data[i].type : payload_type(t, i);
+        const HType *part = v->whole               ? t->elem
+                            : t->kind == HT_RECORD ? t->fields.data[i].type
+                                                   : payload_type(t, i);
         if (!part->validated)
             continue;
         const SVal *of = v->whole ? v->parts[i] : sym_part(&w->syms, v, i);

@@ -14,8 +14,11 @@ static bool was_slow(const Prover *p)
 /* `reach` is large enough for the greatest numbers of all types. */
 static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
 {
-    ValueGenerator m = {.arena = arena_new(0, NULL, NULL), .ev = p->eval, .random = first, .reach = 0x1p100,
-               .left = BATCH * TRIES};
+    ValueGenerator m = {.arena = arena_new(0, NULL, NULL),
+                        .ev = p->eval,
+                        .random = first,
+                        .reach = 0x1p100,
+                        .left = BATCH * TRIES};
     if (p->contents)
         content_remember(p->contents, f, t, &m);
     return m;
@@ -30,7 +33,7 @@ static bool make_inputs(ValueGenerator *m, const HFunc *f, uint32_t constraint, 
 }
 
 void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, ConcreteFn *trapped,
-                void *user)
+                  void *user)
 {
     for (uint32_t i = 0; i < f->nparams; i++)
         if (f->locals.data[i]->type->has_fun)
@@ -83,8 +86,10 @@ static uint32_t count_values(const HType *t)
     switch ((int)t->kind) {
     case HT_UNIT: return 1;
     case HT_BOOL: return 2;
-    case HT_I8: case HT_U8: return 1 << 8;
-    case HT_I16: case HT_U16: return 1 << 16;
+    case HT_I8:
+    case HT_U8: return 1 << 8;
+    case HT_I16:
+    case HT_U16: return 1 << 16;
     case HT_RECORD: return count_fields(t->fields.data, t->fields.len);
     case HT_VARIANT:
         for (uint32_t i = 0; i < t->cases.len && all <= FEW_VALUES; i++)
@@ -111,8 +116,10 @@ static Sample *value_at(Arena *a, HType *t, uint32_t *number)
     }
     bool whole = t->kind != HT_VARIANT && t->kind != HT_RECORD;
     Sample *s = sample_new(a, t, whole ? 0 : len);
-    s->bits = t->kind == HT_I8 ? (Word)(int8_t)own : t->kind == HT_I16 ? (Word)(int16_t)own
-              : whole ? own : case_;
+    s->bits = t->kind == HT_I8    ? (Word)(int8_t)own
+              : t->kind == HT_I16 ? (Word)(int16_t)own
+              : whole             ? own
+                                  : case_;
     *number /= n;
     for (uint32_t i = 0; i < s->n; i++)
         s->parts[i] = value_at(a, fields[i].type, &own);
@@ -188,7 +195,7 @@ bool concrete_value(Prover *p, HType *t, uint32_t count, ValueFn *wanted, void *
 }
 
 void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, ArgumentsFn *wanted,
-                      void *user)
+                        void *user)
 {
     bool found = false;
     ValueGenerator m = new_batch(p, 0, f, NULL);

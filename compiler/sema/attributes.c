@@ -7,16 +7,13 @@
 
 /* Attributes with a meaning for the compiler or its tools. Any other name is probably misspelt. */
 static const char *const known[] = {
-    "allow", "crdt", "personal", "deprecated", "derive", "doc", "test", "inline", "must_use",
-    "wasm_export", "export", "cfg", "fails",
+    "allow",  "crdt",     "personal",    "deprecated", "derive", "doc",   "test",
+    "inline", "must_use", "wasm_export", "export",     "cfg",    "fails",
 };
 static const char *const strategies[] = {
     "immutable", "lww", "or_set", "pn_counter", "peritext", "rga", "mv_register",
 };
-enum {
-    KNOWN = sizeof known / sizeof *known,
-    STRATEGIES = sizeof strategies / sizeof *strategies
-};
+enum { KNOWN = sizeof known / sizeof *known, STRATEGIES = sizeof strategies / sizeof *strategies };
 
 const char *sema_attribute(uint32_t i)
 {
@@ -47,8 +44,9 @@ static void check_strategy(Sema *sm, const Attr *a)
     if (name && among(name, strategies, STRATEGIES))
         return;
     Diag *d = diag_add(sm->d, DIAG_CRDT_STRATEGY, a->span, name ? name : "nothing");
-    diag_note(sm->d, d, "known are immutable, lww, or_set, pn_counter, peritext, rga and "
-                        "mv_register");
+    diag_note(sm->d, d,
+              "known are immutable, lww, or_set, pn_counter, peritext, rga and "
+              "mv_register");
     const char *near = name ? did_you_mean(name, strategies, STRATEGIES) : NULL;
     if (near && arg->name.sym)
         diag_fix(sm->d, d, FIX_MAYBE, arg->name.span, near, "did you mean `%s`?", near);
@@ -113,8 +111,9 @@ static void check_evolved(Sema *sm, const EvolvesDecl *ed)
 
 static void mark_evolved(Sema *sm, const EvolvesDecl *ed)
 {
-    Def *d = ed->target.segs.len ? lookup_global(sm, intern_path(sm, &ed->target,
-                                                                 ed->target.segs.len)) : NULL;
+    Def *d = ed->target.segs.len
+                 ? lookup_global(sm, intern_path(sm, &ed->target, ed->target.segs.len))
+                 : NULL;
     if (!d || (d->kind != DEF_GENE && d->kind != DEF_SYSTEM))
         return;
     for (uint32_t i = 0; i < ed->items.len; i++) {

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 enum {
-    ORIGINS = 6,          /* declarations considered for one expression */
+    ORIGINS = 6, /* declarations considered for one expression */
     ORIGIN_DEPTH = 16,
-    SETTLE_LIMIT = 2000,  /* if there are more errors than this, no causes are searched for */
+    SETTLE_LIMIT = 2000, /* if there are more errors than this, no causes are searched for */
     PEERS = 8
 };
 
@@ -19,16 +19,11 @@ enum {
 static TypeExpr *written_type(const Def *d)
 {
     switch ((int)d->kind) {
-    case DEF_FIELD:
-        return d->field->decl ? d->field->decl->type : NULL;
-    case DEF_CONST:
-        return d->constant->decl ? d->constant->decl->type : NULL;
-    case DEF_FUN:
-        return d->fun->decl ? d->fun->decl->result : NULL;
-    case DEF_LOCAL:
-        return d->local->written;
-    default:
-        return NULL;
+    case DEF_FIELD: return d->field->decl ? d->field->decl->type : NULL;
+    case DEF_CONST: return d->constant->decl ? d->constant->decl->type : NULL;
+    case DEF_FUN: return d->fun->decl ? d->fun->decl->result : NULL;
+    case DEF_LOCAL: return d->local->written;
+    default: return NULL;
     }
 }
 
@@ -131,16 +126,16 @@ void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because)
 typedef struct Suspect {
     Def *def;
     const SourceFile *file; /* file of the declaration */
-    uint32_t out_bad;  /* errors about values that come from it */
-    uint32_t in_bad;   /* errors about values that are passed to it */
-    uint32_t uses;     /* number of uses of its values */
+    uint32_t out_bad;       /* errors about values that come from it */
+    uint32_t in_bad;        /* errors about values that are passed to it */
+    uint32_t uses;          /* number of uses of its values */
 } Suspect;
 
 typedef struct Trial {
     Sema *sm;
     VEC(Suspect *) suspects;
-    Map by_def;   /* maps a Def to its Suspect */
-    Map by_span;  /* maps the start of a declaration's name or type to its Suspect */
+    Map by_def;  /* maps a Def to its Suspect */
+    Map by_span; /* maps the start of a declaration's name or type to its Suspect */
 } Trial;
 
 static void suspect(Trial *t, Def *d)
@@ -272,8 +267,7 @@ static Suspect *worst(const Trial *t)
     Suspect *found = NULL;
     for (uint32_t i = 0; i < t->suspects.len; i++) {
         Suspect *s = t->suspects.data[i];
-        if (is_guilty(s) &&
-            (!found || s->out_bad + s->in_bad > found->out_bad + found->in_bad))
+        if (is_guilty(s) && (!found || s->out_bad + s->in_bad > found->out_bad + found->in_bad))
             found = s;
     }
     return found;

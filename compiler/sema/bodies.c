@@ -87,8 +87,8 @@ static void check_fun_shape(Sema *sm, const FunInfo *f)
     if ((fd->flags & FUN_EXTERN) && fd->body)
         diag_add(sm->d, DIAG_EXTERN_BODY, fd->name.span, fd->name.sym ? fd->name.sym->text : "");
     if (!fd->body && !(fd->flags & FUN_EXTERN) && !in_trait) {
-        Diag *d = diag_add(sm->d, DIAG_NO_BODY, fd->name.span,
-                           fd->name.sym ? fd->name.sym->text : "");
+        Diag *d =
+            diag_add(sm->d, DIAG_NO_BODY, fd->name.span, fd->name.sym ? fd->name.sym->text : "");
         if (!f->owner)
             diag_fix(sm->d, d, FIX_MAYBE, (Span){fd->span.lo, fd->span.lo}, "extern ",
                      "it is the host's");
@@ -192,8 +192,8 @@ Type *const_type(Sema *sm, Def *d, Span use)
     if (d->type)
         return d->type;
     if (c->state == 1) {
-        Diag *g = diag_add(sm->d, DIAG_CONST_CYCLE, d->span, "constant", d->name->text,
-                           d->name->text);
+        Diag *g =
+            diag_add(sm->d, DIAG_CONST_CYCLE, d->span, "constant", d->name->text, d->name->text);
         diag_peer(sm->d, g, use, "needed here");
         return d->type = sm->type_error;
     }
@@ -209,8 +209,8 @@ static void check_const(Sema *sm, Def *d)
     const ConstDecl *decl = d->constant->decl;
     if (decl && decl->is_var && (decl->value || decl->type)) {
         Diag *g = diag_add(sm->d, DIAG_UNSUPPORTED, d->span, "a variable of the module");
-        diag_note(sm->d, g,
-                  "a value that changes belongs to a system: `state %s: …`", d->name->text);
+        diag_note(sm->d, g, "a value that changes belongs to a system: `state %s: …`",
+                  d->name->text);
     }
     if (d->constant->state == 0)
         check_const_body(sm, d);
@@ -361,8 +361,7 @@ static void check_foreign_methods(Sema *sm, Module *m)
         if (im->module != m || !im->target || im->target->module == m)
             continue;
         for (uint32_t k = 0; k < im->decl->members.len; k++)
-            if (im->decl->members.data[k]->kind == MEM_FUN
-                && im->decl->members.data[k]->fun->def)
+            if (im->decl->members.data[k]->kind == MEM_FUN && im->decl->members.data[k]->fun->def)
                 check_fun(sm, im->decl->members.data[k]->fun->def);
     }
 }
@@ -373,7 +372,8 @@ void check_bodies(Sema *sm, Module *m)
     for (uint32_t i = 0; i < m->defs.len && !session_cancelled(sm->s); i++) {
         Def *d = m->defs.data[i];
         switch (d->kind) {
-        case DEF_GENE: case DEF_SYSTEM: check_type_bodies(sm, d); break;
+        case DEF_GENE:
+        case DEF_SYSTEM: check_type_bodies(sm, d); break;
         case DEF_TRAIT: check_trait_bodies(sm, d->trait); break;
         case DEF_FUN: check_fun(sm, d); break;
         case DEF_CONST: check_const(sm, d); break;

@@ -25,17 +25,20 @@ static const Section sections[] = {
     {"Static", "Types", "They are called on the type: `Int8::min_value()`, `Account::default()`."},
     {"Num", "Numbers", "Genes with a single number have these, too."},
     {"Number", "Integers and floats", ""},
-    {"Int", "Integers", "`+ - *` and the other operators trap if the result does not fit. These "
-                        "methods do not."},
+    {"Int", "Integers",
+     "`+ - *` and the other operators trap if the result does not fit. These "
+     "methods do not."},
     {"Float", "Floats", ""},
     {"Char", "Char", "One character: a Unicode scalar value."},
-    {"String", "String", "Immutable UTF-8. `len`, `find` and `slice` count **bytes**, not "
-                         "characters; `chars()` gives the characters."},
+    {"String", "String",
+     "Immutable UTF-8. `len`, `find` and `slice` count **bytes**, not "
+     "characters; `chars()` gives the characters."},
     {"Option", "Option", ""},
     {"Result", "Result", ""},
-    {"List", "List", "Methods that return a list return a new one. A `Map` is also a list of its "
-                     "pairs, and a `Set` a list of its elements, so both also have the methods of "
-                     "`List`."},
+    {"List", "List",
+     "Methods that return a list return a new one. A `Map` is also a list of its "
+     "pairs, and a `Set` a list of its elements, so both also have the methods of "
+     "`List`."},
     {"Map", "Map", "Ordered by key, whatever the order of insertion."},
     {"Set", "Set", "Ordered, whatever the order of insertion."},
 };

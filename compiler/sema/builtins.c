@@ -7,8 +7,22 @@
 #include <string.h>
 
 typedef enum Receiver {
-    RC_Free, RC_Int, RC_Float, RC_Num, RC_Number, RC_Bool, RC_Char, RC_String, RC_Option,
-    RC_Result, RC_List, RC_Map, RC_Set, RC_Fun, RC_Any, RC_Static
+    RC_Free,
+    RC_Int,
+    RC_Float,
+    RC_Num,
+    RC_Number,
+    RC_Bool,
+    RC_Char,
+    RC_String,
+    RC_Option,
+    RC_Result,
+    RC_List,
+    RC_Map,
+    RC_Set,
+    RC_Fun,
+    RC_Any,
+    RC_Static
 } Receiver;
 
 typedef struct Row {
@@ -31,7 +45,16 @@ const char *builtin_name(Builtin b)
 /* ---- signatures ---------------------------------------------------------------------------- */
 
 typedef enum SigOp {
-    SIG_SELF, SIG_ARG0, SIG_ARG1, SIG_U, SIG_W, SIG_ANY, SIG_BASIC, SIG_MAKE, SIG_TUPLE, SIG_FUN
+    SIG_SELF,
+    SIG_ARG0,
+    SIG_ARG1,
+    SIG_U,
+    SIG_W,
+    SIG_ANY,
+    SIG_BASIC,
+    SIG_MAKE,
+    SIG_TUPLE,
+    SIG_FUN
 } SigOp;
 
 enum { MAX_ARGS = 4 };
@@ -48,9 +71,9 @@ struct BuiltinSig {
     SigType *params[MAX_ARGS];
     uint32_t n;
     SigType *result;
-    bool changes;        /* it changes its receiver */
+    bool changes; /* it changes its receiver */
     char need[12];
-    bool on_key;         /* the requirement applies to U */
+    bool on_key; /* the requirement applies to U */
 };
 
 typedef struct SigParser {
@@ -69,8 +92,8 @@ static bool accept(SigParser *p, const char *text)
 {
     skip(p);
     size_t n = strlen(text);
-    if (strncmp(p->at, text, n) != 0 || (isalpha((unsigned char)text[0])
-                                         && isalnum((unsigned char)p->at[n])))
+    if (strncmp(p->at, text, n) != 0 ||
+        (isalpha((unsigned char)text[0]) && isalnum((unsigned char)p->at[n])))
         return false;
     p->at += n;
     return true;
@@ -94,18 +117,27 @@ static void parse_sig_list(SigParser *p, SigType *t, const char *close)
     }
 }
 
-static const struct { const char *name; TypeKind kind; } sig_basics[] = {
-    {"Void", TY_UNIT}, {"Bool", TY_BOOL}, {"Char", TY_CHAR}, {"String", TY_STRING},
-    {"UInt64", TY_U64}, {"UInt32", TY_U32}, {"UInt8", TY_U8}, {"Float64", TY_F64},
-    {"Never", TY_NEVER},
+static const struct {
+    const char *name;
+    TypeKind kind;
+} sig_basics[] = {
+    {"Void", TY_UNIT},     {"Bool", TY_BOOL},   {"Char", TY_CHAR},
+    {"String", TY_STRING}, {"UInt64", TY_U64},  {"UInt32", TY_U32},
+    {"UInt8", TY_U8},      {"Float64", TY_F64}, {"Never", TY_NEVER},
 };
-static const struct { const char *name; TypeKind kind; } sig_makes[] = {
-    {"Option", TY_OPTION}, {"Result", TY_RESULT}, {"List", TY_LIST}, {"Map", TY_MAP},
-    {"Set", TY_SET},
+static const struct {
+    const char *name;
+    TypeKind kind;
+} sig_makes[] = {
+    {"Option", TY_OPTION}, {"Result", TY_RESULT}, {"List", TY_LIST},
+    {"Map", TY_MAP},       {"Set", TY_SET},
 };
-static const struct { const char *name; SigOp op; } sig_ops[] = {
-    {"Self", SIG_SELF}, {"T", SIG_ARG0}, {"K", SIG_ARG0}, {"E", SIG_ARG1}, {"V", SIG_ARG1},
-    {"U", SIG_U}, {"W", SIG_W}, {"Any", SIG_ANY},
+static const struct {
+    const char *name;
+    SigOp op;
+} sig_ops[] = {
+    {"Self", SIG_SELF}, {"T", SIG_ARG0}, {"K", SIG_ARG0}, {"E", SIG_ARG1},
+    {"V", SIG_ARG1},    {"U", SIG_U},    {"W", SIG_W},    {"Any", SIG_ANY},
 };
 
 static SigType *parse_sig(SigParser *p)
@@ -178,7 +210,7 @@ typedef struct Env {
     Type *arg0, *arg1; /* type arguments of the receiver */
     Type *u, *w;
     Span at;
-    bool pairs;        /* the receiver is a map, seen as the list of its entries */
+    bool pairs; /* the receiver is a map, seen as the list of its entries */
 } Env;
 
 static Type *env_var(Env *env, Type **slot)
@@ -201,7 +233,9 @@ static Type *build(Env *env, const SigType *t)
     case SIG_W: return env_var(env, &env->w);
     case SIG_ANY: return sm->type_error;
     case SIG_BASIC: return type_basic(sm->tt, t->kind);
-    case SIG_MAKE: case SIG_TUPLE: case SIG_FUN: break;
+    case SIG_MAKE:
+    case SIG_TUPLE:
+    case SIG_FUN: break;
     }
     for (uint32_t i = 0; i < t->n; i++)
         args[i] = build(env, t->args[i]);
@@ -210,10 +244,13 @@ static Type *build(Env *env, const SigType *t)
     return type_make(sm->tt, t->kind, NULL, args, t->n);
 }
 
-static const struct { const char *word; uint32_t need; } need_words[] = {
-    {"ord", NEED_ORD}, {"eq", NEED_EQ}, {"key", NEED_KEY}, {"num", NEED_NUM},
-    {"number", NEED_NUMBER}, {"float", NEED_FLOAT}, {"int", NEED_INT}, {"show", NEED_SHOW},
-    {"default", NEED_DEFAULT}, {"zero", NEED_ZERO}, {"parse", NEED_PARSE},
+static const struct {
+    const char *word;
+    uint32_t need;
+} need_words[] = {
+    {"ord", NEED_ORD},         {"eq", NEED_EQ},       {"key", NEED_KEY},     {"num", NEED_NUM},
+    {"number", NEED_NUMBER},   {"float", NEED_FLOAT}, {"int", NEED_INT},     {"show", NEED_SHOW},
+    {"default", NEED_DEFAULT}, {"zero", NEED_ZERO},   {"parse", NEED_PARSE},
 };
 
 static void add_need(Env *env, Type *t, uint32_t need, const char *what)
@@ -267,8 +304,8 @@ static void check_arguments(Env *env, Expr *e, const BuiltinSig *s, uint16_t b, 
     Sema *sm = env->sm;
     uint32_t n = e->call.args.len;
     if (n != s->n) {
-        Diag *d = diag_add(sm->d, DIAG_ARG_COUNT, e->span, rows[b].name, s->n,
-                           s->n == 1 ? "" : "s", n);
+        Diag *d =
+            diag_add(sm->d, DIAG_ARG_COUNT, e->span, rows[b].name, s->n, s->n == 1 ? "" : "s", n);
         Type *first = NULL;
         for (uint32_t i = n; i-- > 0;)
             first = check_any(sm, e->call.args.data[i], NULL);
@@ -367,8 +404,9 @@ static Type *balance_of_contract(Sema *sm, Expr *e, uint16_t b)
             note_reported(sm, name.sym, d);
         }
         if (d)
-            diag_note(sm->d, d, "write a law in the ledger's system: 'law conserved(a: AccountId) "
-                            "{ old(this.balance(a)) == this.balance(a) }'");
+            diag_note(sm->d, d,
+                      "write a law in the ledger's system: 'law conserved(a: AccountId) "
+                      "{ old(this.balance(a)) == this.balance(a) }'");
         for (uint32_t i = 0; i < e->call.args.len; i++)
             check_any(sm, e->call.args.data[i], NULL);
         return sm->type_error;
@@ -422,7 +460,8 @@ static bool receives(Receiver r, const Type *t)
     case RC_Set: return t->kind == TY_SET;
     case RC_Fun: return t->kind == TY_FUN;
     case RC_Any: return t->kind != TY_SYSTEM;
-    case RC_Free: case RC_Static: return false;
+    case RC_Free:
+    case RC_Static: return false;
     }
     return false;
 }
@@ -454,8 +493,8 @@ Type *check_builtin_method(Sema *sm, Expr *e, Type *rt, Name name, Type *hint, b
 {
     uint16_t b = find_method(sm, name.sym, rt);
     bool pairs = false;
-    if (!b || (rows[b].receiver == RC_Any && as_list(sm, rt)
-               && find_method(sm, name.sym, as_list(sm, rt)) != b)) {
+    if (!b || (rows[b].receiver == RC_Any && as_list(sm, rt) &&
+               find_method(sm, name.sym, as_list(sm, rt)) != b)) {
         Type *list = as_list(sm, rt);
         uint16_t lb = list ? find_method(sm, name.sym, list) : 0;
         if (lb && !signature(sm, lb)->changes) {
@@ -497,8 +536,8 @@ Type *check_builtin_static(Sema *sm, Expr *e, Type *t, Name name, bool *found)
             continue;
         const BuiltinSig *s = signature(sm, b);
         bool container = t->kind == TY_LIST || t->kind == TY_MAP || t->kind == TY_SET;
-        if ((strcmp(s->need, "container") == 0 && !container)
-            || (strcmp(s->need, "number") == 0 && !type_is_numeric(t) && t->kind != TY_PARAM))
+        if ((strcmp(s->need, "container") == 0 && !container) ||
+            (strcmp(s->need, "number") == 0 && !type_is_numeric(t) && t->kind != TY_PARAM))
             continue;
         *found = true;
         CallKind k = b == BI_DEFAULT || b == BI_ZERO ? CALL_DERIVED : CALL_BUILTIN;
@@ -549,7 +588,8 @@ static void sig_text(Out *o, const Env *env, const SigType *t)
         sig_list(o, env, t->args, t->n);
         out_char(o, '>');
         return;
-    case SIG_TUPLE: case SIG_FUN:
+    case SIG_TUPLE:
+    case SIG_FUN:
         out_str(o, t->op == SIG_FUN ? "fun(" : "(");
         sig_list(o, env, t->args, t->n);
         out_char(o, ')');
@@ -600,9 +640,9 @@ void sema_builtin_methods(Program *p, Type *t, BuiltinFn *f, void *user)
     Type *list = as_list(sm, t);
     for (uint16_t b = 1; b < BI_COUNT; b++) {
         bool own = receives(rows[b].receiver, t) && shape_fits(sm, b, t);
-        bool listed = list && !own && rows[b].receiver == RC_List && shape_fits(sm, b, list)
-                      && !signature(sm, b)->changes
-                      && !find_method(sm, intern_z(sm->s->names, rows[b].name), t);
+        bool listed = list && !own && rows[b].receiver == RC_List && shape_fits(sm, b, list) &&
+                      !signature(sm, b)->changes &&
+                      !find_method(sm, intern_z(sm->s->names, rows[b].name), t);
         if (own || listed)
             f(user, (Builtin)b, rows[b].name, sema_builtin_signature(p, (Builtin)b, t));
     }
@@ -616,10 +656,10 @@ void sema_builtin_statics(Program *p, Type *t, BuiltinFn *f, void *user)
         if (rows[b].receiver != RC_Static)
             continue;
         const char *need = signature(sm, b)->need;
-        if ((strcmp(need, "container") == 0 && !container)
-            || (strcmp(need, "number") == 0 && !type_is_numeric(t))
-            || (strcmp(need, "default") == 0 && !type_meets(sm, t, NEED_DEFAULT))
-            || (strcmp(need, "zero") == 0 && !type_meets(sm, t, NEED_ZERO)))
+        if ((strcmp(need, "container") == 0 && !container) ||
+            (strcmp(need, "number") == 0 && !type_is_numeric(t)) ||
+            (strcmp(need, "default") == 0 && !type_meets(sm, t, NEED_DEFAULT)) ||
+            (strcmp(need, "zero") == 0 && !type_meets(sm, t, NEED_ZERO)))
             continue;
         f(user, (Builtin)b, rows[b].name, sema_builtin_signature(p, (Builtin)b, t));
     }

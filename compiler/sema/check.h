@@ -7,25 +7,25 @@
 
 /* A name that a module imports from another. */
 typedef struct Import {
-    Sym name;            /* NULL for `use from.*` */
-    Def *def;            /* a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if unresolved */
-    Module *from;        /* NULL if it was not found */
+    Sym name;     /* NULL for `use from.*` */
+    Def *def;     /* a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if unresolved */
+    Module *from; /* NULL if it was not found */
     UseDecl *use;
-    Name item;           /* the imported declaration; sym is NULL if it is the module itself */
-    Span span;           /* place that introduces the name */
-    uint32_t index;      /* index of the item in the `use` */
+    Name item;      /* the imported declaration; sym is NULL if it is the module itself */
+    Span span;      /* place that introduces the name */
+    uint32_t index; /* index of the item in the `use` */
     bool is_pub, used, resolving;
 } Import;
 
 /* The current meanings of a name. Slots are indexed by Sym.id, so that a lookup needs no hashing
    and no allocation. */
 typedef struct Slot {
-    Def *local;          /* innermost visible local, field in a constraint, or type parameter */
-    Def *global;         /* meaning in the module being checked; valid if the epoch matches */
-    Def *dead;           /* a local of this body that is out of scope */
+    Def *local;  /* innermost visible local, field in a constraint, or type parameter */
+    Def *global; /* meaning in the module being checked; valid if the epoch matches */
+    Def *dead;   /* a local of this body that is out of scope */
     uint32_t global_epoch, dead_epoch;
-    uint16_t builtin;    /* first built-in with this name; Sema.next_builtin links the others */
-    uint16_t type_code;  /* 1 + index in the table of built-in type names (typexpr.c) */
+    uint16_t builtin;   /* first built-in with this name; Sema.next_builtin links the others */
+    uint16_t type_code; /* 1 + index in the table of built-in type names (typexpr.c) */
 } Slot;
 
 typedef struct Undo {
@@ -36,16 +36,16 @@ typedef struct Undo {
 /* ---- expected types ------------------------------------------------------------------------ */
 
 typedef enum ExpectKind {
-    WANT_ANY,     /* any type; a given type is only a hint */
-    WANT_TYPE,    /* exactly the given type */
-    WANT_NOTHING  /* none: it is a statement, whose value is dropped */
+    WANT_ANY,    /* any type; a given type is only a hint */
+    WANT_TYPE,   /* exactly the given type */
+    WANT_NOTHING /* none: it is a statement, whose value is dropped */
 } ExpectKind;
 typedef struct Expect {
     ExpectKind kind;
     Type *type;
-    Span because;     /* place that requires the type, shown with the error; lo may be 0 */
-    const char *why;  /* the label of that place */
-    bool tail;        /* end of a function body: the flow pass reports a missing value */
+    Span because;    /* place that requires the type, shown with the error; lo may be 0 */
+    const char *why; /* the label of that place */
+    bool tail;       /* end of a function body: the flow pass reports a missing value */
 } Expect;
 
 /* ---- bodies -------------------------------------------------------------------------------- */
@@ -53,44 +53,50 @@ typedef struct Expect {
 typedef struct Frame { /* a function, or a closure in it */
     struct Frame *outer;
     Type *result;
-    Span result_span;      /* where the result type is declared; lo is 0 for closures */
-    ClosureInfo *closure;  /* NULL for the function itself */
+    Span result_span;     /* where the result type is declared; lo is 0 for closures */
+    ClosureInfo *closure; /* NULL for the function itself */
     uint32_t level;
-    uint32_t loops;        /* number of loops around the current statement */
-    bool broke;            /* the innermost loop contains a `break` */
+    uint32_t loops; /* number of loops around the current statement */
+    bool broke;     /* the innermost loop contains a `break` */
 } Frame;
 
 typedef enum BodyKind {
-    BODY_FUN, BODY_CONST, BODY_CONSTRAINT, BODY_LAW, BODY_DEFAULT, BODY_MIGRATE, BODY_EXPR
+    BODY_FUN,
+    BODY_CONST,
+    BODY_CONSTRAINT,
+    BODY_LAW,
+    BODY_DEFAULT,
+    BODY_MIGRATE,
+    BODY_EXPR
 } BodyKind;
 
 typedef struct Body {
     BodyKind kind;
     FunInfo *fun;
-    Def *owner;          /* the type that it is a member of, which is Self */
-    Type *self;          /* type of `this`, or NULL */
+    Def *owner; /* the type that it is a member of, which is Self */
+    Type *self; /* type of `this`, or NULL */
     Frame *frame;
-    bool in_ensures;     /* `result` and `old` are allowed */
+    bool in_ensures;          /* `result` and `old` are allowed */
     bool temporal, two_state; /* the body contains `eventually`, `old` */
-    uint32_t errors;     /* number of errors before this body was checked */
+    uint32_t errors;          /* number of errors before this body was checked */
 } Body;
 
 /* A requirement on a type parameter, or on a type that is not known yet. */
 typedef struct Need {
     Type *type;
-    uint32_t need;       /* a NEED_* */
+    uint32_t need; /* a NEED_* */
     Span at;
-    const char *what;    /* the operation that has the requirement: "'<'", "sum()" */
+    const char *what; /* the operation that has the requirement: "'<'", "sum()" */
 } Need;
 
 /* A use of a generic declaration. Its requirements are verified after all bodies are checked. */
 typedef struct GenericUse {
-    Def *def;            /* DEF_FUN, DEF_GENE, DEF_TRAIT */
+    Def *def; /* DEF_FUN, DEF_GENE, DEF_TRAIT */
     Def *const *params;
-    Type **args;         /* without type variables once all bodies are checked */
+    Type **args; /* without type variables once all bodies are checked */
     uint32_t n;
     Span at;
-    const FunInfo *in;   /* the body that contains the use, or NULL */
+    const FunInfo *in; /* the body that contains the use, or NULL */
 } GenericUse;
 
 /* A function that is called but not declared. There is one error for all calls; it suggests the
@@ -98,8 +104,8 @@ typedef struct GenericUse {
 typedef struct Undeclared {
     Sym name;
     Span at;
-    Type *result;        /* a type variable until the end of the first body that calls it */
-    SLICE(Expr *) args;  /* arguments of the first call */
+    Type *result;       /* a type variable until the end of the first body that calls it */
+    SLICE(Expr *) args; /* arguments of the first call */
     Diag *diag;
     Module *module;
     bool done;
@@ -108,8 +114,8 @@ typedef struct Undeclared {
 /* A type error, and the declarations that may have caused it: see blame.c. */
 typedef struct Complaint {
     Diag *diag;
-    VEC(Def *) about;    /* declarations that determine the types in the error */
-    Span because;        /* the declaration that requires another type; lo is 0 if there is none */
+    VEC(Def *) about; /* declarations that determine the types in the error */
+    Span because;     /* the declaration that requires another type; lo is 0 if there is none */
     bool done;
 } Complaint;
 
@@ -118,25 +124,25 @@ typedef struct BuiltinSig BuiltinSig; /* builtins.c */
 /* Where names are looked up. */
 typedef struct ModuleScope {
     Module *module;
-    Def *owner;                    /* the type that Self means, also outside of bodies */
+    Def *owner; /* the type that Self means, also outside of bodies */
 } ModuleScope;
 
 /* The state of checking one body. If the body needs a constant, that constant is checked in between
    with a state of its own: see bodies.c. */
 typedef struct BodyState {
     Body *body;
-    VEC(Undo) undo;                /* bindings to restore when scopes end */
-    VEC(Type **) pending;          /* addresses of types that still contain variables */
-    VEC(Type *) vars;              /* type variables of this body */
-    VEC(Expr *) literals;          /* literals whose range is checked once their type is known */
+    VEC(Undo) undo;       /* bindings to restore when scopes end */
+    VEC(Type **) pending; /* addresses of types that still contain variables */
+    VEC(Type *) vars;     /* type variables of this body */
+    VEC(Expr *) literals; /* literals whose range is checked once their type is known */
     VEC(Need) needs;
     VEC(Undeclared *) undeclared;
-    VEC(Expr *) blocks;            /* EX_BLOCKs around the current statement */
-    uint32_t pat_mark;             /* undo.len at the beginning of the current pattern */
+    VEC(Expr *) blocks;                   /* EX_BLOCKs around the current statement */
+    uint32_t pat_mark;                    /* undo.len at the beginning of the current pattern */
     uint32_t alt_mark, alt_end, alt_seen; /* bindings of the first alternative in `a | b`, as
                                              positions in undo */
     uint32_t unify_steps;
-    Map unified;                   /* pairs of types that were unified before, see infer.c */
+    Map unified; /* pairs of types that were unified before, see infer.c */
 } BodyState;
 
 /* The checker: the state of the whole run, and the states of the current module and body. */
@@ -151,21 +157,21 @@ typedef struct Sema {
     Slot *slots;
     uint32_t slot_cap;
     uint32_t module_epoch, body_epoch; /* counters that validate the entries of a Slot */
-    uint32_t depth;                /* nesting depth, including that of outer bodies */
+    uint32_t depth;                    /* nesting depth, including that of outer bodies */
     Module *prelude;
-    VEC(Need) key_checks;          /* Map and Set types whose keys are checked later */
+    VEC(Need) key_checks; /* Map and Set types whose keys are checked later */
     VEC(GenericUse) uses;
     VEC(Complaint) complaints;
     VEC(struct Impl *) impls;
-    Map undeclared_by_name;        /* maps file and name to an Undeclared */
-    Map unknown_types;             /* maps file and name to a Type */
-    Map reported;                  /* maps file and name to a Diag: unknown or not imported */
+    Map undeclared_by_name; /* maps file and name to an Undeclared */
+    Map unknown_types;      /* maps file and name to a Type */
+    Map reported;           /* maps file and name to a Diag: unknown or not imported */
     BuiltinSig *sigs[BI_COUNT];
     uint16_t next_builtin[BI_COUNT];
     Sym sym_self, sym_result, sym_default, sym_zero, sym_value, sym_some, sym_none, sym_ok, sym_err,
         sym_error, sym_balance, sym_underscore, sym_old;
     Type *type_error;
-    uint32_t suggestions;          /* number of suggestions so far; limited, since they are slow */
+    uint32_t suggestions; /* number of suggestions so far; limited, since they are slow */
 } Sema;
 
 /* ---- scope.c: visible names ---------------------------------------------------------------- */
@@ -224,8 +230,8 @@ bool expand_idiom(Sema *sm, Expr *e);
 
 /* ---- resolve.c: paths in expressions and patterns ------------------------------------------ */
 typedef struct Target {
-    Def *def;      /* module, type, variant, function, const; NULL for a built-in type */
-    Type *type;    /* for a type: with its arguments, or fresh variables if none are written */
+    Def *def;   /* module, type, variant, function, const; NULL for a built-in type */
+    Type *type; /* for a type: with its arguments, or fresh variables if none are written */
 } Target;
 /* Resolves the first n segments to a module or type. If there is none, returns false without
    reporting an error. */
@@ -295,7 +301,10 @@ static inline const FunInfo *body_of(const Sema *sm)
 {
     return sm->work.body ? sm->work.body->fun : NULL;
 }
-static inline bool is_error(const Type *t) { return t->kind == TY_ERROR; }
+static inline bool is_error(const Type *t)
+{
+    return t->kind == TY_ERROR;
+}
 /* Reports an error if the type does not fit the expected one. Returns the resulting type. */
 Type *coerce(Sema *sm, Expr *e, Type *t, const Expect *x);
 /* Adds fixes that convert `e` from the type `found` to the type `want`. */
@@ -322,7 +331,7 @@ Type *check_if(Sema *sm, Expr *e, const Expect *x);
 Type *check_match(Sema *sm, Expr *e, const Expect *x);
 Type *check_statement(Sema *sm, Expr *e);
 void check_pattern(Sema *sm, Pat *p, Type *t);
-Type *sequence_elem(Sema *sm, Type *t); /* element type; NULL if t is not a sequence */
+Type *sequence_elem(Sema *sm, Type *t);    /* element type; NULL if t is not a sequence */
 void report_sequence(Sema *sm, Expr *seq); /* reports that seq is not a sequence */
 /* Whether `?` on a value of type t, an Option or a Result, can leave the function being checked. */
 bool can_try(Sema *sm, const Type *t);

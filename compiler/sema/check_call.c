@@ -93,13 +93,13 @@ static Type **type_args(Sema *sm, Expr *e, FunInfo *f, Type *owner, const PathSe
 /* Infers type arguments from the expected result, before the arguments are checked. */
 static void use_result_hint(Sema *sm, Type *result, Type *hint)
 {
-    if (hint && result->kind != TY_VAR && result->has_var && result->kind == hint->kind
-        && !hint->has_var)
+    if (hint && result->kind != TY_VAR && result->has_var && result->kind == hint->kind &&
+        !hint->has_var)
         unify(sm, result, hint);
 }
 
-static Type *call_fun(Sema *sm, Expr *e, FunInfo *f, CallTarget *t, Type *owner,
-                      const PathSeg *seg, Type *hint)
+static Type *call_fun(Sema *sm, Expr *e, FunInfo *f, CallTarget *t, Type *owner, const PathSeg *seg,
+                      Type *hint)
 {
     uint32_t n = f->params.len;
     record(sm, e, t);
@@ -248,11 +248,8 @@ static Type *call_def(Sema *sm, Expr *e, Def *d, Type *hint)
     case DEF_CONST:
         callee->type = const_type(sm, d, callee->span);
         return call_value(sm, e, callee->type, d->name->text);
-    case DEF_GENE:
-        return call_newtype(sm, e, d, seg);
-    case DEF_ERROR:
-        check_loose(sm, e);
-        return sm->type_error;
+    case DEF_GENE: return call_newtype(sm, e, d, seg);
+    case DEF_ERROR: check_loose(sm, e); return sm->type_error;
     default: {
         Diag *g = diag_add(sm->d, DIAG_NOT_CALLABLE, callee->span, d->name->text);
         diag_peer(sm->d, g, d->span, "declared here");
@@ -354,8 +351,8 @@ static Type *call_bound(Sema *sm, Expr *e, Type *param, Name name)
 static bool declares(const Type *t, Sym name)
 {
     const TypeInfo *info = t ? sema_info(t) : NULL;
-    return info && (map_get(&info->statics, map_key(name))
-                    || map_get(&info->members, map_key(name)));
+    return info &&
+           (map_get(&info->statics, map_key(name)) || map_get(&info->members, map_key(name)));
 }
 
 /* Reports `text.parse::<i64>()`, which the parser takes for a path, because `a.b::C` can be one. */
@@ -442,8 +439,10 @@ Type *call_trait(Sema *sm, Expr *e, Def *m, Type *self)
 static Type *no_method(Sema *sm, Expr *e, Type *t, Name name)
 {
     const TypeInfo *info = sema_info(t);
-    Diag *d = is_broken(t->def) || reported_member(sm, t->def, name) ? NULL
-              : diag_add(sm->d, DIAG_NO_METHOD, name.span, type_name(sm->tt, t), name.sym->text);
+    Diag *d =
+        is_broken(t->def) || reported_member(sm, t->def, name)
+            ? NULL
+            : diag_add(sm->d, DIAG_NO_METHOD, name.span, type_name(sm->tt, t), name.sym->text);
     if (!d) {
         check_loose(sm, e);
         return sm->type_error;
@@ -504,8 +503,8 @@ static Type *own_method(Sema *sm, Expr *e, Def *m, Type *t, Name name, Type *hin
     }
     FunInfo *f = m->fun;
     if (f->decl->flags & FUN_PROVIDES) {
-        Diag *d = diag_add(sm->d, DIAG_STATIC_METHOD, name.span, name.sym->text,
-                           t->def->name->text, name.sym->text);
+        Diag *d = diag_add(sm->d, DIAG_STATIC_METHOD, name.span, name.sym->text, t->def->name->text,
+                           name.sym->text);
         diag_peer(sm->d, d, m->span, "`provides`: it has no `this`");
     }
     const PathSeg *seg = NULL;
@@ -553,8 +552,8 @@ Type *check_call(Sema *sm, Expr *e, Type *hint)
     Expr *callee = e->call.callee;
     Type *t;
     Path path;
-    if (callee->kind == EX_FIELD && callee->field.base->kind != EX_THIS && callee->field.name.sym
-        && chain_path(sm, callee, &path)) {
+    if (callee->kind == EX_FIELD && callee->field.base->kind != EX_THIS && callee->field.name.sym &&
+        chain_path(sm, callee, &path)) {
         callee->kind = EX_NAME;
         name_by_path(sm, callee, &path);
     }

@@ -26,8 +26,11 @@ static Type *param_type(Sema *sm, Param *p, Type *from)
             diag_add(sm->d, DIAG_TYPE_MISMATCH, p->type->span, type_name(sm->tt, from),
                      type_name(sm->tt, t));
     }
-    return t ? t : new_var(sm, VAR_ANY, p->name.span.lo ? p->name.span
-                                         : p->pat ? p->pat->span : (Span){0, 0});
+    return t ? t
+             : new_var(sm, VAR_ANY,
+                       p->name.span.lo ? p->name.span
+                       : p->pat        ? p->pat->span
+                                       : (Span){0, 0});
 }
 
 static Type **bind_params(Sema *sm, Expr *e, Type *want)
@@ -103,8 +106,9 @@ Type *check_closure(Sema *sm, Expr *e, Type *hint)
     uint32_t mark = scope_enter(sm);
     sm->work.body->frame = &f;
     Type **params = bind_params(sm, e, want);
-    f.result = e->closure.result ? resolve_type(sm, e->closure.result)
-               : want && want->kind == TY_FUN ? want->result : new_var(sm, VAR_ANY, e->span);
+    f.result = e->closure.result              ? resolve_type(sm, e->closure.result)
+               : want && want->kind == TY_FUN ? want->result
+                                              : new_var(sm, VAR_ANY, e->span);
     if (e->closure.result)
         f.result_span = e->closure.result->span;
     closure_body(sm, e, f.result);

@@ -39,7 +39,8 @@ static Type *check_int(Sema *sm, Expr *e, Type *hint)
         return hint;
     }
     Type *t = hint && hint->kind == TY_VAR && hint->var_class != VAR_ANY
-                  ? hint : new_var(sm, VAR_INT, e->span);
+                  ? hint
+                  : new_var(sm, VAR_INT, e->span);
     set_type(sm, e, t);
     vec_push(sm->a, &sm->work.literals, e);
     return t;
@@ -103,8 +104,8 @@ static bool same_literal(const Expr *a, const Expr *b)
     if (a->kind != b->kind)
         return false;
     if (a->kind == EX_STRING)
-        return a->string.len == b->string.len
-               && memcmp(a->string.text, b->string.text, a->string.len) == 0;
+        return a->string.len == b->string.len &&
+               memcmp(a->string.text, b->string.text, a->string.len) == 0;
     if (a->kind == EX_INT)
         return !a->integer.too_big && a->integer.value == b->integer.value;
     if (a->kind == EX_NAME && a->name.def && a->name.def->kind == DEF_VARIANT)
@@ -234,11 +235,14 @@ static Type *local_name(Sema *sm, Expr *e, Def *d)
 static const char *kind_word(const Def *d)
 {
     switch (d->kind) {
-    case DEF_GENE: case DEF_ENUM: case DEF_TYPARAM: return "a type";
+    case DEF_GENE:
+    case DEF_ENUM:
+    case DEF_TYPARAM: return "a type";
     case DEF_SYSTEM: return "a system";
     case DEF_TRAIT: return "a trait";
     case DEF_MODULE: return "a module";
-    case DEF_CONSTRAINT: case DEF_LAW: return "a constraint";
+    case DEF_CONSTRAINT:
+    case DEF_LAW: return "a constraint";
     default: return "a declaration";
     }
 }
@@ -265,14 +269,12 @@ static Type *fun_value(Sema *sm, Expr *e, Def *d)
 static Type *def_value(Sema *sm, Expr *e, Def *d)
 {
     switch (d->kind) {
-    case DEF_CONST:
-        return name_is(sm, e, d, const_type(sm, d, e->span));
+    case DEF_CONST: return name_is(sm, e, d, const_type(sm, d, e->span));
     case DEF_FUN:
         if (!d->fun->type)
             return fail(sm, e);
         return name_is(sm, e, d, fun_value(sm, e, d));
-    case DEF_ERROR:
-        return fail(sm, e);
+    case DEF_ERROR: return fail(sm, e);
     case DEF_GENE: {
         Diag *g = diag_add(sm->d, DIAG_NOT_A_VALUE, e->span, d->name->text, "a type");
         if (d->info && d->info->kind == GENE_RECORD)
@@ -303,8 +305,8 @@ static Type *variant_value(Sema *sm, Expr *e, VariantInfo *v, Type *t)
 
 static Type *none_value(Sema *sm, Expr *e, Type *hint)
 {
-    Type *t = hint && hint->kind == TY_OPTION ? hint
-                                              : make_option(sm, new_var(sm, VAR_ANY, e->span));
+    Type *t =
+        hint && hint->kind == TY_OPTION ? hint : make_option(sm, new_var(sm, VAR_ANY, e->span));
     return name_is(sm, e, sm->p->builtin_none, t);
 }
 
@@ -423,8 +425,8 @@ static Type *field_of(Sema *sm, Expr *e, Type *t)
         set_type(sm, e, sema_member_type(sm->tt, t, m->type));
         return e->type;
     }
-    bool method = (m && m->kind == DEF_FUN) || sema_method(t, name.sym)
-                  || has_builtin_method(sm, t, name.sym);
+    bool method = (m && m->kind == DEF_FUN) || sema_method(t, name.sym) ||
+                  has_builtin_method(sm, t, name.sym);
     if (!method)
         return no_field(sm, e, t, name);
     Diag *d = diag_add(sm->d, DIAG_METHOD_VALUE, name.span, name.sym->text);
@@ -485,12 +487,12 @@ static Type *check_tuple_index(Sema *sm, Expr *e)
 /* Reports `xs[-1]`, which is the last element in Python. */
 static void check_negative_index(Sema *sm, const Expr *list, const Expr *index)
 {
-    bool negative = index->kind == EX_UNARY && index->unary.op == OP_NEG
-                    && index->unary.operand->kind == EX_INT;
+    bool negative = index->kind == EX_UNARY && index->unary.op == OP_NEG &&
+                    index->unary.operand->kind == EX_INT;
     if (!negative)
         return;
-    Diag *d = diag_add(sm->d, DIAG_LITERAL_RANGE, index->span, "UInt64", "0",
-                       "18446744073709551615");
+    Diag *d =
+        diag_add(sm->d, DIAG_LITERAL_RANGE, index->span, "UInt64", "0", "18446744073709551615");
     uint32_t len, digits;
     const char *xs = source_text(sm->s, list->span, &len);
     const char *n = source_text(sm->s, index->unary.operand->span, &digits);
@@ -498,8 +500,9 @@ static void check_negative_index(Sema *sm, const Expr *list, const Expr *index)
     if (expr_is_bare(list))
         diag_fix(sm->d, d, FIX_MAYBE, index->span, from_end, "count from the end with `%s`",
                  from_end);
-    diag_note(sm->d, d, "an index counts from the start, where it is 0; `xs.last()` returns the "
-                        "last element as an Option");
+    diag_note(sm->d, d,
+              "an index counts from the start, where it is 0; `xs.last()` returns the "
+              "last element as an Option");
 }
 
 /* Whether it is `xs[0..2]`, which is a part of a list in Rust and Go. */
@@ -530,11 +533,11 @@ static Type *check_index(Sema *sm, Expr *e)
     if (t->kind != TY_LIST) {
         check_any(sm, e->index.index, NULL);
         if (!is_error(t) && !is_undeclared_result(sm, t)) {
-            Diag *d = diag_add(sm->d, DIAG_NOT_INDEXED, e->index.base->span,
-                               type_name(sm->tt, t));
+            Diag *d = diag_add(sm->d, DIAG_NOT_INDEXED, e->index.base->span, type_name(sm->tt, t));
             if (t->kind == TY_STRING)
-                diag_note(sm->d, d, "a part of a text is written `s.slice(0, 2)`; its characters "
-                                    "are `s.chars()`");
+                diag_note(sm->d, d,
+                          "a part of a text is written `s.slice(0, 2)`; its characters "
+                          "are `s.chars()`");
         }
         return fail(sm, e);
     }
@@ -551,8 +554,8 @@ static Type *check_cast(Sema *sm, Expr *e)
     Type *to = resolve_type(sm, e->cast.to);
     Expr *op = e->cast.operand;
     const Expr *lit = op->kind == EX_UNARY && op->unary.op == OP_NEG ? op->unary.operand : op;
-    bool is_of_it = lit->kind == EX_INT ? type_is_numeric(to)
-                                        : lit->kind == EX_FLOAT && type_is_float(to);
+    bool is_of_it =
+        lit->kind == EX_INT ? type_is_numeric(to) : lit->kind == EX_FLOAT && type_is_float(to);
     Type *from = type_resolve(check_any(sm, op, is_of_it ? to : NULL));
     e->type = to;
     if (is_error(to) || is_error(from) || from->kind == TY_NEVER)
@@ -560,18 +563,18 @@ static Type *check_cast(Sema *sm, Expr *e)
     if (from->kind == TY_VAR && from->var_class != VAR_ANY && type_is_numeric(to))
         return to;
     bool enum_number = from->kind == TY_ENUM && type_is_int(to);
-    bool char_code = (from->kind == TY_CHAR && type_is_int(to))
-                     || (type_is_int(from) && to->kind == TY_CHAR);
+    bool char_code =
+        (from->kind == TY_CHAR && type_is_int(to)) || (type_is_int(from) && to->kind == TY_CHAR);
     bool truth = from->kind == TY_BOOL && type_is_int(to); /* the result is 1 or 0 */
-    if ((type_is_numeric(from) && type_is_numeric(to)) || enum_number || char_code || truth
-        || from == to)
+    if ((type_is_numeric(from) && type_is_numeric(to)) || enum_number || char_code || truth ||
+        from == to)
         return to;
     if (from->kind == TY_PARAM && type_is_numeric(to)) {
         require(sm, from, NEED_NUMBER, e->span, "`as`");
         return to;
     }
-    Diag *d = diag_add(sm->d, DIAG_BAD_CAST, e->span, type_name(sm->tt, from),
-                       type_name(sm->tt, to));
+    Diag *d =
+        diag_add(sm->d, DIAG_BAD_CAST, e->span, type_name(sm->tt, from), type_name(sm->tt, to));
     const TypeInfo *info = from->kind == TY_GENE ? from->def->info : NULL;
     if (info && info->lifts && type_is_numeric(to))
         diag_fix(sm->d, d, FIX_MAYBE, (Span){op->span.hi, op->span.hi},
@@ -604,8 +607,8 @@ bool can_try(Sema *sm, const Type *t)
         return result != NULL;
     if (t->kind == TY_OPTION)
         return carries_none(sm, result);
-    return result->kind == TY_RESULT
-           && type_resolve(result->args.data[1]) == type_resolve(t->args.data[1]);
+    return result->kind == TY_RESULT &&
+           type_resolve(result->args.data[1]) == type_resolve(t->args.data[1]);
 }
 
 const char *ways_out(Sema *sm, const Type *t)
@@ -741,8 +744,9 @@ static Type *check_this(Sema *sm, Expr *e)
     if (!sm->work.body->self) {
         Diag *d = diag_add(sm->d, DIAG_NO_THIS, e->span);
         if (sm->work.body->fun->decl && sm->work.body->fun->decl->flags & FUN_PROVIDES)
-            diag_note(sm->d, d, "`provides` belongs to the type, not to one of its values: "
-                                "write `fun` for a method");
+            diag_note(sm->d, d,
+                      "`provides` belongs to the type, not to one of its values: "
+                      "write `fun` for a method");
         return fail(sm, e);
     }
     capture_this(sm);
@@ -777,8 +781,8 @@ static Type *infer(Sema *sm, Expr *e, Type *hint)
     case EX_STRING: return e->type = type_basic(sm->tt, TY_STRING);
     case EX_CHAR: return e->type = type_basic(sm->tt, TY_CHAR);
     case EX_NULL: {
-        Type *t = hint && hint->kind == TY_OPTION
-                      ? hint : make_option(sm, new_var(sm, VAR_ANY, e->span));
+        Type *t =
+            hint && hint->kind == TY_OPTION ? hint : make_option(sm, new_var(sm, VAR_ANY, e->span));
         set_type(sm, e, t);
         return t;
     }
@@ -804,10 +808,18 @@ static Type *infer(Sema *sm, Expr *e, Type *hint)
     case EX_EVENTUALLY: return check_eventually(sm, e);
     case EX_IDIOM: return expand_idiom(sm, e) ? infer(sm, e, hint) : fail(sm, e);
     case EX_UNFINISHED: return unfinished(sm, e);
-    case EX_IF: case EX_MATCH: case EX_BLOCK: /* handled in check_expr */
-    case EX_LET: case EX_ASSIGN: case EX_FOR: case EX_WHILE: case EX_LOOP: case EX_RETURN:
-    case EX_BREAK: case EX_CONTINUE: case EX_DECL:
-        return check_statement(sm, e);
+    case EX_IF:
+    case EX_MATCH:
+    case EX_BLOCK: /* handled in check_expr */
+    case EX_LET:
+    case EX_ASSIGN:
+    case EX_FOR:
+    case EX_WHILE:
+    case EX_LOOP:
+    case EX_RETURN:
+    case EX_BREAK:
+    case EX_CONTINUE:
+    case EX_DECL: return check_statement(sm, e);
     case EX_COUNT: break;
     }
     return fail(sm, e);

@@ -47,9 +47,9 @@ static Expr *concat(Sema *sm, Span at, Expr *left, Expr *right)
    + e.to_string(). `{{` and `}}` stand for single braces. */
 typedef struct Format {
     Expr *call, *text;
-    Expr *sum;          /* the expansion so far, or NULL */
-    uint32_t used;      /* number of arguments used so far */
-    uint32_t written;   /* offset in the source after the last placeholder */
+    Expr *sum;        /* the expansion so far, or NULL */
+    uint32_t used;    /* number of arguments used so far */
+    uint32_t written; /* offset in the source after the last placeholder */
 } Format;
 
 static void add_text(Sema *sm, Format *f, const char *s, size_t n)
@@ -116,13 +116,11 @@ static void pieces(Sema *sm, Format *f)
             stop++;
         bool doubled = stop + 1 < end && stop[1] == stop[0];
         add_text(sm, f, s, (size_t)(stop - s) + doubled);
-        const char *close = doubled || stop == end ? NULL
-                                                   : memchr(stop, '}', (size_t)(end - stop));
+        const char *close = doubled || stop == end ? NULL : memchr(stop, '}', (size_t)(end - stop));
         if (close && *stop == '{')
             place(sm, f, stop + 1, (size_t)(close - stop) - 1);
         else if (!doubled && stop < end)
-            diag_add(sm->d, DIAG_FORMAT_BRACE, f->text->span, *stop, *stop,
-                     *stop);
+            diag_add(sm->d, DIAG_FORMAT_BRACE, f->text->span, *stop, *stop, *stop);
         s = doubled ? stop + 2 : close ? close + 1 : end;
     }
 }
@@ -168,12 +166,13 @@ Type *check_macro(Sema *sm, Expr *e, Type *hint)
     bool print = strncmp(name, "print", 5) == 0 || strncmp(name, "eprint", 6) == 0;
     if (*name) {
         Diag *d = diag_add(sm->d, DIAG_MACRO, e->macro.name.span, name);
-        if (!print && explain_elsewhere(sm, d, ELSEWHERE_MACRO, e->macro.name.sym,
-                                        e->macro.name.span))
+        if (!print &&
+            explain_elsewhere(sm, d, ELSEWHERE_MACRO, e->macro.name.sym, e->macro.name.span))
             return fail(sm, e);
-        diag_note(sm->d, d, print ? "a specification has no output: return the text, or declare "
-                                    "`extern effect fun print(text: String)`"
-                                  : "there are only vec![…] and format!(…)");
+        diag_note(sm->d, d,
+                  print ? "a specification has no output: return the text, or declare "
+                          "`extern effect fun print(text: String)`"
+                        : "there are only vec![…] and format!(…)");
     }
     return print ? e->type : fail(sm, e);
 }

@@ -69,8 +69,8 @@ static void mismatch(Sema *sm, Pat *p, Type *want, Type *found)
 {
     if (is_error(want) || is_error(found))
         return;
-    if (found->kind == TY_ENUM && found->def->kind == DEF_ENUM && want->kind == TY_GENE
-        && found->def->parent == want->def) {
+    if (found->kind == TY_ENUM && found->def->kind == DEF_ENUM && want->kind == TY_GENE &&
+        found->def->parent == want->def) {
         Diag *d = diag_add(sm->d, DIAG_GENE_AS_ENUM, p->span, want->def->name->text,
                            want->def->name->text, found->def->name->text);
         diag_note(sm->d, d, "match its `.%s`", found->def->name->text);
@@ -131,8 +131,7 @@ static Type *field_type(Sema *sm, const Fields *f, uint32_t i)
 {
     if (f->variant)
         return sema_payload_type(sm->p, f->owner, f->variant, i);
-    return f->data[i].type ? sema_member_type(sm->tt, f->owner, f->data[i].type)
-                           : sm->type_error;
+    return f->data[i].type ? sema_member_type(sm->tt, f->owner, f->data[i].type) : sm->type_error;
 }
 
 static void report_field(Sema *sm, const Fields *f, Name name)
@@ -209,8 +208,8 @@ static void struct_of_variant(Sema *sm, Pat *p, VariantInfo *v, Type *t)
         fail_parts(sm, p);
         return;
     }
-    Fields f = {v->fields.data, v->fields.len, t, v, v->name->text,
-                v->decl ? v->decl->span : v->def->span};
+    Fields f = {
+        v->fields.data, v->fields.len, t, v, v->name->text, v->decl ? v->decl->span : v->def->span};
     struct_fields(sm, p, &f);
 }
 
@@ -223,8 +222,8 @@ static void unknown_variant(Sema *sm, Pat *p, Name name, Type *t)
         return;
     if (is_broken(t->def) || reported_member(sm, t->def, name))
         return;
-    Diag *d = diag_add(sm->d, DIAG_UNKNOWN_VARIANT, name.span, type_name(sm->tt, t),
-                       name.sym->text);
+    Diag *d =
+        diag_add(sm->d, DIAG_UNKNOWN_VARIANT, name.span, type_name(sm->tt, t), name.sym->text);
     note_member(sm, t->def, name, d);
     const char *near = e ? suggest_variant(sm, name.sym, e) : NULL;
     if (near)
@@ -242,10 +241,11 @@ static void unknown_variant(Sema *sm, Pat *p, Name name, Type *t)
 
 static VariantInfo *wrapper_variant(Sema *sm, Sym name, Type *t, Type **made, Span at)
 {
-    Def *d = name == sm->sym_some ? sm->p->builtin_some
+    Def *d = name == sm->sym_some   ? sm->p->builtin_some
              : name == sm->sym_none ? sm->p->builtin_none
-             : name == sm->sym_ok ? sm->p->builtin_ok
-             : name == sm->sym_err ? sm->p->builtin_err : NULL;
+             : name == sm->sym_ok   ? sm->p->builtin_ok
+             : name == sm->sym_err  ? sm->p->builtin_err
+                                    : NULL;
     if (!d)
         return NULL;
     bool option = d == sm->p->builtin_some || d == sm->p->builtin_none;
@@ -383,8 +383,9 @@ static void tuple_pattern(Sema *sm, Pat *p, Type *t)
     Type **items = ARENA_ARRAY(sm->a, Type *, n);
     bool fits = t->kind == TY_TUPLE && t->args.len == n;
     for (uint32_t i = 0; i < n; i++)
-        items[i] = fits ? t->args.data[i]
-                   : t->kind == TY_VAR ? new_var(sm, VAR_ANY, p->span) : sm->type_error;
+        items[i] = fits                ? t->args.data[i]
+                   : t->kind == TY_VAR ? new_var(sm, VAR_ANY, p->span)
+                                       : sm->type_error;
     if (!fits && t->kind == TY_VAR)
         fits = unify(sm, t, type_make(sm->tt, TY_TUPLE, NULL, items, n));
     if (!fits && !is_error(t))
@@ -406,8 +407,8 @@ static void or_pattern(Sema *sm, Pat *p, Type *t)
         }
         uint32_t before = sm->work.undo.len;
         pattern(sm, p->alt.alts.data[i], t);
-        if (i && !nested && sm->work.alt_seen < before - from
-            && p->alt.alts.data[i]->kind != PAT_ERROR)
+        if (i && !nested && sm->work.alt_seen < before - from &&
+            p->alt.alts.data[i]->kind != PAT_ERROR)
             diag_add(sm->d, DIAG_PATTERN_NAMES, p->alt.alts.data[i]->span,
                      sm->work.undo.data[from].sym->text);
         if (i && !nested && before == from) /* the first alternative binds nothing */
@@ -443,14 +444,17 @@ static void pattern(Sema *sm, Pat *p, Type *t)
     if (t->has_var)
         pend(sm, &p->type);
     switch (p->kind) {
-    case PAT_ERROR: case PAT_WILD: break;
+    case PAT_ERROR:
+    case PAT_WILD: break;
     case PAT_NAME:
         if (p->name.sym)
             name_pattern(sm, p, t);
         break;
     case PAT_LITERAL: check_want(sm, p->literal, t, (Span){0, 0}, NULL); break;
     case PAT_RANGE: range_pattern(sm, p, t); break;
-    case PAT_PATH: case PAT_CALL: case PAT_STRUCT: ctor_pattern(sm, p, t); break;
+    case PAT_PATH:
+    case PAT_CALL:
+    case PAT_STRUCT: ctor_pattern(sm, p, t); break;
     case PAT_TUPLE: tuple_pattern(sm, p, t); break;
     case PAT_OR: or_pattern(sm, p, t); break;
     }

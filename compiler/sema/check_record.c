@@ -3,7 +3,7 @@
 #include "sema/check.h"
 
 typedef struct Made {
-    Def *def;                  /* a DEF_GENE, DEF_SYSTEM or DEF_VARIANT */
+    Def *def; /* a DEF_GENE, DEF_SYSTEM or DEF_VARIANT */
     Type *type;
     const FieldInfo *fields;
     uint32_t n;
@@ -126,8 +126,8 @@ static Type *field_type(Sema *sm, const Made *m, uint32_t i)
 
 static void unknown_field(Sema *sm, const Made *m, Name name, const bool *seen)
 {
-    Def *known = m->def->kind == DEF_VARIANT
-                     ? NULL : map_get(&m->def->info->members, map_key(name.sym));
+    Def *known =
+        m->def->kind == DEF_VARIANT ? NULL : map_get(&m->def->info->members, map_key(name.sym));
     bool lost = known && known->kind == DEF_ERROR; /* the error was reported at its declaration */
     if (lost || is_broken(m->def) || reported_member(sm, m->def, name))
         return;
@@ -285,8 +285,7 @@ static void check_missing(Sema *sm, Expr *e, const Made *m, const bool *seen, bo
         uint32_t at = e->span.hi - 1;
         for (uint32_t k = 0; k < e->record.fields.len; k++)
             at = e->record.fields.data[k].value->span.hi;
-        diag_fix(sm->d, d, FIX_MAYBE, (Span){at, at}, edit.data, "add %s",
-                 n == 1 ? "it" : "them");
+        diag_fix(sm->d, d, FIX_MAYBE, (Span){at, at}, edit.data, "add %s", n == 1 ? "it" : "them");
     }
     out_free(&list);
     out_free(&edit);

@@ -19,10 +19,12 @@ static Type *never(Sema *sm, Expr *e)
 static bool is_plain_statement(const Expr *e)
 {
     switch (e->kind) {
-    case EX_LET: case EX_ASSIGN: case EX_FOR: case EX_WHILE: case EX_DECL:
-        return true;
-    default:
-        return e->has_semi;
+    case EX_LET:
+    case EX_ASSIGN:
+    case EX_FOR:
+    case EX_WHILE:
+    case EX_DECL: return true;
+    default: return e->has_semi;
     }
 }
 
@@ -30,8 +32,8 @@ static bool is_plain_statement(const Expr *e)
    variable is not used for anything else. */
 static void forget_read_by_change(const Expr *s)
 {
-    const Expr *place = s->kind == EX_ASSIGN && s->assign.place->kind != EX_NAME ? s->assign.place
-                                                                                 : NULL;
+    const Expr *place =
+        s->kind == EX_ASSIGN && s->assign.place->kind != EX_NAME ? s->assign.place : NULL;
     const CallTarget *t = s->kind == EX_CALL ? s->call.target : NULL;
     if (t && t->kind == CALL_BUILTIN && builtin_changes_receiver(t->builtin))
         place = s->call.receiver;
@@ -87,8 +89,8 @@ static Type *check_branch(Sema *sm, Expr *e, const Expect *x)
 
 typedef struct Join {
     const Expect *outer;
-    Expect next;   /* expectation for the next branch */
-    Type *type;    /* common type so far; NULL if no branch had a value */
+    Expect next; /* expectation for the next branch */
+    Type *type;  /* common type so far; NULL if no branch had a value */
     bool all_never;
 } Join;
 
@@ -310,7 +312,8 @@ Type *sequence_elem(Sema *sm, Type *t)
 {
     t = type_resolve(t);
     switch (t->kind) {
-    case TY_LIST: case TY_SET: return t->args.data[0];
+    case TY_LIST:
+    case TY_SET: return t->args.data[0];
     case TY_MAP: return type_make(sm->tt, TY_TUPLE, NULL, t->args.data, 2);
     case TY_ERROR: return t;
     default: return NULL;
@@ -329,8 +332,7 @@ void report_sequence(Sema *sm, Expr *seq)
     else if (t->kind == TY_TUPLE && seq->kind == EX_TUPLE)
         diag_note(sm->d, d, "a list is written in square brackets: `[a, b]`");
     else if (type_is_int(t) || t->kind == TY_VAR)
-        diag_fix(sm->d, d, FIX_MAYBE, (Span){seq->span.lo, seq->span.lo}, "0..",
-                 "count up to it");
+        diag_fix(sm->d, d, FIX_MAYBE, (Span){seq->span.lo, seq->span.lo}, "0..", "count up to it");
 }
 
 static bool check_loop_body(Sema *sm, Expr *body)
@@ -365,8 +367,7 @@ static Type *check_for(Sema *sm, Expr *e)
 
 static Type *check_while(Sema *sm, Expr *e)
 {
-    bool forever = !e->while_.cond
-                   || (e->while_.cond->kind == EX_BOOL && e->while_.cond->boolean);
+    bool forever = !e->while_.cond || (e->while_.cond->kind == EX_BOOL && e->while_.cond->boolean);
     if (e->while_.cond)
         check_condition(sm, e->while_.cond);
     bool broke = check_loop_body(sm, e->while_.body);
@@ -423,11 +424,11 @@ Type *check_statement(Sema *sm, Expr *e)
     case EX_LET: return check_let(sm, e);
     case EX_ASSIGN: return check_assign(sm, e);
     case EX_FOR: return check_for(sm, e);
-    case EX_WHILE: case EX_LOOP: return check_while(sm, e);
+    case EX_WHILE:
+    case EX_LOOP: return check_while(sm, e);
     case EX_RETURN: return check_return(sm, e);
-    case EX_BREAK: case EX_CONTINUE: return check_jump(sm, e);
-    default:
-        diag_add(sm->d, DIAG_DECL_IN_BLOCK, e->span);
-        return unit(sm, e);
+    case EX_BREAK:
+    case EX_CONTINUE: return check_jump(sm, e);
+    default: diag_add(sm->d, DIAG_DECL_IN_BLOCK, e->span); return unit(sm, e);
     }
 }

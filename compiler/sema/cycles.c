@@ -2,9 +2,9 @@
 #include "sema/check.h"
 
 typedef struct Step {
-    Def *def;       /* a gene, system or inline enumeration; or a constant, a function, or a field
-                       with a default */
-    Span at;        /* place of the field or of the use */
+    Def *def; /* a gene, system or inline enumeration; or a constant, a function, or a field
+                 with a default */
+    Span at;  /* place of the field or of the use */
 } Step;
 
 typedef struct Walk {
@@ -50,7 +50,7 @@ static void report(Walk *w, Def *d, Span at, DiagCode code)
     Diag *g = code == DIAG_TYPE_CYCLE
                   ? diag_add_any(w->sm->d, code, d->span, name, path)
                   : diag_add_any(w->sm->d, code, d->span,
-                             d->kind == DEF_FIELD ? "default of" : "constant", name, path);
+                                 d->kind == DEF_FIELD ? "default of" : "constant", name, path);
     for (uint32_t i = from + 1; i < w->path.len; i++)
         diag_peer(w->sm->d, g, w->path.data[i].at, "through this");
     diag_peer(w->sm->d, g, at, "which contains `%s` again", d->name->text);
@@ -66,8 +66,10 @@ static void visit_fields(Walk *w, const FieldInfo *f, uint32_t n)
 {
     for (uint32_t i = 0; i < n; i++)
         if (f[i].type)
-            visit_type(w, f[i].type, f[i].def ? f[i].def->span : f[i].decl ? f[i].decl->name.span
-                                                                          : (Span){0, 0});
+            visit_type(w, f[i].type,
+                       f[i].def    ? f[i].def->span
+                       : f[i].decl ? f[i].decl->name.span
+                                   : (Span){0, 0});
 }
 
 static void visit_enum(Walk *w, const EnumInfo *e)
@@ -112,17 +114,20 @@ static void visit_type(Walk *w, Type *t, Span at)
 {
     t = type_resolve(t);
     switch (t->kind) {
-    case TY_GENE: case TY_ENUM: case TY_SYSTEM:
+    case TY_GENE:
+    case TY_ENUM:
+    case TY_SYSTEM:
         visit_def(w, t->def, at);
         for (uint32_t i = 0; i < t->args.len; i++)
             visit_type(w, t->args.data[i], at);
         break;
-    case TY_TUPLE: case TY_OPTION: case TY_RESULT:
+    case TY_TUPLE:
+    case TY_OPTION:
+    case TY_RESULT:
         for (uint32_t i = 0; i < t->args.len; i++)
             visit_type(w, t->args.data[i], at);
         break;
-    default:
-        break; /* a List, Map, Set or function may contain its own type */
+    default: break; /* a List, Map, Set or function may contain its own type */
     }
 }
 

@@ -334,15 +334,9 @@ static void add_type_member(Sema *sm, Def *owner, Member *m)
 {
     TypeInfo *info = owner->info;
     switch (m->kind) {
-    case MEM_FUN:
-        add_method(sm, owner, m->fun);
-        break;
-    case MEM_CONST:
-        add_const(sm, owner, m->constant);
-        break;
-    case MEM_CONSTRAINT:
-        add_constraint(sm, owner, m->constraint);
-        break;
+    case MEM_FUN: add_method(sm, owner, m->fun); break;
+    case MEM_CONST: add_const(sm, owner, m->constant); break;
+    case MEM_CONSTRAINT: add_constraint(sm, owner, m->constraint); break;
     case MEM_LAW: {
         LawInfo *l = make_law(sm, owner, m->law);
         vec_push(sm->a, &info->laws, l);
@@ -353,11 +347,12 @@ static void add_type_member(Sema *sm, Def *owner, Member *m)
         for (uint32_t i = 0; i < m->impl->members.len; i++)
             add_type_member(sm, owner, m->impl->members.data[i]);
         break;
-    case MEM_SENTENCE:
-        vec_push(sm->a, &info->sentences, m->sentence);
-        break;
-    case MEM_FIELD: case MEM_ENUM: case MEM_ALIAS: case MEM_ERROR: case MEM_DOC:
-        break;
+    case MEM_SENTENCE: vec_push(sm->a, &info->sentences, m->sentence); break;
+    case MEM_FIELD:
+    case MEM_ENUM:
+    case MEM_ALIAS:
+    case MEM_ERROR:
+    case MEM_DOC: break;
     }
 }
 
@@ -406,8 +401,9 @@ static void collect_type(Sema *sm, Decl *decl, DefKind kind)
     for (uint32_t i = 0; i < td->members.len && !shape; i++)
         if (td->members.data[i]->kind == MEM_ENUM || td->members.data[i]->kind == MEM_ALIAS)
             shape = td->members.data[i];
-    TypeKind tk = kind == DEF_SYSTEM ? TY_SYSTEM
-                  : shape && shape->kind == MEM_ENUM ? TY_ENUM : TY_GENE;
+    TypeKind tk = kind == DEF_SYSTEM                 ? TY_SYSTEM
+                  : shape && shape->kind == MEM_ENUM ? TY_ENUM
+                                                     : TY_GENE;
     if (!d->name)
         d->name = sm->sym_underscore;
     d->type = info->type = make_type(sm, tk, d, &td->tparams);
@@ -576,7 +572,9 @@ void collect_decls(Sema *sm, Module *m)
         case DECL_CONST: collect_const(sm, decl); break;
         case DECL_EVOLVES: collect_evolves(sm, decl); break;
         case DECL_IMPL: add_impl(sm, decl->impl, NULL); break;
-        case DECL_SUBMOD: case DECL_ERROR: case DECL_OTHER: break;
+        case DECL_SUBMOD:
+        case DECL_ERROR:
+        case DECL_OTHER: break;
         }
     }
     collect_evolved(sm, m);

@@ -5,9 +5,9 @@
 const char *operator_word(BinaryOp op)
 {
     static const char *const words[] = {
-        [OP_ADD] = "add", [OP_SUB] = "sub", [OP_MUL] = "mul", [OP_DIV] = "div", [OP_REM] = "rem",
-        [OP_POW] = "pow", [OP_EQ] = "eq", [OP_NE] = "ne", [OP_LT] = "lt", [OP_LE] = "le",
-        [OP_GT] = "gt", [OP_GE] = "ge",
+        [OP_ADD] = "add", [OP_SUB] = "sub", [OP_MUL] = "mul", [OP_DIV] = "div",
+        [OP_REM] = "rem", [OP_POW] = "pow", [OP_EQ] = "eq",   [OP_NE] = "ne",
+        [OP_LT] = "lt",   [OP_LE] = "le",   [OP_GT] = "gt",   [OP_GE] = "ge",
     };
     return op < sizeof words / sizeof *words ? words[op] : NULL;
 }
@@ -146,8 +146,8 @@ static void out_variants(Out *o, const Program *p, const EnumInfo *e)
 
 static void out_type_head(Out *o, const Program *p, const Def *d)
 {
-    const char *name = d->kind == DEF_TRAIT ? type_text(p, d->trait->type)
-                                            : type_text(p, d->info->type);
+    const char *name =
+        d->kind == DEF_TRAIT ? type_text(p, d->trait->type) : type_text(p, d->info->type);
     out_printf(o, "%s %s", def_kind_word(d), name);
     if (d->kind != DEF_TRAIT && d->info->kind == GENE_ENUM && d->info->enumeration) {
         out_str(o, ": ");
@@ -161,7 +161,10 @@ static void out_field(Out *o, const Program *p, const Def *d)
 {
     const FieldDecl *f = d->field->decl;
     bool of_variant = d->parent && d->parent->kind == DEF_VARIANT;
-    out_printf(o, "%s%s: %s", of_variant ? "" : f && f->is_state ? "state " : "has ",
+    out_printf(o, "%s%s: %s",
+               of_variant         ? ""
+               : f && f->is_state ? "state "
+                                  : "has ",
                sym_text(d->name), type_text(p, d->field->type));
     if (f && f->value) {
         out_str(o, " = ");
@@ -195,7 +198,9 @@ const char *def_signature(Arena *a, const Program *p, const Def *d)
 {
     Out o = {0};
     switch (d->kind) {
-    case DEF_GENE: case DEF_TRAIT: case DEF_SYSTEM: out_type_head(&o, p, d); break;
+    case DEF_GENE:
+    case DEF_TRAIT:
+    case DEF_SYSTEM: out_type_head(&o, p, d); break;
     case DEF_FUN: out_fun(&o, p, d); break;
     case DEF_FIELD: out_field(&o, p, d); break;
     case DEF_VARIANT:
@@ -219,9 +224,10 @@ const char *def_signature(Arena *a, const Program *p, const Def *d)
             out_printf(&o, " @ %u.%u.%u", (unsigned)d->mod->version.major,
                        (unsigned)d->mod->version.minor, (unsigned)d->mod->version.patch);
         break;
-    case DEF_CONSTRAINT: case DEF_LAW: case DEF_EVOLVES: case DEF_ERROR:
-        out_printf(&o, "%s %s", def_kind_word(d), sym_text(d->name));
-        break;
+    case DEF_CONSTRAINT:
+    case DEF_LAW:
+    case DEF_EVOLVES:
+    case DEF_ERROR: out_printf(&o, "%s %s", def_kind_word(d), sym_text(d->name)); break;
     }
     const char *text = arena_strndup(a, o.data, o.len);
     out_free(&o);

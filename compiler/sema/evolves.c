@@ -182,8 +182,7 @@ static Def *other_version(Sema *sm, const Evolution *ev)
 {
     Version v = ev->declares_new ? ev->decl->from : ev->decl->to;
     const char *text = arena_printf(sm->a, "%s_%s", ev->target->name->text,
-                                    arena_printf(sm->a, "%u_%u_%u", v.major, v.minor,
-                                                 v.patch));
+                                    arena_printf(sm->a, "%u_%u_%u", v.major, v.minor, v.patch));
     Name name = {intern_z(sm->s->names, text), ev->target->span};
     Def *d = def_new(sm, DEF_GENE, name);
     TypeInfo *info = d->info = ARENA_NEW(sm->a, TypeInfo);
@@ -198,8 +197,8 @@ static Def *other_version(Sema *sm, const Evolution *ev)
             copy_field(sm, d, &from->fields.data[i], NULL);
     for (uint32_t i = 0; i < ev->decl->items.len; i++) {
         const EvolveItem *it = &ev->decl->items.data[i];
-        if (!ev->declares_new && it->kind == EVO_ADDS && it->member
-            && it->member->kind == MEM_FIELD)
+        if (!ev->declares_new && it->kind == EVO_ADDS && it->member &&
+            it->member->kind == MEM_FIELD)
             copy_field(sm, d, NULL, it->member->field);
     }
     return d;

@@ -8,23 +8,23 @@
 /* ---- flow_walk.c: every body of the program, every child of an expression --------------- */
 
 typedef enum FlowRootKind {
-    ROOT_FUN,        /* body of a function */
-    ROOT_REQUIRES,   /* clauses of its contract */
+    ROOT_FUN,      /* body of a function */
+    ROOT_REQUIRES, /* clauses of its contract */
     ROOT_ENSURES,
     ROOT_CONST,      /* initialiser */
     ROOT_CONSTRAINT, /* constraint of a gene, or top-level constraint with a body */
     ROOT_WHERE,      /* `where` clause of a field */
     ROOT_LAW,
-    ROOT_DEFAULT,    /* default value of a field or a parameter */
-    ROOT_MIGRATE     /* `migrate` block of an evolution */
+    ROOT_DEFAULT, /* default value of a field or a parameter */
+    ROOT_MIGRATE  /* `migrate` block of an evolution */
 } FlowRootKind;
 
 typedef struct FlowRoot {
     FlowRootKind kind;
     Expr *body;
-    Def *def;      /* the function, constant, constraint, field, law or evolution; may be NULL */
-    Sym name;      /* for messages; may be NULL */
-    FunInfo *fun;  /* the body as a function, or the function of a clause; may be NULL */
+    Def *def;     /* the function, constant, constraint, field, law or evolution; may be NULL */
+    Sym name;     /* for messages; may be NULL */
+    FunInfo *fun; /* the body as a function, or the function of a clause; may be NULL */
     Module *module;
 } FlowRoot;
 

@@ -8,9 +8,9 @@ typedef struct Walk {
     Arena *scratch;
     Def **names;
     uint32_t count;
-    uint32_t *slots;    /* maps LocalInfo.index to 1 + the index in names */
+    uint32_t *slots; /* maps LocalInfo.index to 1 + the index in names */
     uint32_t slot_count;
-    bool *set;       /* assigned on all paths to here; all true in unreachable code */
+    bool *set; /* assigned on all paths to here; all true in unreachable code */
     bool *reported;
     VEC(bool *) breaks; /* for each enclosing loop, the joined states at its `break`s */
 } Walk;
@@ -156,9 +156,7 @@ static void walk(Walk *w, Expr *e)
 {
     uint32_t i;
     switch ((int)e->kind) {
-    case EX_NAME:
-        use(w, e);
-        break;
+    case EX_NAME: use(w, e); break;
     case EX_LET:
         flow_children(e, walk_child, w);
         i = name_at(w, e->let.def);
@@ -166,25 +164,15 @@ static void walk(Walk *w, Expr *e)
             w->set[i] = false;
         }
         break;
-    case EX_ASSIGN:
-        walk_assign(w, e);
-        break;
-    case EX_IF:
-        walk_if(w, e);
-        break;
-    case EX_MATCH:
-        walk_match(w, e);
-        break;
+    case EX_ASSIGN: walk_assign(w, e); break;
+    case EX_IF: walk_if(w, e); break;
+    case EX_MATCH: walk_match(w, e); break;
     case EX_FOR:
     case EX_WHILE:
-    case EX_LOOP:
-        walk_loop(w, e);
-        break;
+    case EX_LOOP: walk_loop(w, e); break;
     case EX_RETURN:
     case EX_BREAK:
-    case EX_CONTINUE:
-        walk_jump(w, e);
-        break;
+    case EX_CONTINUE: walk_jump(w, e); break;
     case EX_CLOSURE:
         if (e->closure.body) {
             walk_maybe(w, e->closure.body);

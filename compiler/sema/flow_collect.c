@@ -128,10 +128,8 @@ static bool traps(uint16_t b)
     case BI_RES_EXPECT:
     case BI_RES_UNWRAP_ERR:
     case BI_LIST_INSERT:
-    case BI_LIST_REMOVE:
-        return true;
-    default:
-        return false;
+    case BI_LIST_REMOVE: return true;
+    default: return false;
     }
 }
 
@@ -275,8 +273,8 @@ static bool is_guarded(const Expr *place)
     while (place->kind == EX_FIELD) {
         place = place->field.base;
         const Type *t = place->type ? type_resolve(place->type) : NULL;
-        const TypeInfo *info = t && (t->kind == TY_GENE || t->kind == TY_SYSTEM) ? t->def->info
-                                                                                 : NULL;
+        const TypeInfo *info =
+            t && (t->kind == TY_GENE || t->kind == TY_SYSTEM) ? t->def->info : NULL;
         if (info && (info->constraints.len || info->laws.len)) {
             return true;
         }
@@ -572,13 +570,9 @@ static bool walk_rest(Collect *c, Expr *e)
 {
     bool open = walk_children(c, e);
     switch ((int)e->kind) {
-    case EX_ERROR:
-        c->broken = true;
-        break;
+    case EX_ERROR: c->broken = true; break;
     case EX_INDEX:
-    case EX_UNFINISHED:
-        collect_effect(c, EFF_TRAPS, e->span);
-        break;
+    case EX_UNFINISHED: collect_effect(c, EFF_TRAPS, e->span); break;
     case EX_CAST:
         if (cast_traps(e)) {
             collect_effect(c, EFF_TRAPS, e->span);
@@ -593,16 +587,11 @@ static bool walk_rest(Collect *c, Expr *e)
             collect_effect(c, EFF_TRAPS, e->span);
         }
         break;
-    case EX_MACRO:
-        call_target(c, e->macro.target, NULL, e->span);
-        break;
+    case EX_MACRO: call_target(c, e->macro.target, NULL, e->span); break;
     case EX_BREAK:
     case EX_CONTINUE:
-    case EX_RETURN:
-        c->breaks += e->kind == EX_BREAK;
-        return false;
-    default:
-        break;
+    case EX_RETURN: c->breaks += e->kind == EX_BREAK; return false;
+    default: break;
     }
     return open;
 }
@@ -614,49 +603,30 @@ static bool walk(Collect *c, Expr *e)
     case EX_FLOAT:
     case EX_BOOL:
     case EX_STRING:
-    case EX_CHAR:
-        return true;
-    case EX_NAME:
-        walk_name(c, e);
-        return true;
+    case EX_CHAR: return true;
+    case EX_NAME: walk_name(c, e); return true;
     case EX_THIS:
         if (in_system(c)) {
             collect_effect(c, EFF_READS, e->span);
         }
         return true;
-    case EX_FIELD:
-        return walk(c, e->field.base);
-    case EX_CALL:
-        return walk_call(c, e);
-    case EX_BINARY:
-        return walk_binary(c, e);
-    case EX_UNARY:
-        return walk_unary(c, e);
-    case EX_TRY:
-        return walk(c, e->try_.operand);
-    case EX_RECORD:
-        return walk_record(c, e);
-    case EX_BLOCK:
-        return walk_block(c, e);
-    case EX_LET:
-        return walk_let(c, e);
-    case EX_ASSIGN:
-        return walk_assign(c, e);
-    case EX_IF:
-        return walk_if(c, e);
-    case EX_MATCH:
-        return walk_match(c, e);
+    case EX_FIELD: return walk(c, e->field.base);
+    case EX_CALL: return walk_call(c, e);
+    case EX_BINARY: return walk_binary(c, e);
+    case EX_UNARY: return walk_unary(c, e);
+    case EX_TRY: return walk(c, e->try_.operand);
+    case EX_RECORD: return walk_record(c, e);
+    case EX_BLOCK: return walk_block(c, e);
+    case EX_LET: return walk_let(c, e);
+    case EX_ASSIGN: return walk_assign(c, e);
+    case EX_IF: return walk_if(c, e);
+    case EX_MATCH: return walk_match(c, e);
     case EX_FOR:
     case EX_WHILE:
-    case EX_LOOP:
-        return walk_loop(c, e);
-    case EX_QUANT:
-        return walk_quant(c, e);
-    case EX_CLOSURE:
-        walk_closure(c, e);
-        return true;
-    default:
-        return walk_rest(c, e);
+    case EX_LOOP: return walk_loop(c, e);
+    case EX_QUANT: return walk_quant(c, e);
+    case EX_CLOSURE: walk_closure(c, e); return true;
+    default: return walk_rest(c, e);
     }
 }
 

@@ -12,17 +12,17 @@ typedef struct IdleStatement {
 
 typedef struct Collect {
     Program *program;
-    Arena *scratch;    /* memory of the edges */
-    FlowFun *values;   /* stands for every function that a function value may be */
-    FlowFun *node;     /* the node whose effects are being collected */
+    Arena *scratch;  /* memory of the edges */
+    FlowFun *values; /* stands for every function that a function value may be */
+    FlowFun *node;   /* the node whose effects are being collected */
     FunInfo *body;
-    uint32_t level;    /* number of closures around the current expression */
-    uint32_t breaks;   /* number of `break`s of the innermost loop so far */
-    bool asks;         /* the user wrote the body, so the checks of flow_topics.h run */
-    bool broken;       /* the body has syntax errors */
-    bool idle;         /* whether to collect statements without effect, too */
-    bool changes;      /* the body assigns something, or a call may change something */
-    bool methods;      /* the body calls a method that may change its receiver */
+    uint32_t level;        /* number of closures around the current expression */
+    uint32_t breaks;       /* number of `break`s of the innermost loop so far */
+    bool asks;             /* the user wrote the body, so the checks of flow_topics.h run */
+    bool broken;           /* the body has syntax errors */
+    bool idle;             /* whether to collect statements without effect, too */
+    bool changes;          /* the body assigns something, or a call may change something */
+    bool methods;          /* the body calls a method that may change its receiver */
     VEC(FlowFun *) called; /* nodes that have callers, in the order of their first calls */
     VEC(Def *) unset;      /* locals of the body that are declared without a value */
     VEC(IdleStatement) idlers;

@@ -43,8 +43,8 @@ static uint32_t with_laws(const FlowFun *f)
 {
     const FunInfo *fun = f->fun;
     bool of_system = fun && fun->decl && fun->owner && fun->owner->kind == DEF_SYSTEM;
-    bool makes_state = of_system && ((f->effects & EFF_WRITES) ||
-                                     (fun->decl->flags & FUN_PROVIDES));
+    bool makes_state =
+        of_system && ((f->effects & EFF_WRITES) || (fun->decl->flags & FUN_PROVIDES));
     return f->effects | (makes_state && has_laws(fun->owner) ? EFF_TRAPS : 0);
 }
 

@@ -6,12 +6,12 @@
 #include <string.h>
 
 enum {
-    MATCH_FUEL = 2000000,      /* number of rows visited for one match */
-    RUN_FUEL = 60000000,       /* number of rows visited in a whole run */
-    SCRATCH_KEPT = 1 << 20,    /* size in bytes above which the scratch memory is freed */
+    MATCH_FUEL = 2000000,   /* number of rows visited for one match */
+    RUN_FUEL = 60000000,    /* number of rows visited in a whole run */
+    SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
-    COVER_CHECKS = 64          /* earlier arms that are compared with an unreachable one */
+    COVER_CHECKS = 64 /* earlier arms that are compared with an unreachable one */
 };
 
 /* Frees the scratch memory if it has grown large. Call it only between two matches, when nothing in
@@ -111,8 +111,8 @@ static void fix_missing(Exhaust *p, Diag *d, const Expr *match, const MatchCheck
 
 static void report_missing(Exhaust *p, const Expr *match, const MatchCheck *c)
 {
-    Diag *d = diag_add(p->diags, DIAG_MATCH_MISSING, match->match.subject->span,
-                       name_missing(p, c));
+    Diag *d =
+        diag_add(p->diags, DIAG_MATCH_MISSING, match->match.subject->span, name_missing(p, c));
     for (uint32_t i = 0; i < c->absent.len && i < NAMED_IN_MESSAGE; i++) {
         const VariantInfo *v = c->absent.data[i];
         if (v->decl) {

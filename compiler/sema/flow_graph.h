@@ -15,25 +15,25 @@ typedef struct Cause {
 } Cause;
 
 typedef enum EdgeKind {
-    EDGE_CALL,      /* there is no receiver, or the receiver is the caller's own value */
-    EDGE_STATE,     /* receiver is a system's state or a parameter: effects pass to the caller */
-    EDGE_SELF,      /* receiver is `this` */
-    EDGE_SELF_PART  /* receiver is a part of `this`: field `field` */
+    EDGE_CALL,     /* there is no receiver, or the receiver is the caller's own value */
+    EDGE_STATE,    /* receiver is a system's state or a parameter: effects pass to the caller */
+    EDGE_SELF,     /* receiver is `this` */
+    EDGE_SELF_PART /* receiver is a part of `this`: field `field` */
 } EdgeKind;
 
 typedef struct Edge {
     struct FlowFun *caller;
-    struct Edge *next;   /* next caller of the same function */
+    struct Edge *next; /* next caller of the same function */
     Span at;
     EdgeKind kind;
     uint32_t field;
 } Edge;
 
 typedef struct FlowFun {
-    FunInfo *fun;        /* NULL for a clause of a contract, and for the node that stands for all
-                            function values */
-    Edge *callers;       /* only valid while the fixpoint iteration runs */
-    Cause *causes;       /* CAUSE_BITS elements, or NULL if it has none of these effects */
+    FunInfo *fun;  /* NULL for a clause of a contract, and for the node that stands for all
+                      function values */
+    Edge *callers; /* only valid while the fixpoint iteration runs */
+    Cause *causes; /* CAUSE_BITS elements, or NULL if it has none of these effects */
     uint32_t effects;
     bool queued;
 } FlowFun;

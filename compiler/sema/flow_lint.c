@@ -17,10 +17,10 @@ static bool ignored(Sym name)
 static const Def *field_of_this(const Lint *p, Sym name)
 {
     const FunInfo *f = p->root->fun;
-    bool has_this = f->owner && (f->owner->kind == DEF_GENE || f->owner->kind == DEF_SYSTEM)
-                    && f->self != SELF_NONE;
-    const Def *m = has_this && f->owner->info ? map_get(&f->owner->info->members, map_key(name))
-                                              : NULL;
+    bool has_this = f->owner && (f->owner->kind == DEF_GENE || f->owner->kind == DEF_SYSTEM) &&
+                    f->self != SELF_NONE;
+    const Def *m =
+        has_this && f->owner->info ? map_get(&f->owner->info->members, map_key(name)) : NULL;
     return m && m->kind == DEF_FIELD ? m : NULL;
 }
 
@@ -61,8 +61,8 @@ static void check_local(Lint *p, const Def *d)
 
 void lint_locals(Lint *p)
 {
-    if (!p->root->fun || !p->root->fun->checked
-        || diag_near_syntax_error(p->diags, p->root->body->span)) {
+    if (!p->root->fun || !p->root->fun->checked ||
+        diag_near_syntax_error(p->diags, p->root->body->span)) {
         return;
     }
     for (uint32_t i = 0; i < p->root->fun->locals.len; i++) {
@@ -184,8 +184,9 @@ static void check_float_equality(Lint *p, const Expr *e)
     }
     bool ne = e->binary.op == OP_NE;
     Diag *d = diag_add(p->diags, DIAG_FLOAT_EQUALITY, e->binary.at, ne ? "!=" : "==");
-    diag_note(p->diags, d, "0.1 + 0.2 is not 0.3: rounding makes this fail for values that should "
-                           "pass");
+    diag_note(p->diags, d,
+              "0.1 + 0.2 is not 0.3: rounding makes this fail for values that should "
+              "pass");
     Span open = {e->binary.left->span.lo, e->binary.left->span.lo};
     Span between = {e->binary.left->span.hi, e->binary.right->span.lo};
     Span close = {e->binary.right->span.hi, e->binary.right->span.hi};
@@ -239,16 +240,11 @@ static const char *comparison_text(Lint *p, const Expr *e)
 static BinaryOp mirrored(BinaryOp op)
 {
     switch ((int)op) {
-    case OP_LT:
-        return OP_GT;
-    case OP_LE:
-        return OP_GE;
-    case OP_GT:
-        return OP_LT;
-    case OP_GE:
-        return OP_LE;
-    default:
-        return op;
+    case OP_LT: return OP_GT;
+    case OP_LE: return OP_GE;
+    case OP_GT: return OP_LT;
+    case OP_GE: return OP_LE;
+    default: return op;
     }
 }
 
@@ -282,9 +278,8 @@ static void check_bounds(Lint *p, const Expr *e)
     Diag *d = diag_add(p->diags, DIAG_TAUTOLOGY, e->binary.at, comparison_text(p, e),
                        always ? "true" : "false");
     diag_note(p->diags, d, "`%s` is %s: no value of it is %s %s",
-              flow_source_text(p->program, value->span),
-              type_name(p->program->types, value->type), bound < 0 ? "below" : "above",
-              flow_source_text(p->program, literal->span));
+              flow_source_text(p->program, value->span), type_name(p->program->types, value->type),
+              bound < 0 ? "below" : "above", flow_source_text(p->program, literal->span));
 }
 
 /* Whether both are the same name or chain of fields. */
@@ -328,10 +323,10 @@ static void check_bits_compared(Lint *p, const Expr *e, const Expr *side)
     }
     const char *op = binary_op_text(side->binary.op), *compares = binary_op_text(e->binary.op);
     Diag *d = diag_add(p->diags, DIAG_BIT_PRECEDENCE, side->binary.at, op, compares);
-    diag_fix(p->diags, d, FIX_CERTAIN, side->span,
-             arena_printf(p->program->session->arena, "(%s)",
-                          flow_source_text(p->program, side->span)),
-             "add parentheses to make it clear");
+    diag_fix(
+        p->diags, d, FIX_CERTAIN, side->span,
+        arena_printf(p->program->session->arena, "(%s)", flow_source_text(p->program, side->span)),
+        "add parentheses to make it clear");
 }
 
 void lint_comparison(Lint *p, const Expr *e)
@@ -351,8 +346,7 @@ void lint_comparison(Lint *p, const Expr *e)
         check_bounds(p, e);
         check_same(p, e);
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -371,8 +365,7 @@ static bool pure_call(const Expr *e)
                t->builtin != BI_TRAP && t->builtin != BI_LIST_FOR_EACH;
     case CALL_VARIANT:
     case CALL_NEWTYPE:
-    case CALL_DERIVED:
-        return true;
+    case CALL_DERIVED: return true;
     case CALL_FUN:
     case CALL_METHOD: {
         if (!fun || fun->self == SELF_MUT || (fun->effects & (EFF_WRITES | EFF_EMITS))) {
@@ -387,8 +380,7 @@ static bool pure_call(const Expr *e)
     }
     case CALL_TRAIT:
     case CALL_VALUE:
-    case CALL_UNRESOLVED:
-        break;
+    case CALL_UNRESOLVED: break;
     }
     return false;
 }
@@ -416,12 +408,9 @@ static bool is_pure_value(const Expr *e)
     case EX_MAP:
     case EX_CLOSURE:
     case EX_QUANT:
-    case EX_RANGE:
-        return true;
-    case EX_CALL:
-        return pure_call(e);
-    default:
-        return false;
+    case EX_RANGE: return true;
+    case EX_CALL: return pure_call(e);
+    default: return false;
     }
 }
 

@@ -9,20 +9,20 @@
 enum { LOOP_TWICE_DEPTH = 10 }; /* deeper loops are walked once: each level doubles the cost */
 
 typedef struct LoopState {
-    Span *after;  /* state after the loop, where `break` continues */
-    Span *head;   /* state at the loop's head, where `continue` continues */
+    Span *after; /* state after the loop, where `break` continues */
+    Span *head;  /* state at the loop's head, where `continue` continues */
 } LoopState;
 
 typedef struct Live {
     LiveCheck *check;
     DiagBag *diags;
     Arena *scratch;
-    uint32_t *slots;     /* maps LocalInfo.index to 1 + the index in tracked */
+    uint32_t *slots; /* maps LocalInfo.index to 1 + the index in tracked */
     uint32_t slot_count;
     uint32_t count;
-    Span *now;           /* next use of each tracked name; lo is 0 if there is none */
+    Span *now; /* next use of each tracked name; lo is 0 if there is none */
     bool *reported;
-    uint32_t quiet;      /* > 0 while a loop body is walked only to collect its uses */
+    uint32_t quiet; /* > 0 while a loop body is walked only to collect its uses */
     VEC(LoopState) loops;
 } Live;
 
@@ -185,8 +185,8 @@ static void alias_begins(Live *l, Def *d)
         }
         if (l->check->tracked[i]->span.lo < d->span.lo && may_report(l, i)) {
             Def *other = l->check->tracked[i];
-            Diag *diag = diag_add(l->diags, DIAG_MUT_OVERLAP, d->span, d->name->text,
-                                  other->name->text);
+            Diag *diag =
+                diag_add(l->diags, DIAG_MUT_OVERLAP, d->span, d->name->text, other->name->text);
             diag_peer(l->diags, diag, other->span, "`%s` begins here", other->name->text);
             diag_peer(l->diags, diag, l->now[i], "and is used again here");
         }
@@ -268,10 +268,8 @@ static bool looks_at_part(const CallTarget *t)
     case BI_RES_IS_OK:
     case BI_RES_IS_ERR:
     case BI_RES_UNWRAP:
-    case BI_RES_EXPECT:
-        return true;
-    default:
-        return builtin_changes_receiver(t->builtin);
+    case BI_RES_EXPECT: return true;
+    default: return builtin_changes_receiver(t->builtin);
     }
 }
 
@@ -339,22 +337,14 @@ static void live_part(Live *l, Expr *e)
             use(l, e->name.def, e->span);
         }
         break;
-    case EX_FIELD:
-        live_part(l, e->field.base);
-        break;
-    case EX_TUPLE_INDEX:
-        live_part(l, e->tuple_index.base);
-        break;
+    case EX_FIELD: live_part(l, e->field.base); break;
+    case EX_TUPLE_INDEX: live_part(l, e->tuple_index.base); break;
     case EX_INDEX:
         live(l, e->index.index);
         live_part(l, e->index.base);
         break;
-    case EX_TRY:
-        live_part(l, e->try_.operand);
-        break;
-    default:
-        live(l, e);
-        break;
+    case EX_TRY: live_part(l, e->try_.operand); break;
+    default: live(l, e); break;
     }
 }
 
@@ -526,21 +516,13 @@ static void live_binary(Live *l, Expr *e)
 static void live(Live *l, Expr *e)
 {
     switch ((int)e->kind) {
-    case EX_NAME:
-        use(l, e->name.def, e->span);
-        break;
+    case EX_NAME: use(l, e->name.def, e->span); break;
     case EX_FIELD:
     case EX_TUPLE_INDEX:
     case EX_INDEX:
-    case EX_TRY:
-        live_part(l, e);
-        break;
-    case EX_CALL:
-        live_call(l, e);
-        break;
-    case EX_ASSIGN:
-        live_assign(l, e);
-        break;
+    case EX_TRY: live_part(l, e); break;
+    case EX_CALL: live_call(l, e); break;
+    case EX_ASSIGN: live_assign(l, e); break;
     case EX_LET:
         pattern_bound(l, e->let.pat);
         if (e->let.def) {
@@ -550,31 +532,17 @@ static void live(Live *l, Expr *e)
             live(l, e->let.init);
         }
         break;
-    case EX_IF:
-        live_if(l, e);
-        break;
-    case EX_MATCH:
-        live_match(l, e);
-        break;
+    case EX_IF: live_if(l, e); break;
+    case EX_MATCH: live_match(l, e); break;
     case EX_FOR:
     case EX_WHILE:
-    case EX_LOOP:
-        live_loop(l, e);
-        break;
-    case EX_CLOSURE:
-        live_closure(l, e);
-        break;
+    case EX_LOOP: live_loop(l, e); break;
+    case EX_CLOSURE: live_closure(l, e); break;
     case EX_RETURN:
     case EX_BREAK:
-    case EX_CONTINUE:
-        live_jump(l, e);
-        break;
-    case EX_BINARY:
-        live_binary(l, e);
-        break;
-    default:
-        live_children(l, e);
-        break;
+    case EX_CONTINUE: live_jump(l, e); break;
+    case EX_BINARY: live_binary(l, e); break;
+    default: live_children(l, e); break;
     }
 }
 

@@ -13,7 +13,7 @@ typedef struct LostUpdate {
 typedef struct LiveCheck {
     Program *program;
     Arena *scratch;
-    Def **tracked;        /* aliases that name a place, and copies of which a part is changed */
+    Def **tracked; /* aliases that name a place, and copies of which a part is changed */
     uint32_t count;
     VEC(LostUpdate) lost; /* out: unordered, in scratch memory */
 } LiveCheck;

@@ -13,16 +13,12 @@ static uint32_t match_case_count(Program *p, Type *t)
         return e->variants.len;
     }
     switch ((int)t->kind) {
-    case TY_BOOL:
-        return 2;
+    case TY_BOOL: return 2;
     case TY_UNIT:
     case TY_TUPLE:
-    case TY_GENE:
-        return 1;
-    case TY_NEVER:
-        return 0;
-    default:
-        return UINT32_MAX;
+    case TY_GENE: return 1;
+    case TY_NEVER: return 0;
+    default: return UINT32_MAX;
     }
 }
 
@@ -216,8 +212,8 @@ static Cell *cell_range(MatchCheck *c, const Pat *pat, Type *type)
 static uint32_t field_index(Program *p, Type *type, uint32_t index, Sym name)
 {
     EnumInfo *e = flow_enum_of(p, type);
-    const FieldInfo *fields = e ? e->variants.data[index].fields.data
-                                : type->def->info->fields.data;
+    const FieldInfo *fields =
+        e ? e->variants.data[index].fields.data : type->def->info->fields.data;
     uint32_t n = e ? e->variants.data[index].fields.len : type->def->info->fields.len;
     for (uint32_t i = 0; i < n; i++) {
         if (fields[i].name == name) {
@@ -275,11 +271,8 @@ Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type)
         c->broken = true;
     }
     switch (pat->kind) {
-    case PAT_ERROR:
-        c->broken = true;
-        break;
-    case PAT_WILD:
-        break;
+    case PAT_ERROR: c->broken = true; break;
+    case PAT_WILD: break;
     case PAT_NAME:
         if (!pat->def || pat->def->kind == DEF_ERROR) {
             c->broken = true;
@@ -287,10 +280,8 @@ Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type)
             return cell_ctor(c, pat, type);
         }
         break;
-    case PAT_LITERAL:
-        return cell_literal(c, pat, type);
-    case PAT_RANGE:
-        return cell_range(c, pat, type);
+    case PAT_LITERAL: return cell_literal(c, pat, type);
+    case PAT_RANGE: return cell_range(c, pat, type);
     case PAT_TUPLE:
         if (pat->ctor.args.len == 1) {
             return match_cell(c, pat->ctor.args.data[0], type);
@@ -298,8 +289,7 @@ Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type)
         return cell_ctor(c, pat, type);
     case PAT_PATH:
     case PAT_CALL:
-    case PAT_STRUCT:
-        return cell_ctor(c, pat, type);
+    case PAT_STRUCT: return cell_ctor(c, pat, type);
     case PAT_OR: {
         Cell *cell = cell_new(c, CELL_OR, pat);
         cell->len = pat->alt.alts.len;
@@ -454,8 +444,8 @@ static void solve_case(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, u
 {
     Type *type = m->types[0];
     uint32_t *fields;
-    uint32_t count = fields_looked_at(c, rows, n, index, match_arity(c->program, type, index),
-                                      &fields);
+    uint32_t count =
+        fields_looked_at(c, rows, n, index, match_arity(c->program, type, index), &fields);
     uint32_t width = m->width - 1 + count;
     if (!spend(c, (uint64_t)n * (width + 1))) {
         return;
@@ -480,8 +470,8 @@ static void solve_case(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, u
         }
     }
     uint32_t mark = c->path.len;
-    Choice choice = {.kind = CHOICE_CASE, .type = type, .index = index, .fields = fields,
-                     .field_count = count};
+    Choice choice = {
+        .kind = CHOICE_CASE, .type = type, .index = index, .fields = fields, .field_count = count};
     push_choice(c, choice);
     solve(c, &next, subject);
     c->path.len = mark;
@@ -685,8 +675,8 @@ static void missing_ranges(MatchCheck *c, Matrix *m, const uint64_t *starts, uin
     if (count == 0) {
         return;
     }
-    Choice choice = {.kind = CHOICE_MISSING, .type = m->types[0], .ranges = ranges,
-                     .range_count = count};
+    Choice choice = {
+        .kind = CHOICE_MISSING, .type = m->types[0], .ranges = ranges, .range_count = count};
     if (!any || (type_bits(m->types[0]) > 8 && (ranges[0] == lo || ranges[2 * count - 1] == hi))) {
         choice.kind = CHOICE_WILD;
     }
@@ -725,7 +715,9 @@ static void solve_ranges(MatchCheck *c, Matrix *m, Type *subject)
     }
     for (uint32_t k = 0; k < n && !c->exhausted; k++) {
         if (opened[k + 1]) {
-            Choice choice = {.kind = CHOICE_RANGE, .type = m->types[0], .lo = starts[k],
+            Choice choice = {.kind = CHOICE_RANGE,
+                             .type = m->types[0],
+                             .lo = starts[k],
                              .hi = k + 1 < n ? starts[k + 1] - 1 : hi};
             solve_rest(c, m, b.rows[k + 1], b.len[k + 1], choice, subject);
         }

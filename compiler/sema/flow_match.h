@@ -32,13 +32,13 @@ struct Cell {
 typedef struct Choice {
     enum { CHOICE_WILD, CHOICE_CASE, CHOICE_RANGE, CHOICE_MISSING } kind;
     Type *type;
-    uint32_t index;          /* CHOICE_CASE */
-    uint64_t lo, hi;         /* CHOICE_RANGE */
-    const uint32_t *fields;  /* CHOICE_CASE: the payload fields whose choices follow */
+    uint32_t index;         /* CHOICE_CASE */
+    uint64_t lo, hi;        /* CHOICE_RANGE */
+    const uint32_t *fields; /* CHOICE_CASE: the payload fields whose choices follow */
     uint32_t field_count;
-    const uint32_t *cases;   /* CHOICE_MISSING: cases that no row names … */
+    const uint32_t *cases; /* CHOICE_MISSING: cases that no row names … */
     uint32_t case_count;
-    const uint64_t *ranges;  /* … or ranges, lo and hi in turn */
+    const uint64_t *ranges; /* … or ranges, lo and hi in turn */
     uint32_t range_count;
 } Choice;
 
@@ -52,10 +52,10 @@ enum { MATCH_WITNESSES = 64 };
 
 typedef struct MatchCheck {
     Program *program;
-    Arena *arena;         /* scratch memory */
-    uint64_t fuel;        /* number of rows that may still be visited */
-    bool exhausted;       /* out: the fuel ran out, so the result is unknown */
-    bool broken;          /* out: a pattern has an error, so the result is unknown */
+    Arena *arena;   /* scratch memory */
+    uint64_t fuel;  /* number of rows that may still be visited */
+    bool exhausted; /* out: the fuel ran out, so the result is unknown */
+    bool broken;    /* out: a pattern has an error, so the result is unknown */
     VEC(Choice) path;
     VEC(const char *) witnesses;     /* out: missing patterns, at most MATCH_WITNESSES, allocated in
                                         the session's memory */

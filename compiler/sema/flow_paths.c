@@ -31,12 +31,9 @@ static const Expr *without_value(const Expr *e)
     case EX_LET:
     case EX_ASSIGN:
     case EX_FOR:
-    case EX_DECL:
-        return e;
-    case EX_WHILE:
-        return e->while_.cond->kind == EX_BOOL && e->while_.cond->boolean ? NULL : e;
-    default:
-        return NULL;
+    case EX_DECL: return e;
+    case EX_WHILE: return e->while_.cond->kind == EX_BOOL && e->while_.cond->boolean ? NULL : e;
+    default: return NULL;
     }
 }
 

@@ -86,15 +86,9 @@ static const Expr *link_of(const Expr *e, uint32_t *step)
     case EX_FIELD:
         *step = STEP_FIELD + e->field.index;
         return e->field.def && e->field.def->kind != DEF_FIELD ? NULL : e->field.base;
-    case EX_TUPLE_INDEX:
-        *step = STEP_FIELD + e->tuple_index.index;
-        return e->tuple_index.base;
-    case EX_INDEX:
-        *step = STEP_ELEMENT;
-        return e->index.base;
-    case EX_TRY:
-        *step = STEP_PAYLOAD;
-        return e->try_.operand;
+    case EX_TUPLE_INDEX: *step = STEP_FIELD + e->tuple_index.index; return e->tuple_index.base;
+    case EX_INDEX: *step = STEP_ELEMENT; return e->index.base;
+    case EX_TRY: *step = STEP_PAYLOAD; return e->try_.operand;
     case EX_CALL: {
         const CallTarget *t = e->call.target;
         if (!t || t->kind != CALL_BUILTIN ||
@@ -106,8 +100,7 @@ static const Expr *link_of(const Expr *e, uint32_t *step)
         *step = unwraps ? STEP_PAYLOAD : STEP_ELEMENT;
         return e->call.receiver;
     }
-    default:
-        return NULL;
+    default: return NULL;
     }
 }
 
@@ -206,10 +199,8 @@ static bool gives_part(uint16_t b)
     case BI_OPT_OR:
     case BI_RES_UNWRAP_OR:
     case BI_RES_MAP_ERR:
-    case BI_RES_OK:
-        return true;
-    default:
-        return false;
+    case BI_RES_OK: return true;
+    default: return false;
     }
 }
 
@@ -231,10 +222,8 @@ static bool keeps_elements(uint16_t b)
     case BI_LIST_DEDUP:
     case BI_MAP_VALUES:
     case BI_MAP_ENTRIES:
-    case BI_SET_TO_LIST:
-        return true;
-    default:
-        return false;
+    case BI_SET_TO_LIST: return true;
+    default: return false;
     }
 }
 
@@ -248,8 +237,7 @@ static bool branch_copies(const Expr *e)
     switch ((int)e->kind) {
     case EX_BLOCK:
         return e->block.stmts.len && gives_copy(e->block.stmts.data[e->block.stmts.len - 1]);
-    case EX_IF:
-        return gives_copy(e->if_.then) || (e->if_.else_ && gives_copy(e->if_.else_));
+    case EX_IF: return gives_copy(e->if_.then) || (e->if_.else_ && gives_copy(e->if_.else_));
     case EX_MATCH:
         for (uint32_t i = 0; i < e->match.arms.len; i++) {
             const Expr *body = e->match.arms.data[i].body;
@@ -258,8 +246,7 @@ static bool branch_copies(const Expr *e)
             }
         }
         return false;
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -325,8 +312,7 @@ static bool pattern_steps(Place *p, const Pat *pat, const Def *target)
 {
     Place start = *p;
     switch (pat->kind) {
-    case PAT_NAME:
-        return pat->def == target;
+    case PAT_NAME: return pat->def == target;
     case PAT_CALL:
     case PAT_TUPLE:
         for (uint32_t i = 0; i < pat->ctor.args.len; i++) {
@@ -361,8 +347,7 @@ static bool pattern_steps(Place *p, const Pat *pat, const Def *target)
     case PAT_WILD:
     case PAT_LITERAL:
     case PAT_RANGE:
-    case PAT_PATH:
-        break;
+    case PAT_PATH: break;
     }
     return false;
 }
@@ -407,13 +392,10 @@ bool place_changeable(const Place *p)
 {
     switch (p->root) {
     case PLACE_NONE:
-    case PLACE_CONST:
-        return false;
-    case PLACE_LOCAL:
-        return p->def->local->is_alias || p->def->local->is_fresh;
+    case PLACE_CONST: return false;
+    case PLACE_LOCAL: return p->def->local->is_alias || p->def->local->is_fresh;
     case PLACE_THIS:
-    case PLACE_GLOBAL:
-        return true;
+    case PLACE_GLOBAL: return true;
     }
     return false;
 }

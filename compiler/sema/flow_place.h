@@ -6,7 +6,7 @@
 #include "sema/flow.h"
 
 typedef enum PlaceRoot {
-    PLACE_NONE,   /* not a place but a value: a literal, the result of a call */
+    PLACE_NONE, /* not a place but a value: a literal, the result of a call */
     PLACE_LOCAL,
     PLACE_THIS,
     PLACE_GLOBAL, /* a variable of a module */
@@ -15,18 +15,18 @@ typedef enum PlaceRoot {
 
 /* Steps from the root to the place. */
 enum {
-    STEP_ELEMENT = 0,   /* an element of a list or a value of a map */
-    STEP_PAYLOAD = 1,   /* the value inside an Option or a Result */
-    STEP_FIELD = 2      /* + index of the field; payloads of variants count as fields */
+    STEP_ELEMENT = 0, /* an element of a list or a value of a map */
+    STEP_PAYLOAD = 1, /* the value inside an Option or a Result */
+    STEP_FIELD = 2    /* + index of the field; payloads of variants count as fields */
 };
 enum { PLACE_STEPS = 14 };
 
 typedef struct Place {
     PlaceRoot root;
-    bool cut;                    /* the path is longer than PLACE_STEPS: only a prefix is kept */
+    bool cut; /* the path is longer than PLACE_STEPS: only a prefix is kept */
     uint32_t len;
-    Def *def;                    /* PLACE_LOCAL, PLACE_GLOBAL, PLACE_CONST */
-    const Def *through;          /* the `mut` name that the expression uses, or NULL */
+    Def *def;           /* PLACE_LOCAL, PLACE_GLOBAL, PLACE_CONST */
+    const Def *through; /* the `mut` name that the expression uses, or NULL */
     uint32_t steps[PLACE_STEPS];
 } Place;
 

@@ -13,10 +13,10 @@ enum { SCRATCH_KEPT = 1 << 20 };
 
 /* Facts about a local of the current body. */
 typedef struct Local {
-    uint32_t body;     /* number of the body that this entry belongs to */
-    Expr *binder;      /* EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or EX_CLOSURE; NULL for a
-                          parameter */
-    Pat *pat;          /* the PAT_NAME, or NULL */
+    uint32_t body; /* number of the body that this entry belongs to */
+    Expr *binder;  /* EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or EX_CLOSURE; NULL for a
+                      parameter */
+    Pat *pat;      /* the PAT_NAME, or NULL */
     bool tracked;
 } Local;
 
@@ -24,13 +24,13 @@ struct Places {
     Program *program;
     DiagBag *diags;
     Arena *scratch;
-    FunInfo *fun;        /* NULL outside of functions */
-    uint32_t level;      /* number of closures around the current expression */
+    FunInfo *fun;   /* NULL outside of functions */
+    uint32_t level; /* number of closures around the current expression */
     uint32_t body;
-    VEC(Local) locals;   /* indexed by LocalInfo.index */
-    VEC(Def *) seen;     /* locals of the body, in order */
+    VEC(Local) locals; /* indexed by LocalInfo.index */
+    VEC(Def *) seen;   /* locals of the body, in order */
     VEC(Def *) tracked;
-    Expr *binder;        /* the expression whose pattern is being entered */
+    Expr *binder; /* the expression whose pattern is being entered */
 };
 
 static Local *local_of(Places *p, const Def *d)
@@ -83,10 +83,10 @@ static void fix_copy_in_body(Places *p, Diag *d, const Def *local, const Expr *b
     uint32_t at = body->block.stmts.data[0]->span.lo;
     const char *indent = flow_indent(p->program, at);
     const char *name = local->name->text;
-    fix_insert(p, d, at,
-               arena_printf(p->program->session->arena, "let mut %s = %s.copy()\n%s", name, name,
-                            indent),
-               "change a copy");
+    fix_insert(
+        p, d, at,
+        arena_printf(p->program->session->arena, "let mut %s = %s.copy()\n%s", name, name, indent),
+        "change a copy");
 }
 
 /* Whether `.copy()` can be appended without parentheses. */
@@ -158,8 +158,8 @@ static void report_captured(Places *p, Span at, const char *name, const Def *loc
 {
     Diag *d = diag_add(p->diags, DIAG_ASSIGN_CAPTURED, at, name);
     if (local) {
-        diag_peer(p->diags, d, local->span,
-                  "`%s` belongs to the function around the closure", name);
+        diag_peer(p->diags, d, local->span, "`%s` belongs to the function around the closure",
+                  name);
     }
     diag_note(p->diags, d,
               "a closure only has copies of the variables around it; return the result instead");
@@ -214,15 +214,14 @@ static void part_change(Places *p, const Expr *target, Span at)
         if (!has_error_type(base) && !has_error_type(target) && base->kind != EX_ERROR) {
             Diag *d = diag_add(p->diags, DIAG_NOT_A_PLACE, target->span);
             bool star = base->kind == EX_UNARY && base->unary.op == OP_DEREF;
-            diag_note(p->diags, d, star ? "there are no references: declare the parameter as "
-                                          "`mut n: T`, and write `n = …`"
-                                        : "it is a temporary value, so the change would be lost; "
-                                          "assign it to a variable first");
+            diag_note(p->diags, d,
+                      star ? "there are no references: declare the parameter as "
+                             "`mut n: T`, and write `n = …`"
+                           : "it is a temporary value, so the change would be lost; "
+                             "assign it to a variable first");
         }
         break;
-    case PLACE_CONST:
-        report_const(p, at, place.def);
-        break;
+    case PLACE_CONST: report_const(p, at, place.def); break;
     case PLACE_THIS:
         if (p->level > 0 && base->kind == EX_THIS) {
             report_captured(p, at, "this", NULL);
@@ -234,8 +233,7 @@ static void part_change(Places *p, const Expr *target, Span at)
             track(p, local);
         }
         break;
-    case PLACE_GLOBAL:
-        break;
+    case PLACE_GLOBAL: break;
     }
 }
 
@@ -257,8 +255,10 @@ static void whole_change(Places *p, const Expr *e)
     } else if (d->local->is_param && !d->local->is_mut) {
         Diag *diag = diag_add(p->diags, DIAG_ASSIGN_PARAM, target->span, d->name->text);
         diag_peer(p->diags, diag, d->span, "the parameter");
-        diag_note(p->diags, diag, "use another name for the new value; `mut %s` would change the "
-                                  "value of the caller", d->name->text);
+        diag_note(p->diags, diag,
+                  "use another name for the new value; `mut %s` would change the "
+                  "value of the caller",
+                  d->name->text);
     } else if (l->binder && l->binder->kind == EX_LET && l->binder->let.is_const) {
         report_const(p, target->span, d);
     }
@@ -295,8 +295,9 @@ static void report_no_place(Places *p, DiagCode code, Span at, const char *name,
                   view_text(p, local));
         fix_view(p, d, local);
     } else {
-        diag_note(p->diags, d, "a place is a variable that holds a value of its own, a `mut` name, "
-                               "a part of `this`, or an element of one of these");
+        diag_note(p->diags, d,
+                  "a place is a variable that holds a value of its own, a `mut` name, "
+                  "a part of `this`, or an element of one of these");
     }
 }
 
@@ -509,12 +510,8 @@ static void visit(void *user, Expr *e)
 {
     Places *p = user;
     switch ((int)e->kind) {
-    case EX_CLOSURE:
-        visit_closure(p, e);
-        return;
-    case EX_MATCH:
-        visit_match(p, e);
-        return;
+    case EX_CLOSURE: visit_closure(p, e); return;
+    case EX_MATCH: visit_match(p, e); return;
     case EX_FOR:
         visit(p, e->for_.seq);
         check_for(p, e);
@@ -543,11 +540,8 @@ static void visit(void *user, Expr *e)
     case EX_INT:
     case EX_FLOAT:
     case EX_STRING:
-    case EX_NAME:
-        return;
-    default:
-        flow_children(e, visit, p);
-        return;
+    case EX_NAME: return;
+    default: flow_children(e, visit, p); return;
     }
 }
 
@@ -588,8 +582,10 @@ static void report_lost(Places *p, LiveCheck *c)
 static void check_uses(Places *p, Expr *body)
 {
     if (p->tracked.len) {
-        LiveCheck c = {.program = p->program, .scratch = p->scratch,
-                       .tracked = p->tracked.data, .count = p->tracked.len};
+        LiveCheck c = {.program = p->program,
+                       .scratch = p->scratch,
+                       .tracked = p->tracked.data,
+                       .count = p->tracked.len};
         live_check(&c, body);
         report_lost(p, &c);
     }

@@ -11,21 +11,15 @@ typedef struct Pass {
 static const char *root_text(FlowRootKind k)
 {
     switch (k) {
-    case ROOT_CONST:
-        return "a constant";
+    case ROOT_CONST: return "a constant";
     case ROOT_CONSTRAINT:
-    case ROOT_WHERE:
-        return "a constraint";
-    case ROOT_LAW:
-        return "a law";
+    case ROOT_WHERE: return "a constraint";
+    case ROOT_LAW: return "a law";
     case ROOT_REQUIRES:
-    case ROOT_ENSURES:
-        return "a contract";
-    case ROOT_DEFAULT:
-        return "a default value";
+    case ROOT_ENSURES: return "a contract";
+    case ROOT_DEFAULT: return "a default value";
     case ROOT_FUN:
-    case ROOT_MIGRATE:
-        break;
+    case ROOT_MIGRATE: break;
     }
     return "this";
 }
@@ -118,15 +112,9 @@ static void visit(void *user, Expr *e)
     Pass *p = user;
     const ClosureInfo *info;
     switch ((int)e->kind) {
-    case EX_CALL:
-        check_call(p, e->call.target, e->call.receiver, e->span);
-        break;
-    case EX_BINARY:
-        check_call(p, e->binary.target, e->binary.left, e->span);
-        break;
-    case EX_UNARY:
-        check_call(p, e->unary.target, e->unary.operand, e->span);
-        break;
+    case EX_CALL: check_call(p, e->call.target, e->call.receiver, e->span); break;
+    case EX_BINARY: check_call(p, e->binary.target, e->binary.left, e->span); break;
+    case EX_UNARY: check_call(p, e->unary.target, e->unary.operand, e->span); break;
     case EX_ASSIGN:
         if (!e->assign.declares && changes_outside(e->assign.place)) {
             report(p, e->span, "changes its record");
@@ -138,8 +126,7 @@ static void visit(void *user, Expr *e)
             return; /* it runs later, and its effects belong to the caller */
         }
         break;
-    default:
-        break;
+    default: break;
     }
     flow_children(e, visit, p);
 }
@@ -172,8 +159,9 @@ static void check_extern(Pass *p, const FunInfo *fun)
     if (decl->result && fun->result && type_resolve(fun->result)->kind != TY_UNIT &&
         type_resolve(fun->result)->kind != TY_ERROR) {
         Diag *d = diag_add(p->diags, DIAG_EFFECT_RESULT, decl->result->span, decl->name.sym->text);
-        diag_note(p->diags, d, "effects are sent after the outermost call has succeeded, so there "
-                               "is no result yet");
+        diag_note(p->diags, d,
+                  "effects are sent after the outermost call has succeeded, so there "
+                  "is no result yet");
     }
     for (uint32_t i = 0; i < decl->params.len; i++) {
         if (decl->params.data[i].is_mut) {
@@ -190,8 +178,9 @@ static void check_atomic(Pass *p, const FunInfo *fun)
         result->kind != TY_ERROR) {
         Diag *d = diag_add(p->diags, DIAG_ATOMIC_NO_RESULT, fun->decl->name.span,
                            fun->decl->name.sym->text);
-        diag_note(p->diags, d, "`atomic` undoes all changes when an `Err` is returned; a trap "
-                               "always undoes them");
+        diag_note(p->diags, d,
+                  "`atomic` undoes all changes when an `Err` is returned; a trap "
+                  "always undoes them");
     }
 }
 

@@ -11,7 +11,7 @@ typedef struct Exhaust {
     Program *program;
     DiagBag *diags;
     Arena *scratch;
-    uint64_t fuel;   /* number of rows that may still be visited in this run */
+    uint64_t fuel; /* number of rows that may still be visited in this run */
 } Exhaust;
 
 void exhaust_begin(Exhaust *x, Program *p);
@@ -32,9 +32,9 @@ typedef struct Lint {
     Program *program;
     DiagBag *diags;
     const FlowRoot *root;
-    Def **visible;       /* indexed by Sym.id: the visible local of that name */
+    Def **visible; /* indexed by Sym.id: the visible local of that name */
     uint32_t name_count;
-    VEC(Def *) scope;    /* locals in scope, innermost last; `hidden` has those that they hide */
+    VEC(Def *) scope; /* locals in scope, innermost last; `hidden` has those that they hide */
     VEC(Def *) hidden;
     Arena *scratch;
 } Lint;
@@ -42,7 +42,10 @@ typedef struct Lint {
 void lint_begin(Lint *l, Program *p, Arena *scratch);
 void lint_root(Lint *l, const FlowRoot *root); /* call it before a body: enters the parameters */
 void lint_locals(Lint *l);                     /* call it after a body: reports unused locals */
-static inline uint32_t lint_mark(const Lint *l) { return l->scope.len; }
+static inline uint32_t lint_mark(const Lint *l)
+{
+    return l->scope.len;
+}
 void lint_leave(Lint *l, uint32_t mark);
 void lint_local(Lint *l, Def *local);
 void lint_let(Lint *l, Expr *let);

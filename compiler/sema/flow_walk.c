@@ -1,13 +1,13 @@
 /* Traversal of typed bodies, shared by the flow passes. */
 #include "sema/flow.h"
 
-#define VISIT_ALL(slice)                                    \
-    do {                                                    \
-        for (uint32_t i_ = 0; i_ < (slice).len; i_++) {     \
-            if ((slice).data[i_]) {                         \
-                f(user, (slice).data[i_]);                  \
-            }                                               \
-        }                                                   \
+#define VISIT_ALL(slice)                                \
+    do {                                                \
+        for (uint32_t i_ = 0; i_ < (slice).len; i_++) { \
+            if ((slice).data[i_]) {                     \
+                f(user, (slice).data[i_]);              \
+            }                                           \
+        }                                               \
     } while (0)
 
 #define VISIT(e)        \
@@ -63,19 +63,12 @@ void flow_children(Expr *e, FlowExprFn *f, void *user)
     case EX_NAME:
     case EX_UNFINISHED:
     case EX_DECL:
-    case EX_COUNT:
-        break;
+    case EX_COUNT: break;
     case EX_ERROR:
     case EX_LIST:
-    case EX_TUPLE:
-        VISIT_ALL(e->list.items);
-        break;
-    case EX_FIELD:
-        VISIT(e->field.base);
-        break;
-    case EX_TUPLE_INDEX:
-        VISIT(e->tuple_index.base);
-        break;
+    case EX_TUPLE: VISIT_ALL(e->list.items); break;
+    case EX_FIELD: VISIT(e->field.base); break;
+    case EX_TUPLE_INDEX: VISIT(e->tuple_index.base); break;
     case EX_INDEX:
         VISIT(e->index.base);
         VISIT(e->index.index);
@@ -84,62 +77,36 @@ void flow_children(Expr *e, FlowExprFn *f, void *user)
         VISIT(e->call.callee);
         VISIT_ALL(e->call.args);
         break;
-    case EX_MACRO:
-        VISIT_ALL(e->macro.args);
-        break;
-    case EX_UNARY:
-        VISIT(e->unary.operand);
-        break;
+    case EX_MACRO: VISIT_ALL(e->macro.args); break;
+    case EX_UNARY: VISIT(e->unary.operand); break;
     case EX_BINARY:
         VISIT(e->binary.left);
         VISIT(e->binary.right);
         break;
-    case EX_CAST:
-        VISIT(e->cast.operand);
-        break;
-    case EX_TRY:
-        VISIT(e->try_.operand);
-        break;
-    case EX_RECORD:
-        visit_record(e, f, user);
-        break;
-    case EX_MAP:
-        visit_map(e, f, user);
-        break;
-    case EX_CLOSURE:
-        VISIT(e->closure.body);
-        break;
+    case EX_CAST: VISIT(e->cast.operand); break;
+    case EX_TRY: VISIT(e->try_.operand); break;
+    case EX_RECORD: visit_record(e, f, user); break;
+    case EX_MAP: visit_map(e, f, user); break;
+    case EX_CLOSURE: VISIT(e->closure.body); break;
     case EX_IF:
         VISIT(e->if_.cond);
         VISIT(e->if_.then);
         VISIT(e->if_.else_);
         break;
-    case EX_MATCH:
-        visit_match(e, f, user);
-        break;
-    case EX_BLOCK:
-        VISIT_ALL(e->block.stmts);
-        break;
-    case EX_QUANT:
-        visit_quant(e, f, user);
-        break;
+    case EX_MATCH: visit_match(e, f, user); break;
+    case EX_BLOCK: VISIT_ALL(e->block.stmts); break;
+    case EX_QUANT: visit_quant(e, f, user); break;
     case EX_RANGE:
         VISIT(e->range.lo);
         VISIT(e->range.hi);
         break;
-    case EX_OLD:
-        VISIT(e->old.operand);
-        break;
+    case EX_OLD: VISIT(e->old.operand); break;
     case EX_EVENTUALLY:
         VISIT(e->eventually.operand);
         VISIT(e->eventually.within);
         break;
-    case EX_IDIOM:
-        VISIT_ALL(e->idiom.items);
-        break;
-    case EX_LET:
-        VISIT(e->let.init);
-        break;
+    case EX_IDIOM: VISIT_ALL(e->idiom.items); break;
+    case EX_LET: VISIT(e->let.init); break;
     case EX_ASSIGN:
         VISIT(e->assign.value);
         VISIT(e->assign.place);
@@ -155,9 +122,7 @@ void flow_children(Expr *e, FlowExprFn *f, void *user)
         break;
     case EX_RETURN:
     case EX_BREAK:
-    case EX_CONTINUE:
-        VISIT(e->ret.value);
-        break;
+    case EX_CONTINUE: VISIT(e->ret.value); break;
     }
 }
 
@@ -168,8 +133,7 @@ void flow_pattern_names(Pat *pat, FlowBindFn *f, void *user)
     case PAT_WILD:
     case PAT_LITERAL:
     case PAT_RANGE:
-    case PAT_PATH:
-        break;
+    case PAT_PATH: break;
     case PAT_NAME:
         if (pat->def && pat->def->kind == DEF_LOCAL) {
             f(user, pat->def, pat);
@@ -210,14 +174,10 @@ FunInfo *flow_callee(const CallTarget *t)
 EnumInfo *flow_enum_of(Program *p, Type *t)
 {
     switch ((int)t->kind) {
-    case TY_OPTION:
-        return p->builtin_some->variant->owner;
-    case TY_RESULT:
-        return p->builtin_ok->variant->owner;
-    case TY_ENUM:
-        return t->def->kind == DEF_ENUM ? t->def->enumeration : t->def->info->enumeration;
-    default:
-        return NULL;
+    case TY_OPTION: return p->builtin_some->variant->owner;
+    case TY_RESULT: return p->builtin_ok->variant->owner;
+    case TY_ENUM: return t->def->kind == DEF_ENUM ? t->def->enumeration : t->def->info->enumeration;
+    default: return NULL;
     }
 }
 
@@ -295,8 +255,7 @@ static void type_roots(RootWalk *w, TypeInfo *info)
     }
     for (uint32_t i = 0; i < info->constraints.len; i++) {
         ConstraintInfo *c = info->constraints.data[i];
-        emit_root(w, c->field ? ROOT_WHERE : ROOT_CONSTRAINT, c->body, c->owner, c->name,
-                  c->fun);
+        emit_root(w, c->field ? ROOT_WHERE : ROOT_CONSTRAINT, c->body, c->owner, c->name, c->fun);
     }
     for (uint32_t i = 0; i < info->consts.len; i++) {
         const_root(w, info->consts.data[i]);
@@ -320,29 +279,20 @@ static void def_roots(RootWalk *w, Def *d)
 {
     switch ((int)d->kind) {
     case DEF_GENE:
-    case DEF_SYSTEM:
-        type_roots(w, d->info);
-        break;
-    case DEF_TRAIT:
-        law_roots(w, d->trait->laws.data, d->trait->laws.len);
-        break;
-    case DEF_CONST:
-        const_root(w, d);
-        break;
+    case DEF_SYSTEM: type_roots(w, d->info); break;
+    case DEF_TRAIT: law_roots(w, d->trait->laws.data, d->trait->laws.len); break;
+    case DEF_CONST: const_root(w, d); break;
     case DEF_CONSTRAINT:
         emit_root(w, ROOT_CONSTRAINT, d->constraint->body, d, d->name, d->constraint->fun);
         constraint_laws(w, d->constraint->decl);
         break;
-    case DEF_LAW:
-        emit_root(w, ROOT_LAW, d->law->body, d, d->name, d->law->fun);
-        break;
+    case DEF_LAW: emit_root(w, ROOT_LAW, d->law->body, d, d->name, d->law->fun); break;
     case DEF_EVOLVES:
         if (d->evolves->migrate && d->evolves->decl) {
             emit_root(w, ROOT_MIGRATE, d->evolves->decl->migrate, d, d->name, d->evolves->migrate);
         }
         break;
-    default:
-        break;
+    default: break;
     }
 }
 

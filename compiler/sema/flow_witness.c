@@ -100,15 +100,9 @@ static void print_pattern(Printer *p, Type *type)
     }
     const Choice *c = &p->check->path.data[p->at++];
     switch (c->kind) {
-    case CHOICE_WILD:
-        out_char(&p->out, '_');
-        break;
-    case CHOICE_CASE:
-        print_case(p, type, c->index, c->fields, c->field_count);
-        break;
-    case CHOICE_RANGE:
-        print_range(&p->out, type, c->lo, c->hi);
-        break;
+    case CHOICE_WILD: out_char(&p->out, '_'); break;
+    case CHOICE_CASE: print_case(p, type, c->index, c->fields, c->field_count); break;
+    case CHOICE_RANGE: print_range(&p->out, type, c->lo, c->hi); break;
     case CHOICE_MISSING: {
         uint32_t pick = p->pick[p->picked++];
         if (c->case_count) {

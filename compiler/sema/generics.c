@@ -27,25 +27,26 @@ static bool record_derives(Sema *sm, const Type *t, uint32_t need)
 static bool derives(Sema *sm, Type *t, uint32_t need)
 {
     switch (t->kind) {
-    case TY_ERROR: case TY_NEVER: case TY_UNIT: case TY_BOOL: case TY_STRING: case TY_OPTION:
-    case TY_LIST: case TY_MAP: case TY_SET:
-        return true;
+    case TY_ERROR:
+    case TY_NEVER:
+    case TY_UNIT:
+    case TY_BOOL:
+    case TY_STRING:
+    case TY_OPTION:
+    case TY_LIST:
+    case TY_MAP:
+    case TY_SET: return true;
     case TY_TUPLE:
         for (uint32_t i = 0; i < t->args.len; i++)
             if (!type_meets(sm, t->args.data[i], need))
                 return false;
         return true;
-    case TY_PARAM:
-        t->def->typaram->needs |= need;
-        return true;
-    case TY_GENE:
-        return record_derives(sm, t, need);
+    case TY_PARAM: t->def->typaram->needs |= need; return true;
+    case TY_GENE: return record_derives(sm, t, need);
     case TY_ENUM:
-        return t->def->kind == DEF_GENE
-               && declares_static(t->def->info,
-                                  need == NEED_ZERO ? sm->sym_zero : sm->sym_default);
-    default:
-        return type_is_numeric(t);
+        return t->def->kind == DEF_GENE &&
+               declares_static(t->def->info, need == NEED_ZERO ? sm->sym_zero : sm->sym_default);
+    default: return type_is_numeric(t);
     }
 }
 
@@ -70,8 +71,8 @@ static bool parses(Sema *sm, Type *t)
     if (type_is_numeric(t) || t->kind == TY_BOOL || t->kind == TY_STRING || t->kind == TY_CHAR)
         return true;
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
-    return info && info->fields.len == 1 && info->fields.data[0].type
-           && type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
+    return info && info->fields.len == 1 && info->fields.data[0].type &&
+           type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
 }
 
 /* Whether `<` is defined: for numbers, text, genes with one such field, tuples, and enumerations
@@ -93,8 +94,8 @@ static bool compares(Sema *sm, Type *t)
     if (t->kind == TY_ENUM)
         return is_plain_enum(sm, t);
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
-    return info && info->fields.len == 1 && info->fields.data[0].type
-           && type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_COMPARE);
+    return info && info->fields.len == 1 && info->fields.data[0].type &&
+           type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_COMPARE);
 }
 
 /* Passes a requirement on a type to the type parameters inside of it. */
@@ -114,7 +115,8 @@ static bool meets(Sema *sm, Type *t, uint32_t need)
 {
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
     switch (need) {
-    case NEED_EQ: case NEED_ORD: pass_down(t, need); return type_has_eq(t);
+    case NEED_EQ:
+    case NEED_ORD: pass_down(t, need); return type_has_eq(t);
     case NEED_KEY: pass_down(t, need); return type_is_key(t);
     case NEED_COMPARE: return compares(sm, t);
     case NEED_NUM: return type_is_numeric(t) || (info && info->lifts && !info->has_arith);
@@ -123,7 +125,8 @@ static bool meets(Sema *sm, Type *t, uint32_t need)
     case NEED_FLOAT: return type_is_float(t);
     case NEED_SHOW: pass_down(t, need); return shows(t);
     case NEED_PARSE: return parses(sm, t);
-    case NEED_DEFAULT: case NEED_ZERO: return derives(sm, t, need);
+    case NEED_DEFAULT:
+    case NEED_ZERO: return derives(sm, t, need);
     default: return true;
     }
 }

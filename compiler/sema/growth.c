@@ -10,17 +10,17 @@
 typedef struct Edge {
     uint32_t from, to;
     bool grows;
-    Def *def;   /* the declaration that has the type parameter `to` */
-    Type *arg;  /* the type argument for this parameter */
+    Def *def;  /* the declaration that has the type parameter `to` */
+    Type *arg; /* the type argument for this parameter */
     Span at;
 } Edge;
 
 typedef struct Growth {
     Sema *sm;
-    Map first;        /* maps a Def to 1 + the node of its first parameter */
+    Map first; /* maps a Def to 1 + the node of its first parameter */
     uint32_t nodes;
     VEC(Edge) edges;
-    uint32_t *start;  /* the edges of node i are order[start[i]] to order[start[i + 1] - 1] */
+    uint32_t *start; /* the edges of node i are order[start[i]] to order[start[i + 1] - 1] */
     uint32_t *order;
 } Growth;
 

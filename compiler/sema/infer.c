@@ -72,8 +72,8 @@ static bool unify_parts(Sema *sm, Type *a, Type *b)
 {
     if (a->args.len && unified_before(sm, a, b))
         return true; /* a mismatch was already found the first time */
-    if (a->kind != b->kind || a->def != b->def || a->args.len != b->args.len
-        || a->mut_mask != b->mut_mask)
+    if (a->kind != b->kind || a->def != b->def || a->args.len != b->args.len ||
+        a->mut_mask != b->mut_mask)
         return false;
     for (uint32_t i = 0; i < a->args.len; i++)
         if (!unify(sm, a->args.data[i], b->args.data[i]))
@@ -113,8 +113,8 @@ static const char *source_text(Sema *sm, Span at)
 
 static bool needs_parens(const Expr *e)
 {
-    return !e->parens && (e->kind == EX_BINARY || e->kind == EX_UNARY || e->kind == EX_CAST
-                          || e->kind == EX_IF || e->kind == EX_MATCH || e->kind == EX_CLOSURE);
+    return !e->parens && (e->kind == EX_BINARY || e->kind == EX_UNARY || e->kind == EX_CAST ||
+                          e->kind == EX_IF || e->kind == EX_MATCH || e->kind == EX_CLOSURE);
 }
 
 /* Adds a fix that changes e to before + e + after, with parentheses if needed. */
@@ -125,24 +125,23 @@ static void fix_wrap(Sema *sm, Diag *d, const Expr *e, const char *before, const
     if (!text)
         return;
     bool paren = needs_parens(e) && !*before;
-    const char *wrapped = arena_printf(sm->a, "%s%s%s%s%s", before, paren ? "(" : "", text,
-                                       paren ? ")" : "", after);
+    const char *wrapped =
+        arena_printf(sm->a, "%s%s%s%s%s", before, paren ? "(" : "", text, paren ? ")" : "", after);
     diag_fix(sm->d, d, FIX_MAYBE, e->span, wrapped, "%s", label);
 }
 
 static bool same_enum_owner(const Type *want, const Type *found)
 {
-    return found->kind == TY_ENUM && found->def->kind == DEF_ENUM
-           && (want->kind == TY_GENE || want->kind == TY_SYSTEM)
-           && found->def->parent == want->def;
+    return found->kind == TY_ENUM && found->def->kind == DEF_ENUM &&
+           (want->kind == TY_GENE || want->kind == TY_SYSTEM) && found->def->parent == want->def;
 }
 
 /* ---- integers where floats are wanted ------------------------------------------------------ */
 
 static bool is_arithmetic(const Expr *e)
 {
-    return (e->kind == EX_BINARY && !e->binary.target && e->binary.op <= OP_POW)
-           || (e->kind == EX_UNARY && !e->unary.target && e->unary.op == OP_NEG);
+    return (e->kind == EX_BINARY && !e->binary.target && e->binary.op <= OP_POW) ||
+           (e->kind == EX_UNARY && !e->unary.target && e->unary.op == OP_NEG);
 }
 
 static bool divides(const Expr *e)
@@ -198,8 +197,8 @@ void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want)
         fix_wrap(sm, d, e, "Some(", ")", "wrap it in Some");
     } else if (want->kind == TY_RESULT && type_resolve(want->args.data[0]) == found) {
         fix_wrap(sm, d, e, "Ok(", ")", "wrap it in Ok");
-    } else if ((found->kind == TY_OPTION || found->kind == TY_RESULT)
-               && type_resolve(found->args.data[0]) == want) {
+    } else if ((found->kind == TY_OPTION || found->kind == TY_RESULT) &&
+               type_resolve(found->args.data[0]) == want) {
         if (can_try(sm, found))
             fix_wrap(sm, d, e, "", "?", "return from the function if there is no value");
         fix_wrap(sm, d, e, "", ".unwrap()", "trap if there is no value");
@@ -212,9 +211,9 @@ void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want)
         diag_note(sm->d, d, "`x.is_empty()` tells whether it is empty");
     } else if (want->kind == TY_STRING && type_is_plain(found) && found->kind != TY_UNIT) {
         fix_wrap(sm, d, e, "", ".to_string()", "make it a String");
-    } else if ((want->kind == TY_GENE) && want->def->info && want->def->info->lifts
-               && (type_resolve(want->def->info->fields.data[0].type) == found
-                   || (found->kind == TY_VAR && found->var_class == VAR_INT))) {
+    } else if ((want->kind == TY_GENE) && want->def->info && want->def->info->lifts &&
+               (type_resolve(want->def->info->fields.data[0].type) == found ||
+                (found->kind == TY_VAR && found->var_class == VAR_INT))) {
         const char *field = want->def->info->fields.data[0].name->text;
         if (want->def->info->kind == GENE_NAMED)
             fix_wrap(sm, d, e, arena_printf(sm->a, "%s(", type_written(sm->tt, want)), ")",
@@ -222,10 +221,10 @@ void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want)
         else
             fix_wrap(sm, d, e, arena_printf(sm->a, "%s { %s: ", type_written(sm->tt, want), field),
                      " }", "make it one");
-    } else if (found->kind == TY_GENE && found->def->info && found->def->info->lifts
-               && type_resolve(found->def->info->fields.data[0].type) == want) {
-        fix_wrap(sm, d, e, "", arena_printf(sm->a, ".%s",
-                                            found->def->info->fields.data[0].name->text),
+    } else if (found->kind == TY_GENE && found->def->info && found->def->info->lifts &&
+               type_resolve(found->def->info->fields.data[0].type) == want) {
+        fix_wrap(sm, d, e, "",
+                 arena_printf(sm->a, ".%s", found->def->info->fields.data[0].name->text),
                  "take its number");
     }
 }
@@ -234,8 +233,8 @@ static Diag *report_gene_as_enum(Sema *sm, Expr *e, Type *found, Type *want)
 {
     const char *gene = want->def->name->text, *field = found->def->name->text;
     Diag *d = diag_add(sm->d, DIAG_GENE_AS_ENUM, e->span, gene, gene, field);
-    diag_peer(sm->d, d, want->def->span, "`%s` is a record; its enumeration is that of `%s`",
-              gene, field);
+    diag_peer(sm->d, d, want->def->span, "`%s` is a record; its enumeration is that of `%s`", gene,
+              field);
     diag_note(sm->d, d,
               "declare the type that is needed here as `%s.%s`, or compare with its `.%s`", gene,
               field, field);
@@ -312,8 +311,8 @@ void check_literal_range(Sema *sm, Expr *e)
     uint64_t limit = negative ? r.neg : r.max;
     if (!lit->integer.too_big && lit->integer.value <= limit)
         return;
-    const char *low = type_is_signed(t) ? arena_printf(sm->a, "-%llu", (unsigned long long)r.neg)
-                                        : "0";
+    const char *low =
+        type_is_signed(t) ? arena_printf(sm->a, "-%llu", (unsigned long long)r.neg) : "0";
     Diag *d = diag_add(sm->d, DIAG_LITERAL_RANGE, e->span, type_name(sm->tt, t), low,
                        arena_printf(sm->a, "%llu", (unsigned long long)r.max));
     if (negative && !type_is_signed(t))
@@ -326,8 +325,8 @@ static void default_vars(Sema *sm)
     for (uint32_t i = 0; i < sm->work.literals.len; i++) {
         Expr *e = sm->work.literals.data[i];
         Type *t = type_resolve(e->type);
-        if (t->kind == TY_VAR && t->var_class == VAR_INT && e->kind == EX_INT
-            && (e->integer.too_big || e->integer.value > INT64_MAX))
+        if (t->kind == TY_VAR && t->var_class == VAR_INT && e->kind == EX_INT &&
+            (e->integer.too_big || e->integer.value > INT64_MAX))
             t->bound = type_basic(sm->tt, TY_U64);
     }
     for (uint32_t i = 0; i < sm->work.vars.len; i++) {
@@ -351,8 +350,9 @@ static void report_open_vars(Sema *sm)
         if (silent || !v->var_span.lo)
             continue;
         Diag *d = diag_add(sm->d, DIAG_CANNOT_INFER, v->var_span);
-        diag_note(sm->d, d, "give the variable a type, as in `let x: List<UInt64> = []`, or use it "
-                            "where its type is clear");
+        diag_note(sm->d, d,
+                  "give the variable a type, as in `let x: List<UInt64> = []`, or use it "
+                  "where its type is clear");
         silent = true; /* other variables of the same body usually depend on it */
     }
 }

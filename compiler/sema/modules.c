@@ -138,8 +138,10 @@ static void note_stdlib(Sema *sm, Diag *d)
         return;
     while (last[1])
         last++;
-    diag_note(sm->d, d, "the standard library is not in %s: give its folder with --stdlib or "
-                        "DOLC_STDLIB", *last);
+    diag_note(sm->d, d,
+              "the standard library is not in %s: give its folder with --stdlib or "
+              "DOLC_STDLIB",
+              *last);
 }
 
 static void missing_module(Sema *sm, Sym name, Span at)
@@ -161,8 +163,8 @@ static void missing_module(Sema *sm, Sym name, Span at)
 
 Type *prelude_type(Sema *sm, const char *name, Span at)
 {
-    Def *def = sm->prelude ? map_get(&sm->prelude->names, map_key(intern_z(sm->s->names, name)))
-                           : NULL;
+    Def *def =
+        sm->prelude ? map_get(&sm->prelude->names, map_key(intern_z(sm->s->names, name))) : NULL;
     if (def && def->type)
         return def->type;
     if (sm->prelude)
@@ -210,8 +212,8 @@ static void load_plain_use(Sema *sm, Module *m, UseDecl *u)
         add_ref(sm, u->alias.span, from->def);
         return;
     }
-    Module *parent = n > 1 ? find_or_read(sm, intern_path(sm, &u->module, n - 1),
-                                            u->module.span) : NULL;
+    Module *parent =
+        n > 1 ? find_or_read(sm, intern_path(sm, &u->module, n - 1), u->module.span) : NULL;
     if (!parent) {
         missing_module(sm, full, u->module.span);
         add_import(sm, m, u, NULL, last_name(u), last_name(u).span);
@@ -232,12 +234,12 @@ static void report_foreign(Sema *sm, const Module *m, const UseDecl *u)
     const char *name = memchr(text, '/', (size_t)(end - text));
     const char *colon = memchr(text, ':', (size_t)(end - text));
     if (!name || (colon && colon < name)) {
-        diag_note(sm->d, d, "put its files into a folder that is given with `-I`, and import them "
-                            "by the names of their modules");
+        diag_note(sm->d, d,
+                  "put its files into a folder that is given with `-I`, and import them "
+                  "by the names of their modules");
         return;
     }
-    diag_note(sm->d, d,
-              "put its files into a folder that is given with `-I`, and write `use %.*s`",
+    diag_note(sm->d, d, "put its files into a folder that is given with `-I`, and write `use %.*s`",
               (int)((colon ? colon : end) - name) - 1, name + 1);
 }
 
@@ -393,13 +395,13 @@ static void report_missing_item(Sema *sm, Import *im)
         Diag *d = diag_add(sm->d, DIAG_IMPORT_PRIVATE, im->item.span, im->item.sym->text,
                            from->name->text);
         diag_peer(sm->d, d, hidden->span,
-              hidden->is_private ? "declared here" : "declared without `pub`");
+                  hidden->is_private ? "declared here" : "declared without `pub`");
         return;
     }
     if (from->unit->syntax_errors || reported_member(sm, from->def, im->item))
         return; /* a syntax error may hide it, or the error was already reported elsewhere */
-    Diag *d = diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text,
-                       im->item.sym->text);
+    Diag *d =
+        diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text, im->item.sym->text);
     note_member(sm, from->def, im->item, d);
     const char *near = suggest_among(sm, im->item.sym, &from->names);
     if (near)
@@ -508,8 +510,8 @@ FixEdit sema_import_edit(Program *p, const Module *m, const Module *from, Sym na
     const SourceUnit *u = m->unit;
     for (uint32_t i = 0; i < u->uses.len; i++) {
         const UseDecl *use = u->uses.data[i];
-        if (use->all || !use->items.len || use->foreign
-            || intern_path(sm, &use->module, use->module.segs.len) != from->name)
+        if (use->all || !use->items.len || use->foreign ||
+            intern_path(sm, &use->module, use->module.segs.len) != from->name)
             continue;
         const UseItem *last = &use->items.data[use->items.len - 1];
         uint32_t at = last->alias.sym ? last->alias.span.hi : last->name.span.hi;

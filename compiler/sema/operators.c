@@ -16,8 +16,8 @@ static void need(Sema *sm, Type *t, uint32_t what, Expr *e)
 
 static bool is_literal(const Expr *e)
 {
-    return e->kind == EX_INT || e->kind == EX_FLOAT
-           || (e->kind == EX_UNARY && e->unary.op == OP_NEG && is_literal(e->unary.operand));
+    return e->kind == EX_INT || e->kind == EX_FLOAT ||
+           (e->kind == EX_UNARY && e->unary.op == OP_NEG && is_literal(e->unary.operand));
 }
 
 /* Whether the type of the operand is unclear without a hint: a literal, a variant without its type,
@@ -71,15 +71,15 @@ static Diag *report_operands(Sema *sm, Expr *e, Sides s)
     complain(sm, d, e->binary.left, e->binary.right, (Span){0, 0});
     bool numbers = type_is_numeric(s.left) && type_is_numeric(s.right);
     if (numbers) {
-        bool to_left = type_is_float(s.left) || (!type_is_float(s.right)
-                                                 && type_bits(s.left) >= type_bits(s.right));
+        bool to_left = type_is_float(s.left) ||
+                       (!type_is_float(s.right) && type_bits(s.left) >= type_bits(s.right));
         Expr *which = to_left ? e->binary.right : e->binary.left;
         Type *want = to_left ? s.left : s.right;
         const char *to = type_name(sm->tt, want);
         if (suggest_float_division(sm, d, which, want))
             return d;
-        if (which->kind == EX_NAME || which->kind == EX_FIELD || which->kind == EX_CALL
-            || which->parens)
+        if (which->kind == EX_NAME || which->kind == EX_FIELD || which->kind == EX_CALL ||
+            which->parens)
             diag_fix(sm->d, d, FIX_MAYBE, (Span){which->span.hi, which->span.hi},
                      arena_printf(sm->a, " as %s", to), "convert it to %s", to);
     } else if (e->binary.op == OP_ADD && s.left->kind == TY_STRING) {
@@ -90,8 +90,8 @@ static Diag *report_operands(Sema *sm, Expr *e, Sides s)
         diag_note(sm->d, d, "values are put into a text with `format!(\"{} items\", n)`");
     } else if (e->binary.op == OP_MUL && s.left->kind == TY_STRING) {
         diag_note(sm->d, d, "a text is repeated with `s.repeat(10)`");
-    } else if ((e->binary.op == OP_EQ || e->binary.op == OP_NE)
-               && (s.left->kind == TY_OPTION || s.right->kind == TY_OPTION)) {
+    } else if ((e->binary.op == OP_EQ || e->binary.op == OP_NE) &&
+               (s.left->kind == TY_OPTION || s.right->kind == TY_OPTION)) {
         diag_note(sm->d, d, "an Option is compared with `None`, or with a value in `Some(…)`");
     } else if (s.left->kind == TY_OPTION || s.right->kind == TY_OPTION) {
         diag_note(sm->d, d, "an Option may hold no value: take it out first, with %s",
@@ -124,8 +124,8 @@ static Def *find_operator(Type *left, Type *right, BinaryOp op, bool *any)
             return m;
         if (right->kind == TY_VAR && (right->var_class == VAR_ANY || type_is_numeric(want)))
             literal = m;
-        if (want->kind == TY_GENE && want->has_param && right->kind == want->kind
-            && right->def == want->def)
+        if (want->kind == TY_GENE && want->has_param && right->kind == want->kind &&
+            right->def == want->def)
             literal = m;
     }
     return literal;
@@ -164,11 +164,11 @@ static Type *scaled(Sema *sm, Expr *e, Sides s)
 {
     BinaryOp op = e->binary.op;
     TypeInfo *l = lifting(s.left), *r = lifting(s.right);
-    if (l && !l->has_arith && (op == OP_MUL || op == OP_DIV) && is_number(s.right)
-        && unify(sm, l->fields.data[0].type, s.right))
+    if (l && !l->has_arith && (op == OP_MUL || op == OP_DIV) && is_number(s.right) &&
+        unify(sm, l->fields.data[0].type, s.right))
         return s.left;
-    if (r && !r->has_arith && op == OP_MUL && is_number(s.left)
-        && unify(sm, r->fields.data[0].type, s.left))
+    if (r && !r->has_arith && op == OP_MUL && is_number(s.left) &&
+        unify(sm, r->fields.data[0].type, s.left))
         return s.right;
     return NULL;
 }
@@ -196,8 +196,8 @@ static Type *arithmetic(Sema *sm, Expr *e, Type *hint)
         return s.left;
     }
     if (op == OP_POW) {
-        if (is_number(s.left) && is_number(s.right) && !type_is_float(s.left)
-            && !type_is_float(s.right)) {
+        if (is_number(s.left) && is_number(s.right) && !type_is_float(s.left) &&
+            !type_is_float(s.right)) {
             need(sm, s.left, NEED_INT, e);
             need(sm, s.right, NEED_INT, e);
             return s.left;
@@ -212,8 +212,8 @@ static Type *arithmetic(Sema *sm, Expr *e, Type *hint)
     t = type_resolve(s.left);
     TypeInfo *info = lifting(t);
     bool product = op == OP_MUL || op == OP_DIV;
-    if (is_number(t) || (t->kind == TY_VAR) || t->kind == TY_PARAM
-        || (info && !info->has_arith && !product)) {
+    if (is_number(t) || (t->kind == TY_VAR) || t->kind == TY_PARAM ||
+        (info && !info->has_arith && !product)) {
         if (t->kind == TY_VAR || t->kind == TY_PARAM)
             need(sm, t, product ? NEED_NUMBER : NEED_NUM, e);
         return t;
@@ -227,8 +227,8 @@ static Type *shift(Sema *sm, Expr *e, Sides s)
 {
     if (silent(s))
         return is_error(s.left) ? sm->type_error : s.left;
-    if (!is_number(s.left) || type_is_float(s.left) || !is_number(s.right)
-        || type_is_float(s.right)) {
+    if (!is_number(s.left) || type_is_float(s.left) || !is_number(s.right) ||
+        type_is_float(s.right)) {
         report_operands(sm, e, s);
         return sm->type_error;
     }
@@ -252,8 +252,7 @@ static Type *bitwise(Sema *sm, Expr *e, Type *hint)
     Diag *d = report_operands(sm, e, s);
     if (s.left->kind == TY_BOOL || s.right->kind == TY_BOOL) {
         const char *word = e->binary.op == OP_BIT_AND ? "and" : "or";
-        diag_fix(sm->d, d, FIX_MAYBE, e->binary.at, word,
-                 "conditions are joined with `%s`", word);
+        diag_fix(sm->d, d, FIX_MAYBE, e->binary.at, word, "conditions are joined with `%s`", word);
     }
     return sm->type_error;
 }
@@ -275,8 +274,8 @@ static void enum_confusion(Sema *sm, Expr *e, Sides s)
 
 static bool is_enum_of(const Type *gene, const Type *en)
 {
-    return gene->kind == TY_GENE && en->kind == TY_ENUM && en->def->kind == DEF_ENUM
-           && en->def->parent == gene->def;
+    return gene->kind == TY_GENE && en->kind == TY_ENUM && en->def->kind == DEF_ENUM &&
+           en->def->parent == gene->def;
 }
 
 static Type *comparison(Sema *sm, Expr *e)
@@ -332,8 +331,9 @@ static Type *membership(Sema *sm, Expr *e)
         check_any(sm, e->binary.left, sm->type_error);
         return boolean;
     }
-    Type *elem = seq->kind == TY_MAP ? seq->args.data[0]
-                 : seq->kind == TY_STRING ? NULL : sequence_elem(sm, seq);
+    Type *elem = seq->kind == TY_MAP      ? seq->args.data[0]
+                 : seq->kind == TY_STRING ? NULL
+                                          : sequence_elem(sm, seq);
     if (seq->kind == TY_STRING) {
         Type *t = check_any(sm, e->binary.left, NULL);
         if (type_resolve(t)->kind != TY_CHAR)
@@ -357,8 +357,7 @@ static Type *coalesce(Sema *sm, Expr *e, Type *hint)
     Type *left = type_resolve(check_any(sm, e->binary.left, whole));
     if (left->kind != TY_OPTION && left->kind != TY_RESULT) {
         if (!is_error(left)) {
-            Diag *d = diag_add(sm->d, DIAG_COALESCE, e->binary.left->span,
-                               type_name(sm->tt, left));
+            Diag *d = diag_add(sm->d, DIAG_COALESCE, e->binary.left->span, type_name(sm->tt, left));
             diag_note(sm->d, d, "`??` gives another value if there is none");
         }
         Type *r = check_any(sm, e->binary.right, left);
@@ -419,11 +418,12 @@ static Type *compose(Sema *sm, Expr *e)
 static Type *misplaced_binding(Sema *sm, Expr *e)
 {
     bool named = e->binary.left->kind == EX_NAME && !e->binary.left->parens;
-    Diag *d = diag_add(sm->d, DIAG_UNSUPPORTED, e->binary.at,
-                       named ? "`:=` inside of an expression"
-                             : "`:=` of something other than a name");
-    diag_note(sm->d, d, "as a statement, `x := e` declares x, and `(x, y) = e` declares several "
-                        "names; `:=` binds tighter than `|>`: put its right side in parentheses");
+    Diag *d =
+        diag_add(sm->d, DIAG_UNSUPPORTED, e->binary.at,
+                 named ? "`:=` inside of an expression" : "`:=` of something other than a name");
+    diag_note(sm->d, d,
+              "as a statement, `x := e` declares x, and `(x, y) = e` declares several "
+              "names; `:=` binds tighter than `|>`: put its right side in parentheses");
     check_any(sm, e->binary.right, NULL);
     return sm->type_error;
 }
@@ -432,40 +432,36 @@ Type *check_operator(Sema *sm, Expr *e, Type *hint)
 {
     Type *t = NULL;
     switch (e->binary.op) {
-    case OP_ADD: case OP_SUB: case OP_MUL: case OP_DIV: case OP_REM: case OP_POW:
-        t = arithmetic(sm, e, hint);
-        break;
-    case OP_EQ: case OP_NE: case OP_LT: case OP_LE: case OP_GT: case OP_GE:
-        t = comparison(sm, e);
-        break;
-    case OP_AND: case OP_OR: case OP_IMPLIES:
-        t = logical(sm, e);
-        break;
-    case OP_IN:
-        t = membership(sm, e);
-        break;
-    case OP_COALESCE:
-        t = coalesce(sm, e, hint);
-        break;
-    case OP_BIT_AND: case OP_BIT_OR:
-        t = bitwise(sm, e, hint);
-        break;
-    case OP_SHL: case OP_SHR: {
+    case OP_ADD:
+    case OP_SUB:
+    case OP_MUL:
+    case OP_DIV:
+    case OP_REM:
+    case OP_POW: t = arithmetic(sm, e, hint); break;
+    case OP_EQ:
+    case OP_NE:
+    case OP_LT:
+    case OP_LE:
+    case OP_GT:
+    case OP_GE: t = comparison(sm, e); break;
+    case OP_AND:
+    case OP_OR:
+    case OP_IMPLIES: t = logical(sm, e); break;
+    case OP_IN: t = membership(sm, e); break;
+    case OP_COALESCE: t = coalesce(sm, e, hint); break;
+    case OP_BIT_AND:
+    case OP_BIT_OR: t = bitwise(sm, e, hint); break;
+    case OP_SHL:
+    case OP_SHR: {
         Sides s = {type_resolve(check_any(sm, e->binary.left, hint)),
                    type_resolve(check_any(sm, e->binary.right, type_basic(sm->tt, TY_U64)))};
         t = shift(sm, e, s);
         break;
     }
-    case OP_COMPOSE:
-        t = compose(sm, e);
-        break;
-    case OP_APPLY:
-        return call_as(sm, e, e->binary.left, e->binary.right);
-    case OP_PIPE:
-        return call_as(sm, e, e->binary.right, e->binary.left);
-    case OP_BIND:
-        t = misplaced_binding(sm, e);
-        break;
+    case OP_COMPOSE: t = compose(sm, e); break;
+    case OP_APPLY: return call_as(sm, e, e->binary.left, e->binary.right);
+    case OP_PIPE: return call_as(sm, e, e->binary.right, e->binary.left);
+    case OP_BIND: t = misplaced_binding(sm, e); break;
     }
     set_type(sm, e, t);
     return t;
@@ -488,9 +484,9 @@ static Type *negate(Sema *sm, Expr *e, Type *hint)
     if (is_error(t) || t->kind == TY_NEVER)
         return t;
     TypeInfo *info = lifting(t);
-    if (type_is_float(t) || type_is_signed(t) || (t->kind == TY_VAR && t->var_class != VAR_ANY)
-        || (info && !info->has_arith && (type_is_signed(info->fields.data[0].type)
-                                         || type_is_float(info->fields.data[0].type))))
+    if (type_is_float(t) || type_is_signed(t) || (t->kind == TY_VAR && t->var_class != VAR_ANY) ||
+        (info && !info->has_arith &&
+         (type_is_signed(info->fields.data[0].type) || type_is_float(info->fields.data[0].type))))
         return t;
     if (t->kind == TY_PARAM) {
         require(sm, t, NEED_NUMBER, e->span, "`-`");
@@ -506,9 +502,7 @@ Type *check_unary(Sema *sm, Expr *e, Type *hint)
 {
     Type *t;
     switch (e->unary.op) {
-    case OP_NEG:
-        t = negate(sm, e, hint);
-        break;
+    case OP_NEG: t = negate(sm, e, hint); break;
     case OP_NOT:
         t = type_basic(sm->tt, TY_BOOL);
         check_want(sm, e->unary.operand, t, (Span){0, 0}, NULL);

@@ -113,8 +113,8 @@ static bool resolve_next(Sema *sm, const PathSeg *seg, Target *t)
     }
     if ((t->def->kind == DEF_GENE || t->def->kind == DEF_SYSTEM) && t->def->info) {
         Def *f = map_get(&t->def->info->members, map_key(seg->name.sym));
-        return f && f->kind == DEF_FIELD && f->field->inline_enum
-               && target_of(sm, f->field->inline_enum->def, seg, t);
+        return f && f->kind == DEF_FIELD && f->field->inline_enum &&
+               target_of(sm, f->field->inline_enum->def, seg, t);
     }
     return false;
 }
@@ -215,15 +215,13 @@ bool report_two_meanings(Sema *sm, const Path *p)
 static const char *near_member(Sema *sm, const Def *def, Sym name)
 {
     switch (def->kind) {
-    case DEF_MODULE:
-        return suggest_among(sm, name, &def->mod->names);
-    case DEF_ENUM:
-        return suggest_variant(sm, name, def->enumeration);
-    case DEF_GENE: case DEF_SYSTEM:
+    case DEF_MODULE: return suggest_among(sm, name, &def->mod->names);
+    case DEF_ENUM: return suggest_variant(sm, name, def->enumeration);
+    case DEF_GENE:
+    case DEF_SYSTEM:
         return def->info->enumeration ? suggest_variant(sm, name, def->info->enumeration)
                                       : suggest_member(sm, name, def);
-    default:
-        return NULL;
+    default: return NULL;
     }
 }
 
@@ -234,14 +232,19 @@ static void help_member(Sema *sm, Diag *d, const Target *t, Name name, const cha
     const char *near = def ? near_member(sm, def, name.sym) : NULL;
     bool built = def && (def->kind == DEF_GENE || def->kind == DEF_SYSTEM);
     if (built && map_get(&def->info->members, map_key(name.sym)))
-        diag_note(sm->d, d, "`%s` belongs to a value, not to the type: `x.%s` where x is of "
-                            "type `%s`", name.sym->text, name.sym->text, in);
+        diag_note(sm->d, d,
+                  "`%s` belongs to a value, not to the type: `x.%s` where x is of "
+                  "type `%s`",
+                  name.sym->text, name.sym->text, in);
     else if (near)
         diag_fix(sm->d, d, FIX_MAYBE, name.span, near, "did you mean `%s`?", near);
     else if (built && !def->info->enumeration && strcmp(name.sym->text, "new") == 0)
-        diag_note(sm->d, d, def->kind == DEF_GENE
-                  ? "a value is written `%s { field: … }`; `new` would be a function of the gene"
-                  : "a system is made by its own `provides new() -> Self { %s { … } }`", in);
+        diag_note(
+            sm->d, d,
+            def->kind == DEF_GENE
+                ? "a value is written `%s { field: … }`; `new` would be a function of the gene"
+                : "a system is made by its own `provides new() -> Self { %s { … } }`",
+            in);
     else
         explain_elsewhere(sm, d, ELSEWHERE_STATIC, name.sym, name.span);
 }
@@ -358,12 +361,10 @@ bool resolve_last(Sema *sm, const Path *p, Target *t)
     if (!t->def) /* a member of a built-in type, which the caller looks up */
         return true;
     switch (t->def->kind) {
-    case DEF_ERROR:
-        return false;
-    case DEF_MODULE:
-        return in_module(sm, p, t, last);
-    case DEF_GENE: case DEF_SYSTEM:
-        return in_gene(sm, p, t, last);
+    case DEF_ERROR: return false;
+    case DEF_MODULE: return in_module(sm, p, t, last);
+    case DEF_GENE:
+    case DEF_SYSTEM: return in_gene(sm, p, t, last);
     case DEF_ENUM: {
         VariantInfo *v = find_variant(t->def->enumeration, last.sym);
         if (!v)

@@ -238,8 +238,7 @@ EnumInfo *sema_enum(const Program *p, const Type *t)
     switch (t->kind) {
     case TY_OPTION: return p->builtin_some->variant->owner;
     case TY_RESULT: return p->builtin_ok->variant->owner;
-    case TY_ENUM: return t->def->kind == DEF_ENUM ? t->def->enumeration
-                                                  : t->def->info->enumeration;
+    case TY_ENUM: return t->def->kind == DEF_ENUM ? t->def->enumeration : t->def->info->enumeration;
     default: return NULL;
     }
 }
@@ -256,8 +255,8 @@ Type *sema_payload_type(const Program *p, Type *t, const VariantInfo *v, uint32_
 
 TypeInfo *sema_info(const Type *t)
 {
-    bool has = t->kind == TY_GENE || t->kind == TY_SYSTEM
-               || (t->kind == TY_ENUM && t->def->kind == DEF_GENE);
+    bool has = t->kind == TY_GENE || t->kind == TY_SYSTEM ||
+               (t->kind == TY_ENUM && t->def->kind == DEF_GENE);
     return has ? t->def->info : NULL;
 }
 

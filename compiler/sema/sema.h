@@ -18,17 +18,28 @@ typedef enum Builtin {
 } Builtin;
 
 typedef enum DefKind {
-    DEF_ERROR,      /* declared with an error: its uses are not reported */
-    DEF_MODULE, DEF_GENE, DEF_TRAIT, DEF_SYSTEM, DEF_ENUM /* inline */, DEF_VARIANT,
-    DEF_FIELD, DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_EVOLVES, DEF_TYPARAM,
-    DEF_LOCAL       /* parameter, variable, pattern or loop binding */
+    DEF_ERROR, /* declared with an error: its uses are not reported */
+    DEF_MODULE,
+    DEF_GENE,
+    DEF_TRAIT,
+    DEF_SYSTEM,
+    DEF_ENUM /* inline */,
+    DEF_VARIANT,
+    DEF_FIELD,
+    DEF_FUN,
+    DEF_CONST,
+    DEF_CONSTRAINT,
+    DEF_LAW,
+    DEF_EVOLVES,
+    DEF_TYPARAM,
+    DEF_LOCAL /* parameter, variable, pattern or loop binding */
 } DefKind;
 
 typedef enum Effect {
-    EFF_READS = 1,   /* reads the state of a system */
+    EFF_READS = 1, /* reads the state of a system */
     EFF_WRITES = 2,
-    EFF_HOST = 4,    /* calls an extern fun */
-    EFF_EMITS = 8,   /* calls an extern effect fun */
+    EFF_HOST = 4,  /* calls an extern fun */
+    EFF_EMITS = 8, /* calls an extern effect fun */
     EFF_TRAPS = 16,
     EFF_ALLOCS = 32,
     EFF_IMPURE = EFF_READS | EFF_WRITES | EFF_HOST | EFF_EMITS
@@ -39,33 +50,33 @@ typedef struct FieldInfo {
     Type *type;
     FieldDecl *decl;
     uint32_t index;
-    Def *def;            /* DEF_FIELD */
+    Def *def;              /* DEF_FIELD */
     EnumInfo *inline_enum; /* the enumeration of `has state is enum { … }`, else NULL */
 } FieldInfo;
 
 typedef struct VariantInfo {
     Sym name;
-    uint32_t index;      /* position in the enumeration, which is the tag */
-    int64_t number;      /* the number written after `=`, else the position */
+    uint32_t index;          /* position in the enumeration, which is the tag */
+    int64_t number;          /* the number written after `=`, else the position */
     SLICE(FieldInfo) fields; /* payload; tuple payloads are named "0", "1", … */
     bool is_tuple;
-    VariantDecl *decl;   /* NULL for Some, None, Ok, Err */
+    VariantDecl *decl; /* NULL for Some, None, Ok, Err */
     EnumInfo *owner;
     Def *def;
 } VariantInfo;
 
 struct EnumInfo {
-    Def *def;            /* the DEF_GENE or DEF_ENUM */
+    Def *def; /* the DEF_GENE or DEF_ENUM */
     SLICE(VariantInfo) variants;
 };
 
 typedef struct ConstraintInfo {
     Sym name;
-    Def *owner;          /* gene, or NULL */
+    Def *owner; /* gene, or NULL */
     Expr *body;
     ConstraintDecl *decl; /* NULL if it is the `where` clause of a field */
-    FieldInfo *field;    /* the field that the `where` clause belongs to; the clause may use its
-                            name without `this` */
+    FieldInfo *field;     /* the field that the `where` clause belongs to; the clause may use its
+                             name without `this` */
     Doc doc;
     Span span;
     struct FunInfo *fun; /* its body as a function of `this`: locals, calls, effects */
@@ -90,99 +101,99 @@ typedef enum GeneKind { GENE_RECORD, GENE_ENUM, GENE_NAMED } GeneKind;
 typedef struct TypeInfo {
     GeneKind kind;
     bool is_system;
-    SLICE(FieldInfo) fields;     /* state of a system; for GENE_NAMED a single field "value" */
-    EnumInfo *enumeration;       /* GENE_ENUM */
+    SLICE(FieldInfo) fields; /* state of a system; for GENE_NAMED a single field "value" */
+    EnumInfo *enumeration;   /* GENE_ENUM */
     VEC(ConstraintInfo *) constraints;
     VEC(LawInfo *) laws;
-    VEC(Def *) methods;          /* DEF_FUN: fun and provides, including those in impl blocks, in
-                                    order of declaration */
-    VEC(Type *) traits;          /* implemented traits, as TY_GENE whose def is a DEF_TRAIT */
-    VEC(Def *) consts;           /* DEF_CONST members: G::NAME */
-    Map members;                 /* Sym -> DEF_FIELD, DEF_FUN with `this` (not operators) */
-    Map statics;                 /* Sym -> DEF_FUN of `provides`, DEF_CONST: T::name */
+    VEC(Def *) methods; /* DEF_FUN: fun and provides, including those in impl blocks, in
+                           order of declaration */
+    VEC(Type *) traits; /* implemented traits, as TY_GENE whose def is a DEF_TRAIT */
+    VEC(Def *) consts;  /* DEF_CONST members: G::NAME */
+    Map members;        /* Sym -> DEF_FIELD, DEF_FUN with `this` (not operators) */
+    Map statics;        /* Sym -> DEF_FUN of `provides`, DEF_CONST: T::name */
     VEC(Sentence *) sentences;
-    Type *type;                  /* with its own parameters as arguments */
-    bool lifts;                  /* has one numeric field: + - % and comparisons are lifted */
+    Type *type; /* with its own parameters as arguments */
+    bool lifts; /* has one numeric field: + - % and comparisons are lifted */
     Type *extends;
-    bool has_arith;              /* declares an arithmetic operator, so none is lifted */
-    bool inherited;              /* `extends` has been handled, or is being handled */
-    TypeExpr *alias;             /* GENE_NAMED: the type as written */
+    bool has_arith;  /* declares an arithmetic operator, so none is lifted */
+    bool inherited;  /* `extends` has been handled, or is being handled */
+    TypeExpr *alias; /* GENE_NAMED: the type as written */
 } TypeInfo;
 
 /* A function. Constraints, laws, constants and field defaults also have a FunInfo, whose decl is
    NULL. */
 typedef struct FunInfo {
     FunDecl *decl;
-    Def *owner;                  /* its owner: a DEF_GENE/TRAIT/SYSTEM/ENUM, or NULL */
+    Def *owner; /* its owner: a DEF_GENE/TRAIT/SYSTEM/ENUM, or NULL */
     SelfKind self;
-    SLICE(Def *) tparams;        /* DEF_TYPARAM; those of the owner come first */
-    SLICE(Def *) params;         /* DEF_LOCAL */
+    SLICE(Def *) tparams; /* DEF_TYPARAM; those of the owner come first */
+    SLICE(Def *) params;  /* DEF_LOCAL */
     Type *result;
-    Type *type;                  /* TY_FUN of params and result */
-    VEC(Def *) locals;           /* every DEF_LOCAL of the body, parameters first */
-    uint32_t effects;            /* set of Effect: declared for externs, else inferred */
-    bool checked;                /* body was checked without an error */
+    Type *type;                     /* TY_FUN of params and result */
+    VEC(Def *) locals;              /* every DEF_LOCAL of the body, parameters first */
+    uint32_t effects;               /* set of Effect: declared for externs, else inferred */
+    bool checked;                   /* body was checked without an error */
     VEC(struct CallTarget *) calls; /* every resolved call in it (for effects, dead code) */
-    VEC(Def *) consts;           /* constants it mentions, fields whose default values it uses */
-    Def *trait_method;           /* the signature it implements, or NULL */
-    Def *def;                    /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
-    Expr *body;                  /* decl->body, or that of the constraint, law, const, default */
-    uint64_t writes;             /* flow: the fields of `this` that a method changes: bit i is field
-                                    i, bit 63 stands for all fields from the 64th on */
-    struct FlowFun *flow;        /* flow: its node in the call graph (flow_effects.c) */
+    VEC(Def *) consts;              /* constants it mentions, fields whose default values it uses */
+    Def *trait_method;              /* the signature it implements, or NULL */
+    Def *def;                       /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
+    Expr *body;                     /* decl->body, or that of the constraint, law, const, default */
+    uint64_t writes;      /* flow: the fields of `this` that a method changes: bit i is field
+                             i, bit 63 stands for all fields from the 64th on */
+    struct FlowFun *flow; /* flow: its node in the call graph (flow_effects.c) */
 } FunInfo;
 
 typedef struct ConstInfo {
     ConstDecl *decl;
     Type *type;
-    uint8_t state;               /* 0: unchecked, 1: being checked (finds cycles), 2: checked */
-    FunInfo *fun;                /* the initialiser as a function */
+    uint8_t state; /* 0: unchecked, 1: being checked (finds cycles), 2: checked */
+    FunInfo *fun;  /* the initialiser as a function */
 } ConstInfo;
 
 typedef struct LocalInfo {
     bool is_param;
-    bool is_mut;                 /* `mut x`, `var x`, `for mut x` */
-    bool is_alias;               /* flow: a `mut` name of a place: it changes the original */
-    bool is_fresh;               /* flow: holds its own value, parts of which may be changed */
-    bool is_changed;             /* flow: it or a part of it is changed after its declaration */
-    bool captured;               /* a closure uses it */
-    bool in_part;                /* a part of it is changed */
-    struct Place *place;         /* flow: the place that an alias names; NULL for parameters */
-    uint32_t index;              /* index in FunInfo.locals */
-    uint32_t reads, writes;      /* numbers of uses, for lints */
-    uint32_t level;              /* number of closures around its declaration */
-    TypeExpr *written;           /* its type as declared, or NULL */
-    Expr *init;                  /* its initial value, or NULL */
+    bool is_mut;            /* `mut x`, `var x`, `for mut x` */
+    bool is_alias;          /* flow: a `mut` name of a place: it changes the original */
+    bool is_fresh;          /* flow: holds its own value, parts of which may be changed */
+    bool is_changed;        /* flow: it or a part of it is changed after its declaration */
+    bool captured;          /* a closure uses it */
+    bool in_part;           /* a part of it is changed */
+    struct Place *place;    /* flow: the place that an alias names; NULL for parameters */
+    uint32_t index;         /* index in FunInfo.locals */
+    uint32_t reads, writes; /* numbers of uses, for lints */
+    uint32_t level;         /* number of closures around its declaration */
+    TypeExpr *written;      /* its type as declared, or NULL */
+    Expr *init;             /* its initial value, or NULL */
     struct FunInfo *fun;
 } LocalInfo;
 
 typedef struct TypeParamInfo {
-    uint32_t needs;              /* NEED_* found while checking generic bodies */
+    uint32_t needs; /* NEED_* found while checking generic bodies */
     SLICE(Type *) bounds;
-    TypeExpr *value;             /* the default type Int64 of `T = Int64` */
+    TypeExpr *value; /* the default type Int64 of `T = Int64` */
 } TypeParamInfo;
 
 struct Def {
     DefKind kind;
     bool is_pub;
-    bool is_private;             /* `private`: visible only in its own module */
+    bool is_private; /* `private`: visible only in its own module */
     bool used;
     bool is_std;
-    bool shares_name;            /* another module has a type of this name (for messages) */
-    bool deprecated;             /* by `evolves … deprecates` or #[deprecated] */
+    bool shares_name; /* another module has a type of this name (for messages) */
+    bool deprecated;  /* by `evolves … deprecates` or #[deprecated] */
     Sym name;
     Module *module;
-    Def *parent;                 /* the type that it is a member of, or NULL */
-    Span span;                   /* place of the name */
-    Type *type;                  /* LOCAL, CONST, FIELD: its type; GENE, SYSTEM, ENUM, TYPARAM: the
-                                    type itself */
+    Def *parent; /* the type that it is a member of, or NULL */
+    Span span;   /* place of the name */
+    Type *type;  /* LOCAL, CONST, FIELD: its type; GENE, SYSTEM, ENUM, TYPARAM: the
+                    type itself */
     Doc *doc;
     Attrs *attrs;
     Decl *decl;
     union {
-        TypeInfo *info;          /* GENE, SYSTEM */
+        TypeInfo *info; /* GENE, SYSTEM */
         struct TraitInfo *trait;
-        EnumInfo *enumeration;   /* DEF_ENUM */
+        EnumInfo *enumeration; /* DEF_ENUM */
         VariantInfo *variant;
         FieldInfo *field;
         FunInfo *fun;
@@ -196,51 +207,61 @@ struct Def {
     };
 };
 
-typedef enum TypeNeed { NEED_EQ = 1, NEED_ORD = 2, NEED_NUM = 4, NEED_KEY = 8, NEED_DEFAULT = 16,
-                        NEED_ZERO = 32, NEED_SHOW = 64, NEED_INT = 128,
-                        NEED_NUMBER = 256, NEED_FLOAT = 512, NEED_PARSE = 1024,
-                        NEED_COMPARE = 2048 } TypeNeed;
+typedef enum TypeNeed {
+    NEED_EQ = 1,
+    NEED_ORD = 2,
+    NEED_NUM = 4,
+    NEED_KEY = 8,
+    NEED_DEFAULT = 16,
+    NEED_ZERO = 32,
+    NEED_SHOW = 64,
+    NEED_INT = 128,
+    NEED_NUMBER = 256,
+    NEED_FLOAT = 512,
+    NEED_PARSE = 1024,
+    NEED_COMPARE = 2048
+} TypeNeed;
 
 typedef struct TraitInfo {
-    SLICE(Def *) methods;        /* DEF_FUN, signatures (or default bodies) */
-    Def *self_param;             /* DEF_TYPARAM: the type of `this` and Self in the trait; it is the
-                                    first type parameter of each of its methods */
-    Type *type;                  /* TY_GENE with def = DEF_TRAIT, own parameters as arguments */
-    Map members;                 /* Sym -> DEF_FUN */
+    SLICE(Def *) methods; /* DEF_FUN, signatures (or default bodies) */
+    Def *self_param;      /* DEF_TYPARAM: the type of `this` and Self in the trait; it is the
+                             first type parameter of each of its methods */
+    Type *type;           /* TY_GENE with def = DEF_TRAIT, own parameters as arguments */
+    Map members;          /* Sym -> DEF_FUN */
     VEC(LawInfo *) laws;
     VEC(Sentence *) sentences;
-    VEC(Def *) implementors;     /* DEF_GENE, DEF_SYSTEM */
+    VEC(Def *) implementors; /* DEF_GENE, DEF_SYSTEM */
 } TraitInfo;
 
 typedef struct EvolvesInfo {
     Def *target;
     EvolvesDecl *decl;
-    Type *old_type, *new_type;   /* record types before and after the evolution, for migrate */
-    FunInfo *migrate;            /* function that turns an old value into a new one, or NULL */
+    Type *old_type, *new_type; /* record types before and after the evolution, for migrate */
+    FunInfo *migrate;          /* function that turns an old value into a new one, or NULL */
 } EvolvesInfo;
 
-typedef struct ClosureInfo {     /* Expr.closure.info */
-    VEC(Def *) captures;         /* DEF_LOCAL of enclosing functions, in the order of first use */
+typedef struct ClosureInfo { /* Expr.closure.info */
+    VEC(Def *) captures;     /* DEF_LOCAL of enclosing functions, in the order of first use */
     bool captures_this;
-    bool escapes;                /* stored, returned or passed to a function that is not built in */
+    bool escapes; /* stored, returned or passed to a function that is not built in */
     VEC(Def *) locals;
 } ClosureInfo;
 
 struct Module {
-    Sym name;                    /* "enr.core" */
+    Sym name; /* "enr.core" */
     Version version;
-    SourceUnit *unit;            /* a module is one file */
+    SourceUnit *unit; /* a module is one file */
     Def *def;
-    VEC(Def *) defs;             /* top level, source order */
-    Map names;                   /* Sym -> Def, own declarations */
-    Map imports;                 /* Sym -> struct Import (sema/check.h) */
+    VEC(Def *) defs;                  /* top level, source order */
+    Map names;                        /* Sym -> Def, own declarations */
+    Map imports;                      /* Sym -> struct Import (sema/check.h) */
     VEC(struct Import *) import_list; /* in source order, including `use a.*` */
-    VEC(Module *) uses;          /* modules it imports from */
+    VEC(Module *) uses;               /* modules it imports from */
     bool has_pub;
     bool is_std;
-    bool requested;              /* named on the command line, not only imported */
-    uint32_t order;              /* position in dependency order; ties are broken by name, so it is
-                                    deterministic */
+    bool requested; /* named on the command line, not only imported */
+    uint32_t order; /* position in dependency order; ties are broken by name, so it is
+                       deterministic */
 };
 
 /* A use of a name. Renaming, finding references, highlighting and the lint for unused names need
@@ -253,17 +274,17 @@ typedef struct Ref {
 struct Program {
     Session *session;
     TypeTable *types;
-    VEC(Module *) modules;       /* in order of Module.order */
-    Map by_name;                 /* Sym -> Module */
-    VEC(Def *) all_funs;         /* DEF_FUN with a body, by module and in source order: flow passes
-                                    and lowering iterate over them */
-    VEC(FunInfo *) bodies;       /* functions of all_funs and of every constraint, law, constant and
-                                    field default, in the order in which they were checked: the flow
-                                    passes iterate over them */
-    VEC(Ref) refs;               /* only filled on request */
+    VEC(Module *) modules; /* in order of Module.order */
+    Map by_name;           /* Sym -> Module */
+    VEC(Def *) all_funs;   /* DEF_FUN with a body, by module and in source order: flow passes
+                              and lowering iterate over them */
+    VEC(FunInfo *) bodies; /* functions of all_funs and of every constraint, law, constant and
+                              field default, in the order in which they were checked: the flow
+                              passes iterate over them */
+    VEC(Ref) refs;         /* only filled on request */
     bool want_refs;
-    const char *const *search;   /* -I directories, then the standard library; NULL-terminated */
-    void *checker;               /* private to sema/, for sema_check_expr */
+    const char *const *search; /* -I directories, then the standard library; NULL-terminated */
+    void *checker;             /* private to sema/, for sema_check_expr */
     Def *builtin_some, *builtin_none, *builtin_ok, *builtin_err; /* DEF_VARIANT; their owners are
                                                                     TY_OPTION and TY_RESULT */
 };

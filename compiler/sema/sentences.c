@@ -131,8 +131,7 @@ static void report_type_word(Sema *sm, Name subject, Name type, Span at)
 static bool has_reserved_word(const Sentence *s)
 {
     for (uint32_t i = 0; i < s->subject.len; i++)
-        if (s->subject.data[i].sym
-            && (token_class[s->subject.data[i].sym->keyword] & TC_WORD))
+        if (s->subject.data[i].sym && (token_class[s->subject.data[i].sym->keyword] & TC_WORD))
             return true;
     return false;
 }
@@ -142,12 +141,12 @@ static bool has_reserved_word(const Sentence *s)
 static bool is_well_formed(const Sentence *s)
 {
     switch (s->kind) {
-    case SENT_OTHER:
-        return false;
-    case SENT_HAS: case SENT_IS: case SENT_EMITS: case SENT_NEVER:
-        return s->object.len == 1 && !has_reserved_word(s);
-    default:
-        return !has_reserved_word(s);
+    case SENT_OTHER: return false;
+    case SENT_HAS:
+    case SENT_IS:
+    case SENT_EMITS:
+    case SENT_NEVER: return s->object.len == 1 && !has_reserved_word(s);
+    default: return !has_reserved_word(s);
     }
 }
 
@@ -177,16 +176,17 @@ static bool speaks_of_owner(const Def *owner, const Sentence *s)
 
 static void check_meaning(Sema *sm, const Def *owner, const Sentence *s, uint32_t known)
 {
-    if (s->kind == SENT_HAS && s->subject.len == 1 && s->object.len == 1
-        && is_type_word(sm, s->object.data[0])) {
+    if (s->kind == SENT_HAS && s->subject.len == 1 && s->object.len == 1 &&
+        is_type_word(sm, s->object.data[0])) {
         report_type_word(sm, s->subject.data[0], s->object.data[0], s->span);
         return;
     }
     if (known || is_well_formed(s) || speaks_of_owner(owner, s))
         return;
     Diag *d = diag_add(sm->d, DIAG_IDLE_SENTENCE, s->span);
-    diag_note(sm->d, d, "it contains no declared word, and is not a sentence such as `subject has "
-                        "thing` or `subject is state`; a comment begins with `//`");
+    diag_note(sm->d, d,
+              "it contains no declared word, and is not a sentence such as `subject has "
+              "thing` or `subject is state`; a comment begins with `//`");
 }
 
 static void check_sentence(Sema *sm, const Def *owner, const Sentence *s)
@@ -194,8 +194,8 @@ static void check_sentence(Sema *sm, const Def *owner, const Sentence *s)
     uint32_t known = resolve_words(sm, owner, s->subject.data, s->subject.len);
     known += resolve_words(sm, owner, s->object.data, s->object.len);
     check_meaning(sm, owner, s, known);
-    bool depends = s->kind == SENT_USES || (s->kind == SENT_REQUIRES && s->version.span.lo)
-                   || (s->kind == SENT_REQUIRES && !s->subject.len);
+    bool depends = s->kind == SENT_USES || (s->kind == SENT_REQUIRES && s->version.span.lo) ||
+                   (s->kind == SENT_REQUIRES && !s->subject.len);
     if (!depends || s->object.len != 1 || s->subject.len || !s->object.data[0].sym)
         return;
     Name name = s->object.data[0];
@@ -241,21 +241,17 @@ void check_sentences(Sema *sm, Module *m)
     for (uint32_t i = 0; i < m->defs.len; i++) {
         Def *d = m->defs.data[i];
         switch (d->kind) {
-        case DEF_GENE: case DEF_SYSTEM:
+        case DEF_GENE:
+        case DEF_SYSTEM:
             check_list(sm, d, d->info->sentences.data, d->info->sentences.len);
             check_untyped(sm, d->info);
             for (uint32_t k = 0; k < d->info->constraints.len; k++)
                 if (d->info->constraints.data[k]->decl)
                     check_members(sm, d, d->info->constraints.data[k]->decl);
             break;
-        case DEF_TRAIT:
-            check_list(sm, d, d->trait->sentences.data, d->trait->sentences.len);
-            break;
-        case DEF_CONSTRAINT:
-            check_members(sm, NULL, d->constraint->decl);
-            break;
-        default:
-            break;
+        case DEF_TRAIT: check_list(sm, d, d->trait->sentences.data, d->trait->sentences.len); break;
+        case DEF_CONSTRAINT: check_members(sm, NULL, d->constraint->decl); break;
+        default: break;
         }
     }
 }

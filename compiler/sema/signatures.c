@@ -115,8 +115,8 @@ static void check_operator_decl(Sema *sm, const FunInfo *f)
         const FunInfo *o = info->methods.data[i]->fun;
         if (o == f)
             break;
-        if (!(o->decl->flags & FUN_OPERATOR) || o->decl->op != f->decl->op || !o->params.len
-            || !f->params.len || o->params.data[0]->type != f->params.data[0]->type)
+        if (!(o->decl->flags & FUN_OPERATOR) || o->decl->op != f->decl->op || !o->params.len ||
+            !f->params.len || o->params.data[0]->type != f->params.data[0]->type)
             continue;
         Diag *d = diag_add(sm->d, DIAG_DUPLICATE, f->decl->name.span, f->decl->name.sym->text);
         diag_peer(sm->d, d, o->decl->name.span, "for the same operand here already");
@@ -187,8 +187,8 @@ static void resolve_fields(Sema *sm, TypeInfo *info)
 /* Sets `lifts` for a gene with a single numeric field, such as Credits. */
 static void set_lifting(TypeInfo *info)
 {
-    info->lifts = !info->is_system && info->fields.len == 1 && info->fields.data[0].type
-                  && type_is_numeric(info->fields.data[0].type);
+    info->lifts = !info->is_system && info->fields.len == 1 && info->fields.data[0].type &&
+                  type_is_numeric(info->fields.data[0].type);
 }
 
 static void resolve_law_params(Sema *sm, LawInfo *l)
@@ -270,7 +270,8 @@ void resolve_signatures(Sema *sm, Module *m)
     for (uint32_t i = 0; i < m->defs.len && !session_cancelled(sm->s); i++) {
         Def *d = m->defs.data[i];
         switch (d->kind) {
-        case DEF_GENE: case DEF_SYSTEM: resolve_type_decl(sm, d); break;
+        case DEF_GENE:
+        case DEF_SYSTEM: resolve_type_decl(sm, d); break;
         case DEF_TRAIT: resolve_trait_decl(sm, d); break;
         case DEF_FUN: resolve_fun_types(sm, d); break;
         case DEF_CONST: resolve_const_type(sm, d); break;

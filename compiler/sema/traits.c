@@ -154,9 +154,9 @@ static bool has_misspelt(const Impl *im, const Def *want)
 {
     for (uint32_t k = 0; k < im->decl->members.len; k++) {
         const Member *m = im->decl->members.data[k];
-        if (m->kind == MEM_FUN && m->fun->name.sym
-            && !map_get(&im->trait->def->trait->members, map_key(m->fun->name.sym))
-            && did_you_mean(want->name->text, &(const char *){m->fun->name.sym->text}, 1))
+        if (m->kind == MEM_FUN && m->fun->name.sym &&
+            !map_get(&im->trait->def->trait->members, map_key(m->fun->name.sym)) &&
+            did_you_mean(want->name->text, &(const char *){m->fun->name.sym->text}, 1))
             return true;
     }
     return false;
@@ -173,11 +173,11 @@ static void check_methods(Sema *sm, Impl *im)
             have = map_get(&info->statics, map_key(want->name));
         if (have && have->kind == DEF_FUN) {
             compare(sm, im, want->fun, have->fun);
-        } else if (!want->fun->body && want->fun->type && !has_misspelt(im, want)
-                   && !is_broken(im->target)) {
-            Diag *d = diag_add(sm->d, DIAG_IMPL_MISSING, im->decl->trait->span,
-                               im->target->name->text, im->trait->def->name->text,
-                               want->name->text);
+        } else if (!want->fun->body && want->fun->type && !has_misspelt(im, want) &&
+                   !is_broken(im->target)) {
+            Diag *d =
+                diag_add(sm->d, DIAG_IMPL_MISSING, im->decl->trait->span, im->target->name->text,
+                         im->trait->def->name->text, want->name->text);
             diag_peer(sm->d, d, want->span, "required here");
             uint32_t at = im->decl->span.hi - 1;
             diag_fix(sm->d, d, FIX_MAYBE, (Span){at, at}, signature_stub(sm, im, want->fun),
@@ -186,11 +186,11 @@ static void check_methods(Sema *sm, Impl *im)
     }
     for (uint32_t k = 0; k < im->decl->members.len; k++) {
         Member *m = im->decl->members.data[k];
-        if (m->kind != MEM_FUN || !m->fun->name.sym || (m->fun->flags & FUN_OPERATOR)
-            || map_get(&t->members, map_key(m->fun->name.sym)))
+        if (m->kind != MEM_FUN || !m->fun->name.sym || (m->fun->flags & FUN_OPERATOR) ||
+            map_get(&t->members, map_key(m->fun->name.sym)))
             continue;
-        Diag *d = diag_add(sm->d, DIAG_IMPL_EXTRA, m->fun->name.span,
-                           im->trait->def->name->text, m->fun->name.sym->text);
+        Diag *d = diag_add(sm->d, DIAG_IMPL_EXTRA, m->fun->name.span, im->trait->def->name->text,
+                           m->fun->name.sym->text);
         diag_peer(sm->d, d, im->trait->def->span, "the trait");
         const char *near = suggest_among(sm, m->fun->name.sym, &t->members);
         if (near)

@@ -60,8 +60,8 @@ static uint32_t hash_type(TypeKind k, const Def *def, Type *const *args, uint32_
 static bool same_type(const Type *t, TypeKind k, const Def *def, Type *const *args, uint32_t n,
                       const Type *result, uint32_t mut_mask)
 {
-    if (t->kind != k || t->def != def || t->args.len != n || t->result != result
-        || t->mut_mask != mut_mask)
+    if (t->kind != k || t->def != def || t->args.len != n || t->result != result ||
+        t->mut_mask != mut_mask)
         return false;
     for (uint32_t i = 0; i < n; i++)
         if (t->args.data[i] != args[i])
@@ -77,8 +77,9 @@ static void rehash(TypeTable *t)
         Type *e = t->slots[i];
         if (!e)
             continue;
-        uint32_t at = hash_type(e->kind, e->def, e->args.data, e->args.len, e->result,
-                                e->mut_mask) & (cap - 1);
+        uint32_t at =
+            hash_type(e->kind, e->def, e->args.data, e->args.len, e->result, e->mut_mask) &
+            (cap - 1);
         while (slots[at])
             at = (at + 1) & (cap - 1);
         slots[at] = e;
@@ -210,23 +211,22 @@ Type *type_subst(TypeTable *tt, Type *t, Def *const *params, Type *const *args, 
 /* ---- printing ------------------------------------------------------------------------------ */
 
 static const char *const basic_names[] = {
-    [TY_ERROR] = "_",        [TY_UNKNOWN] = "an untyped field",
-    [TY_NEVER] = "!",        [TY_UNIT] = "Void",
-    [TY_BOOL] = "Bool",      [TY_CHAR] = "Char",
-    [TY_I8] = "Int8",        [TY_I16] = "Int16",
-    [TY_I32] = "Int32",      [TY_I64] = "Int64",
-    [TY_U8] = "UInt8",       [TY_U16] = "UInt16",
-    [TY_U32] = "UInt32",     [TY_U64] = "UInt64",
-    [TY_F32] = "Float32",    [TY_F64] = "Float64",
-    [TY_STRING] = "String",  [TY_OPTION] = "Option",
-    [TY_RESULT] = "Result",  [TY_LIST] = "List",
-    [TY_MAP] = "Map",        [TY_SET] = "Set",
+    [TY_ERROR] = "_",       [TY_UNKNOWN] = "an untyped field",
+    [TY_NEVER] = "!",       [TY_UNIT] = "Void",
+    [TY_BOOL] = "Bool",     [TY_CHAR] = "Char",
+    [TY_I8] = "Int8",       [TY_I16] = "Int16",
+    [TY_I32] = "Int32",     [TY_I64] = "Int64",
+    [TY_U8] = "UInt8",      [TY_U16] = "UInt16",
+    [TY_U32] = "UInt32",    [TY_U64] = "UInt64",
+    [TY_F32] = "Float32",   [TY_F64] = "Float64",
+    [TY_STRING] = "String", [TY_OPTION] = "Option",
+    [TY_RESULT] = "Result", [TY_LIST] = "List",
+    [TY_MAP] = "Map",       [TY_SET] = "Set",
 };
 
 static void print_type(Out *o, Type *t, bool modules);
 
-static void print_args(Out *o, const Type *t, const char *open, const char *close,
-                       bool modules)
+static void print_args(Out *o, const Type *t, const char *open, const char *close, bool modules)
 {
     out_str(o, open);
     for (uint32_t i = 0; i < t->args.len; i++) {
@@ -261,13 +261,15 @@ static void print_type(Out *o, Type *t, bool modules)
         return;
     }
     switch (t->kind) {
-    case TY_OPTION: case TY_RESULT: case TY_LIST: case TY_MAP: case TY_SET:
+    case TY_OPTION:
+    case TY_RESULT:
+    case TY_LIST:
+    case TY_MAP:
+    case TY_SET:
         out_str(o, basic_names[t->kind]);
         print_args(o, t, "<", ">", modules);
         break;
-    case TY_TUPLE:
-        print_args(o, t, "(", ")", modules);
-        break;
+    case TY_TUPLE: print_args(o, t, "(", ")", modules); break;
     case TY_FUN:
         print_args(o, t, "fun(", ")", modules);
         if (type_resolve(t->result)->kind != TY_UNIT) {
@@ -275,18 +277,19 @@ static void print_type(Out *o, Type *t, bool modules)
             print_type(o, t->result, modules);
         }
         break;
-    case TY_GENE: case TY_ENUM: case TY_SYSTEM: case TY_PARAM:
-        print_named(o, t, modules);
-        break;
+    case TY_GENE:
+    case TY_ENUM:
+    case TY_SYSTEM:
+    case TY_PARAM: print_named(o, t, modules); break;
     case TY_VAR:
-        out_str(o, t->var_class == VAR_INT ? "an integer"
-                   : t->var_class == VAR_FLOAT ? "a float" : "_");
+        out_str(o, t->var_class == VAR_INT     ? "an integer"
+                   : t->var_class == VAR_FLOAT ? "a float"
+                                               : "_");
         break;
     case TY_ERROR:
         out_str(o, t->def ? t->def->name->text : "_"); /* the name of an undeclared type is kept */
         break;
-    default:
-        out_str(o, basic_names[t->kind]);
+    default: out_str(o, basic_names[t->kind]);
     }
 }
 
@@ -325,16 +328,20 @@ const char *type_written(TypeTable *tt, Type *t)
 
 bool type_is_plain(const Type *t)
 {
-    return t->kind == TY_UNIT || t->kind == TY_BOOL || t->kind == TY_CHAR || t->kind == TY_STRING
-           || type_is_numeric(t);
+    return t->kind == TY_UNIT || t->kind == TY_BOOL || t->kind == TY_CHAR || t->kind == TY_STRING ||
+           type_is_numeric(t);
 }
 
 uint32_t type_bits(const Type *t)
 {
     switch (t->kind) {
-    case TY_I8: case TY_U8: return 8;
-    case TY_I16: case TY_U16: return 16;
-    case TY_I32: case TY_U32: case TY_F32: return 32;
+    case TY_I8:
+    case TY_U8: return 8;
+    case TY_I16:
+    case TY_U16: return 16;
+    case TY_I32:
+    case TY_U32:
+    case TY_F32: return 32;
     default: return 64;
     }
 }
@@ -376,8 +383,8 @@ static bool parts_contain(const Type *t, uint8_t what, bool (*is_it)(const Type 
                                                          : t->def->info->enumeration,
                                 what, is_it);
     if (t->kind == TY_GENE || t->kind == TY_SYSTEM)
-        return t->def->info
-               && fields_contain(t->def->info->fields.data, t->def->info->fields.len, what, is_it);
+        return t->def->info &&
+               fields_contain(t->def->info->fields.data, t->def->info->fields.len, what, is_it);
     return false;
 }
 
@@ -469,11 +476,10 @@ uint64_t type_flat_size(TypeTable *tt, Type *t)
         for (uint32_t i = 0; i < t->args.len; i++)
             sum = add_sizes(sum, type_flat_size(tt, t->args.data[i]));
     } else if (t->kind == TY_ENUM) {
-        sum = enum_size(tt, t->def->kind == DEF_ENUM ? t->def->enumeration
-                                                     : t->def->info->enumeration, t);
+        sum = enum_size(
+            tt, t->def->kind == DEF_ENUM ? t->def->enumeration : t->def->info->enumeration, t);
     } else if ((t->kind == TY_GENE || t->kind == TY_SYSTEM) && t->def->info) {
-        sum = add_sizes(fields_size(tt, t->def->info->fields.data, t->def->info->fields.len, t),
-                        1);
+        sum = add_sizes(fields_size(tt, t->def->info->fields.data, t->def->info->fields.len, t), 1);
     }
     t->size = t->has_var ? 0 : sum;
     return sum;

@@ -10,46 +10,54 @@ typedef enum TypeKind {
     TY_UNKNOWN, /* type of `has x` without a type; only in sentences */
     TY_NEVER,   /* type of return, break and traps: compatible with every type */
     TY_UNIT,    /* Void, () */
-    TY_BOOL, TY_CHAR,
-    TY_I8, TY_I16, TY_I32, TY_I64,
-    TY_U8, TY_U16, TY_U32, TY_U64,
-    TY_F32, TY_F64,
+    TY_BOOL,
+    TY_CHAR,
+    TY_I8,
+    TY_I16,
+    TY_I32,
+    TY_I64,
+    TY_U8,
+    TY_U16,
+    TY_U32,
+    TY_U64,
+    TY_F32,
+    TY_F64,
     TY_STRING,
-    TY_OPTION,  /* args[0] */
-    TY_RESULT,  /* args[0], args[1] */
-    TY_LIST,    /* args[0]; ranges are lists of integers, too */
-    TY_MAP,     /* args[0] key, args[1] value */
-    TY_SET,     /* args[0] */
-    TY_TUPLE,   /* args; at least two */
-    TY_FUN,     /* args are the parameters; bit i of mut_mask: parameter i is `mut` */
-    TY_GENE,    /* def (record or named type), args */
-    TY_ENUM,    /* def (enum gene, inline enum), args of the owner */
-    TY_SYSTEM,  /* def */
-    TY_PARAM,   /* def = DEF_TYPARAM */
-    TY_VAR      /* inference variable, local to one function body */
+    TY_OPTION, /* args[0] */
+    TY_RESULT, /* args[0], args[1] */
+    TY_LIST,   /* args[0]; ranges are lists of integers, too */
+    TY_MAP,    /* args[0] key, args[1] value */
+    TY_SET,    /* args[0] */
+    TY_TUPLE,  /* args; at least two */
+    TY_FUN,    /* args are the parameters; bit i of mut_mask: parameter i is `mut` */
+    TY_GENE,   /* def (record or named type), args */
+    TY_ENUM,   /* def (enum gene, inline enum), args of the owner */
+    TY_SYSTEM, /* def */
+    TY_PARAM,  /* def = DEF_TYPARAM */
+    TY_VAR     /* inference variable, local to one function body */
 } TypeKind;
 
 typedef enum VarClass { VAR_ANY, VAR_INT /* integer literal */, VAR_FLOAT } VarClass;
 
 struct Type {
     TypeKind kind;
-    uint32_t id;         /* types are numbered deterministically in the order of creation */
+    uint32_t id; /* types are numbered deterministically in the order of creation */
     Def *def;
-    Type *result;        /* TY_FUN */
+    Type *result; /* TY_FUN */
     SLICE(Type *) args;
     uint32_t mut_mask;
     VarClass var_class : 8; /* TY_VAR */
-    bool has_param : 1;  /* contains a TY_PARAM */
-    bool has_var : 1;    /* contains a TY_VAR */
-    Type *bound;         /* TY_VAR: the type that it was unified with, or NULL */
-    Span var_span;       /* TY_VAR: where it was created (for "cannot infer") */
-    const char *text;    /* result of type_name, computed on demand */
-    const char *written; /* result of type_written, computed on demand */
-    uint64_t size;       /* private to types.c: number of flat fields, 0 if not computed yet */
-    Type *zonked;        /* private to types.c: result of the last traversal … */
-    uint32_t epoch;      /* … and the number of that traversal */
+    bool has_param : 1;     /* contains a TY_PARAM */
+    bool has_var : 1;       /* contains a TY_VAR */
+    Type *bound;            /* TY_VAR: the type that it was unified with, or NULL */
+    Span var_span;          /* TY_VAR: where it was created (for "cannot infer") */
+    const char *text;       /* result of type_name, computed on demand */
+    const char *written;    /* result of type_written, computed on demand */
+    uint64_t size;          /* private to types.c: number of flat fields, 0 if not computed yet */
+    Type *zonked;           /* private to types.c: result of the last traversal … */
+    uint32_t epoch;         /* … and the number of that traversal */
     uint16_t need_known, need_met, need_passed; /* private to generics.c: sets of NEED_* */
-    uint8_t memo;        /* private to types.c: cached results of the predicates below */
+    uint8_t memo; /* private to types.c: cached results of the predicates below */
 };
 
 typedef struct TypeTable TypeTable;
@@ -77,10 +85,22 @@ const char *type_written(TypeTable *tt, Type *t);
    in "market.Price". */
 const char *type_name(TypeTable *tt, Type *t);
 
-static inline bool type_is_int(const Type *t) { return t->kind >= TY_I8 && t->kind <= TY_U64; }
-static inline bool type_is_signed(const Type *t) { return t->kind >= TY_I8 && t->kind <= TY_I64; }
-static inline bool type_is_float(const Type *t) { return t->kind == TY_F32 || t->kind == TY_F64; }
-static inline bool type_is_numeric(const Type *t) { return t->kind >= TY_I8 && t->kind <= TY_F64; }
+static inline bool type_is_int(const Type *t)
+{
+    return t->kind >= TY_I8 && t->kind <= TY_U64;
+}
+static inline bool type_is_signed(const Type *t)
+{
+    return t->kind >= TY_I8 && t->kind <= TY_I64;
+}
+static inline bool type_is_float(const Type *t)
+{
+    return t->kind == TY_F32 || t->kind == TY_F64;
+}
+static inline bool type_is_numeric(const Type *t)
+{
+    return t->kind >= TY_I8 && t->kind <= TY_F64;
+}
 /* Whether it is a number, Bool, Char, String or unit. Such values have no parts that could be
    changed in place. */
 bool type_is_plain(const Type *t);

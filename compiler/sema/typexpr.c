@@ -6,31 +6,24 @@
 typedef struct BuiltinType {
     const char *name;
     TypeKind kind;
-    uint8_t args;      /* any number for TY_TUPLE */
-    bool canonical;    /* "did you mean" may suggest it */
+    uint8_t args;   /* any number for TY_TUPLE */
+    bool canonical; /* "did you mean" may suggest it */
 } BuiltinType;
 
 static const BuiltinType table[] = {
-    {"Int8", TY_I8, 0, true},        {"Int16", TY_I16, 0, true},
-    {"Int32", TY_I32, 0, true},      {"Int64", TY_I64, 0, true},
-    {"UInt8", TY_U8, 0, true},       {"UInt16", TY_U16, 0, true},
-    {"UInt32", TY_U32, 0, true},     {"UInt64", TY_U64, 0, true},
-    {"Float32", TY_F32, 0, true},    {"Float64", TY_F64, 0, true},
-    {"Bool", TY_BOOL, 0, true},      {"Char", TY_CHAR, 0, true},
-    {"String", TY_STRING, 0, true},  {"Void", TY_UNIT, 0, true},
-    {"Option", TY_OPTION, 1, true},  {"Result", TY_RESULT, 2, true},
-    {"List", TY_LIST, 1, true},      {"Map", TY_MAP, 2, true},
-    {"Set", TY_SET, 1, true},        {"Tuple", TY_TUPLE, 0, true},
-    {"i8", TY_I8, 0, false},         {"i16", TY_I16, 0, false},
-    {"i32", TY_I32, 0, false},       {"i64", TY_I64, 0, false},
-    {"u8", TY_U8, 0, false},         {"u16", TY_U16, 0, false},
-    {"u32", TY_U32, 0, false},       {"u64", TY_U64, 0, false},
-    {"f32", TY_F32, 0, false},       {"f64", TY_F64, 0, false},
-    {"bool", TY_BOOL, 0, false},     {"char", TY_CHAR, 0, false},
-    {"string", TY_STRING, 0, false}, {"str", TY_STRING, 0, false},
-    {"void", TY_UNIT, 0, false},     {"Unit", TY_UNIT, 0, false},
-    {"Vec", TY_LIST, 1, false},      {"HashMap", TY_MAP, 2, false},
-    {"HashSet", TY_SET, 1, false},
+    {"Int8", TY_I8, 0, true},       {"Int16", TY_I16, 0, true},    {"Int32", TY_I32, 0, true},
+    {"Int64", TY_I64, 0, true},     {"UInt8", TY_U8, 0, true},     {"UInt16", TY_U16, 0, true},
+    {"UInt32", TY_U32, 0, true},    {"UInt64", TY_U64, 0, true},   {"Float32", TY_F32, 0, true},
+    {"Float64", TY_F64, 0, true},   {"Bool", TY_BOOL, 0, true},    {"Char", TY_CHAR, 0, true},
+    {"String", TY_STRING, 0, true}, {"Void", TY_UNIT, 0, true},    {"Option", TY_OPTION, 1, true},
+    {"Result", TY_RESULT, 2, true}, {"List", TY_LIST, 1, true},    {"Map", TY_MAP, 2, true},
+    {"Set", TY_SET, 1, true},       {"Tuple", TY_TUPLE, 0, true},  {"i8", TY_I8, 0, false},
+    {"i16", TY_I16, 0, false},      {"i32", TY_I32, 0, false},     {"i64", TY_I64, 0, false},
+    {"u8", TY_U8, 0, false},        {"u16", TY_U16, 0, false},     {"u32", TY_U32, 0, false},
+    {"u64", TY_U64, 0, false},      {"f32", TY_F32, 0, false},     {"f64", TY_F64, 0, false},
+    {"bool", TY_BOOL, 0, false},    {"char", TY_CHAR, 0, false},   {"string", TY_STRING, 0, false},
+    {"str", TY_STRING, 0, false},   {"void", TY_UNIT, 0, false},   {"Unit", TY_UNIT, 0, false},
+    {"Vec", TY_LIST, 1, false},     {"HashMap", TY_MAP, 2, false}, {"HashSet", TY_SET, 1, false},
 };
 enum { TABLE_LEN = sizeof table / sizeof *table };
 
@@ -181,8 +174,8 @@ static Type *default_arg(Sema *sm, const Def *param)
 static Type **all_args(Sema *sm, const Type *generic, const PathSeg *seg)
 {
     uint32_t n = generic->args.len;
-    if (seg->args.len > n || (seg->args.len < n &&
-                              !generic->args.data[seg->args.len]->def->typaram->value))
+    if (seg->args.len > n ||
+        (seg->args.len < n && !generic->args.data[seg->args.len]->def->typaram->value))
         return NULL;
     Type **out = ARENA_ARRAY(sm->a, Type *, n);
     for (uint32_t i = 0; i < n; i++) {
@@ -197,8 +190,8 @@ static Type **all_args(Sema *sm, const Type *generic, const PathSeg *seg)
 static Type *apply_args(Sema *sm, Def *d, const PathSeg *seg, Span at)
 {
     Type *generic = d->type;
-    if (!seg->args.len && generic->args.len && sm->scope.owner
-        && (sm->scope.owner == d || sm->scope.owner == d->parent))
+    if (!seg->args.len && generic->args.len && sm->scope.owner &&
+        (sm->scope.owner == d || sm->scope.owner == d->parent))
         return generic; /* its own declaration may leave the arguments out */
     uint32_t n = generic->args.len;
     if (!n && !seg->args.len)
@@ -218,14 +211,11 @@ static Type *apply_args(Sema *sm, Def *d, const PathSeg *seg, Span at)
 static Type *def_as_type(Sema *sm, const Path *p, Def *d, const PathSeg *seg)
 {
     switch (d->kind) {
-    case DEF_GENE: case DEF_SYSTEM: case DEF_ENUM:
-        add_ref(sm, seg->name.span, d);
-        return apply_args(sm, d, seg, p->span);
-    case DEF_TYPARAM:
-        add_ref(sm, seg->name.span, d);
-        return d->type;
-    default:
-        return not_a_type(sm, p, d);
+    case DEF_GENE:
+    case DEF_SYSTEM:
+    case DEF_ENUM: add_ref(sm, seg->name.span, d); return apply_args(sm, d, seg, p->span);
+    case DEF_TYPARAM: add_ref(sm, seg->name.span, d); return d->type;
+    default: return not_a_type(sm, p, d);
     }
 }
 
@@ -310,8 +300,7 @@ static Type *resolve_fun(Sema *sm, TypeExpr *te)
     Type **params = n ? ARENA_ARRAY(sm->a, Type *, n) : NULL;
     for (uint32_t i = 0; i < n; i++)
         params[i] = resolve_type(sm, te->fun.params.data[i]);
-    Type *result = te->fun.result ? resolve_type(sm, te->fun.result)
-                                  : type_basic(sm->tt, TY_UNIT);
+    Type *result = te->fun.result ? resolve_type(sm, te->fun.result) : type_basic(sm->tt, TY_UNIT);
     return type_fun(sm->tt, params, n, result, mask);
 }
 
@@ -338,9 +327,7 @@ static Type *resolve_kind(Sema *sm, TypeExpr *te)
     case TE_LIST: return make_list(sm, resolve_type(sm, te->list.elem));
     case TE_REF: return resolve_type(sm, te->ref);
     case TE_NEVER: return type_basic(sm->tt, TY_NEVER);
-    case TE_ENUM:
-        diag_add(sm->d, DIAG_ENUM_PLACE, te->span);
-        return sm->type_error;
+    case TE_ENUM: diag_add(sm->d, DIAG_ENUM_PLACE, te->span); return sm->type_error;
     }
     return sm->type_error;
 }

@@ -216,8 +216,8 @@ static void explain_unknown(Sema *sm, Diag *d, Sym name, Span at)
         diag_peer(sm->d, d, m->span, "the field");
         return;
     }
-    if (explain_dead(sm, d, name) || explain_variant(sm, d, name, at)
-        || explain_elsewhere(sm, d, ELSEWHERE_NAME, name, at))
+    if (explain_dead(sm, d, name) || explain_variant(sm, d, name, at) ||
+        explain_elsewhere(sm, d, ELSEWHERE_NAME, name, at))
         return;
     const char *near = suggest_value(sm, name);
     if (near)
@@ -256,8 +256,8 @@ Type *undeclared_call(Sema *sm, Expr *e, Name name, Type *hint)
     u->at = name.span;
     u->args.data = e->call.args.data;
     u->args.len = e->call.args.len;
-    u->result = hint && !hint->has_var && !is_error(hint) ? hint
-                                                          : type_var(sm->tt, VAR_ANY, e->span);
+    u->result =
+        hint && !hint->has_var && !is_error(hint) ? hint : type_var(sm->tt, VAR_ANY, e->span);
     u->module = sm->scope.module;
     u->diag = diag_add(sm->d, DIAG_UNDECLARED_FUN, name.span, name.sym->text);
     map_put(sm->a, &sm->undeclared_by_name, key, u);
@@ -288,8 +288,8 @@ void report_open(Sema *sm, Expr *base, Type *var, Name member)
 
 static const char *argument_name(Sema *sm, const Expr *arg, uint32_t i)
 {
-    if (expr_is_bare(arg) && arg->name.name.sym && arg->name.def
-        && arg->name.def->kind == DEF_LOCAL)
+    if (expr_is_bare(arg) && arg->name.name.sym && arg->name.def &&
+        arg->name.def->kind == DEF_LOCAL)
         return arg->name.name.sym->text;
     if (arg->kind == EX_FIELD && arg->field.name.sym)
         return arg->field.name.sym->text;
@@ -368,8 +368,8 @@ void report_undeclared(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->work.undeclared.len; i++) {
         Undeclared *u = sm->work.undeclared.data[i];
-        if (explain_elsewhere(sm, u->diag, ELSEWHERE_FUNCTION, u->name, u->at)
-            || explain_method(sm, u)) {
+        if (explain_elsewhere(sm, u->diag, ELSEWHERE_FUNCTION, u->name, u->at) ||
+            explain_method(sm, u)) {
             settle_result(sm, u);
             continue;
         }

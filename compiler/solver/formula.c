@@ -6,11 +6,11 @@
 
 struct Formulas {
     Arena *arena;
-    Map table;    /* hash of a formula -> the latest one with it, linked through `chain` */
-    Map chain;    /* id + 1 -> an older formula with the same hash */
-    Map negated;  /* id + 1 -> its negation */
-    Map known;    /* id + 1 -> what is always true of it */
-    Map defined;  /* id + 1 -> a FormulaVec: see f_definition */
+    Map table;   /* hash of a formula -> the latest one with it, linked through `chain` */
+    Map chain;   /* id + 1 -> an older formula with the same hash */
+    Map negated; /* id + 1 -> its negation */
+    Map known;   /* id + 1 -> what is always true of it */
+    Map defined; /* id + 1 -> a FormulaVec: see f_definition */
     uint32_t count, unknowns;
     uint64_t work;
     const Formula *yes, *no;
@@ -45,8 +45,8 @@ static uint64_t hash_of(const Formula *x)
 
 static bool is_equal(const Formula *a, const Formula *b)
 {
-    if (a->kind != b->kind || a->n != b->n || a->constant != b->constant
-        || strcmp(a->name ? a->name : "", b->name ? b->name : "") != 0)
+    if (a->kind != b->kind || a->n != b->n || a->constant != b->constant ||
+        strcmp(a->name ? a->name : "", b->name ? b->name : "") != 0)
         return false;
     for (uint32_t i = 0; i < a->n; i++)
         if (a->parts[i] != b->parts[i] || (a->factors && a->factors[i] != b->factors[i]))
@@ -146,8 +146,8 @@ static void product_limits(const Formula *a, const Formula *b, Wide *low, Wide *
     *high = WIDE_MIN;
     for (int i = 0; i < 4; i++) {
         Wide p;
-        if (!wide_is_finite(x[i & 1]) || !wide_is_finite(y[i >> 1])
-            || !wide_mul(x[i & 1], y[i >> 1], &p)) {
+        if (!wide_is_finite(x[i & 1]) || !wide_is_finite(y[i >> 1]) ||
+            !wide_mul(x[i & 1], y[i >> 1], &p)) {
             *low = a->low >= 0 && b->low >= 0 ? 0 : WIDE_MIN;
             *high = WIDE_MAX;
             return;
@@ -176,14 +176,15 @@ const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *par
 {
     if (low == high)
         return f_number(f, low);
-    return intern(f, &(Formula){.kind = F_SYMBOL, .name = name, .parts = parts, .n = n,
-                                .low = low, .high = high});
+    return intern(
+        f, &(Formula){
+               .kind = F_SYMBOL, .name = name, .parts = parts, .n = n, .low = low, .high = high});
 }
 
 const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high)
 {
-    return f_symbol(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->unknowns++), NULL, 0,
-                    low, high);
+    return f_symbol(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->unknowns++), NULL, 0, low,
+                    high);
 }
 
 uint32_t f_unknowns(const Formulas *f)
@@ -280,8 +281,13 @@ static const Formula *finish(Formulas *f, const Sum *s)
         low = low_sum(low, from);
         high = high_sum(high, to);
     }
-    return intern(f, &(Formula){.kind = F_SUM, .parts = s->parts, .factors = s->factors,
-                                .n = s->n, .constant = s->constant, .low = low, .high = high});
+    return intern(f, &(Formula){.kind = F_SUM,
+                                .parts = s->parts,
+                                .factors = s->factors,
+                                .n = s->n,
+                                .constant = s->constant,
+                                .low = low,
+                                .high = high});
 }
 
 enum { FEW_TERMS = 16 };
@@ -337,7 +343,10 @@ const Formula *f_div(Formulas *f, const Formula *a, const Formula *b)
         return a;
     if (f_is_constant(a) && f_is_constant(b))
         return f_number(f, a->constant / b->constant);
-    Formula x = {.kind = F_DIV, .parts = (const Formula *[]){a, b}, .n = 2, .low = WIDE_MIN,
+    Formula x = {.kind = F_DIV,
+                 .parts = (const Formula *[]){a, b},
+                 .n = 2,
+                 .low = WIDE_MIN,
                  .high = WIDE_MAX};
     if (b->low >= 0)
         quotient_limits(a, &x.low, &x.high);
@@ -370,7 +379,9 @@ const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const F
         return a;
     if (f_is_false(cond))
         return b;
-    return intern(f, &(Formula){.kind = F_ITE, .parts = (const Formula *[]){cond, a, b}, .n = 3,
+    return intern(f, &(Formula){.kind = F_ITE,
+                                .parts = (const Formula *[]){cond, a, b},
+                                .n = 3,
                                 .low = a->low < b->low ? a->low : b->low,
                                 .high = a->high > b->high ? a->high : b->high});
 }
@@ -482,8 +493,7 @@ const Formula *f_or(Formulas *f, const Formula *a, const Formula *b)
         return f->yes;
     const Formula *common = common_start(a, b);
     if (common)
-        return f_and(f, common,
-                     f_or(f, rest_after(f, a, common), rest_after(f, b, common)));
+        return f_and(f, common, f_or(f, rest_after(f, a, common), rest_after(f, b, common)));
     return both(f, F_OR, a, b);
 }
 
@@ -496,9 +506,14 @@ static const Formula *negate(Formulas *f, const Formula *a)
     case F_AND: return f_or(f, f_not(f, a->parts[0]), f_not(f, a->parts[1]));
     case F_OR: return f_and(f, f_not(f, a->parts[0]), f_not(f, a->parts[1]));
     case F_LE_ZERO: return f_less(f, f_number(f, 0), a->parts[0]);
-    case F_BOOL_VAR: case F_EQ_ZERO: break;
-    case F_SUM: case F_SYMBOL: case F_MUL: case F_DIV: case F_REM: case F_ITE:
-        assert(!f_is_number(a)); /* a number has no negation */
+    case F_BOOL_VAR:
+    case F_EQ_ZERO: break;
+    case F_SUM:
+    case F_SYMBOL:
+    case F_MUL:
+    case F_DIV:
+    case F_REM:
+    case F_ITE: assert(!f_is_number(a)); /* a number has no negation */
     }
     return intern(f, &(Formula){.kind = F_NOT, .parts = &a, .n = 1});
 }
@@ -655,8 +670,8 @@ static bool compute_sum(Computing *c, const Formula *a, Wide *out)
     Wide sum = a->constant;
     for (uint32_t i = 0; i < a->n; i++) {
         Wide v;
-        if (!compute(c, a->parts[i], &v) || !wide_mul(v, a->factors[i], &v)
-            || !wide_add(sum, v, &sum))
+        if (!compute(c, a->parts[i], &v) || !wide_mul(v, a->factors[i], &v) ||
+            !wide_add(sum, v, &sum))
             return false;
     }
     *out = sum;
@@ -674,22 +689,27 @@ static bool compute_from_parts(Computing *c, const Formula *a, Wide *out)
     switch (a->kind) {
     case F_SUM: return compute_sum(c, a, out);
     case F_SYMBOL: *out = nearest_to_zero(a); return true;
-    case F_BOOL_VAR: case F_FALSE: *out = 0; return true;
+    case F_BOOL_VAR:
+    case F_FALSE: *out = 0; return true;
     case F_TRUE: *out = 1; return true;
     case F_MUL:
         return compute(c, a->parts[0], &x) && compute(c, a->parts[1], &y) && wide_mul(x, y, out);
-    case F_DIV: case F_REM:
+    case F_DIV:
+    case F_REM:
         if (!compute(c, a->parts[0], &x) || !compute(c, a->parts[1], &y))
             return false;
         *out = y == 0 ? 0 : a->kind == F_DIV ? x / y : x % y;
         return true;
     case F_ITE: return compute(c, a->parts[0], &x) && compute(c, a->parts[x ? 1 : 2], out);
-    case F_AND: case F_OR:
+    case F_AND:
+    case F_OR:
         if (!compute(c, a->parts[0], &x))
             return false;
         *out = x;
         return (a->kind == F_OR) == (x != 0) || compute(c, a->parts[1], out);
-    case F_NOT: case F_EQ_ZERO: case F_LE_ZERO:
+    case F_NOT:
+    case F_EQ_ZERO:
+    case F_LE_ZERO:
         if (!compute(c, a->parts[0], &x))
             return false;
         *out = a->kind == F_LE_ZERO ? x <= 0 : x == 0;

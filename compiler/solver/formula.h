@@ -18,12 +18,16 @@ typedef enum FormulaKind {
     F_MUL,    /* of two numbers that are no constants */
     F_DIV,    /* rounds towards zero */
     F_REM,    /* has the sign of the dividend */
-    F_ITE,     /* condition, number, number */
+    F_ITE,    /* condition, number, number */
     /* truths */
-    F_TRUE, F_FALSE, F_AND, F_OR, F_NOT,
-    F_BOOL_VAR,   /* an unknown truth, or a predicate of its parts */
-    F_LE_ZERO, /* a sum that is at most 0 */
-    F_EQ_ZERO    /* a sum that is 0 */
+    F_TRUE,
+    F_FALSE,
+    F_AND,
+    F_OR,
+    F_NOT,
+    F_BOOL_VAR, /* an unknown truth, or a predicate of its parts */
+    F_LE_ZERO,  /* a sum that is at most 0 */
+    F_EQ_ZERO   /* a sum that is 0 */
 } FormulaKind;
 
 typedef struct Formula Formula;
@@ -31,13 +35,13 @@ typedef VEC(const Formula *) FormulaVec;
 
 struct Formula {
     FormulaKind kind;
-    uint32_t id;                  /* in the order of creation */
+    uint32_t id; /* in the order of creation */
     uint32_t n;
     const Formula *const *parts;
-    const Wide *factors;          /* F_SUM: none is 0 */
-    Wide constant;                /* F_SUM */
-    Wide low, high;               /* numbers: the result is always in this range */
-    const char *name;             /* F_SYMBOL, F_BOOL_VAR */
+    const Wide *factors; /* F_SUM: none is 0 */
+    Wide constant;       /* F_SUM */
+    Wide low, high;      /* numbers: the result is always in this range */
+    const char *name;    /* F_SYMBOL, F_BOOL_VAR */
 };
 
 typedef struct Formulas Formulas;

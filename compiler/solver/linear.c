@@ -13,11 +13,11 @@ typedef struct Simplex {
     uint32_t nvars, nrows, ninner; /* ninner: number of variables that are columns */
     Ratio *cells;                  /* nrows × nvars: a basic variable as a sum of the others */
     Ratio *value;
-    Wide *low, *high;              /* by variable */
-    uint32_t *basic;               /* by row: its variable */
+    Wide *low, *high; /* by variable */
+    uint32_t *basic;  /* by row: its variable */
     bool *is_basic;
-    uint32_t *column;              /* by inner variable: the column of the problem */
-    bool lost;                     /* a number did not fit */
+    uint32_t *column; /* by inner variable: the column of the problem */
+    bool lost;        /* a number did not fit */
 } Simplex;
 
 /* ---- fractions ----------------------------------------------------------------------------- */
@@ -51,8 +51,8 @@ static Ratio plus(Simplex *s, Ratio a, Ratio b)
     if (a.over == 0 || b.over == 0)
         return a.over == 0 ? b : a;
     Wide common = wide_gcd(a.under, b.under), x, y, under;
-    if (!wide_mul(a.over, b.under / common, &x) || !wide_mul(b.over, a.under / common, &y)
-        || !wide_add(x, y, &x) || !wide_mul(a.under, b.under / common, &under)) {
+    if (!wide_mul(a.over, b.under / common, &x) || !wide_mul(b.over, a.under / common, &y) ||
+        !wide_add(x, y, &x) || !wide_mul(a.under, b.under / common, &under)) {
         s->lost = true;
         return nothing;
     }
@@ -271,7 +271,7 @@ static SatResult branch(const Linear *l, Wide *values, uint32_t depth);
 
 /* Solves with other limits of one column. */
 static SatResult limited(const Linear *l, uint32_t column, Wide low, Wide high, Wide *values,
-                      uint32_t depth)
+                         uint32_t depth)
 {
     if (low > high)
         return RESULT_UNSAT;
@@ -322,8 +322,8 @@ static const Row *equal_row(const Linear *l, const Wide *values, bool *lost)
         const Row *r = l->rows[i];
         Wide sum = r->constant, part;
         for (uint32_t k = 0; k < r->n && r->kind == ROW_NOT_ZERO; k++)
-            if (!wide_mul(r->factors[k], values[r->columns[k]], &part)
-                || !wide_add(sum, part, &sum))
+            if (!wide_mul(r->factors[k], values[r->columns[k]], &part) ||
+                !wide_add(sum, part, &sum))
                 *lost = true;
         if (r->kind == ROW_NOT_ZERO && sum == 0)
             return r;

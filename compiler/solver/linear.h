@@ -7,7 +7,7 @@
 #include "solver/wide.h"
 
 typedef enum SatResult {
-    RESULT_UNSAT,     /* nothing satisfies the conditions */
+    RESULT_UNSAT, /* nothing satisfies the conditions */
     RESULT_SAT,
     RESULT_UNKNOWN /* the steps were used up, or a number did not fit 128 bits */
 } SatResult;

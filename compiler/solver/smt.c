@@ -8,8 +8,8 @@ typedef struct Script {
     Out text;
     Arena *arena;
     const Formulas *formulas;
-    Map written;          /* Formula.id + 1 of what has a name */
-    FormulaVec symbols;   /* unknown numbers and facts */
+    Map written;        /* Formula.id + 1 of what has a name */
+    FormulaVec symbols; /* unknown numbers and facts */
 } Script;
 
 enum { MOST_FORMULAS = 20000 }; /* larger ones are hardly ever decided */
@@ -130,14 +130,18 @@ static void put_body(Out *o, const Formula *a)
     switch (a->kind) {
     case F_SUM: put_sum(o, a); return;
     case F_MUL: put_operation(o, "*", a); return;
-    case F_DIV: case F_REM: put_division(o, a); return;
+    case F_DIV:
+    case F_REM: put_division(o, a); return;
     case F_ITE: put_operation(o, "ite", a); return;
     case F_AND: put_operation(o, "and", a); return;
     case F_OR: put_operation(o, "or", a); return;
     case F_NOT: put_operation(o, "not", a); return;
     case F_LE_ZERO: put_operation(o, ">= 0", a); return;
     case F_EQ_ZERO: put_operation(o, "= 0", a); return;
-    case F_SYMBOL: case F_BOOL_VAR: case F_TRUE: case F_FALSE: return;
+    case F_SYMBOL:
+    case F_BOOL_VAR:
+    case F_TRUE:
+    case F_FALSE: return;
     }
 }
 
@@ -157,8 +161,8 @@ static void put_known(Script *s, const Formula *of)
 /* Gives a name to the formula and all its parts, parts first. */
 static void put(Script *s, const Formula *a)
 {
-    if (f_is_constant(a) || f_is_true(a) || f_is_false(a) || map_get(&s->written, a->id + 1)
-        || s->written.len > MOST_FORMULAS)
+    if (f_is_constant(a) || f_is_true(a) || f_is_false(a) || map_get(&s->written, a->id + 1) ||
+        s->written.len > MOST_FORMULAS)
         return;
     for (uint32_t i = 0; i < a->n; i++)
         put(s, a->parts[i]);
@@ -243,19 +247,19 @@ static bool is_complete(const Out *answer)
 {
     static const char end[] = "\ndone\n";
     size_t n = sizeof end - 1;
-    return answer->len > n && memcmp(answer->data + answer->len - n, end, n) == 0
-           && strlen(answer->data) == answer->len;
+    return answer->len > n && memcmp(answer->data + answer->len - n, end, n) == 0 &&
+           strlen(answer->data) == answer->len;
 }
 
 static SatResult read_answer(const Script *s, const Formula *goal, const char *text, Model *m,
-                          const char **why)
+                             const char **why)
 {
     const char *line, *second;
     size_t n, n2;
     Wide holds = 0;
     *why = "the answer of the solver cannot be understood";
-    if (!next_line(&text, &line, &n) || !next_line(&text, &second, &n2)
-        || !is_line(second, n2, "values"))
+    if (!next_line(&text, &line, &n) || !next_line(&text, &second, &n2) ||
+        !is_line(second, n2, "values"))
         return RESULT_UNKNOWN;
     if (is_line(line, n, "unsat"))
         return RESULT_UNSAT;
@@ -269,7 +273,8 @@ static SatResult read_answer(const Script *s, const Formula *goal, const char *t
     return RESULT_UNKNOWN;
 }
 
-SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m, const char **why)
+SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m,
+                    const char **why)
 {
     Script s = {.arena = formulas_arena(f), .formulas = f};
     s.text.arena = s.arena;

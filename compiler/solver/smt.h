@@ -15,6 +15,7 @@ typedef struct SmtOptions {
 } SmtOptions;
 
 /* Like `solve`. For RESULT_UNKNOWN, *why is a text in the arena of the formulas. */
-SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m, const char **why);
+SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m,
+                    const char **why);
 
 #endif

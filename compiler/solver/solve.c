@@ -15,9 +15,9 @@ typedef struct Problem {
     Formulas *f;
     Arena *arena;
     VEC(Column) columns;
-    Map column_of;  /* Formula.id + 1 -> column + 1 */
-    Map rows;       /* Formula.id + 1 of a comparison -> its Row */
-    Map seen;       /* Formula.id + 1 of what was collected */
+    Map column_of; /* Formula.id + 1 -> column + 1 */
+    Map rows;      /* Formula.id + 1 of a comparison -> its Row */
+    Map seen;      /* Formula.id + 1 of what was collected */
     uint64_t steps;
     Model *model;
     const Formula *goal;
@@ -25,11 +25,11 @@ typedef struct Problem {
 
 /* What is assumed on one way through the disjunctions. */
 typedef struct Node {
-    Wide *low, *high;      /* by column */
-    bool *active;          /* by column: whether what defines it has been assumed */
+    Wide *low, *high; /* by column */
+    bool *active;     /* by column: whether what defines it has been assumed */
     VEC(const Row *) rows;
-    FormulaVec open;       /* disjunctions that are not decided */
-    bool checked;          /* the rows were found possible, and none was added since */
+    FormulaVec open; /* disjunctions that are not decided */
+    bool checked;    /* the rows were found possible, and none was added since */
     bool failed;
 } Node;
 
@@ -57,8 +57,8 @@ static void define_product(Formulas *f, FormulaVec *to, const Formula *z)
         Wide a = i & 1 ? x->high : x->low, b = i & 2 ? y->high : y->low;
         if (!is_small(a) || !is_small(b))
             continue;
-        const Formula *flat = f_sub(f, f_add(f, f_scale(f, y, a), f_scale(f, x, b)),
-                                    f_number(f, a * b));
+        const Formula *flat =
+            f_sub(f, f_add(f, f_scale(f, y, a), f_scale(f, x, b)), f_number(f, a * b));
         bool positive = i == 0 || i == 3;
         define(f, to, positive ? f_le(f, flat, z) : f_le(f, z, flat));
     }
@@ -71,8 +71,9 @@ static void define_quotient(Formulas *f, FormulaVec *to, const Formula *q)
     if (f_is_constant(b)) {
         define(f, to, f_equal(f, a, f_add(f, f_scale(f, div, b->constant), rem)));
         if (a->low < 0)
-            define(f, to, f_or(f, f_and(f, f_le(f, zero, a), f_le(f, zero, rem)),
-                               f_and(f, f_less(f, a, zero), f_le(f, rem, zero))));
+            define(f, to,
+                   f_or(f, f_and(f, f_le(f, zero, a), f_le(f, zero, rem)),
+                        f_and(f, f_less(f, a, zero), f_le(f, rem, zero))));
         return;
     }
     if (a->low < 0 || b->low < 0)
@@ -131,11 +132,20 @@ static void collect(Problem *p, const Formula *a)
         return;
     map_put(p->arena, &p->seen, a->id + 1, p);
     switch (a->kind) {
-    case F_TRUE: case F_FALSE: return;
+    case F_TRUE:
+    case F_FALSE: return;
     case F_SUM: break;
     case F_BOOL_VAR: add_column(p, a); return;
-    case F_SYMBOL: case F_MUL: case F_DIV: case F_REM: case F_ITE: add_column(p, a); break;
-    case F_AND: case F_OR: case F_NOT: case F_LE_ZERO: case F_EQ_ZERO: break;
+    case F_SYMBOL:
+    case F_MUL:
+    case F_DIV:
+    case F_REM:
+    case F_ITE: add_column(p, a); break;
+    case F_AND:
+    case F_OR:
+    case F_NOT:
+    case F_LE_ZERO:
+    case F_EQ_ZERO: break;
     }
     if (a->kind == F_SYMBOL)
         return;
@@ -160,7 +170,9 @@ static const Row *row_of(Problem *p, const Formula *a)
         factors[i] = is_sum ? s->factors[i] : 1;
     }
     r = ARENA_NEW(p->arena, Row);
-    *r = (Row){a->kind == F_LE_ZERO ? ROW_AT_MOST : a->kind == F_EQ_ZERO ? ROW_ZERO : ROW_NOT_ZERO,
+    *r = (Row){a->kind == F_LE_ZERO   ? ROW_AT_MOST
+               : a->kind == F_EQ_ZERO ? ROW_ZERO
+                                      : ROW_NOT_ZERO,
                n, columns, factors, is_sum ? s->constant : 0};
     map_put(p->arena, &p->rows, a->id + 1, r);
     return r;
@@ -177,11 +189,11 @@ static void row_limits(const Node *n, const Row *r, Wide *low, Wide *high)
             from = to;
             to = other;
         }
-        if (*low != WIDE_MIN
-            && (!wide_is_finite(from) || !wide_mul(a, from, &part) || !wide_add(*low, part, low)))
+        if (*low != WIDE_MIN &&
+            (!wide_is_finite(from) || !wide_mul(a, from, &part) || !wide_add(*low, part, low)))
             *low = WIDE_MIN;
-        if (*high != WIDE_MAX
-            && (!wide_is_finite(to) || !wide_mul(a, to, &part) || !wide_add(*high, part, high)))
+        if (*high != WIDE_MAX &&
+            (!wide_is_finite(to) || !wide_mul(a, to, &part) || !wide_add(*high, part, high)))
             *high = WIDE_MAX;
     }
 }
@@ -429,8 +441,12 @@ static void propagate(Problem *p, Node *n)
 
 static Linear linear_of(Problem *p, const Node *n)
 {
-    return (Linear){.rows = n->rows.data, .nrows = n->rows.len, .ncolumns = p->columns.len,
-                    .low = n->low, .high = n->high, .steps = &p->steps};
+    return (Linear){.rows = n->rows.data,
+                    .nrows = n->rows.len,
+                    .ncolumns = p->columns.len,
+                    .low = n->low,
+                    .high = n->high,
+                    .steps = &p->steps};
 }
 
 static Node copy_node(Problem *p, const Node *n)
@@ -560,13 +576,14 @@ static const Formula *broken_function(const Problem *p)
 }
 
 static SatResult solve_once(Formulas *f, const Formula *goal, uint64_t *steps, Model *m,
-                         const Formula **rule)
+                            const Formula **rule)
 {
-    Problem p = {.f = f, .arena = arena_new(0, NULL, NULL), .steps = *steps, .model = m,
-                 .goal = goal};
+    Problem p = {
+        .f = f, .arena = arena_new(0, NULL, NULL), .steps = *steps, .model = m, .goal = goal};
     collect(&p, goal);
     uint32_t n = p.columns.len;
-    Node root = {.low = ARENA_ARRAY(p.arena, Wide, n), .high = ARENA_ARRAY(p.arena, Wide, n),
+    Node root = {.low = ARENA_ARRAY(p.arena, Wide, n),
+                 .high = ARENA_ARRAY(p.arena, Wide, n),
                  .active = ARENA_ARRAY(p.arena, bool, n)};
     for (uint32_t c = 0; c < n; c++) {
         const Formula *of = p.columns.data[c].of;

@@ -1,7 +1,7 @@
 /* Decides formulas without any other program: limits of numbers are propagated, disjunctions are
    split, and linear.h decides what is left. Products and quotients of unknown numbers are only
-   limited, so an answer RESULT_UNSAT is always right, and RESULT_SAT has been computed again with the
-   model. The work is limited in steps and not in time, so the answer is the same everywhere. */
+   limited, so an answer RESULT_UNSAT is always right, and RESULT_SAT has been computed again with
+   the model. The work is limited in steps and not in time, so the answer is the same everywhere. */
 #ifndef DOLC_SOLVER_SOLVE_H
 #define DOLC_SOLVER_SOLVE_H
 

@@ -26,8 +26,8 @@ struct DiagBag {
     const SourceMap *sources; /* may be NULL */
     VEC(Diag *) list;
     VEC(Allow) allows;
-    VEC(Span) syntax;         /* places of the first lexical and syntax errors */
-    Map seen; /* the diagnostics in the list by (place, code) */
+    VEC(Span) syntax; /* places of the first lexical and syntax errors */
+    Map seen;         /* the diagnostics in the list by (place, code) */
     uint32_t limit, errors, warnings, dropped, serial;
     bool deny;
     uint8_t off[DIAG_COUNT];    /* 1: disabled, by default or with -Wno-… */
@@ -64,8 +64,8 @@ const char *diag_group(uint32_t n)
     for (;;) {
         const char *next = NULL;
         for (unsigned i = 0; i < DIAG_COUNT; i++)
-            if (first_of_group(i) && strcmp(infos[i].group, last) > 0
-                && (!next || strcmp(infos[i].group, next) < 0))
+            if (first_of_group(i) && strcmp(infos[i].group, last) > 0 &&
+                (!next || strcmp(infos[i].group, next) < 0))
                 next = infos[i].group;
         if (!next || n-- == 0)
             return next;
@@ -158,8 +158,8 @@ static bool has_word(const char *text, uint32_t len, const char *word)
     uint32_t n = (uint32_t)strlen(word);
     for (uint32_t i = 0; i + n <= len; i++) {
         char before = i ? text[i - 1] : ' ', after = i + n < len ? text[i + n] : ' ';
-        if (memcmp(text + i, word, n) == 0 && before != '.' && !is_word_byte(before)
-            && !is_word_byte(after))
+        if (memcmp(text + i, word, n) == 0 && before != '.' && !is_word_byte(before) &&
+            !is_word_byte(after))
             return true;
     }
     return false;
@@ -464,8 +464,8 @@ static bool is_allowed(DiagBag *b, const Diag *d)
         return false;
     for (uint32_t i = 0; i < b->allows.len; i++) {
         Allow *a = &b->allows.data[i];
-        if (d->span.lo < a->range.lo || d->span.lo >= a->range.hi
-            || strcmp(a->group, infos[d->code].group) != 0)
+        if (d->span.lo < a->range.lo || d->span.lo >= a->range.hi ||
+            strcmp(a->group, infos[d->code].group) != 0)
             continue;
         a->used = true;
         allowed = true;
@@ -506,8 +506,8 @@ static uint32_t distance(const char *a, uint32_t n, const char *b, uint32_t m, u
             uint32_t d = up[j - 1] + (a[i - 1] != b[j - 1]);
             d = up[j] + 1 < d ? up[j] + 1 : d;
             d = row[j - 1] + 1 < d ? row[j - 1] + 1 : d;
-            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]
-                && up2[j - 2] + 1 < d)
+            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] &&
+                up2[j - 2] + 1 < d)
                 d = up2[j - 2] + 1;
             row[j] = d;
             best = d < best ? d : best;

@@ -17,9 +17,9 @@ typedef enum DiagCode {
 } DiagCode;
 
 typedef struct DiagInfo {
-    const char *code;   /* "E0123", "W0042": never changes */
+    const char *code; /* "E0123", "W0042": never changes */
     Severity severity;
-    const char *group;  /* the name in -W options, "" for errors */
+    const char *group; /* the name in -W options, "" for errors */
     const char *text;
 } DiagInfo;
 const DiagInfo *diag_info(DiagCode c);
@@ -28,7 +28,7 @@ DiagCode diag_find(const char *code); /* returns DIAG_COUNT if there is no such 
 typedef enum Applicability { FIX_CERTAIN, FIX_MAYBE } Applicability;
 
 typedef struct FixEdit {
-    Span span;        /* the text to replace; if empty, the place to insert at */
+    Span span; /* the text to replace; if empty, the place to insert at */
     const char *text;
 } FixEdit;
 typedef struct Fix {
@@ -43,14 +43,14 @@ typedef struct DiagPeer {
 
 typedef struct Diag {
     DiagCode code;
-    Severity severity;  /* after -W… and --deny warnings were applied */
+    Severity severity; /* after -W… and --deny warnings were applied */
     Span span;
     const char *message;
-    VEC(DiagPeer) peers;      /* other places, each with a label */
+    VEC(DiagPeer) peers; /* other places, each with a label */
     VEC(const char *) notes;
     VEC(Fix) fixes;
-    const char *facts;        /* a JSON object for other programs, or NULL */
-    uint32_t serial;          /* order of creation; breaks ties in sorting */
+    const char *facts; /* a JSON object for other programs, or NULL */
+    uint32_t serial;   /* order of creation; breaks ties in sorting */
 } Diag;
 
 typedef struct DiagBag DiagBag;

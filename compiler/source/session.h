@@ -9,13 +9,13 @@
 #include "source/diag.h"
 
 typedef struct Limits {
-    uint32_t nesting;     /* nesting of expressions, types and blocks, default 5000 */
-    uint32_t errors;      /* number of diagnostics that are kept */
-    uint64_t eval_steps;  /* evaluation steps, default 100000000 */
-    uint32_t eval_depth;  /* nested calls during evaluation, default 1000 */
-    uint32_t file_size;   /* bytes in one source file, default 512 MiB */
-    uint32_t params;      /* parameters of a function, default 255; WebAssembly allows 1000 */
-    uint32_t type_size;   /* fields of a by-value type, including nested ones; default 1 << 20 */
+    uint32_t nesting;    /* nesting of expressions, types and blocks, default 5000 */
+    uint32_t errors;     /* number of diagnostics that are kept */
+    uint64_t eval_steps; /* evaluation steps, default 100000000 */
+    uint32_t eval_depth; /* nested calls during evaluation, default 1000 */
+    uint32_t file_size;  /* bytes in one source file, default 512 MiB */
+    uint32_t params;     /* parameters of a function, default 255; WebAssembly allows 1000 */
+    uint32_t type_size;  /* fields of a by-value type, including nested ones; default 1 << 20 */
 } Limits;
 
 /* The unsaved text of a file, which is read instead of the file on disk. */
@@ -36,8 +36,8 @@ typedef struct Session {
     const volatile int *cancel; /* if non-zero, work stops at the next declaration; may be NULL */
     void (*on_stage)(void *user, const char *stage); /* see session_stage; may be NULL */
     void *stage_user;
-    bool allow_unfinished;      /* `...` in a program is not an error, but traps */
-    bool verify;                /* run hir_verify after each pass */
+    bool allow_unfinished; /* `...` in a program is not an error, but traps */
+    bool verify;           /* run hir_verify after each pass */
 } Session;
 
 Session *session_new(void);
@@ -59,6 +59,9 @@ static inline void session_stage(Session *s, const char *stage)
     if (s->on_stage)
         s->on_stage(s->stage_user, stage);
 }
-static inline bool session_cancelled(const Session *s) { return s->cancel && *s->cancel; }
+static inline bool session_cancelled(const Session *s)
+{
+    return s->cancel && *s->cancel;
+}
 
 #endif

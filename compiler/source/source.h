@@ -11,17 +11,17 @@ typedef struct Span {
 } Span;
 
 typedef struct SourceFile {
-    const char *path;     /* as given by the user */
-    const char *text;     /* `len` bytes and a NUL */
+    const char *path; /* as given by the user */
+    const char *text; /* `len` bytes and a NUL */
     uint32_t len;
-    uint32_t base;        /* offset of text[0]; at least 1 */
+    uint32_t base; /* offset of text[0]; at least 1 */
     uint32_t id;
-    bool is_std;          /* part of the installed library: lints do not apply */
-    uint32_t *lines;      /* offset of each line, computed on demand */
+    bool is_std;     /* part of the installed library: lints do not apply */
+    uint32_t *lines; /* offset of each line, computed on demand */
     uint32_t line_count;
     uint32_t lines_before; /* number of lines before the text if it is only a part of a file */
     uint64_t bytes_before; /* number of bytes before the text */
-    Arena *arena;         /* memory for lines[] */
+    Arena *arena;          /* memory for lines[] */
     uint32_t memo_byte, memo_column; /* last result of source_linecol, which makes repeated queries
                                         on long lines cheap */
 } SourceFile;
@@ -38,9 +38,9 @@ SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t
 SourceFile *sources_find(const SourceMap *m, uint32_t offset); /* returns NULL for no place */
 
 typedef struct LineCol {
-    uint32_t line;     /* counted from 1 */
-    uint32_t column;   /* counted from 1, in code points */
-    uint32_t byte;     /* offset in the line, in bytes */
+    uint32_t line;   /* counted from 1 */
+    uint32_t column; /* counted from 1, in code points */
+    uint32_t byte;   /* offset in the line, in bytes */
 } LineCol;
 LineCol source_linecol(SourceFile *f, uint32_t offset);
 /* Returns the text of a line, without its newline. Lines are counted from 1. */

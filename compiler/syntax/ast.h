@@ -6,8 +6,8 @@
 
 #include "source/session.h"
 
-typedef struct Type Type;       /* sema/types.h */
-typedef struct Def Def;         /* sema/sema.h: whatever a name can stand for */
+typedef struct Type Type; /* sema/types.h */
+typedef struct Def Def;   /* sema/sema.h: whatever a name can stand for */
 typedef struct Expr Expr;
 typedef struct TypeExpr TypeExpr;
 typedef struct Pat Pat;
@@ -78,10 +78,10 @@ typedef struct FieldDecl FieldDecl;
 
 typedef struct VariantDecl {
     Name name;
-    SLICE(TypeExpr *) tuple;  /* B(T, U) */
+    SLICE(TypeExpr *) tuple;   /* B(T, U) */
     SLICE(FieldDecl *) fields; /* C { x: T } */
-    Expr *number;             /* A = 3; or NULL */
-    Doc doc;                  /* includes a `///` comment after the variant, but no `//` comment */
+    Expr *number;              /* A = 3; or NULL */
+    Doc doc;                   /* includes a `///` comment after the variant, but no `//` comment */
     Span span;
 } VariantDecl;
 typedef struct EnumBody {
@@ -129,19 +129,19 @@ typedef enum PatKind {
 
 typedef struct PatField {
     Name name;
-    Pat *pat; /* NULL for the shorthand, which binds the field's name */
+    Pat *pat;   /* NULL for the shorthand, which binds the field's name */
     Def *local; /* sema: the local that a shorthand binds */
 } PatField;
 
 struct Pat {
     PatKind kind : 8;
-    bool is_mut : 1; /* PAT_NAME */
-    bool rest : 1;   /* PAT_STRUCT with `..` */
+    bool is_mut : 1;     /* PAT_NAME */
+    bool rest : 1;       /* PAT_STRUCT with `..` */
     uint32_t depth : 16; /* as in Expr */
     Span span;
-    Type *type;   /* sema: type of the matched value */
-    Def *def;     /* sema: for PAT_NAME the DEF_LOCAL that it binds or the DEF_VARIANT that it
-                     names; for PAT_PATH, PAT_CALL and PAT_STRUCT the DEF_VARIANT or DEF_GENE */
+    Type *type; /* sema: type of the matched value */
+    Def *def;   /* sema: for PAT_NAME the DEF_LOCAL that it binds or the DEF_VARIANT that it
+                   names; for PAT_PATH, PAT_CALL and PAT_STRUCT the DEF_VARIANT or DEF_GENE */
     union {
         Name name;
         Expr *literal;
@@ -170,17 +170,37 @@ typedef enum ExprKind {
 } ExprKind;
 
 typedef enum BinaryOp {
-    OP_ADD, OP_SUB, OP_MUL, OP_DIV, OP_REM, OP_POW,
-    OP_EQ, OP_NE, OP_LT, OP_LE, OP_GT, OP_GE,
-    OP_AND, OP_OR, OP_IMPLIES, OP_IN, OP_COALESCE /* ?? */,
-    OP_COMPOSE /* >> */, OP_APPLY /* f @ x */, OP_PIPE /* x |> f */, OP_BIND /* := */,
-    OP_BIT_AND, OP_BIT_OR, OP_SHL, OP_SHR /* sema: `>>` between integers */
+    OP_ADD,
+    OP_SUB,
+    OP_MUL,
+    OP_DIV,
+    OP_REM,
+    OP_POW,
+    OP_EQ,
+    OP_NE,
+    OP_LT,
+    OP_LE,
+    OP_GT,
+    OP_GE,
+    OP_AND,
+    OP_OR,
+    OP_IMPLIES,
+    OP_IN,
+    OP_COALESCE /* ?? */,
+    OP_COMPOSE /* >> */,
+    OP_APPLY /* f @ x */,
+    OP_PIPE /* x |> f */,
+    OP_BIND /* := */,
+    OP_BIT_AND,
+    OP_BIT_OR,
+    OP_SHL,
+    OP_SHR /* sema: `>>` between integers */
 } BinaryOp;
 typedef enum UnaryOp { OP_NEG, OP_NOT, OP_QUOTE, OP_EVAL, OP_REFLECT, OP_DEREF } UnaryOp;
 
 typedef struct FieldInit {
     Name name;
-    Expr *value;  /* NULL for the shorthand `T { a }`; sema fills in an EX_NAME */
+    Expr *value;    /* NULL for the shorthand `T { a }`; sema fills in an EX_NAME */
     uint32_t index; /* sema: index of the field */
 } FieldInit;
 typedef struct MapItem {
@@ -210,18 +230,18 @@ typedef struct Binder { /* forall x in e, forall (k, v) in e, forall x: T */
 
 typedef enum CallKind {
     CALL_UNRESOLVED,
-    CALL_FUN,            /* free function, provides, extern: target->def; no receiver */
-    CALL_METHOD,         /* target->def with the receiver as `this` */
-    CALL_VARIANT,        /* constructor of target->def (DEF_VARIANT), Some, Ok, Err included */
-    CALL_NEWTYPE,        /* NodeId("a"): target->def is the DEF_GENE */
-    CALL_VALUE,          /* call of a function value */
-    CALL_BUILTIN,        /* free built-in or built-in method: target->builtin */
-    CALL_DERIVED,        /* T::default(), T::zero() derived by the compiler: target->builtin */
-    CALL_TRAIT           /* method of a trait on a type parameter: resolved on instantiation */
+    CALL_FUN,     /* free function, provides, extern: target->def; no receiver */
+    CALL_METHOD,  /* target->def with the receiver as `this` */
+    CALL_VARIANT, /* constructor of target->def (DEF_VARIANT), Some, Ok, Err included */
+    CALL_NEWTYPE, /* NodeId("a"): target->def is the DEF_GENE */
+    CALL_VALUE,   /* call of a function value */
+    CALL_BUILTIN, /* free built-in or built-in method: target->builtin */
+    CALL_DERIVED, /* T::default(), T::zero() derived by the compiler: target->builtin */
+    CALL_TRAIT    /* method of a trait on a type parameter: resolved on instantiation */
 } CallKind;
 typedef struct CallTarget { /* sema: the function that a call or an overloaded operator calls */
     CallKind kind;
-    uint16_t builtin;    /* a Builtin (sema/sema.h) */
+    uint16_t builtin; /* a Builtin (sema/sema.h) */
     Def *def;
     SLICE(Type *) targs; /* type arguments of def, its owner's first; TY_PARAM in generics */
 } CallTarget;
@@ -245,58 +265,168 @@ struct Expr {
     Span span;
     Type *type; /* sema */
     union {
-        struct { uint64_t value; bool too_big; Real real; } integer;
+        struct {
+            uint64_t value;
+            bool too_big;
+            Real real;
+        } integer;
         Real real;
         bool boolean; /* for EX_THIS: whether it is written `self` */
-        struct { const char *text; uint32_t len; } string; /* unescaped UTF-8 */
+        struct {
+            const char *text;
+            uint32_t len;
+        } string; /* unescaped UTF-8 */
         uint32_t character;
-        struct { Name name; const Path *path; Def *def; Type **targs; } name;
-                                    /* path is NULL for `a` alone; in `a::B` and `a::<T>`, name is
-                                       its first segment. sema: targs has a type for each type
-                                       parameter of the function def, or is NULL */
-        struct { Expr *base; Name name; uint32_t index; Def *def; } field;
-                                    /* a.b; sema: index of the field, or def if it is a member of
-                                       the module a */
-        struct { Expr *base; uint32_t index; Span at; } tuple_index;
-        struct { Expr *base, *index; } index;
-        struct { Expr *callee; SLICE(Expr *) args; Expr *receiver; CallTarget *target; } call;
-                                    /* sema: receiver of a method call: a in a.f() */
-        struct { Name name; SLICE(Expr *) args; CallTarget *target; } macro; /* name!(…) */
-        struct { UnaryOp op; Expr *operand; CallTarget *target; } unary;
-        struct { BinaryOp op; Span at; Expr *left, *right; CallTarget *target; } binary;
-        struct { Expr *operand; TypeExpr *to; } cast;
-        struct { Expr *operand; } try_; /* e? */
-        struct { Path path; SLICE(FieldInit) fields; bool unfinished; Span dots; bool checked;
-                 Expr *base; Def *def; } record;
-                                    /* T { … }; checked: it is `try T { … }`, which gives a Result;
-                                       base has the other fields in `T { ...base, … }`, or is
-                                       NULL */
-        struct { SLICE(Expr *) items; } list;   /* EX_LIST, EX_TUPLE (0 items: unit), EX_SET_ */
-        struct { SLICE(MapItem) items; } map;   /* EX_MAP; `{}` is an EX_BLOCK with empty_braces */
-        struct { SLICE(Param) params; TypeExpr *result; Expr *body; void *info; } closure;
-                                    /* sema: info points to its ClosureInfo */
-        struct { Expr *cond, *then, *else_; Pat *pat; } if_;
-                                    /* else_ is a block, an EX_IF or NULL; pat is the p of
-                                       `if let p = cond`, or NULL */
-        struct { Expr *subject; SLICE(Arm) arms; } match;
-        struct { SLICE(Expr *) stmts; bool empty_braces; bool sex; } block;
-        struct { bool exists; SLICE(Binder) binders; Expr *body; } quant;
-        struct { Expr *lo, *hi; bool inclusive; } range;
-        struct { Expr *operand; } old;
-        struct { Expr *operand, *within; } eventually;
-        struct { Pat *pat; Name name; bool is_mut, is_const, keyword; TypeExpr *type; Expr *init;
-                 Def *def; } let; /* let/val/var/mut/const x[: T] = e, and (a, b) = … with pat;
-                                     a plain `x = e` is EX_ASSIGN */
-        struct { Expr *place; BinaryOp op; bool compound; Expr *value; Def *declares;
-                 CallTarget *target; } assign;
-                                    /* x = e, a.b += e; sema: declares is the local that it
-                                       declares, or NULL; target is the operator that a compound
-                                       one calls if a gene declares it */
-        struct { Pat *pat; bool is_mut; Expr *seq; Expr *body; Name label; } for_;
-        struct { Expr *cond; Expr *body; } while_; /* cond is NULL for EX_LOOP */
-        struct { Expr *value; } ret;
-        struct { SLICE(Expr *) items; } idiom; /* [| f a b |] */
-        struct { Decl *decl; } decl;           /* a declaration inside a block */
+        struct {
+            Name name;
+            const Path *path;
+            Def *def;
+            Type **targs;
+        } name;
+        /* path is NULL for `a` alone; in `a::B` and `a::<T>`, name is
+           its first segment. sema: targs has a type for each type
+           parameter of the function def, or is NULL */
+        struct {
+            Expr *base;
+            Name name;
+            uint32_t index;
+            Def *def;
+        } field;
+        /* a.b; sema: index of the field, or def if it is a member of
+           the module a */
+        struct {
+            Expr *base;
+            uint32_t index;
+            Span at;
+        } tuple_index;
+        struct {
+            Expr *base, *index;
+        } index;
+        struct {
+            Expr *callee;
+            SLICE(Expr *) args;
+            Expr *receiver;
+            CallTarget *target;
+        } call;
+        /* sema: receiver of a method call: a in a.f() */
+        struct {
+            Name name;
+            SLICE(Expr *) args;
+            CallTarget *target;
+        } macro; /* name!(…) */
+        struct {
+            UnaryOp op;
+            Expr *operand;
+            CallTarget *target;
+        } unary;
+        struct {
+            BinaryOp op;
+            Span at;
+            Expr *left, *right;
+            CallTarget *target;
+        } binary;
+        struct {
+            Expr *operand;
+            TypeExpr *to;
+        } cast;
+        struct {
+            Expr *operand;
+        } try_; /* e? */
+        struct {
+            Path path;
+            SLICE(FieldInit) fields;
+            bool unfinished;
+            Span dots;
+            bool checked;
+            Expr *base;
+            Def *def;
+        } record;
+        /* T { … }; checked: it is `try T { … }`, which gives a Result;
+           base has the other fields in `T { ...base, … }`, or is
+           NULL */
+        struct {
+            SLICE(Expr *) items;
+        } list; /* EX_LIST, EX_TUPLE (0 items: unit), EX_SET_ */
+        struct {
+            SLICE(MapItem) items;
+        } map; /* EX_MAP; `{}` is an EX_BLOCK with empty_braces */
+        struct {
+            SLICE(Param) params;
+            TypeExpr *result;
+            Expr *body;
+            void *info;
+        } closure;
+        /* sema: info points to its ClosureInfo */
+        struct {
+            Expr *cond, *then, *else_;
+            Pat *pat;
+        } if_;
+        /* else_ is a block, an EX_IF or NULL; pat is the p of
+           `if let p = cond`, or NULL */
+        struct {
+            Expr *subject;
+            SLICE(Arm) arms;
+        } match;
+        struct {
+            SLICE(Expr *) stmts;
+            bool empty_braces;
+            bool sex;
+        } block;
+        struct {
+            bool exists;
+            SLICE(Binder) binders;
+            Expr *body;
+        } quant;
+        struct {
+            Expr *lo, *hi;
+            bool inclusive;
+        } range;
+        struct {
+            Expr *operand;
+        } old;
+        struct {
+            Expr *operand, *within;
+        } eventually;
+        struct {
+            Pat *pat;
+            Name name;
+            bool is_mut, is_const, keyword;
+            TypeExpr *type;
+            Expr *init;
+            Def *def;
+        } let; /* let/val/var/mut/const x[: T] = e, and (a, b) = … with pat;
+                  a plain `x = e` is EX_ASSIGN */
+        struct {
+            Expr *place;
+            BinaryOp op;
+            bool compound;
+            Expr *value;
+            Def *declares;
+            CallTarget *target;
+        } assign;
+        /* x = e, a.b += e; sema: declares is the local that it
+           declares, or NULL; target is the operator that a compound
+           one calls if a gene declares it */
+        struct {
+            Pat *pat;
+            bool is_mut;
+            Expr *seq;
+            Expr *body;
+            Name label;
+        } for_;
+        struct {
+            Expr *cond;
+            Expr *body;
+        } while_; /* cond is NULL for EX_LOOP */
+        struct {
+            Expr *value;
+        } ret;
+        struct {
+            SLICE(Expr *) items;
+        } idiom; /* [| f a b |] */
+        struct {
+            Decl *decl;
+        } decl; /* a declaration inside a block */
     };
 };
 
@@ -336,16 +466,16 @@ typedef struct TypeParam {
 typedef SLICE(TypeParam) TypeParams;
 
 typedef enum FunFlag {
-    FUN_EXTERN = 1,    /* extern fun */
-    FUN_EFFECT = 2,    /* extern effect fun */
+    FUN_EXTERN = 1, /* extern fun */
+    FUN_EFFECT = 2, /* extern effect fun */
     FUN_ATOMIC = 4,
-    FUN_PROVIDES = 8,  /* static: no `this` */
-    FUN_IS = 16,       /* trait signature or its implementation */
-    FUN_SEX = 32,      /* sex fun: declared side effects */
-    FUN_OPERATOR = 64, /* fun operator -(other: T) -> U; name is "operator -" */
+    FUN_PROVIDES = 8,   /* static: no `this` */
+    FUN_IS = 16,        /* trait signature or its implementation */
+    FUN_SEX = 32,       /* sex fun: declared side effects */
+    FUN_OPERATOR = 64,  /* fun operator -(other: T) -> U; name is "operator -" */
     FUN_MUT_SELF = 128, /* sema: changes `this` */
-    FUN_BROKEN = 256,  /* the signature has a syntax error: calls are not checked */
-    FUN_TEST = 512     /* test "…" { … } */
+    FUN_BROKEN = 256,   /* the signature has a syntax error: calls are not checked */
+    FUN_TEST = 512      /* test "…" { … } */
 } FunFlag;
 
 struct FunDecl {
@@ -360,9 +490,9 @@ struct FunDecl {
     Expr *body; /* an EX_BLOCK, or NULL for a signature */
     Doc doc;
     Attrs attrs;
-    Span span;      /* the whole function */
-    Span head;      /* the part up to the result type */
-    Def *def;       /* sema */
+    Span span; /* the whole function */
+    Span head; /* the part up to the result type */
+    Def *def;  /* sema */
 };
 
 struct FieldDecl {
@@ -370,7 +500,7 @@ struct FieldDecl {
     TypeExpr *type; /* NULL for `has x` without a type (sentences only) */
     Expr *value;    /* default */
     Expr *where;
-    Name subject;   /* `container has id: T` */
+    Name subject; /* `container has id: T` */
     bool is_state, is_pub, is_private;
     Doc doc;
     Attrs attrs;
@@ -390,26 +520,33 @@ typedef struct Law {
 
 /* `container has identity`, `all events is logged`, `requires x.y >= 0.0.1`, `emits e`, … */
 typedef enum SentenceKind {
-    SENT_HAS, SENT_IS, SENT_EMITS, SENT_NEVER, SENT_REQUIRES, SENT_MATCHES, SENT_USES, SENT_DERIVES,
+    SENT_HAS,
+    SENT_IS,
+    SENT_EMITS,
+    SENT_NEVER,
+    SENT_REQUIRES,
+    SENT_MATCHES,
+    SENT_USES,
+    SENT_DERIVES,
     SENT_OTHER
 } SentenceKind;
 typedef struct Sentence {
     SentenceKind kind;
-    Name quantifier;      /* each, all, no */
-    SLICE(Name) subject;  /* words before the predicate; dotted names are one word */
-    SLICE(Name) object;   /* words after the predicate */
-    Name relation;        /* >=, >, = before a version */
+    Name quantifier;     /* each, all, no */
+    SLICE(Name) subject; /* words before the predicate; dotted names are one word */
+    SLICE(Name) object;  /* words after the predicate */
+    Name relation;       /* >=, >, = before a version */
     Version version;
     Span span;
 } Sentence;
 
 typedef struct ConstraintDecl {
     Name name;
-    TypeParams tparams;       /* top level only */
+    TypeParams tparams;             /* top level only */
     SLICE(struct Member *) members; /* top level: laws, sentences, and `each G { … }` */
-    Name each;                /* the G of `each G { … }`; otherwise its symbol is NULL */
-    Expr *body;               /* for a gene: the condition, which may be a `match` or a block with a
-                                 value */
+    Name each;                      /* the G of `each G { … }`; otherwise its symbol is NULL */
+    Expr *body; /* for a gene: the condition, which may be a `match` or a block with a
+                   value */
     Doc doc;
     Attrs attrs;
     bool is_pub;
@@ -428,12 +565,12 @@ typedef struct ImplDecl {
 
 typedef enum MemberKind {
     MEM_ERROR,
-    MEM_FIELD,      /* has, state, x: T */
-    MEM_ENUM,       /* type: enum { … }, and the variants of `enum X { }` */
-    MEM_ALIAS,      /* type: UInt64 */
+    MEM_FIELD, /* has, state, x: T */
+    MEM_ENUM,  /* type: enum { … }, and the variants of `enum X { }` */
+    MEM_ALIAS, /* type: UInt64 */
     MEM_CONSTRAINT,
     MEM_LAW,
-    MEM_FUN,        /* fun, provides, is */
+    MEM_FUN, /* fun, provides, is */
     MEM_IMPL,
     MEM_SENTENCE,
     MEM_DOC,
@@ -457,7 +594,7 @@ typedef struct Member {
 } Member;
 
 typedef struct TypeDecl { /* gene, trait, system */
-    Name name;      /* dotted names (`user.Account`) are one symbol with dots */
+    Name name;            /* dotted names (`user.Account`) are one symbol with dots */
     TypeParams tparams;
     Version version;
     TypeExpr *extends;
@@ -469,7 +606,7 @@ typedef struct ConstDecl {
     Name name;
     TypeExpr *type; /* or NULL */
     Expr *value;
-    bool is_var;    /* sex var: a variable of the module */
+    bool is_var; /* sex var: a variable of the module */
     Doc doc;
     Attrs attrs;
     bool is_pub, is_private;
@@ -493,8 +630,8 @@ typedef struct EvolvesDecl {
     SLICE(EvolveItem) items;
     const char *because; /* or NULL */
     uint32_t because_len;
-    Expr *migrate;       /* EX_BLOCK or NULL */
-    Path migrates;       /* A of `migrate from A`, else no segments */
+    Expr *migrate; /* EX_BLOCK or NULL */
+    Path migrates; /* A of `migrate from A`, else no segments */
     Def *def;
 } EvolvesDecl;
 
@@ -507,21 +644,23 @@ typedef struct UseDecl {
     Name alias;           /* use a.b as c */
     bool all;             /* .* */
     bool is_pub;
-    bool foreign;         /* @org/x, @git:, @https: */
-    bool is_mod;          /* `mod x`: the module x below this one */
+    bool foreign; /* @org/x, @git:, @https: */
+    bool is_mod;  /* `mod x`: the module x below this one */
     Span span;
 } UseDecl;
 
 typedef enum DeclKind {
     DECL_ERROR,
-    DECL_GENE, DECL_TRAIT, DECL_SYSTEM,
+    DECL_GENE,
+    DECL_TRAIT,
+    DECL_SYSTEM,
     DECL_CONSTRAINT,
-    DECL_FUN,     /* fun, extern fun, sex fun */
-    DECL_CONST,   /* const, sex var */
+    DECL_FUN,   /* fun, extern fun, sex fun */
+    DECL_CONST, /* const, sex var */
     DECL_IMPL,
     DECL_EVOLVES,
-    DECL_SUBMOD,  /* mod x { … } */
-    DECL_OTHER    /* spirit manifests, .dol.test blocks: kept as text */
+    DECL_SUBMOD, /* mod x { … } */
+    DECL_OTHER   /* spirit manifests, .dol.test blocks: kept as text */
 } DeclKind;
 
 struct Decl {
@@ -548,7 +687,7 @@ struct Decl {
 
 struct SourceUnit { /* one file */
     SourceFile *file;
-    Path module;       /* no segments if the module is named after its file */
+    Path module; /* no segments if the module is named after its file */
     Version version;
     Doc doc;
     Attrs attrs;

@@ -59,18 +59,18 @@ static void version(Dump *d, Version v)
 }
 
 /* Prints a child with a label, if there is one. */
-#define CHILD(d, label, call)     \
-    do {                          \
-        (d)->depth++;             \
-        if (*(label)) {           \
-            line((d), (label));   \
-            (d)->depth++;         \
-            call;                 \
-            (d)->depth--;         \
-        } else {                  \
-            call;                 \
-        }                         \
-        (d)->depth--;             \
+#define CHILD(d, label, call)   \
+    do {                        \
+        (d)->depth++;           \
+        if (*(label)) {         \
+            line((d), (label)); \
+            (d)->depth++;       \
+            call;               \
+            (d)->depth--;       \
+        } else {                \
+            call;               \
+        }                       \
+        (d)->depth--;           \
     } while (0)
 
 static void exprs(Dump *d, const char *label, Expr *const *items, uint32_t len)
@@ -134,9 +134,7 @@ static void dump_enum(Dump *d, const EnumBody *b)
 static void dump_type(Dump *d, const TypeExpr *t)
 {
     switch (t->kind) {
-    case TE_ERROR:
-        line(d, "type-error");
-        break;
+    case TE_ERROR: line(d, "type-error"); break;
     case TE_PATH:
         line(d, "type");
         path(d, &t->path);
@@ -161,12 +159,8 @@ static void dump_type(Dump *d, const TypeExpr *t)
         line(d, "ref-type");
         child_type(d, "", t->ref);
         break;
-    case TE_ENUM:
-        dump_enum(d, t->enumeration);
-        break;
-    case TE_NEVER:
-        line(d, "never");
-        break;
+    case TE_ENUM: dump_enum(d, t->enumeration); break;
+    case TE_NEVER: line(d, "never"); break;
     }
 }
 
@@ -196,12 +190,8 @@ static void dump_struct_pat(Dump *d, const Pat *q)
 static void dump_pat(Dump *d, const Pat *q)
 {
     switch (q->kind) {
-    case PAT_ERROR:
-        line(d, "pat-error");
-        break;
-    case PAT_WILD:
-        line(d, "_");
-        break;
+    case PAT_ERROR: line(d, "pat-error"); break;
+    case PAT_WILD: line(d, "_"); break;
     case PAT_NAME:
         line(d, q->is_mut ? "pat mut" : "pat");
         name(d, q->name);
@@ -224,9 +214,7 @@ static void dump_pat(Dump *d, const Pat *q)
         path(d, &q->ctor.path);
         pats(d, q->ctor.args.data, q->ctor.args.len);
         break;
-    case PAT_STRUCT:
-        dump_struct_pat(d, q);
-        break;
+    case PAT_STRUCT: dump_struct_pat(d, q); break;
     case PAT_TUPLE:
         line(d, "pat-tuple");
         pats(d, q->ctor.args.data, q->ctor.args.len);
@@ -273,7 +261,8 @@ const char *binary_op_text(BinaryOp op)
     case OP_BIT_AND: return "&";
     case OP_BIT_OR: return "|";
     case OP_SHL: return "<<";
-    case OP_SHR: case OP_COMPOSE: return ">>";
+    case OP_SHR:
+    case OP_COMPOSE: return ">>";
     case OP_APPLY: return "@";
     case OP_PIPE: return "|>";
     case OP_BIND: return ":=";
@@ -311,8 +300,8 @@ static void dump_record(Dump *d, const Expr *e)
     if (e->record.unfinished)
         word(d, "...");
     const Expr *base = e->record.base;
-    bool first = base && (!e->record.fields.len ||
-                          base->span.lo < e->record.fields.data[0].name.span.lo);
+    bool first =
+        base && (!e->record.fields.len || base->span.lo < e->record.fields.data[0].name.span.lo);
     if (first)
         child(d, "base", base);
     for (uint32_t i = 0; i < e->record.fields.len; i++) {
@@ -392,17 +381,10 @@ static void dump_literal(Dump *d, const Expr *e)
         out_char(d->o, ' ');
         out_f64(d->o, e->real.f64);
         break;
-    case EX_BOOL:
-        word(d, e->boolean ? "true" : "false");
-        break;
-    case EX_STRING:
-        text(d, e->string.text, e->string.len);
-        break;
-    case EX_CHAR:
-        out_printf(d->o, " U+%04X", e->character);
-        break;
-    default:
-        break;
+    case EX_BOOL: word(d, e->boolean ? "true" : "false"); break;
+    case EX_STRING: text(d, e->string.text, e->string.len); break;
+    case EX_CHAR: out_printf(d->o, " U+%04X", e->character); break;
+    default: break;
     }
 }
 
@@ -436,8 +418,7 @@ static void dump_operation(Dump *d, const Expr *e)
         child(d, "", e->assign.place);
         child(d, "", e->assign.value);
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -464,8 +445,7 @@ static void dump_access(Dump *d, const Expr *e)
         name(d, e->macro.name);
         exprs(d, "arg", e->macro.args.data, e->macro.args.len);
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -500,8 +480,7 @@ static void dump_control(Dump *d, const Expr *e)
             child(d, "value", e->map.items.data[i].value);
         }
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -511,61 +490,56 @@ static void dump_expr(Dump *d, const Expr *e)
     if (e->has_semi)
         out_char(d->o, ';');
     switch (e->kind) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR:
-        dump_literal(d, e);
-        break;
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR: dump_literal(d, e); break;
     case EX_NAME: {
         PathSeg one;
         Path written = expr_path(e, &one);
         path(d, &written);
         break;
     }
-    case EX_FIELD: case EX_TUPLE_INDEX: case EX_INDEX: case EX_CALL: case EX_MACRO:
-        dump_access(d, e);
-        break;
-    case EX_UNARY: case EX_BINARY: case EX_CAST: case EX_RANGE: case EX_EVENTUALLY:
-    case EX_ASSIGN:
-        dump_operation(d, e);
-        break;
-    case EX_TRY:
-        child(d, "", e->try_.operand);
-        break;
-    case EX_OLD:
-        child(d, "", e->old.operand);
-        break;
-    case EX_RECORD:
-        dump_record(d, e);
-        break;
-    case EX_LIST: case EX_TUPLE: case EX_IDIOM:
-        exprs(d, "", e->list.items.data, e->list.items.len);
-        break;
-    case EX_CLOSURE:
-        dump_closure(d, e);
-        break;
-    case EX_MATCH:
-        dump_match(d, e);
-        break;
-    case EX_QUANT:
-        dump_quant(d, e);
-        break;
-    case EX_LET:
-        dump_let(d, e);
-        break;
-    case EX_IF: case EX_FOR: case EX_WHILE: case EX_LOOP: case EX_BLOCK: case EX_MAP:
-        dump_control(d, e);
-        break;
-    case EX_RETURN: case EX_BREAK: case EX_CONTINUE:
-        child(d, "", e->ret.value);
-        break;
-    case EX_DECL:
-        CHILD(d, "", dump_decl(d, e->decl.decl));
-        break;
+    case EX_FIELD:
+    case EX_TUPLE_INDEX:
+    case EX_INDEX:
+    case EX_CALL:
+    case EX_MACRO: dump_access(d, e); break;
+    case EX_UNARY:
+    case EX_BINARY:
+    case EX_CAST:
+    case EX_RANGE:
+    case EX_EVENTUALLY:
+    case EX_ASSIGN: dump_operation(d, e); break;
+    case EX_TRY: child(d, "", e->try_.operand); break;
+    case EX_OLD: child(d, "", e->old.operand); break;
+    case EX_RECORD: dump_record(d, e); break;
+    case EX_LIST:
+    case EX_TUPLE:
+    case EX_IDIOM: exprs(d, "", e->list.items.data, e->list.items.len); break;
+    case EX_CLOSURE: dump_closure(d, e); break;
+    case EX_MATCH: dump_match(d, e); break;
+    case EX_QUANT: dump_quant(d, e); break;
+    case EX_LET: dump_let(d, e); break;
+    case EX_IF:
+    case EX_FOR:
+    case EX_WHILE:
+    case EX_LOOP:
+    case EX_BLOCK:
+    case EX_MAP: dump_control(d, e); break;
+    case EX_RETURN:
+    case EX_BREAK:
+    case EX_CONTINUE: child(d, "", e->ret.value); break;
+    case EX_DECL: CHILD(d, "", dump_decl(d, e->decl.decl)); break;
     case EX_THIS:
         if (e->boolean)
             word(d, "self");
         break;
-    case EX_ERROR: case EX_NULL: case EX_UNFINISHED: case EX_COUNT:
-        break;
+    case EX_ERROR:
+    case EX_NULL:
+    case EX_UNFINISHED:
+    case EX_COUNT: break;
     }
 }
 
@@ -627,10 +601,13 @@ static void dump_field(Dump *d, const char *head, const FieldDecl *f)
 
 static void dump_fun(Dump *d, const FunDecl *f)
 {
-    static const struct { uint32_t flag; const char *text; } flags[] = {
-        {FUN_EXTERN, "extern"}, {FUN_EFFECT, "effect"}, {FUN_ATOMIC, "atomic"},
-        {FUN_PROVIDES, "provides"}, {FUN_IS, "is"}, {FUN_SEX, "sex"}, {FUN_BROKEN, "broken"},
-        {FUN_TEST, "test"},
+    static const struct {
+        uint32_t flag;
+        const char *text;
+    } flags[] = {
+        {FUN_EXTERN, "extern"},     {FUN_EFFECT, "effect"}, {FUN_ATOMIC, "atomic"},
+        {FUN_PROVIDES, "provides"}, {FUN_IS, "is"},         {FUN_SEX, "sex"},
+        {FUN_BROKEN, "broken"},     {FUN_TEST, "test"},
     };
     line(d, "fun");
     for (size_t i = 0; i < sizeof flags / sizeof *flags; i++)
@@ -682,8 +659,8 @@ static void dump_const(Dump *d, const ConstDecl *c)
 
 static void dump_sentence(Dump *d, const Sentence *s)
 {
-    static const char *const kinds[] = {"has", "is", "emits", "never", "requires", "matches",
-                                        "uses", "derives", "other"};
+    static const char *const kinds[] = {"has",     "is",   "emits",   "never", "requires",
+                                        "matches", "uses", "derives", "other"};
     line(d, "sentence");
     word(d, kinds[s->kind]);
     if (s->quantifier.sym)
@@ -722,41 +699,23 @@ static void dump_impl(Dump *d, const ImplDecl *i)
 static void dump_member(Dump *d, const Member *m)
 {
     switch (m->kind) {
-    case MEM_ERROR:
-        line(d, "member-error");
-        break;
-    case MEM_FIELD:
-        dump_field(d, m->field->is_state ? "state" : "field", m->field);
-        break;
-    case MEM_ENUM:
-        dump_enum(d, m->enumeration);
-        break;
+    case MEM_ERROR: line(d, "member-error"); break;
+    case MEM_FIELD: dump_field(d, m->field->is_state ? "state" : "field", m->field); break;
+    case MEM_ENUM: dump_enum(d, m->enumeration); break;
     case MEM_ALIAS:
         line(d, "alias");
         child_type(d, "", m->alias);
         break;
-    case MEM_CONSTRAINT:
-        dump_constraint(d, m->constraint);
-        break;
-    case MEM_LAW:
-        dump_law(d, m->law);
-        break;
-    case MEM_FUN:
-        dump_fun(d, m->fun);
-        break;
-    case MEM_IMPL:
-        dump_impl(d, m->impl);
-        break;
-    case MEM_SENTENCE:
-        dump_sentence(d, m->sentence);
-        break;
+    case MEM_CONSTRAINT: dump_constraint(d, m->constraint); break;
+    case MEM_LAW: dump_law(d, m->law); break;
+    case MEM_FUN: dump_fun(d, m->fun); break;
+    case MEM_IMPL: dump_impl(d, m->impl); break;
+    case MEM_SENTENCE: dump_sentence(d, m->sentence); break;
     case MEM_DOC:
         line(d, "doc");
         text(d, m->doc.text, m->doc.len);
         break;
-    case MEM_CONST:
-        dump_const(d, m->constant);
-        break;
+    case MEM_CONST: dump_const(d, m->constant); break;
     }
 }
 
@@ -812,33 +771,15 @@ static void dump_evolves(Dump *d, const Decl *x)
 static void dump_decl(Dump *d, const Decl *x)
 {
     switch (x->kind) {
-    case DECL_ERROR:
-        line(d, "decl-error");
-        break;
-    case DECL_GENE:
-        dump_type_decl(d, x, "gene");
-        break;
-    case DECL_TRAIT:
-        dump_type_decl(d, x, "trait");
-        break;
-    case DECL_SYSTEM:
-        dump_type_decl(d, x, "system");
-        break;
-    case DECL_CONSTRAINT:
-        dump_constraint(d, x->constraint);
-        break;
-    case DECL_FUN:
-        dump_fun(d, x->fun);
-        break;
-    case DECL_CONST:
-        dump_const(d, x->constant);
-        break;
-    case DECL_IMPL:
-        dump_impl(d, x->impl);
-        break;
-    case DECL_EVOLVES:
-        dump_evolves(d, x);
-        break;
+    case DECL_ERROR: line(d, "decl-error"); break;
+    case DECL_GENE: dump_type_decl(d, x, "gene"); break;
+    case DECL_TRAIT: dump_type_decl(d, x, "trait"); break;
+    case DECL_SYSTEM: dump_type_decl(d, x, "system"); break;
+    case DECL_CONSTRAINT: dump_constraint(d, x->constraint); break;
+    case DECL_FUN: dump_fun(d, x->fun); break;
+    case DECL_CONST: dump_const(d, x->constant); break;
+    case DECL_IMPL: dump_impl(d, x->impl); break;
+    case DECL_EVOLVES: dump_evolves(d, x); break;
     case DECL_SUBMOD:
         line(d, "mod");
         name(d, x->name);

@@ -16,14 +16,18 @@ static inline bool is_closer(const Token *t)
 
 static inline TokenKind closer_of(uint8_t opener)
 {
-    return opener == T_LPAREN ? T_RPAREN : opener == T_LBRACKET ? T_RBRACKET
-           : opener == T_LBRACE ? T_RBRACE : T_RIDIOM;
+    return opener == T_LPAREN     ? T_RPAREN
+           : opener == T_LBRACKET ? T_RBRACKET
+           : opener == T_LBRACE   ? T_RBRACE
+                                  : T_RIDIOM;
 }
 
 static inline TokenKind opener_of(uint8_t closer)
 {
-    return closer == T_RPAREN ? T_LPAREN : closer == T_RBRACKET ? T_LBRACKET
-           : closer == T_RBRACE ? T_LBRACE : T_LIDIOM;
+    return closer == T_RPAREN     ? T_LPAREN
+           : closer == T_RBRACKET ? T_LBRACKET
+           : closer == T_RBRACE   ? T_LBRACE
+                                  : T_LIDIOM;
 }
 
 static inline uint32_t token_keyword(const Token *k) /* returns T_K_…, or 0 */

@@ -103,9 +103,9 @@ void fun_signature(Parser *p, FunDecl *f, TypeParams *tparams, uint32_t params, 
 }
 
 typedef struct Clause {
-    Expr *e;          /* NULL if it is a `where` */
+    Expr *e; /* NULL if it is a `where` */
     uint64_t ensures;
-    TypeParam where;  /* a type parameter and its bounds */
+    TypeParam where; /* a type parameter and its bounds */
 } Clause;
 
 void push_clause(Parser *p, bool ensures, Expr *e)
@@ -140,7 +140,9 @@ static void bind_param(Parser *p, FunDecl *f, const TypeParam *where)
 
 void fun_finish(Parser *p, FunDecl *f, uint32_t clauses, Expr *body, Span at)
 {
-    struct { SLICE(Clause) items; } all;
+    struct {
+        SLICE(Clause) items;
+    } all;
     TAKE(p, clauses, all.items);
     for (uint32_t i = 0; i < all.items.len; i++)
         if (!all.items.data[i].e)
@@ -227,8 +229,7 @@ Decl *decl_with(Parser *p, Decl *d, uint32_t attrs, Modifiers mods, Span at)
         d->constraint->is_pub = mods.is_pub;
         d->constraint->attrs = d->attrs;
         break;
-    default:
-        break;
+    default: break;
     }
     set_doc(d, mods.doc ? mk_doc(p, mods.doc) : doc_before(p, at.lo));
     return d;
@@ -264,8 +265,7 @@ Decl *decl_of_member(Parser *p, Member *m)
             d->impl->trait = NULL;
         }
         break;
-    default:
-        break;
+    default: break;
     }
     return d;
 }
@@ -295,8 +295,7 @@ Decl *type_members(Parser *p, Decl *d, uint32_t members, Span at)
     return d;
 }
 
-Decl *mk_alias_decl(Parser *p, Sym name, Span name_at, TypeParams *tparams, TypeExpr *type,
-                    Span at)
+Decl *mk_alias_decl(Parser *p, Sym name, Span name_at, TypeParams *tparams, TypeExpr *type, Span at)
 {
     Decl *d = mk_type_decl(p, DECL_GENE, name, name_at, tparams, NULL, NULL);
     Member *m = mk_type_member(p, type, type->span);
@@ -357,7 +356,9 @@ void push_evolution_doc(Parser *p, const Token *doc)
 static Decl *evolves(Parser *p, uint32_t items, Span at)
 {
     EvolvesDecl *v = ARENA_NEW(p->arena, EvolvesDecl);
-    struct { SLICE(EvolveEntry) items; } all;
+    struct {
+        SLICE(EvolveEntry) items;
+    } all;
     TAKE(p, items, all.items);
     Decl *d = mk_decl(p, DECL_EVOLVES, (Name){0}, at);
     d->evolves = v;
@@ -413,8 +414,8 @@ Decl *mk_evolves_into(Parser *p, uint32_t from, Span from_at, uint32_t to, Span 
 
 Decl *mk_test(Parser *p, const Token *name, Expr *body, Span at)
 {
-    const char *text = arena_printf(p->arena, "test %.*s", (int)(name->hi - name->lo),
-                                    token_at(&p->tokens, name));
+    const char *text =
+        arena_printf(p->arena, "test %.*s", (int)(name->hi - name->lo), token_at(&p->tokens, name));
     FunDecl *f = mk_fun(p, FUN_TEST, (Name){intern_z(p->s->names, text), token_span(name)}, at);
     f->head = (Span){at.lo, name->hi};
     fun_finish(p, f, p->scratch.len, body, at);
@@ -472,15 +473,17 @@ void use_module_too(Parser *p, const UseDecl *u, const Token *alias)
     if (!alias)
         return;
     UseDecl *whole = ARENA_NEW(p->arena, UseDecl);
-    *whole = (UseDecl){.module = u->module, .alias = mk_name(alias), .is_pub = u->is_pub,
-                       .span = u->span};
+    *whole = (UseDecl){
+        .module = u->module, .alias = mk_name(alias), .is_pub = u->is_pub, .span = u->span};
     vec_push(p->arena, &p->unit->uses, whole);
 }
 
 void use_items(Parser *p, Modifiers mods, uint32_t path, Span path_at, uint32_t items,
                const Token *alias, Span at)
 {
-    struct { SLICE(UseItem) items; } list;
+    struct {
+        SLICE(UseItem) items;
+    } list;
     TAKE(p, items, list.items);
     UseDecl *u = add_use(p, mods, path, path_at, NULL, at);
     u->items.data = list.items.data;
@@ -564,7 +567,9 @@ static void take_decl(Parser *p, const Decl *d)
 
 static Decl **take_decls(Parser *p, uint32_t mark, uint32_t *len, Doc *module)
 {
-    struct { SLICE(DeclItem) items; } all;
+    struct {
+        SLICE(DeclItem) items;
+    } all;
     TAKE(p, mark, all.items);
     for (uint32_t i = 0; i < all.items.len; i++) {
         Decl *d = all.items.data[i].decl;

@@ -23,12 +23,25 @@ static size_t expr_size(ExprKind k)
 #undef EXPR
     };
     switch (k) {
-    case EX_INT: case EX_FLOAT: case EX_BOOL: case EX_STRING: case EX_CHAR: case EX_THIS:
-    case EX_UNARY: case EX_TRY: case EX_INDEX: case EX_CAST: case EX_RANGE: case EX_LIST:
-    case EX_TUPLE: case EX_MAP: case EX_IF: case EX_MATCH: case EX_RETURN: case EX_WHILE:
-        return sizes[k];
-    default:
-        return sizes[k] > OTHER ? sizes[k] : OTHER;
+    case EX_INT:
+    case EX_FLOAT:
+    case EX_BOOL:
+    case EX_STRING:
+    case EX_CHAR:
+    case EX_THIS:
+    case EX_UNARY:
+    case EX_TRY:
+    case EX_INDEX:
+    case EX_CAST:
+    case EX_RANGE:
+    case EX_LIST:
+    case EX_TUPLE:
+    case EX_MAP:
+    case EX_IF:
+    case EX_MATCH:
+    case EX_RETURN:
+    case EX_WHILE: return sizes[k];
+    default: return sizes[k] > OTHER ? sizes[k] : OTHER;
     }
 }
 
@@ -208,7 +221,9 @@ Expr *mk_tuple_index(Parser *p, Expr *base, const Token *index, Span at)
 Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at)
 {
     Expr *e = mk_expr(p, EX_INDEX, at);
-    struct { SLICE(Expr *) items; } one;
+    struct {
+        SLICE(Expr *) items;
+    } one;
     TAKE(p, item, one.items);
     e->index.base = base;
     e->index.index = one.items.data[0];
@@ -219,8 +234,8 @@ Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at)
 static bool bracket_was_mended(const Parser *p)
 {
     const Token *close = &p->tokens.data[p->current];
-    return p->tokens.repaired && (parse_line_was_repaired(p, p->current) ||
-                                  parse_line_was_repaired(p, close->match));
+    return p->tokens.repaired &&
+           (parse_line_was_repaired(p, p->current) || parse_line_was_repaired(p, close->match));
 }
 
 Expr *mk_call(Parser *p, Expr *callee, uint32_t args, Span at)
@@ -318,7 +333,9 @@ Expr *mk_range(Parser *p, Expr *lo, Expr *hi, bool inclusive, Span at)
 /* `old` is an ordinary name unless it is called with one argument. */
 Expr *mk_old(Parser *p, const Token *word, uint32_t items, Span at)
 {
-    struct { SLICE(Expr *) items; } args;
+    struct {
+        SLICE(Expr *) items;
+    } args;
     TAKE(p, items, args.items);
     if (args.items.len != 1) {
         Expr *e = mk_expr(p, EX_CALL, at);
@@ -423,7 +440,9 @@ Expr *mk_record(Parser *p, Expr *type, uint32_t fields, Span at)
 
 Expr *mk_try_record(Parser *p, uint32_t path, Span path_at, uint32_t fields, Span at)
 {
-    struct { SLICE(FieldInit) items; } list;
+    struct {
+        SLICE(FieldInit) items;
+    } list;
     TAKE(p, fields, list.items);
     Path type;
     mk_path(p, path, path_at, &type);

@@ -61,8 +61,8 @@ void mk_integer(Parser *p, Expr *e, const char *s, uint32_t len)
         unsigned digit = digit_of(s[at]);
         if (v > (UINT64_MAX - digit) / base) {
             e->integer.too_big = true;
-            e->integer.real = base == 10 ? decimal(p, s, len)
-                                         : binary(s + i, len - i, base == 16 ? 4 : 1);
+            e->integer.real =
+                base == 10 ? decimal(p, s, len) : binary(s + i, len - i, base == 16 ? 4 : 1);
             return;
         }
         v = v * base + digit;
@@ -73,8 +73,9 @@ void mk_integer(Parser *p, Expr *e, const char *s, uint32_t len)
 
 static int hex_digit(char c)
 {
-    return c >= '0' && c <= '9' ? c - '0' : (c | 32) >= 'a' && (c | 32) <= 'f' ? (c | 32) - 'a' + 10
-                                                                               : -1;
+    return c >= '0' && c <= '9'                 ? c - '0'
+           : (c | 32) >= 'a' && (c | 32) <= 'f' ? (c | 32) - 'a' + 10
+                                                : -1;
 }
 
 static void bad_escape(Parser *p, const Token *t, const char *start, const char *end)
@@ -220,8 +221,8 @@ static void string(Parser *p, Expr *e, const Token *t)
     char *out = arena_alloc(p->arena, e->string.len + 1);
     const char *end = s + e->string.len;
     e->string.text = out;
-    e->string.len = t->flags & TF_TRIPLE ? unindent(p, t, s, end, out)
-                                         : unescape(p, t, s, end, out);
+    e->string.len =
+        t->flags & TF_TRIPLE ? unindent(p, t, s, end, out) : unescape(p, t, s, end, out);
 }
 
 static void character(Parser *p, Expr *e, const Token *t)
@@ -264,8 +265,7 @@ Expr *mk_literal(Parser *p, const Token *t, Span at)
         e = mk_expr(p, EX_BOOL, at);
         e->boolean = t->kind == T_TRUE;
         return e;
-    default:
-        return mk_error(p, at);
+    default: return mk_error(p, at);
     }
 }
 

@@ -142,7 +142,8 @@ static TypeExpr *type_of_literal(Parser *p, const Expr *value)
                        : value->kind == EX_FLOAT  ? "Float64"
                        : value->kind == EX_BOOL   ? "Bool"
                        : value->kind == EX_CHAR   ? "Char"
-                       : value->kind == EX_STRING ? "String" : NULL;
+                       : value->kind == EX_STRING ? "String"
+                                                  : NULL;
     if (!name)
         return NULL;
     TypeExpr *t = mk_type(p, TE_PATH, value->span);
@@ -153,8 +154,8 @@ static TypeExpr *type_of_literal(Parser *p, const Expr *value)
     return t;
 }
 
-Member *mk_field_member(Parser *p, Sym name, Span name_at, TypeExpr *type, Expr *value,
-                        Expr *where, Span at)
+Member *mk_field_member(Parser *p, Sym name, Span name_at, TypeExpr *type, Expr *value, Expr *where,
+                        Span at)
 {
     FieldDecl *f = ARENA_NEW(p->arena, FieldDecl);
     f->name = (Name){name, name_at};
@@ -226,7 +227,9 @@ Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, ui
                       Span at)
 {
     ConstraintDecl *c = ARENA_NEW(p->arena, ConstraintDecl);
-    struct { SLICE(ConstraintItem) items; } all;
+    struct {
+        SLICE(ConstraintItem) items;
+    } all;
     TAKE(p, items, all.items);
     Expr **exprs = ARENA_ARRAY(p->arena, Expr *, all.items.len + 1);
     uint32_t count = 0;
@@ -284,8 +287,8 @@ Member *mk_law(Parser *p, const Token *name, uint32_t params, Expr *body, Span a
     return m;
 }
 
-Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *second,
-                uint32_t members, Span head, Span at)
+Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *second, uint32_t members,
+                Span head, Span at)
 {
     ImplDecl *d = ARENA_NEW(p->arena, ImplDecl);
     Doc doc = {0};
@@ -359,15 +362,16 @@ Member *member_with(Parser *p, Member *m, uint32_t attrs, Modifiers mods, Span a
         m->constant->is_pub = mods.is_pub;
         m->constant->is_private = mods.is_private;
         break;
-    default:
-        break;
+    default: break;
     }
     return m;
 }
 
 void take_members(Parser *p, uint32_t mark, Member ***data, uint32_t *len, Doc *owner)
 {
-    struct { SLICE(Member *) items; } all;
+    struct {
+        SLICE(Member *) items;
+    } all;
     TAKE(p, mark, all.items);
     Doc pending = {0};
     uint32_t kept = 0;
@@ -458,8 +462,8 @@ Member *mk_sentence(Parser *p, const Token *t, Span at)
     while (w.at <= w.last) {
         const Token *k = &data[w.at];
         if (is_relation(k)) {
-            s->relation = (Name){intern(p->s->names, token_at(&p->tokens, k), k->hi - k->lo),
-                                 token_span(k)};
+            s->relation =
+                (Name){intern(p->s->names, token_at(&p->tokens, k), k->hi - k->lo), token_span(k)};
             w.at++;
             if (w.at <= w.last && (data[w.at].kind == T_VERSION || data[w.at].kind == T_FLOAT ||
                                    data[w.at].kind == T_INT))

@@ -70,9 +70,10 @@ static void push_frame(Layout *l, FrameKind kind, AfterBody after)
         if (!l->frames)
             abort();
     }
-    l->frames[l->depth++] = (Frame){
-        .kind = (uint8_t)kind, .after = (uint8_t)after, .at_start = true,
-        .pending = l->pending_len};
+    l->frames[l->depth++] = (Frame){.kind = (uint8_t)kind,
+                                    .after = (uint8_t)after,
+                                    .at_start = true,
+                                    .pending = l->pending_len};
 }
 
 void layout_expect_body(Layout *l, FrameKind kind, AfterBody after, bool quantifier)
@@ -83,8 +84,7 @@ void layout_expect_body(Layout *l, FrameKind kind, AfterBody after, bool quantif
         if (!l->pending)
             abort();
     }
-    l->pending[l->pending_len++] =
-        (Pending){(uint8_t)kind, (uint8_t)after, quantifier};
+    l->pending[l->pending_len++] = (Pending){(uint8_t)kind, (uint8_t)after, quantifier};
 }
 
 static bool has_pending(Layout *l)
@@ -125,7 +125,8 @@ static bool starts_clause(const Layout *l, uint32_t i, const Frame *f)
     if (t[j].flags & TF_NEWLINE)
         return false;
     return !((t[j].kind == T_GE || t[j].kind == T_GT || t[j].kind == T_ASSIGN) &&
-             t[j + 1].kind == T_VERSION) && !is_word(&t[j]);
+             t[j + 1].kind == T_VERSION) &&
+           !is_word(&t[j]);
 }
 
 static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
@@ -134,17 +135,15 @@ static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
     switch (t->kind) {
     case T_MINUS:
     case T_STAR:
-    case T_AMP:
-        return (t[1].flags & TF_BLANK) != 0;
+    case T_AMP: return (t[1].flags & TF_BLANK) != 0;
     case T_BAR: /* arms, variants and closures can begin with it, too */
-        return f->kind == FRAME_ARMS ? f->pattern : f->kind != FRAME_ENUM &&
-                                                    (t[1].flags & TF_BLANK) != 0;
+        return f->kind == FRAME_ARMS ? f->pattern
+                                     : f->kind != FRAME_ENUM && (t[1].flags & TF_BLANK) != 0;
     case T_NAME:
         if (t->sym->keyword == T_K_WHERE && t[1].kind != T_COLON)
             return f->item == ITEM_FIELD || f->item == ITEM_FUN;
         return f->item == ITEM_FUN && starts_clause(l, i, f);
-    default:
-        return (token_class[t->kind] & TC_BEFORE) != 0;
+    default: return (token_class[t->kind] & TC_BEFORE) != 0;
     }
 }
 
@@ -168,10 +167,12 @@ static bool ends_at_newline(Layout *l, uint32_t i, const Frame *f)
 static bool starts_statement(const Token *t)
 {
     switch (t->kind) {
-    case T_NAME: case T_INT: case T_FLOAT: case T_STRING: case T_CHAR:
-        return true;
-    default:
-        return (token_class[t->kind] & TC_WORD) && !(token_class[t->kind] & TC_BEFORE);
+    case T_NAME:
+    case T_INT:
+    case T_FLOAT:
+    case T_STRING:
+    case T_CHAR: return true;
+    default: return (token_class[t->kind] & TC_WORD) && !(token_class[t->kind] & TC_BEFORE);
     }
 }
 
@@ -195,12 +196,12 @@ static bool in_where(const Layout *l, uint32_t i, const Frame *f)
 static bool comma_ends_item(Layout *l, const Frame *f)
 {
     switch (f->kind) {
-    case FRAME_MEMBERS: case FRAME_EVOLVES: case FRAME_CONSTRAINT: case FRAME_ENUM:
-        return f->angles == 0;
-    case FRAME_ARMS:
-        return !(has_pending(l) && l->pending[l->pending_len - 1].quantifier);
-    default:
-        return false;
+    case FRAME_MEMBERS:
+    case FRAME_EVOLVES:
+    case FRAME_CONSTRAINT:
+    case FRAME_ENUM: return f->angles == 0;
+    case FRAME_ARMS: return !(has_pending(l) && l->pending[l->pending_len - 1].quantifier);
+    default: return false;
     }
 }
 
@@ -227,10 +228,10 @@ static bool item_ends(Layout *l, uint32_t i, Frame *f, bool soft_end)
 /* ---- the kind of each '{' --------------------------------------------------------------- */
 
 static const uint8_t brace_kind[] = {
-    [FRAME_DECLS] = T_LB_BODY,    [FRAME_MEMBERS] = T_LB_BODY, [FRAME_EVOLVES] = T_LB_BODY,
-    [FRAME_CONSTRAINT] = T_LB_BODY, [FRAME_BLOCK] = T_LB_BLOCK, [FRAME_ARMS] = T_LB_ARMS,
-    [FRAME_ENUM] = T_LB_ENUM,     [FRAME_USE] = T_LB_USE,      [FRAME_RECORD] = T_LB_RECORD,
-    [FRAME_MAP] = T_LB_MAP,       [FRAME_PAREN] = T_LPAREN,
+    [FRAME_DECLS] = T_LB_BODY,      [FRAME_MEMBERS] = T_LB_BODY, [FRAME_EVOLVES] = T_LB_BODY,
+    [FRAME_CONSTRAINT] = T_LB_BODY, [FRAME_BLOCK] = T_LB_BLOCK,  [FRAME_ARMS] = T_LB_ARMS,
+    [FRAME_ENUM] = T_LB_ENUM,       [FRAME_USE] = T_LB_USE,      [FRAME_RECORD] = T_LB_RECORD,
+    [FRAME_MAP] = T_LB_MAP,         [FRAME_PAREN] = T_LPAREN,
 };
 
 /* Whether the braces contain a map `{ k: v …`. The key can be any expression, so this looks for a
@@ -240,22 +241,35 @@ static bool opens_map(const Layout *l, uint32_t open)
     const Token *t = l->tok;
     for (uint32_t i = open + 1; i < t[open].match; i++) {
         switch (t[i].kind) {
-        case T_COLON:
-            return i > open + 1;
-        case T_LPAREN: case T_LBRACKET: case T_LBRACE: case T_LIDIOM:
-            i = t[i].match;
-            break;
+        case T_COLON: return i > open + 1;
+        case T_LPAREN:
+        case T_LBRACKET:
+        case T_LBRACE:
+        case T_LIDIOM: i = t[i].match; break;
         case T_NAME:
             if (i == open + 1 && is_word(&t[i + 1]))
                 return false;
             break;
-        case T_COMMA: case T_SEMI: case T_ASSIGN: case T_ADD_ASSIGN: case T_SUB_ASSIGN:
-        case T_FATARROW: case T_BAR: case T_OROR: case T_IF: case T_MATCH: case T_FOR:
-        case T_WHILE: case T_LOOP: case T_RETURN: case T_FORALL: case T_EXISTS: case T_FUN:
-        case T_MUT: case T_CONST:
-            return false;
-        default:
-            break;
+        case T_COMMA:
+        case T_SEMI:
+        case T_ASSIGN:
+        case T_ADD_ASSIGN:
+        case T_SUB_ASSIGN:
+        case T_FATARROW:
+        case T_BAR:
+        case T_OROR:
+        case T_IF:
+        case T_MATCH:
+        case T_FOR:
+        case T_WHILE:
+        case T_LOOP:
+        case T_RETURN:
+        case T_FORALL:
+        case T_EXISTS:
+        case T_FUN:
+        case T_MUT:
+        case T_CONST: return false;
+        default: break;
         }
         if (i > open + 1 && (t[i].flags & TF_NEWLINE) && !(token_class[t[i].kind] & TC_BEFORE) &&
             !(token_class[t[i - 1].kind] & TC_AFTER))
@@ -276,8 +290,7 @@ static bool opens_record(const Layout *l, uint32_t i)
     if (name->pkind != T_NAME)
         return false;
     char c = name->sym->text[0];
-    return (c >= 'A' && c <= 'Z') || fields || first == T_ELLIPSIS ||
-           first == T_DOTDOT;
+    return (c >= 'A' && c <= 'Z') || fields || first == T_ELLIPSIS || first == T_DOTDOT;
 }
 
 /* `Name {` in a pattern begins a struct pattern, unless the '{' opens the body of a match arm. */
@@ -290,12 +303,11 @@ static bool opens_struct_pattern(const Layout *l, uint32_t i, const Frame *f)
         return true;
     const Token *next = &t[t[i].match + 1];
     switch (next->kind) {
-    case T_FATARROW:
-        return true;
-    case T_IF: case T_BAR: case T_LBRACE:
-        return !(next->flags & TF_NEWLINE);
-    default:
-        return false;
+    case T_FATARROW: return true;
+    case T_IF:
+    case T_BAR:
+    case T_LBRACE: return !(next->flags & TF_NEWLINE);
+    default: return false;
     }
 }
 
@@ -360,8 +372,8 @@ static void close_bracket(Layout *l, uint32_t i)
     Frame *outer = layout_top(l);
     if (after == AFTER_ITEM)
         outer->ended = true;
-    l->soft_end = after == AFTER_SOFT && (outer->kind == FRAME_BLOCK ||
-                                          outer->kind == FRAME_CONSTRAINT);
+    l->soft_end =
+        after == AFTER_SOFT && (outer->kind == FRAME_BLOCK || outer->kind == FRAME_CONSTRAINT);
 }
 
 /* ---- words ------------------------------------------------------------------------------ */
@@ -405,30 +417,23 @@ static void reserved_word(Layout *l, uint32_t i)
         f->pattern = true;
         layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false);
         break;
-    case T_WHILE: case T_LOOP:
-        layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false);
-        break;
-    case T_MATCH:
-        layout_expect_body(l, FRAME_ARMS, AFTER_SOFT, false);
-        break;
-    case T_FORALL: case T_EXISTS:
-        layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, true);
-        break;
+    case T_WHILE:
+    case T_LOOP: layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false); break;
+    case T_MATCH: layout_expect_body(l, FRAME_ARMS, AFTER_SOFT, false); break;
+    case T_FORALL:
+    case T_EXISTS: layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, true); break;
     case T_ELSE:
         if (t[1].kind == T_LBRACE)
             layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false);
         break;
-    case T_IN:
-        f->pattern = false;
-        break;
+    case T_IN: f->pattern = false; break;
     case T_RETURN:
         if ((t[1].flags & TF_NEWLINE) || t[1].kind == T_RBRACE || t[1].kind == T_RPAREN ||
             t[1].kind == T_RBRACKET || t[1].kind == T_COMMA || t[1].kind == T_SEMI ||
             t[1].kind == T_EOF || t[1].kind == T_ELSE)
             t->pkind = T_RETURN_VOID;
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -459,8 +464,8 @@ static void soft_word(Layout *l, uint32_t i)
     case T_K_ENUM:
         if (t[1].kind == T_LBRACE && !l->operand) {
             t->pkind = T_K_ENUM;
-            layout_expect_body(l, FRAME_ENUM,
-                               f->item == ITEM_FIELD ? AFTER_NOTHING : AFTER_SOFT, false);
+            layout_expect_body(l, FRAME_ENUM, f->item == ITEM_FIELD ? AFTER_NOTHING : AFTER_SOFT,
+                               false);
         }
         break;
     case T_K_SEX:
@@ -488,8 +493,7 @@ static void soft_word(Layout *l, uint32_t i)
             f->pattern = true;
         }
         break;
-    default:
-        break;
+    default: break;
     }
     if (t[1].kind == T_BANG && !(t[1].flags & TF_BLANK) && !(t[2].flags & TF_BLANK) &&
         (t[2].kind == T_LPAREN || t[2].kind == T_LBRACKET))
@@ -504,8 +508,10 @@ static bool is_quantifier_colon(Layout *l, uint32_t i)
     if (!has_pending(l) || !l->pending[l->pending_len - 1].quantifier)
         return false;
     const Token *name = &l->tok[l->prev], *before = name > l->tok ? name - 1 : name;
-    bool binder = is_word(name) && (before->kind == T_FORALL || before->kind == T_EXISTS ||
-                                    before->kind == T_COMMA) && l->tok[i].kind == T_COLON;
+    bool binder =
+        is_word(name) &&
+        (before->kind == T_FORALL || before->kind == T_EXISTS || before->kind == T_COMMA) &&
+        l->tok[i].kind == T_COLON;
     return !binder;
 }
 
@@ -537,20 +543,23 @@ static void bar(Layout *l, uint32_t i)
     }
     for (uint32_t j = i + 1;; j++) {
         switch (t[j].kind) {
-        case T_LPAREN: case T_LBRACKET: case T_LBRACE:
-            j = t[j].match;
-            continue;
+        case T_LPAREN:
+        case T_LBRACKET:
+        case T_LBRACE: j = t[j].match; continue;
         case T_BAR:
             f->bar_end = j;
             f->pattern = true;
             t[i].flags |= TF_CLOSURE_BAR;
             t[j].flags |= TF_CLOSURE_BAR | TF_LAST_BAR;
             return;
-        case T_RPAREN: case T_RBRACKET: case T_RBRACE: case T_SEMI: case T_EOF: case T_ASSIGN:
-        case T_FATARROW:
-            return;
-        default:
-            continue;
+        case T_RPAREN:
+        case T_RBRACKET:
+        case T_RBRACE:
+        case T_SEMI:
+        case T_EOF:
+        case T_ASSIGN:
+        case T_FATARROW: return;
+        default: continue;
         }
     }
 }
@@ -613,8 +622,8 @@ static void operator_token(Layout *l, uint32_t i)
             t->pkind = T_EVAL;
         else if (in_where(l, i, f))
             t->pkind = T_WHERE_COMMA;
-        if (f->kind == FRAME_PAREN && !(has_pending(l) &&
-                                        l->pending[l->pending_len - 1].quantifier))
+        if (f->kind == FRAME_PAREN &&
+            !(has_pending(l) && l->pending[l->pending_len - 1].quantifier))
             l->pending_len = f->pending;
         break;
     case T_OROR:
@@ -624,15 +633,9 @@ static void operator_token(Layout *l, uint32_t i)
                 layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, true);
         }
         break;
-    case T_BAR:
-        bar(l, i);
-        break;
-    case T_AMP:
-        between(l, i);
-        break;
-    case T_MINUS:
-        minus(l, i);
-        break;
+    case T_BAR: bar(l, i); break;
+    case T_AMP: between(l, i); break;
+    case T_MINUS: minus(l, i); break;
     case T_STAR:
         if (!l->operand && l->tok[l->prev].pkind != T_DOT && l->tok[l->prev].kind != T_PATHSEP &&
             !is_double_star(l, i))
@@ -643,8 +646,7 @@ static void operator_token(Layout *l, uint32_t i)
             t->pkind = T_REFLECT;
         break;
     case T_BANG:
-        if (t->pkind == T_BANG && !l->operand && t[1].kind == T_LBRACE &&
-            !(t[1].flags & TF_BLANK))
+        if (t->pkind == T_BANG && !l->operand && t[1].kind == T_LBRACE && !(t[1].flags & TF_BLANK))
             t->pkind = T_EVAL;
         break;
     case T_ELLIPSIS:
@@ -652,13 +654,13 @@ static void operator_token(Layout *l, uint32_t i)
             t->pkind = T_SPREAD;
         break;
     case T_DOTDOT: /* in a pattern it stands for the remaining fields */
-        if (f->kind == FRAME_RECORD && !f->pattern && (l->tok[l->prev].kind == T_COMMA ||
-                                                       l->tok[l->prev].kind == T_LBRACE))
+        if (f->kind == FRAME_RECORD && !f->pattern &&
+            (l->tok[l->prev].kind == T_COMMA || l->tok[l->prev].kind == T_LBRACE))
             t->pkind = T_SPREAD;
         break;
     case T_AT:
-        if (t->pkind == T_AT && (t[1].kind == T_VERSION || t[1].kind == T_INT ||
-                                 t[1].kind == T_FLOAT)) {
+        if (t->pkind == T_AT &&
+            (t[1].kind == T_VERSION || t[1].kind == T_INT || t[1].kind == T_FLOAT)) {
             t->pkind = T_VERSION_AT;
             t[1].pkind = T_VERSION;
         }
@@ -669,8 +671,7 @@ static void operator_token(Layout *l, uint32_t i)
         if (f->item == ITEM_EVOLVES && (t[1].kind == T_FLOAT || t[1].kind == T_INT))
             t[1].pkind = T_VERSION;
         break;
-    default:
-        break;
+    default: break;
     }
 }
 
@@ -682,9 +683,10 @@ static void one_token(Layout *l, uint32_t i)
         if (t->pkind == T_NAME)
             soft_word(l, i);
         break;
-    case T_LPAREN: case T_LBRACKET: case T_LIDIOM: case T_LBRACE:
-        open_bracket(l, i);
-        break;
+    case T_LPAREN:
+    case T_LBRACKET:
+    case T_LIDIOM:
+    case T_LBRACE: open_bracket(l, i); break;
     default:
         if (token_class[t->kind] & TC_WORD) {
             if (t->pkind == t->kind)

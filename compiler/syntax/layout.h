@@ -16,7 +16,7 @@ typedef enum FrameKind {
     FRAME_USE,
     FRAME_RECORD, /* struct literal or pattern */
     FRAME_MAP,
-    FRAME_PAREN   /* ( [ [| */
+    FRAME_PAREN /* ( [ [| */
 } FrameKind;
 
 /* The effect of the '}' that closes a body on the item that the body belongs to. */
@@ -27,20 +27,27 @@ typedef enum AfterBody {
 } AfterBody;
 
 typedef enum ItemKind {
-    ITEM_NONE, ITEM_FIELD, ITEM_FUN, ITEM_TYPE, ITEM_IMPL, ITEM_USE, ITEM_EVOLVES, ITEM_TEST,
+    ITEM_NONE,
+    ITEM_FIELD,
+    ITEM_FUN,
+    ITEM_TYPE,
+    ITEM_IMPL,
+    ITEM_USE,
+    ITEM_EVOLVES,
+    ITEM_TEST,
     ITEM_OTHER
 } ItemKind;
 
 typedef struct Frame {
     uint8_t kind, after, item;
-    bool at_start; /* the next token begins an item */
-    bool begun;    /* attributes or `pub` of that item have been read */
-    bool ended;    /* the body of the item is closed, so the next token begins a new item */
-    bool clauses;  /* `requires`, `ensures` or `where` of a function was read: its '{' may be on a
-                      line of its own */
-    bool value;    /* the value of a member has begun, where `<` is a comparison */
+    bool at_start;   /* the next token begins an item */
+    bool begun;      /* attributes or `pub` of that item have been read */
+    bool ended;      /* the body of the item is closed, so the next token begins a new item */
+    bool clauses;    /* `requires`, `ensures` or `where` of a function was read: its '{' may be on a
+                        line of its own */
+    bool value;      /* the value of a member has begun, where `<` is a comparison */
     uint16_t angles; /* number of open `<` around type arguments in a member */
-    bool pattern;  /* a pattern is being read, up to `=`, `in`, `=>` or a closing bar */
+    bool pattern;    /* a pattern is being read, up to `=`, `in`, `=>` or a closing bar */
     uint32_t bar_end; /* index of the bar that closes closure parameters, or 0 */
     uint32_t pending; /* length of the pending stack when the frame was opened */
 } Frame;
@@ -60,8 +67,8 @@ typedef struct Layout {
     uint32_t pending_len, pending_cap;
     uint32_t assumed_at; /* index of a misspelt keyword */
     uint16_t assumed;    /* the keyword that it was taken for */
-    uint32_t prev; /* index of the previous token */
-    bool operand;  /* the previous token can end an operand */
+    uint32_t prev;       /* index of the previous token */
+    bool operand;        /* the previous token can end an operand */
     bool soft_end;
 } Layout;
 

@@ -48,11 +48,15 @@ static void mark_name(Layout *l, uint32_t i)
 static bool is_predicate(uint32_t keyword)
 {
     switch (keyword) {
-    case T_K_HAS: case T_K_IS: case T_K_EMITS: case T_K_NEVER: case T_K_REQUIRES:
-    case T_K_MATCHES: case T_K_DERIVES: case T_K_USES:
-        return true;
-    default:
-        return false;
+    case T_K_HAS:
+    case T_K_IS:
+    case T_K_EMITS:
+    case T_K_NEVER:
+    case T_K_REQUIRES:
+    case T_K_MATCHES:
+    case T_K_DERIVES:
+    case T_K_USES: return true;
+    default: return false;
     }
 }
 
@@ -80,11 +84,17 @@ static uint32_t sentence_end(const Layout *l, uint32_t i, unsigned *words, unsig
             continue;
         }
         switch (t->kind) {
-        case T_DOT: case T_VERSION: case T_FLOAT: case T_INT: case T_STRING: case T_COMMA:
-        case T_GE: case T_GT: case T_ASSIGN: case T_MINUS:
-            break;
-        default:
-            return LAYOUT_NONE;
+        case T_DOT:
+        case T_VERSION:
+        case T_FLOAT:
+        case T_INT:
+        case T_STRING:
+        case T_COMMA:
+        case T_GE:
+        case T_GT:
+        case T_ASSIGN:
+        case T_MINUS: break;
+        default: return LAYOUT_NONE;
         }
     }
 }
@@ -101,9 +111,10 @@ static uint32_t take_sentence(Layout *l, Frame *f, uint32_t i, uint32_t last)
 static bool is_builtin_type(const Token *t)
 {
     static const char *const names[] = {
-        "i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64", "f32", "f64", "bool", "string",
-        "Int8", "Int16", "Int32", "Int64", "UInt8", "UInt16", "UInt32", "UInt64", "Float32",
-        "Float64", "Bool", "Char", "String", "Option", "Result", "List", "Map", "Set",
+        "i8",     "i16",    "i32",    "i64",    "u8",      "u16",     "u32",   "u64",
+        "f32",    "f64",    "bool",   "string", "Int8",    "Int16",   "Int32", "Int64",
+        "UInt8",  "UInt16", "UInt32", "UInt64", "Float32", "Float64", "Bool",  "Char",
+        "String", "Option", "Result", "List",   "Map",     "Set",
     };
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (is_word(t) && strcmp(t->sym->text, names[i]) == 0)
@@ -119,8 +130,8 @@ bool layout_is_type_name(const Token *t)
 /* Whether the word is the keyword of a member, possibly misspelt. Such a line is not a sentence. */
 static bool looks_like_member(const Token *t)
 {
-    static const char *const words[] = {"state", "constraint", "rule", "provides", "fun", "law",
-                                        "impl", "type", "const"};
+    static const char *const words[] = {"state", "constraint", "rule", "provides", "fun",
+                                        "law",   "impl",       "type", "const"};
     enum { COUNT = sizeof words / sizeof *words };
     for (size_t i = 0; i < COUNT; i++)
         if (strcmp(t->sym->text, words[i]) == 0)
@@ -144,8 +155,8 @@ static uint32_t sentence(Layout *l, Frame *f, uint32_t i)
         if (looks_like_member(at(l, i)) || (second == last && layout_is_type_name(at(l, last))))
             return LAYOUT_NONE;
         for (uint32_t j = i; j <= last; j++)
-            if (is_builtin_type(at(l, j)) || (j > second && !is_word(at(l, j)) &&
-                                              at(l, j)->kind != T_DOT))
+            if (is_builtin_type(at(l, j)) ||
+                (j > second && !is_word(at(l, j)) && at(l, j)->kind != T_DOT))
                 return LAYOUT_NONE; /* it is a field in the style of other languages:
                                        `String name` */
     }
@@ -214,7 +225,8 @@ static bool private_applies(const Layout *l, uint32_t i)
 {
     uint32_t k = layout_keyword(l, i + 1);
     bool sentence = k == T_K_IS || k == T_K_HAS
-                        ? !word_at(l, i + 2) || word_at(l, layout_dotted_end(l, i + 2)) : false;
+                        ? !word_at(l, i + 2) || word_at(l, layout_dotted_end(l, i + 2))
+                        : false;
     return word_at(l, i + 1) && k && !sentence && k != T_K_NEVER && k != T_K_EMITS &&
            k != T_K_MATCHES && k != T_K_DERIVES && k != T_K_REQUIRES && k != T_K_USES;
 }
@@ -352,31 +364,29 @@ static bool member_keyword(const Layout *l, uint32_t i, const Frame *f)
             return false;
         const Token *t = at(l, layout_dotted_end(l, i + 1));
         return t->kind == T_COLON || t->kind == T_ASSIGN || (t->flags & TF_NEWLINE) ||
-               t->kind == T_RBRACE ||
-               layout_keyword(l, layout_dotted_end(l, i + 1)) == T_K_IS;
+               t->kind == T_RBRACE || layout_keyword(l, layout_dotted_end(l, i + 1)) == T_K_IS;
     }
-    case T_K_STATE:
-        return word_at(l, i + 1) && at(l, i + 2)->kind == T_COLON;
-    case T_K_CONSTRAINT: case T_K_RULE:
-        return word_at(l, i + 1) && at(l, layout_dotted_end(l, i + 1))->kind == T_LBRACE;
-    case T_K_PROVIDES: case T_K_IS: case T_K_LAW:
-        return signature_follows(l, i);
-    case T_K_IMPL:
-        return implementation_follows(l, i);
-    case T_FUN: case T_CONST:
-        return word_at(l, i + 1);
-    case T_K_PUB: case T_K_SEX: case T_K_EXTERN: case T_K_EFFECT: case T_K_ATOMIC:
-        return word_at(l, i + 1) && member_keyword(l, i + 1, f);
-    case T_K_PRIVATE:
-        return private_applies(l, i) && member_keyword(l, i + 1, f);
-    case T_K_ADDS: case T_K_REMOVES: case T_K_DEPRECATES:
-        return f->kind == FRAME_EVOLVES && word_at(l, i + 1);
-    case T_K_BECAUSE:
-        return f->kind == FRAME_EVOLVES && kind_at(l, i + 1, T_STRING);
-    case T_K_MIGRATE:
-        return f->kind == FRAME_EVOLVES && kind_at(l, i + 1, T_LBRACE);
-    default:
-        return false;
+    case T_K_STATE: return word_at(l, i + 1) && at(l, i + 2)->kind == T_COLON;
+    case T_K_CONSTRAINT:
+    case T_K_RULE: return word_at(l, i + 1) && at(l, layout_dotted_end(l, i + 1))->kind == T_LBRACE;
+    case T_K_PROVIDES:
+    case T_K_IS:
+    case T_K_LAW: return signature_follows(l, i);
+    case T_K_IMPL: return implementation_follows(l, i);
+    case T_FUN:
+    case T_CONST: return word_at(l, i + 1);
+    case T_K_PUB:
+    case T_K_SEX:
+    case T_K_EXTERN:
+    case T_K_EFFECT:
+    case T_K_ATOMIC: return word_at(l, i + 1) && member_keyword(l, i + 1, f);
+    case T_K_PRIVATE: return private_applies(l, i) && member_keyword(l, i + 1, f);
+    case T_K_ADDS:
+    case T_K_REMOVES:
+    case T_K_DEPRECATES: return f->kind == FRAME_EVOLVES && word_at(l, i + 1);
+    case T_K_BECAUSE: return f->kind == FRAME_EVOLVES && kind_at(l, i + 1, T_STRING);
+    case T_K_MIGRATE: return f->kind == FRAME_EVOLVES && kind_at(l, i + 1, T_LBRACE);
+    default: return false;
     }
 }
 
@@ -395,30 +405,24 @@ bool layout_member_on_same_line(Layout *l, uint32_t i, const Frame *f)
 static uint32_t keyword_member(Layout *l, Frame *f, uint32_t i)
 {
     switch (layout_keyword(l, i)) {
-    case T_K_HAS:
-        return has_member(l, f, i);
-    case T_K_STATE:
-        mark_name(l, i + 1);
-        return begin(l, f, i, T_K_STATE, ITEM_FIELD);
-    case T_K_CONSTRAINT: case T_K_RULE:
+    case T_K_HAS: return has_member(l, f, i);
+    case T_K_STATE: mark_name(l, i + 1); return begin(l, f, i, T_K_STATE, ITEM_FIELD);
+    case T_K_CONSTRAINT:
+    case T_K_RULE:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, (TokenKind)layout_keyword(l, i), ITEM_OTHER,
                                FRAME_CONSTRAINT);
     case T_K_IS:
         mark_self(l, i);
         /* fallthrough */
-    case T_K_PROVIDES: case T_K_LAW:
+    case T_K_PROVIDES:
+    case T_K_LAW:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, (TokenKind)layout_keyword(l, i), ITEM_FUN, FRAME_BLOCK);
-    case T_K_IMPL:
-        return begin_with_body(l, f, i, T_K_IMPL, ITEM_IMPL, FRAME_MEMBERS);
-    case T_FUN:
-        return function(l, f, i);
-    case T_CONST:
-        mark_name(l, i + 1);
-        return begin(l, f, i, T_CONST, ITEM_FIELD);
-    default:
-        return LAYOUT_NONE;
+    case T_K_IMPL: return begin_with_body(l, f, i, T_K_IMPL, ITEM_IMPL, FRAME_MEMBERS);
+    case T_FUN: return function(l, f, i);
+    case T_CONST: mark_name(l, i + 1); return begin(l, f, i, T_CONST, ITEM_FIELD);
+    default: return LAYOUT_NONE;
     }
 }
 
@@ -433,8 +437,8 @@ static uint32_t member(Layout *l, Frame *f, uint32_t i)
         return begin(l, f, i, T_K_TYPE, ITEM_FIELD);
     if (k == T_K_VAR && i > start && word_at(l, i + 1))
         return begin(l, f, i, T_K_VAR, ITEM_FIELD);
-    if (member_keyword(l, i, f) || k == T_K_HAS || ((k == T_K_CONSTRAINT || k == T_K_RULE) &&
-                                                   word_at(l, i + 1)) || k == T_FUN ||
+    if (member_keyword(l, i, f) || k == T_K_HAS ||
+        ((k == T_K_CONSTRAINT || k == T_K_RULE) && word_at(l, i + 1)) || k == T_FUN ||
         k == T_CONST || (k == T_K_LAW && word_at(l, i + 1))) {
         uint32_t last = keyword_member(l, f, i);
         if (last != LAYOUT_NONE || !f->at_start)
@@ -467,11 +471,15 @@ static uint32_t declaration(Layout *l, Frame *f, uint32_t i);
 static bool type_follows(const Layout *l, uint32_t i)
 {
     switch (layout_keyword(l, i)) {
-    case T_K_GENE: case T_K_GEN: case T_K_STRUCT: case T_K_TYPE: case T_K_TRAIT: case T_K_SYSTEM:
+    case T_K_GENE:
+    case T_K_GEN:
+    case T_K_STRUCT:
+    case T_K_TYPE:
+    case T_K_TRAIT:
+    case T_K_SYSTEM:
         return word_at(l, i + 1) && layout_keyword(l, i + 1) != T_K_HAS &&
                layout_keyword(l, i + 1) != T_K_IS;
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -495,18 +503,13 @@ static uint32_t evolution(Layout *l, Frame *f, uint32_t i)
         last = attribute(l, i + 1);
         f->begun = last != LAYOUT_NONE;
         return f->begun ? last : evolving(l, f, i + 1);
-    case T_K_REMOVES:
-        mark_name(l, i + 1);
-        return begin(l, f, i, T_K_REMOVES, ITEM_FIELD);
-    case T_K_BECAUSE:
-        return begin(l, f, i, T_K_BECAUSE, ITEM_FIELD);
+    case T_K_REMOVES: mark_name(l, i + 1); return begin(l, f, i, T_K_REMOVES, ITEM_FIELD);
+    case T_K_BECAUSE: return begin(l, f, i, T_K_BECAUSE, ITEM_FIELD);
     case T_K_MIGRATE:
         if (layout_keyword(l, i + 1) == T_K_FROM)
             layout_mark(l, i + 1, T_K_FROM);
         return begin_with_body(l, f, i, T_K_MIGRATE, ITEM_OTHER, FRAME_BLOCK);
-    default:
-        f->at_start = false;
-        return LAYOUT_NONE;
+    default: f->at_start = false; return LAYOUT_NONE;
     }
 }
 
@@ -552,16 +555,14 @@ static uint32_t statement(Layout *l, Frame *f, uint32_t i)
             f->pattern = true;
         }
         break;
-    case T_FUN:
-        return function(l, f, i);
+    case T_FUN: return function(l, f, i);
     case T_K_SEX:
         if (at(l, i + 1)->kind == T_FUN) {
             layout_mark(l, i, T_K_SEX);
             return function(l, f, i + 1);
         }
         break;
-    default:
-        break;
+    default: break;
     }
     return LAYOUT_NONE;
 }
@@ -641,28 +642,30 @@ static uint32_t declaration(Layout *l, Frame *f, uint32_t i)
         return LAYOUT_NONE;
     }
     switch (k) {
-    case T_K_MODULE: case T_K_MOD:
-        return module_or_submodule(l, f, i);
-    case T_K_GENE: case T_K_GEN: case T_K_STRUCT: case T_K_TYPE:
-        return type_or_alias(l, f, i);
-    case T_K_TRAIT: case T_K_SYSTEM:
+    case T_K_MODULE:
+    case T_K_MOD: return module_or_submodule(l, f, i);
+    case T_K_GENE:
+    case T_K_GEN:
+    case T_K_STRUCT:
+    case T_K_TYPE: return type_or_alias(l, f, i);
+    case T_K_TRAIT:
+    case T_K_SYSTEM:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, (TokenKind)k, ITEM_TYPE, FRAME_MEMBERS);
-    case T_K_CONSTRAINT: case T_K_RULE:
+    case T_K_CONSTRAINT:
+    case T_K_RULE:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, (TokenKind)k, ITEM_TYPE, FRAME_CONSTRAINT);
-    case T_K_EVOLVES: case T_K_EVO:
+    case T_K_EVOLVES:
+    case T_K_EVO:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, T_K_EVOLVES, ITEM_EVOLVES, FRAME_EVOLVES);
     case T_K_ENUM:
         mark_name(l, i + 1);
         return begin_with_body(l, f, i, T_K_ENUM, ITEM_TYPE, FRAME_ENUM);
-    case T_CONST: case T_K_VAR:
-        mark_name(l, i + 1);
-        return begin(l, f, i, (TokenKind)k, ITEM_FIELD);
-    default:
-        f->at_start = false;
-        return LAYOUT_NONE;
+    case T_CONST:
+    case T_K_VAR: mark_name(l, i + 1); return begin(l, f, i, (TokenKind)k, ITEM_FIELD);
+    default: f->at_start = false; return LAYOUT_NONE;
     }
 }
 
@@ -676,12 +679,10 @@ bool layout_starts_item(const Layout *l, uint32_t i, const Frame *f)
         return k == T_FUN || k == T_CONST || k == T_K_GENE || k == T_K_TRAIT || k == T_K_SYSTEM ||
                k == T_K_CONSTRAINT || k == T_K_EVOLVES || k == T_K_PUB || k == T_K_EXTERN;
     case FRAME_MEMBERS:
-    case FRAME_EVOLVES:
-        return member_keyword(l, i, f);
+    case FRAME_EVOLVES: return member_keyword(l, i, f);
     case FRAME_BLOCK:
         return k == T_FUN || k == T_CONST || k == T_K_LET || k == T_K_VAL || k == T_K_VAR;
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -701,16 +702,11 @@ uint32_t layout_item(Layout *l, uint32_t i, Frame *f)
         }
     }
     switch (f->kind) {
-    case FRAME_DECLS:
-        return declaration(l, f, i);
-    case FRAME_MEMBERS:
-        return member(l, f, i);
-    case FRAME_EVOLVES:
-        return evolution(l, f, i);
-    case FRAME_CONSTRAINT:
-        return constraint_item(l, f, i);
-    case FRAME_BLOCK:
-        return statement(l, f, i);
+    case FRAME_DECLS: return declaration(l, f, i);
+    case FRAME_MEMBERS: return member(l, f, i);
+    case FRAME_EVOLVES: return evolution(l, f, i);
+    case FRAME_CONSTRAINT: return constraint_item(l, f, i);
+    case FRAME_BLOCK: return statement(l, f, i);
     case FRAME_ARMS:
         f->pattern = true;
         f->at_start = false;

@@ -23,11 +23,17 @@ static bool same_line_operand(const Layout *l, uint32_t i)
     if (!(token_class[t->kind] & (TC_OPERAND | TC_WORD)) || (t->flags & TF_NEWLINE))
         return false;
     switch (t->kind) {
-    case T_NAME: case T_INT: case T_FLOAT: case T_STRING: case T_CHAR: case T_THIS: case T_TRUE:
-    case T_FALSE: case T_NOT: case T_MUT:
-        return true;
-    default:
-        return false;
+    case T_NAME:
+    case T_INT:
+    case T_FLOAT:
+    case T_STRING:
+    case T_CHAR:
+    case T_THIS:
+    case T_TRUE:
+    case T_FALSE:
+    case T_NOT:
+    case T_MUT: return true;
+    default: return false;
     }
 }
 
@@ -78,13 +84,13 @@ static const Elsewhere *member_elsewhere(const Layout *l, uint32_t i)
     return with_name ? with_name : row;
 }
 
-#define NEAR(l, i, words)                                                                          \
+#define NEAR(l, i, words) \
     did_you_mean(at((l), (i))->sym->text, words, sizeof(words) / sizeof *(words))
 
 bool layout_typo_of_declaration(Layout *l, uint32_t i)
 {
-    static const char *const words[] = {"module", "use", "gene", "trait", "system", "constraint",
-                                        "evolves", "fun", "const", "impl", "enum"};
+    static const char *const words[] = {"module",  "use", "gene",  "trait", "system", "constraint",
+                                        "evolves", "fun", "const", "impl",  "enum"};
     if (!same_line_word(l, i + 1))
         return false;
     const Elsewhere *row = elsewhere_word(NULL, ELSEWHERE_DECLARATION, at(l, i)->sym->text);
@@ -110,8 +116,8 @@ static bool fits_member(const Layout *l, uint32_t i, const char *keyword)
 
 bool layout_typo_of_member(Layout *l, uint32_t i)
 {
-    static const char *const words[] = {"has", "state", "constraint", "provides", "fun", "law",
-                                        "impl", "const"};
+    static const char *const words[] = {"has", "state", "constraint", "provides",
+                                        "fun", "law",   "impl",       "const"};
     if (at(l, i)->sym->keyword || !same_line_word(l, i + 1))
         return false;
     const Elsewhere *row = member_elsewhere(l, i);
@@ -123,8 +129,8 @@ bool layout_typo_of_member(Layout *l, uint32_t i)
 
 bool layout_typo_of_statement(Layout *l, uint32_t i)
 {
-    static const char *const words[] = {"if", "match", "for", "while", "return", "let", "var",
-                                        "const"};
+    static const char *const words[] = {"if",     "match", "for", "while",
+                                        "return", "let",   "var", "const"};
     if (at(l, i)->sym->keyword || !same_line_operand(l, i + 1))
         return false;
     const char *near = NEAR(l, i, words);
@@ -137,11 +143,15 @@ bool layout_typo_of_operand(Layout *l, uint32_t i)
     if (!same_line_operand(l, i + 1) || at(l, i)->sym->keyword || l->depth < 2)
         return false;
     switch (at(l, l->prev)->pkind) { /* tokens after which an expression must begin */
-    case T_ASSIGN: case T_FATARROW: case T_RETURN: case T_AND: case T_OR: case T_IMPLIES:
-    case T_QCOLON: case T_NOT:
-        break;
-    default:
-        return false;
+    case T_ASSIGN:
+    case T_FATARROW:
+    case T_RETURN:
+    case T_AND:
+    case T_OR:
+    case T_IMPLIES:
+    case T_QCOLON:
+    case T_NOT: break;
+    default: return false;
     }
     const char *near = NEAR(l, i, words);
     return near && take(l, i, near, "an expression");

@@ -11,9 +11,9 @@ enum { MAX_LOOK = 100 }; /* number of open brackets searched for the partner of 
 
 typedef struct Open {
     uint32_t token;
-    uint32_t line;     /* index of the first token on its line */
-    uint32_t indent;   /* column of that token */
-    uint32_t inner;    /* column of the first line inside that is indented more, or 0 */
+    uint32_t line;   /* index of the first token on its line */
+    uint32_t indent; /* column of that token */
+    uint32_t inner;  /* column of the first line inside that is indented more, or 0 */
     bool last_on_line;
 } Open;
 
@@ -74,10 +74,13 @@ static bool brace_on_line(const Token *k)
 bool begins_type(const Token *k)
 {
     switch (token_keyword(k)) {
-    case T_K_GENE: case T_K_GEN: case T_K_TRAIT: case T_K_SYSTEM: case T_K_EVOLVES: case T_K_EVO:
-        return k[1].kind == T_NAME && !(k[1].flags & TF_NEWLINE) && brace_on_line(k + 2);
-    default:
-        return false;
+    case T_K_GENE:
+    case T_K_GEN:
+    case T_K_TRAIT:
+    case T_K_SYSTEM:
+    case T_K_EVOLVES:
+    case T_K_EVO: return k[1].kind == T_NAME && !(k[1].flags & TF_NEWLINE) && brace_on_line(k + 2);
+    default: return false;
     }
 }
 
@@ -119,7 +122,10 @@ static void close_before(Mend *m, uint32_t i, bool report)
         diag_peer(m->s->diags, d, token_span(&data[o.token]), "it closes this %s",
                   token_text((TokenKind)data[o.token].kind));
     diag_fix(m->s->diags, d, FIX_MAYBE, (Span){end, end},
-             kind == T_RPAREN ? ")" : kind == T_RBRACKET ? "]" : kind == T_RBRACE ? "\n}" : " |]",
+             kind == T_RPAREN     ? ")"
+             : kind == T_RBRACKET ? "]"
+             : kind == T_RBRACE   ? "\n}"
+                                  : " |]",
              "insert %s", token_text(kind));
     mark(m, i ? i - 1 : 0);
     mark(m, i);
@@ -190,11 +196,16 @@ static void parens_before_body(Mend *m, uint32_t i)
     if (!last_on_line(m->t, i) || i == 0)
         return;
     switch (token_keyword(&data[m->line])) {
-    case T_FUN: case T_IF: case T_FOR: case T_WHILE: case T_MATCH: case T_K_IS: case T_K_PROVIDES:
-    case T_K_LAW: case T_K_PUB:
-        break;
-    default:
-        return;
+    case T_FUN:
+    case T_IF:
+    case T_FOR:
+    case T_WHILE:
+    case T_MATCH:
+    case T_K_IS:
+    case T_K_PROVIDES:
+    case T_K_LAW:
+    case T_K_PUB: break;
+    default: return;
     }
     if (data[i - 1].kind == T_BAR || data[i - 1].kind == T_OROR || data[i - 1].kind == T_FATARROW)
         return;
@@ -229,8 +240,10 @@ static bool lost_opener(Mend *m, uint32_t i)
         diag_peer(m->s->diags, d, token_span(&data[i]), "this %s closes it",
                   token_text((TokenKind)data[i].kind));
         diag_fix(m->s->diags, d, FIX_MAYBE, (Span){end, end},
-                 kind == T_LBRACE ? " {" : kind == T_LPAREN ? "(" : "[", "insert %s",
-                 token_text(kind));
+                 kind == T_LBRACE   ? " {"
+                 : kind == T_LPAREN ? "("
+                                    : "[",
+                 "insert %s", token_text(kind));
         mark(m, next - 1);
         mark(m, next);
         return true;
@@ -341,8 +354,8 @@ static void find(Mend *m)
         if (k->flags & TF_NEWLINE) {
             m->line = i;
             m->column = column_of(t, k);
-            bool continues = i && (token_class[k[-1].kind] & TC_AFTER) &&
-                             k[-1].kind != T_COMMA && !is_opener(&k[-1]);
+            bool continues = i && (token_class[k[-1].kind] & TC_AFTER) && k[-1].kind != T_COMMA &&
+                             !is_opener(&k[-1]);
             m->start = continues ? m->start : m->column;
             if (m->indented)
                 dedent(m, i);
@@ -385,7 +398,9 @@ static void rebuild(Mend *m)
     for (uint32_t i = 0; i < t->len; i++) {
         for (; next < m->insert_len && m->inserts[next].before == i; next++) {
             uint32_t at = i ? t->data[i - 1].hi : t->data[i].lo;
-            data[n++] = (Token){.lo = at, .hi = at, .kind = m->inserts[next].kind,
+            data[n++] = (Token){.lo = at,
+                                .hi = at,
+                                .kind = m->inserts[next].kind,
                                 .pkind = m->inserts[next].kind,
                                 .flags = TF_VIRTUAL | TF_BLANK | TF_REPAIRED};
         }

@@ -21,24 +21,24 @@ typedef struct Parser {
     Expr *expression; /* result of parse_expression */
     Scratch scratch;
 
-    uint32_t next;       /* index of the next token for Bison */
-    uint32_t current;    /* index of the last token that Bison got */
-    uint8_t start;       /* START_FILE or START_EXPR until Bison got it, then 0 */
-    bool term_done;      /* Bison got the NL before `next` */
-    uint8_t *open;       /* pkind of each open bracket */
+    uint32_t next;    /* index of the next token for Bison */
+    uint32_t current; /* index of the last token that Bison got */
+    uint8_t start;    /* START_FILE or START_EXPR until Bison got it, then 0 */
+    bool term_done;   /* Bison got the NL before `next` */
+    uint8_t *open;    /* pkind of each open bracket */
     uint32_t open_len, open_cap;
 
-    bool recovering;     /* after an error: Bison only gets tokens where it can resume */
-    int *lookahead;      /* Bison's lookahead token */
-    int *errstatus;      /* Bison's yyerrstatus: 3 while it discards tokens, less after a shift */
-    uint32_t module_at;  /* offset of the module line, or 0 */
-    bool too_deep;       /* excessive nesting was reported */
-    bool has_self;       /* the current function has a parameter `self`, which then means `this` */
+    bool recovering;    /* after an error: Bison only gets tokens where it can resume */
+    int *lookahead;     /* Bison's lookahead token */
+    int *errstatus;     /* Bison's yyerrstatus: 3 while it discards tokens, less after a shift */
+    uint32_t module_at; /* offset of the module line, or 0 */
+    bool too_deep;      /* excessive nesting was reported */
+    bool has_self;      /* the current function has a parameter `self`, which then means `this` */
     uint32_t errors;
-    uint32_t elsewhere;  /* index of the last error that was recognised as syntax of another
-                            language, or 0 */
+    uint32_t elsewhere; /* index of the last error that was recognised as syntax of another
+                           language, or 0 */
 
-    const Expr *doc_block; /* the last block that begins with an exegesis */
+    const Expr *doc_block;  /* the last block that begins with an exegesis */
     const Token *doc_token; /* the exegesis of doc_block */
 } Parser;
 
@@ -76,7 +76,7 @@ bool parse_line_was_repaired(const Parser *p, uint32_t token);
    Returns true also if the error follows from such an error on the same line. */
 bool parse_report_elsewhere(Parser *p, TokenKind found);
 void parse_exhausted(Parser *p, Span at);
-void parse_block_doc(Parser *p, const Token *doc); /* a block begins with an exegesis */
+void parse_block_doc(Parser *p, const Token *doc);   /* a block begins with an exegesis */
 void parse_angles(Parser *p, Span open, Span close); /* for fmt: marks `<` and `>` around types */
 void parse_type_name(Parser *p, Span name);          /* for fmt: marks a name that denotes a type */
 
@@ -236,8 +236,8 @@ void finish_unit(Parser *p, uint32_t decls);
 /* --- build_member.c */
 Doc mk_doc(Parser *p, const Token *t);
 Doc doc_before(Parser *p, uint32_t offset); /* returns the `///` lines before the token at offset */
-Member *mk_field_member(Parser *p, Sym name, Span name_at, TypeExpr *type, Expr *value,
-                        Expr *where, Span at);
+Member *mk_field_member(Parser *p, Sym name, Span name_at, TypeExpr *type, Expr *value, Expr *where,
+                        Span at);
 void lost_colon(Parser *p, Sym name, Span name_at); /* reports `has x UInt64` */
 Member *mk_const_member(Parser *p, const Token *name, TypeExpr *type, Expr *value, bool is_var,
                         Span at);
@@ -247,8 +247,8 @@ Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, ui
                       Span at);
 Member *mk_each(Parser *p, Sym gene, Span gene_at, uint32_t items, Span at);
 Member *mk_law(Parser *p, const Token *name, uint32_t params, Expr *body, Span at);
-Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *second,
-                uint32_t members, Span head, Span at);
+Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *second, uint32_t members,
+                Span head, Span at);
 Member *mk_sentence(Parser *p, const Token *t, Span at);
 Member *mk_doc_member(Parser *p, const Token *t, Span at);
 Member *member_with(Parser *p, Member *m, uint32_t attrs, Modifiers mods, Span at);

@@ -59,12 +59,11 @@ static bool comma_separates(const Parser *p, uint32_t i)
     if (!p->open_len)
         return false;
     switch (p->open[p->open_len - 1]) {
-    case T_LB_BLOCK:
-        return false;
-    case T_LB_BODY: case T_LB_ARMS: case T_LB_ENUM:
-        return (next->flags & TF_ITEM) || is_closer(next);
-    default:
-        return true;
+    case T_LB_BLOCK: return false;
+    case T_LB_BODY:
+    case T_LB_ARMS:
+    case T_LB_ENUM: return (next->flags & TF_ITEM) || is_closer(next);
+    default: return true;
     }
 }
 
@@ -185,13 +184,18 @@ static TokenKind head_word(const Parser *p)
     for (uint32_t i = p->current; i-- > first;) {
         const Token *t = &data[i];
         switch (t->pkind) {
-        case T_IF: case T_WHILE: case T_MATCH: case T_FOR: case T_FORALL: case T_EXISTS:
-        case T_K_LET: case T_K_VAL: case T_K_VAR:
-            return (TokenKind)t->pkind;
-        case T_FATARROW: case T_ASSIGN:
-            return T_EOF;
-        default:
-            break;
+        case T_IF:
+        case T_WHILE:
+        case T_MATCH:
+        case T_FOR:
+        case T_FORALL:
+        case T_EXISTS:
+        case T_K_LET:
+        case T_K_VAL:
+        case T_K_VAR: return (TokenKind)t->pkind;
+        case T_FATARROW:
+        case T_ASSIGN: return T_EOF;
+        default: break;
         }
         if (t->flags & TF_ITEM || is_opener(t) || t->kind == T_RBRACE)
             return T_EOF;
@@ -207,16 +211,11 @@ static const char *in_bracket(const Parser *p, Expected e)
 {
     bool comma = e.found != T_COMMA; /* otherwise this bracket takes no further item */
     switch (p->open_len ? p->open[p->open_len - 1] : 0) {
-    case T_LPAREN:
-        return comma ? "',' or ')'" : "')'";
-    case T_LBRACKET:
-        return comma ? "',' or ']'" : "']'";
-    case T_LB_RECORD:
-        return expects(e, T_COLON) ? "':', ',' or '}'" : comma ? "',' or '}'" : "'}'";
-    case T_LB_MAP:
-        return expects(e, T_COLON) ? "':'" : comma ? "',' or '}'" : "'}'";
-    default:
-        return NULL;
+    case T_LPAREN: return comma ? "',' or ')'" : "')'";
+    case T_LBRACKET: return comma ? "',' or ']'" : "']'";
+    case T_LB_RECORD: return expects(e, T_COLON) ? "':', ',' or '}'" : comma ? "',' or '}'" : "'}'";
+    case T_LB_MAP: return expects(e, T_COLON) ? "':'" : comma ? "',' or '}'" : "'}'";
+    default: return NULL;
     }
 }
 
@@ -226,12 +225,13 @@ static const char *after_operand(const Parser *p, Expected e)
     if (text)
         return text;
     switch (head_word(p)) {
-    case T_IF: case T_WHILE: case T_MATCH: case T_FOR:
-        return "'{'";
-    case T_FORALL: case T_EXISTS:
-        return "':'";
-    default:
-        return "an operator or the end of the line";
+    case T_IF:
+    case T_WHILE:
+    case T_MATCH:
+    case T_FOR: return "'{'";
+    case T_FORALL:
+    case T_EXISTS: return "':'";
+    default: return "an operator or the end of the line";
     }
 }
 
@@ -241,12 +241,12 @@ static const char *after_pattern(const Parser *p, Expected e)
     if (text)
         return text;
     switch (head_word(p)) {
-    case T_FOR:
-        return "'in'";
-    case T_K_LET: case T_K_VAL: case T_K_VAR: case T_IF:
-        return "'='";
-    default:
-        return expects(e, T_FATARROW) ? "'=>'" : NULL;
+    case T_FOR: return "'in'";
+    case T_K_LET:
+    case T_K_VAL:
+    case T_K_VAR:
+    case T_IF: return "'='";
+    default: return expects(e, T_FATARROW) ? "'=>'" : NULL;
     }
 }
 
@@ -280,17 +280,19 @@ static const char *expected_thing(const Parser *p, Expected e)
 static TokenKind shown_kind(TokenKind k)
 {
     switch (k) {
-    case T_LB_BLOCK: case T_LB_BODY: case T_LB_ARMS: case T_LB_ENUM: case T_LB_MAP: case T_LB_USE:
-    case T_LB_RECORD:
-        return T_LBRACE;
-    case T_SEMI: case T_EOF:
-        return T_NL;
-    case T_FLOAT:
-        return T_INT; /* both are "a number" */
-    case T_DOC_FIRST: case T_DOC_WITHIN:
-        return T_DOC;
-    default:
-        return k;
+    case T_LB_BLOCK:
+    case T_LB_BODY:
+    case T_LB_ARMS:
+    case T_LB_ENUM:
+    case T_LB_MAP:
+    case T_LB_USE:
+    case T_LB_RECORD: return T_LBRACE;
+    case T_SEMI:
+    case T_EOF: return T_NL;
+    case T_FLOAT: return T_INT; /* both are "a number" */
+    case T_DOC_FIRST:
+    case T_DOC_WITHIN: return T_DOC;
+    default: return k;
     }
 }
 
@@ -357,16 +359,16 @@ static bool is_comparison(TokenKind k)
 }
 
 static const char *const member_words[] = {
-    "has", "state", "constraint", "rule", "provides", "fun", "is", "law", "impl", "type", "const",
-    "exegesis", "docs", "requires", "uses", "pub",
+    "has",  "state", "constraint", "rule",     "provides", "fun",      "is",   "law",
+    "impl", "type",  "const",      "exegesis", "docs",     "requires", "uses", "pub",
 };
 static const char *const declaration_words[] = {
-    "module", "use", "gene", "trait", "system", "constraint", "evolves", "fun", "const", "impl",
-    "enum", "extern", "pub", "type", "exegesis", "docs",
+    "module", "use",  "gene", "trait",  "system", "constraint", "evolves",  "fun",
+    "const",  "impl", "enum", "extern", "pub",    "type",       "exegesis", "docs",
 };
 static const char *const statement_words[] = {
-    "if", "else", "match", "for", "while", "loop", "return", "let", "val", "var", "mut", "const",
-    "forall", "exists", "not", "break", "continue",
+    "if",  "else", "match", "for",    "while",  "loop", "return", "let",      "val",
+    "var", "mut",  "const", "forall", "exists", "not",  "break",  "continue",
 };
 
 #define COUNT(a) (uint32_t)(sizeof(a) / sizeof *(a))
@@ -401,8 +403,8 @@ static void suggest_keyword(Parser *p, Diag *d, uint32_t error)
     while (i > first && !(data[i].flags & TF_ITEM))
         i--;
     for (uint32_t j = i; j <= error && j < i + 2; j++) {
-        const char *near = data[j].pkind == T_NAME
-                               ? near_keyword(data[j].sym->text, body_around(p)) : NULL;
+        const char *near =
+            data[j].pkind == T_NAME ? near_keyword(data[j].sym->text, body_around(p)) : NULL;
         if (near) {
             diag_fix(p->s->diags, d, FIX_MAYBE, token_span(&data[j]), near, "did you mean '%s'?",
                      near);

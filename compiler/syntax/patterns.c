@@ -14,8 +14,8 @@ enum {
 typedef struct Piece { /* one element of a pattern */
     const char *text;
     size_t len;
-    bool here;       /* marked with '^' */
-    Span found;      /* the tokens that match it; lo is 0 if there are none */
+    bool here;  /* marked with '^' */
+    Span found; /* the tokens that match it; lo is 0 if there are none */
 } Piece;
 
 typedef struct Pattern {
@@ -59,8 +59,8 @@ static bool is_group(const Piece *piece)
 /* Whether `$1` and so on can refer to the text of this piece. */
 static bool is_captured(const Piece *piece)
 {
-    return says(piece, "NAME") || says(piece, "TYPE") || says(piece, "VALUE")
-           || says(piece, "FOREIGN") || is_group(piece);
+    return says(piece, "NAME") || says(piece, "TYPE") || says(piece, "VALUE") ||
+           says(piece, "FOREIGN") || is_group(piece);
 }
 
 static bool is_modifier(const Token *t)
@@ -79,8 +79,8 @@ static bool fits_token(const Parser *p, const Piece *piece, const Token *t)
     if (says(piece, "TYPE"))
         return layout_is_type_name(t);
     if (says(piece, "FOREIGN"))
-        return t->kind == T_NAME && !layout_is_type_name(t)
-               && elsewhere_word(NULL, ELSEWHERE_TYPE, t->sym->text);
+        return t->kind == T_NAME && !layout_is_type_name(t) &&
+               elsewhere_word(NULL, ELSEWHERE_TYPE, t->sym->text);
     if (says(piece, "STRING"))
         return t->kind == T_STRING;
     if (says(piece, "MODIFIER"))
@@ -89,8 +89,8 @@ static bool fits_token(const Parser *p, const Piece *piece, const Token *t)
         return t->kind == T_INT;
     if (says(piece, "VALUE"))
         return (token_class[t->kind] & TC_OPERAND) && !is_closer(t) && t->kind != T_QUESTION;
-    return t->hi - t->lo == piece->len
-           && memcmp(token_at(&p->tokens, t), piece->text, piece->len) == 0;
+    return t->hi - t->lo == piece->len &&
+           memcmp(token_at(&p->tokens, t), piece->text, piece->len) == 0;
 }
 
 /* Matches the piece with the tokens from *i on, and moves *i behind them. */
@@ -171,22 +171,19 @@ static ElsewherePlace place_of(const Parser *p)
     if (i == first && (!is_opener(&data[i]) || i == p->current))
         return ELSEWHERE_FILE;
     switch (data[i].pkind) {
-    case T_LB_BODY: case T_LB_ENUM:
-        return ELSEWHERE_BODY;
-    case T_LB_ARMS:
-        return ELSEWHERE_ARMS;
-    case T_LB_RECORD: case T_LB_MAP:
-        return ELSEWHERE_RECORD;
-    case T_LBRACKET:
-        return ELSEWHERE_SQUARE;
+    case T_LB_BODY:
+    case T_LB_ENUM: return ELSEWHERE_BODY;
+    case T_LB_ARMS: return ELSEWHERE_ARMS;
+    case T_LB_RECORD:
+    case T_LB_MAP: return ELSEWHERE_RECORD;
+    case T_LBRACKET: return ELSEWHERE_SQUARE;
     case T_LPAREN: {
         bool named = i > 0 && data[i - 1].kind == T_NAME && !(data[i].flags & TF_BLANK);
         TokenKind word = named && i > 1 ? (TokenKind)data[i - 2].pkind : T_EOF;
         bool declares = word == T_FUN || word == T_K_IS || word == T_K_PROVIDES || word == T_K_LAW;
         return declares ? ELSEWHERE_PARAMS : named ? ELSEWHERE_CALL : ELSEWHERE_ROUND;
     }
-    default:
-        return ELSEWHERE_BLOCK;
+    default: return ELSEWHERE_BLOCK;
     }
 }
 

@@ -16,37 +16,42 @@ typedef enum TokenKind {
 _Static_assert(T_COUNT < 256, "a token kind is a byte");
 
 enum TokenClass { /* the flags in tokens.def */
-    TC_AFTER = 1, TC_BEFORE = 2, TC_OPERAND = 4, TC_WORD = 8, TC_SOFT = 16, TC_OPENS = 32,
-    TC_CLOSES = 64
+                  TC_AFTER = 1,
+                  TC_BEFORE = 2,
+                  TC_OPERAND = 4,
+                  TC_WORD = 8,
+                  TC_SOFT = 16,
+                  TC_OPENS = 32,
+                  TC_CLOSES = 64
 };
 extern const uint8_t token_class[T_COUNT];
-const char *token_text(TokenKind k);  /* for messages: "'('", "a name", "if" */
-const char *token_name(TokenKind k);  /* the identifier: "LPAREN" */
+const char *token_text(TokenKind k); /* for messages: "'('", "a name", "if" */
+const char *token_name(TokenKind k); /* the identifier: "LPAREN" */
 
 enum TokenFlag {
-    TF_NEWLINE = 1,     /* first on its line */
-    TF_BLANK = 2,       /* it follows a blank, comment or newline */
-    TF_COMMENT = 4,     /* it follows a comment, whose `next` is its index */
-    TF_DOC_COMMENT = 8, /* one of these comments is a `///` */
-    TF_TERM = 16,       /* layout: a statement or member ends before it */
-    TF_VIRTUAL = 32,    /* brackets: inserted where a bracket is missing, so it has no text */
-    TF_SKIP = 64,       /* ignored by the parser */
-    TF_ANGLE = 128,     /* parser: a `<` or `>` around type arguments */
-    TF_REPAIRED = 256,  /* brackets: its line was repaired; the parser reports no errors there */
-    TF_ESCAPES = 512,   /* string or character literal with a backslash */
-    TF_TRIPLE = 1024,   /* string in triple quotes */
-    TF_ITEM = 2048,     /* layout: first of a declaration, member, arm, variant or statement */
+    TF_NEWLINE = 1,        /* first on its line */
+    TF_BLANK = 2,          /* it follows a blank, comment or newline */
+    TF_COMMENT = 4,        /* it follows a comment, whose `next` is its index */
+    TF_DOC_COMMENT = 8,    /* one of these comments is a `///` */
+    TF_TERM = 16,          /* layout: a statement or member ends before it */
+    TF_VIRTUAL = 32,       /* brackets: inserted where a bracket is missing, so it has no text */
+    TF_SKIP = 64,          /* ignored by the parser */
+    TF_ANGLE = 128,        /* parser: a `<` or `>` around type arguments */
+    TF_REPAIRED = 256,     /* brackets: its line was repaired; the parser reports no errors there */
+    TF_ESCAPES = 512,      /* string or character literal with a backslash */
+    TF_TRIPLE = 1024,      /* string in triple quotes */
+    TF_ITEM = 2048,        /* layout: first of a declaration, member, arm, variant or statement */
     TF_CLOSURE_BAR = 4096, /* layout: the `|` before or after closure parameters */
-    TF_LAST_BAR = 8192, /* layout: the closing one of these bars */
-    TF_TYPE = 16384     /* parser: a name that denotes a type */
+    TF_LAST_BAR = 8192,    /* layout: the closing one of these bars */
+    TF_TYPE = 16384        /* parser: a name that denotes a type */
 };
 
 typedef struct Token {
     uint32_t lo, hi; /* in the session's offset space */
     union {
-        Sym sym;         /* only for words */
-        uint32_t match;  /* brackets: index of the partner */
-        uint32_t last;   /* SENTENCE, RAW: index of the last token it covers */
+        Sym sym;        /* only for words */
+        uint32_t match; /* brackets: index of the partner */
+        uint32_t last;  /* SENTENCE, RAW: index of the last token it covers */
     };
     uint8_t kind;  /* the token kind that the lexer found */
     uint8_t pkind; /* the token kind that the parser sees; set by layout */
@@ -56,9 +61,9 @@ typedef struct Token {
 typedef enum CommentKind { COMMENT_LINE, COMMENT_DOC, COMMENT_DASH, COMMENT_BLOCK } CommentKind;
 typedef struct Comment {
     uint32_t lo, hi;
-    uint32_t next;    /* index of the token after it */
+    uint32_t next; /* index of the token after it */
     uint8_t kind;
-    bool own_line;    /* only blanks precede it on its line */
+    bool own_line; /* only blanks precede it on its line */
 } Comment;
 
 /* The tokens of one file; the last one is T_EOF. They are on the heap and freed by tokens_free. */

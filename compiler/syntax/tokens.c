@@ -52,8 +52,8 @@ void syntax_keywords(Session *s)
     Sym probe = intern_z(s->names, "if");
     if (probe->keyword)
         return;
-#define TOKEN(name, text, flags)                      \
-    if ((flags) & (TC_WORD | TC_SOFT))                \
+#define TOKEN(name, text, flags)       \
+    if ((flags) & (TC_WORD | TC_SOFT)) \
         intern_keyword(s->names, text, T_##name);
 #include "syntax/tokens.def"
 #undef TOKEN

@@ -155,7 +155,9 @@ static void member(const Visit *v, Member *m)
     case MEM_FUN: fun(v, m->fun); break;
     case MEM_IMPL: impl(v, m->impl); break;
     case MEM_CONST: constant(v, m->constant); break;
-    case MEM_ERROR: case MEM_SENTENCE: case MEM_DOC: break;
+    case MEM_ERROR:
+    case MEM_SENTENCE:
+    case MEM_DOC: break;
     }
 }
 
@@ -183,7 +185,9 @@ static void decl(const Visit *v, Decl *d)
 {
     attrs(v, &d->attrs);
     switch (d->kind) {
-    case DECL_GENE: case DECL_TRAIT: case DECL_SYSTEM:
+    case DECL_GENE:
+    case DECL_TRAIT:
+    case DECL_SYSTEM:
         type_params(v, &d->type->tparams);
         type(v, d->type->extends);
         EACH(d->type->members, member_node);
@@ -194,7 +198,8 @@ static void decl(const Visit *v, Decl *d)
     case DECL_IMPL: impl(v, d->impl); break;
     case DECL_EVOLVES: evolves(v, d->evolves); break;
     case DECL_SUBMOD: EACH(d->submod.decls, decl_node); break;
-    case DECL_ERROR: case DECL_OTHER: break;
+    case DECL_ERROR:
+    case DECL_OTHER: break;
     }
 }
 
@@ -226,7 +231,8 @@ static void type_parts(const Visit *v, TypeExpr *t)
         break;
     case TE_REF: type(v, t->ref); break;
     case TE_ENUM: EACH(t->enumeration->variants, variant); break;
-    case TE_ERROR: case TE_NEVER: break;
+    case TE_ERROR:
+    case TE_NEVER: break;
     }
 }
 
@@ -238,13 +244,18 @@ static void pat_parts(const Visit *v, Pat *p)
         expr(v, p->range.lo);
         expr(v, p->range.hi);
         break;
-    case PAT_CALL: case PAT_STRUCT: case PAT_TUPLE:
+    case PAT_CALL:
+    case PAT_STRUCT:
+    case PAT_TUPLE:
         EACH(p->ctor.args, pat);
         for (uint32_t i = 0; i < p->ctor.fields.len; i++)
             pat(v, p->ctor.fields.data[i].pat);
         break;
     case PAT_OR: EACH(p->alt.alts, pat); break;
-    case PAT_ERROR: case PAT_WILD: case PAT_NAME: case PAT_PATH: break;
+    case PAT_ERROR:
+    case PAT_WILD:
+    case PAT_NAME:
+    case PAT_PATH: break;
     }
 }
 
@@ -296,11 +307,14 @@ static void statement_parts(const Visit *v, Expr *e)
         expr(v, e->for_.seq);
         expr(v, e->for_.body);
         break;
-    case EX_WHILE: case EX_LOOP:
+    case EX_WHILE:
+    case EX_LOOP:
         expr(v, e->while_.cond);
         expr(v, e->while_.body);
         break;
-    case EX_RETURN: case EX_BREAK: case EX_CONTINUE: expr(v, e->ret.value); break;
+    case EX_RETURN:
+    case EX_BREAK:
+    case EX_CONTINUE: expr(v, e->ret.value); break;
     case EX_DECL: decl_node(v, e->decl.decl); break;
     default: break;
     }
@@ -345,7 +359,9 @@ static void expr_parts(const Visit *v, Expr *e)
         path_types(v, &e->record.path);
         inits(v, e);
         break;
-    case EX_ERROR: case EX_LIST: case EX_TUPLE: EACH(e->list.items, expr); break;
+    case EX_ERROR:
+    case EX_LIST:
+    case EX_TUPLE: EACH(e->list.items, expr); break;
     case EX_IDIOM: EACH(e->idiom.items, expr); break;
     case EX_MAP:
         for (uint32_t i = 0; i < e->map.items.len; i++) {
@@ -382,9 +398,7 @@ static void expr_parts(const Visit *v, Expr *e)
         expr(v, e->eventually.operand);
         expr(v, e->eventually.within);
         break;
-    default:
-        operand_parts(v, e);
-        statement_parts(v, e);
+    default: operand_parts(v, e); statement_parts(v, e);
     }
 }
 

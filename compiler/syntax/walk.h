@@ -5,19 +5,19 @@
 #include "syntax/ast.h"
 
 typedef enum NodeKind {
-    NODE_UNIT,    /* unit */
-    NODE_USE,     /* use */
-    NODE_DECL,    /* decl */
-    NODE_MEMBER,  /* member */
-    NODE_FUN,     /* fun: function of a declaration, a member or a statement */
-    NODE_PARAM,   /* param: parameter of a function, law or closure */
-    NODE_VARIANT, /* variant */
-    NODE_EVOLVE,  /* evolve: an item of `evolves` */
-    NODE_TYPE,    /* type */
-    NODE_PAT,     /* pat */
-    NODE_EXPR,    /* expr */
-    NODE_ARM,     /* arm */
-    NODE_BINDER,  /* binder */
+    NODE_UNIT,      /* unit */
+    NODE_USE,       /* use */
+    NODE_DECL,      /* decl */
+    NODE_MEMBER,    /* member */
+    NODE_FUN,       /* fun: function of a declaration, a member or a statement */
+    NODE_PARAM,     /* param: parameter of a function, law or closure */
+    NODE_VARIANT,   /* variant */
+    NODE_EVOLVE,    /* evolve: an item of `evolves` */
+    NODE_TYPE,      /* type */
+    NODE_PAT,       /* pat */
+    NODE_EXPR,      /* expr */
+    NODE_ARM,       /* arm */
+    NODE_BINDER,    /* binder */
     NODE_FIELD_INIT /* init */
 } NodeKind;
 

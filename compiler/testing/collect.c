@@ -15,7 +15,8 @@ static const char *expected_trap(const Tests *t, const Attrs *attrs)
             continue;
         const Expr *text = a->args.len ? a->args.data[0].value : NULL;
         return text && text->kind == EX_STRING
-                   ? arena_strndup(t->session->arena, text->string.text, text->string.len) : "";
+                   ? arena_strndup(t->session->arena, text->string.text, text->string.len)
+                   : "";
     }
     return NULL;
 }
@@ -56,8 +57,11 @@ static void add_prose(Tests *t, const Module *m)
         if (d->kind != DECL_OTHER || !d->name.sym ||
             strncmp(flow_source_text(t->program, d->span), "test", 4) != 0)
             continue;
-        Test one = {.kind = TEST_PROSE, .module = m->name->text, .name = d->name.sym->text,
-                    .span = d->name.span, .status = TEST_SKIPPED,
+        Test one = {.kind = TEST_PROSE,
+                    .module = m->name->text,
+                    .name = d->name.sym->text,
+                    .span = d->name.span,
+                    .status = TEST_SKIPPED,
                     .why = "it is written in words: a test that runs is called `test \"…\"`"};
         add(t, &one);
     }

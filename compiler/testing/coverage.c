@@ -59,8 +59,8 @@ static void count(Counter *c, CoveredKind kind, Span at, bool ran)
 /* A branch without a statement has nothing that could run. */
 static void branch(Counter *c, const Expr *e)
 {
-    bool empty = (e->kind == EX_BLOCK && !e->block.stmts.len) ||
-                 (e->kind == EX_TUPLE && !e->list.items.len);
+    bool empty =
+        (e->kind == EX_BLOCK && !e->block.stmts.len) || (e->kind == EX_TUPLE && !e->list.items.len);
     if (!empty)
         count(c, COVERED_BRANCH, e->span, has_run(c, e->span));
 }

@@ -14,8 +14,8 @@ typedef struct Trial {
     HFunc *fn;
     Sample **args;
     bool was_slow; /* it was stopped after GENERATED_STEPS */
-    bool refused; /* the arguments break what the function requires */
-    HTrap kind; /* of the trap that is being shrunk */
+    bool refused;  /* the arguments break what the function requires */
+    HTrap kind;    /* of the trap that is being shrunk */
     Span at;
 } Trial;
 
@@ -36,11 +36,14 @@ bool generated_is_fault(const EvalTrap *t)
     switch (t->kind) {
     case HTRAP_REQUIRES: /* the caller's fault, and here the caller is the generator */
         return t->calls > 1;
-    case HTRAP_USER: case HTRAP_EXPECT: /* a refusal with a reason */
-    case HTRAP_UNFINISHED: case HTRAP_STEPS: case HTRAP_DEPTH: case HTRAP_MEMORY: case HTRAP_HOST:
-        return false;
-    default:
-        return true;
+    case HTRAP_USER:
+    case HTRAP_EXPECT: /* a refusal with a reason */
+    case HTRAP_UNFINISHED:
+    case HTRAP_STEPS:
+    case HTRAP_DEPTH:
+    case HTRAP_MEMORY:
+    case HTRAP_HOST: return false;
+    default: return true;
     }
 }
 
@@ -95,8 +98,8 @@ static void report(Tests *t, Test *one, Trial *trial)
     text_call(&call, trial->fn, NULL, trial->args);
     one->status = TEST_FAILED;
     one->found = arena_printf(t->session->arena, "    when %s\n", call.data);
-    Diag *d = one->failure = diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name,
-                                      test_trap_text(t, trap));
+    Diag *d = one->failure =
+        diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name, test_trap_text(t, trap));
     if (trap->span.lo)
         diag_peer(bag, d, trap->span, "here");
     diag_note(bag, d, "for example: %s", call.data);
@@ -109,8 +112,10 @@ static const char *try_once(Tests *t, Test *one, Trial *trial)
     ValueGenerator *m = trial->maker;
     const HType *missing = generate_arguments(m, trial->fn, 0, trial->args);
     if (missing)
-        return arena_printf(t->session->arena, "no value of `%s` was found that keeps its "
-                            "constraints", missing->name);
+        return arena_printf(t->session->arena,
+                            "no value of `%s` was found that keeps its "
+                            "constraints",
+                            missing->name);
     trial->refused = trial->was_slow = false;
     if (has_fault(trial)) {
         shrink(trial);
@@ -129,8 +134,8 @@ void generated_function(Tests *t, Test *one)
     uint32_t accepted = 0, slow = 0;
     make_remember_function(&m, one->run);
     trial.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
-    for (uint32_t i = 0; accepted < t->cases && slow < MOST_SLOW && m.left &&
-                         one->status == TEST_WAITS; i++) {
+    for (uint32_t i = 0;
+         accepted < t->cases && slow < MOST_SLOW && m.left && one->status == TEST_WAITS; i++) {
         m.size = 1 + i % 5;
         const char *why = try_once(t, one, &trial);
         accepted += !why;

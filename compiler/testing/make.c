@@ -89,7 +89,8 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
     case 1: v = r.hi; break;
     case 2: v = 0; break;
     case 3: v = fmax(r.lo, 0) + random_below(random, 16); break;
-    case 4: case 5:
+    case 4:
+    case 5:
         if (seen)
             v = number_of_word(t, m->seen.words[random_below(random, seen)]);
         break;
@@ -101,7 +102,8 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
         }
         v = (r.lo > 0 || r.hi < 0 ? r.lo : 0) + expm1(unit * log1p(width));
         v = r.lo < 0 && random_below(random, 2) ? -v : v;
-    } }
+    }
+    }
     if (!is_float(t))
         v = floor(v);
     return v >= r.lo && v <= r.hi ? v : r.lo + floor((r.hi - r.lo) / 2);
@@ -140,9 +142,9 @@ static Sample *make_text(ValueGenerator *m, HType *t, Range length)
 typedef struct Solving {
     ValueGenerator *m;
     const Rules *rules;
-    uint32_t n;          /* leaves */
-    Range *ranges;       /* of the values, then of the lengths */
-    uint64_t *cases;     /* the allowed cases, a bit each; of 64 and more only the first are used */
+    uint32_t n;      /* leaves */
+    Range *ranges;   /* of the values, then of the lengths */
+    uint64_t *cases; /* the allowed cases, a bit each; of 64 and more only the first are used */
     const Rule **texts;
     VEC(const Rule *) most;
     VEC(uint32_t) *most_of; /* for each range, the positions of the rules in `most` that use it */
@@ -177,21 +179,15 @@ static bool apply(Solving *s, const Rule *r)
             if (!apply(s, r->parts.data[i]))
                 return false;
         return true;
-    case RULE_ANY:
-        return apply(s, choose(s, r));
-    case RULE_MOST:
-        vec_push(s->m->arena, &s->most, r);
-        return true;
+    case RULE_ANY: return apply(s, choose(s, r));
+    case RULE_MOST: vec_push(s->m->arena, &s->most, r); return true;
     case RULE_CASE: {
         uint64_t bit = r->case_ < 64 ? UINT64_C(1) << r->case_ : 0;
         s->cases[r->of] &= r->negated ? ~bit : bit;
         return s->cases[r->of] != 0;
     }
-    case RULE_TEXT:
-        s->texts[r->of] = r;
-        return true;
-    case RULE_OTHER:
-        return true;
+    case RULE_TEXT: s->texts[r->of] = r; return true;
+    case RULE_OTHER: return true;
     }
     return true;
 }
@@ -372,7 +368,8 @@ static Sample *make_variant(ValueGenerator *m, HType *t, uint64_t allowed, uint3
     return s;
 }
 
-static Sample *make_leaf(ValueGenerator *m, HType *t, const Solving *s, uint32_t leaf, uint32_t depth)
+static Sample *make_leaf(ValueGenerator *m, HType *t, const Solving *s, uint32_t leaf,
+                         uint32_t depth)
 {
     Range length = s ? s->ranges[s->n + leaf] : (Range){0, UINT32_MAX};
     uint64_t allowed = s ? s->cases[leaf] : UINT64_MAX;
@@ -389,7 +386,7 @@ static Sample *make_leaf(ValueGenerator *m, HType *t, const Solving *s, uint32_t
     } else if (t->kind == HT_BOOL) {
         v->bits = (allowed & 3) == 3 ? random_below(&m->random, 2) : (allowed & 2) != 0;
     } else if (t->kind == HT_CHAR) {
-        v->bits = (Word)"ab1 Z"[random_below(&m->random, 5)];
+        v->bits = (Word) "ab1 Z"[random_below(&m->random, 5)];
     } else if (is_number(t)) {
         v->bits = word_of_number(t, s ? s->ranges[leaf].lo : pick(m, t, range_of(t)));
     }
@@ -459,8 +456,8 @@ bool can_make(const HType *t)
 bool make_is_valid(Eval *ev, const Sample *s)
 {
     EvalViolations violations = {0};
-    return !s->type->validated || (eval_validate(ev, sample_value(ev, s), NULL, &violations) &&
-                                   !violations.items.len);
+    return !s->type->validated ||
+           (eval_validate(ev, sample_value(ev, s), NULL, &violations) && !violations.items.len);
 }
 
 Sample *generate_value(ValueGenerator *m, HType *t)
@@ -487,8 +484,8 @@ Sample *make_parts(ValueGenerator *m, HType *t)
 }
 
 /* Returns the type of the first argument that could not be made, or NULL. */
-static const HType *attempt_arguments(ValueGenerator *m, const HFunc *f, uint32_t first, const Rules *rules,
-                                      Sample **args)
+static const HType *attempt_arguments(ValueGenerator *m, const HFunc *f, uint32_t first,
+                                      const Rules *rules, Sample **args)
 {
     Solving s = {.m = m, .rules = rules};
     bool solved = solve(&s);

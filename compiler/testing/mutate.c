@@ -78,8 +78,7 @@ static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed
 {
     for (uint32_t i = 0; i < t->all.len; i++) {
         Test one = t->all.data[i];
-        if ((one.kind >= TEST_FUNCTION) != generated ||
-            !map_get(&m->reached[i], map_key(changed)))
+        if ((one.kind >= TEST_FUNCTION) != generated || !map_get(&m->reached[i], map_key(changed)))
             continue;
         one.status = TEST_WAITS;
         test_run(t, &one, ev);

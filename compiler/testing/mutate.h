@@ -7,8 +7,8 @@
 #include "testing/test.h"
 
 typedef struct Mutants {
-    Mutations sites;      /* in random order */
-    Map *reached;     /* for each test, the functions that it runs; empty if it does not pass */
+    Mutations sites; /* in random order */
+    Map *reached;    /* for each test, the functions that it runs; empty if it does not pass */
 } Mutants;
 
 /* Finds the places in files whose path begins with one of `paths` (in all if n is 0), and runs each

@@ -94,9 +94,9 @@ static bool collect(Generator *g, const Rule *r)
         return r->kind == RULE_ALL || r->kind == RULE_CASE;
     for (uint32_t i = 0; i < r->terms.len; i++) {
         const RuleTerm *t = &r->terms.data[i];
-        if (t->of >= n || fabs(t->times) != 1
-            || is_float(g->rules->leaves.data[t->of])
-                   != is_float(g->rules->leaves.data[r->terms.data[0].of]))
+        if (t->of >= n || fabs(t->times) != 1 ||
+            is_float(g->rules->leaves.data[t->of]) !=
+                is_float(g->rules->leaves.data[r->terms.data[0].of]))
             return false;
     }
     vec_push(g->arena, &g->most, r);
@@ -130,7 +130,10 @@ static void limit(Generator *g, const Rule *r, uint32_t of, double times, bool r
         if (r->terms.data[i].of >= of)
             continue;
         bool minus = r->terms.data[i].times * times > 0;
-        out_printf(o, "%s%sx%u", first ? "" : " ", minus ? first ? "-" : "- " : first ? "" : "+ ",
+        out_printf(o, "%s%sx%u", first ? "" : " ",
+                   minus   ? first ? "-" : "- "
+                   : first ? ""
+                           : "+ ",
                    (unsigned)r->terms.data[i].of);
         first = false;
     }
@@ -293,8 +296,8 @@ static bool is_requested(const HProgram *p, const HType *t)
 {
     bool found = false;
     for (uint32_t i = 0; i < p->modules.len; i++)
-        found = found || (p->modules.data[i]->requested
-                          && strcmp(p->modules.data[i]->name, t->module) == 0);
+        found = found ||
+                (p->modules.data[i]->requested && strcmp(p->modules.data[i]->name, t->module) == 0);
     return found && t->kind == HT_RECORD && t->origin != HR_TUPLE;
 }
 

@@ -7,7 +7,7 @@
 /* What a variable of a function means: a place in the record, or an expression of the caller. */
 typedef struct Binding {
     const HLocal *local;
-    uint32_t leaf;      /* first leaf of the place; used if `value` is NULL */
+    uint32_t leaf; /* first leaf of the place; used if `value` is NULL */
     const HExpr *value;
     const struct Scope *outer; /* in which `value` is read */
 } Binding;
@@ -133,10 +133,8 @@ static bool arithmetic(Reader *r, const Scope *s, const HExpr *e, double times, 
         return linear(r, s, e->binary.left, times, sum) &&
                linear(r, s, e->binary.right, -times, sum);
     case HB_MUL:
-    case HB_DIV:
-        return product(r, s, e, times, sum);
-    default:
-        return false;
+    case HB_DIV: return product(r, s, e, times, sum);
+    default: return false;
     }
 }
 
@@ -177,25 +175,19 @@ static bool linear(Reader *r, const Scope *s, const HExpr *e, double times, Rule
     if (b && b->value)
         return linear(r, b->outer, b->value, times, sum);
     switch ((int)e->kind) {
-    case HX_CONST:
-        sum->plus += times * number_of(e->type, e->bits);
-        return is_number(e->type);
-    case HX_GLOBAL:
-        return is_number(e->type) && constant(r, e, times, sum);
-    case HX_UNARY:
-        return e->unary.op == HU_NEG && linear(r, s, e->unary.operand, -times, sum);
+    case HX_CONST: sum->plus += times * number_of(e->type, e->bits); return is_number(e->type);
+    case HX_GLOBAL: return is_number(e->type) && constant(r, e, times, sum);
+    case HX_UNARY: return e->unary.op == HU_NEG && linear(r, s, e->unary.operand, -times, sum);
     case HX_CONVERT:
-        return is_number(e->type) && (is_integer(e->convert.operand->type) || !is_integer(e->type))
-               && linear(r, s, e->convert.operand, times, sum);
-    case HX_BINARY:
-        return arithmetic(r, s, e, times, sum);
-    case HX_PRIM:
-        return length(r, s, e, times, sum);
+        return is_number(e->type) &&
+               (is_integer(e->convert.operand->type) || !is_integer(e->type)) &&
+               linear(r, s, e->convert.operand, times, sum);
+    case HX_BINARY: return arithmetic(r, s, e, times, sum);
+    case HX_PRIM: return length(r, s, e, times, sum);
     case HX_CALL:
         return hir_is_one_return(e->call.fn) && enter(r, s, e, &inner) &&
                linear(r, &inner, e->call.fn->body.stmts.data[0]->value, times, sum);
-    default:
-        return false;
+    default: return false;
     }
 }
 
@@ -222,8 +214,8 @@ static Rule *both(Reader *r, RuleKind kind, const Rule *a, const Rule *b)
 static Rule *distance_at_most(Reader *r, const Scope *s, const HExpr *a, const HExpr *b)
 {
     Rule *above = new_rule(r, RULE_MOST), *below = new_rule(r, RULE_MOST);
-    if (!linear(r, s, a, 1, above) || !linear(r, s, a, -1, below) ||
-        !linear(r, s, b, -1, above) || !linear(r, s, b, -1, below))
+    if (!linear(r, s, a, 1, above) || !linear(r, s, a, -1, below) || !linear(r, s, b, -1, above) ||
+        !linear(r, s, b, -1, below))
         return new_rule(r, RULE_OTHER);
     return both(r, RULE_ALL, above, below);
 }
@@ -243,7 +235,6 @@ static Rule *at_most(Reader *r, const Scope *s, const HExpr *a, const HExpr *b, 
     }
     return rule;
 }
-
 
 static const Rule *text_equals(Reader *r, const Scope *s, const HExpr *of, const HExpr *text,
                                bool negated)
@@ -295,7 +286,13 @@ static const Rule *comparison(Reader *r, const Scope *s, const HExpr *e, bool ne
     switch (e->binary.op) {
     case HB_EQ: return equal(r, s, e, negated);
     case HB_NE: return equal(r, s, e, !negated);
-    case HB_GT: case HB_GE: { const HExpr *c = a; a = b; b = c; break; }
+    case HB_GT:
+    case HB_GE: {
+        const HExpr *c = a;
+        a = b;
+        b = c;
+        break;
+    }
     default: break;
     }
     if (!number)
@@ -344,11 +341,11 @@ static const Rule *read_block(Reader *r, const Scope *s, const HBlock *b, bool n
         return new_rule(r, RULE_OTHER);
     const HBlock rest = {.stmts = {b->stmts.data + 1, b->stmts.len - 1}};
     const HBlock *otherwise = st->if_.else_.stmts.len ? &st->if_.else_ : &rest;
-    return both(r, RULE_ANY,
-                both(r, RULE_ALL, read(r, s, st->if_.cond, false),
-                     read_block(r, s, &st->if_.then, negated)),
-                both(r, RULE_ALL, read(r, s, st->if_.cond, true),
-                     read_block(r, s, otherwise, negated)));
+    return both(
+        r, RULE_ANY,
+        both(r, RULE_ALL, read(r, s, st->if_.cond, false),
+             read_block(r, s, &st->if_.then, negated)),
+        both(r, RULE_ALL, read(r, s, st->if_.cond, true), read_block(r, s, otherwise, negated)));
 }
 
 /* Returns what follows if e is true, or false if `negated`. */
@@ -359,24 +356,20 @@ static const Rule *read(Reader *r, const Scope *s, const HExpr *e, bool negated)
     if (b && b->value)
         return read(r, b->outer, b->value, negated);
     switch ((int)e->kind) {
-    case HX_LOCAL: case HX_FIELD:
-        return case_is(r, place(s, e), 1, negated);
-    case HX_CONST:
-        return new_rule(r, (e->bits != 0) != negated ? RULE_ALL : RULE_OTHER);
-    case HX_AND: case HX_OR:
+    case HX_LOCAL:
+    case HX_FIELD: return case_is(r, place(s, e), 1, negated);
+    case HX_CONST: return new_rule(r, (e->bits != 0) != negated ? RULE_ALL : RULE_OTHER);
+    case HX_AND:
+    case HX_OR:
         return both(r, (e->kind == HX_AND) != negated ? RULE_ALL : RULE_ANY,
                     read(r, s, e->logic.left, negated), read(r, s, e->logic.right, negated));
-    case HX_UNARY:
-        return read(r, s, e->unary.operand, !negated);
-    case HX_BINARY:
-        return comparison(r, s, e, negated);
-    case HX_IS_CASE:
-        return case_is(r, place(s, e->is.operand), e->is.case_, negated);
+    case HX_UNARY: return read(r, s, e->unary.operand, !negated);
+    case HX_BINARY: return comparison(r, s, e, negated);
+    case HX_IS_CASE: return case_is(r, place(s, e->is.operand), e->is.case_, negated);
     case HX_CALL:
         return enter(r, s, e, inner) ? read_block(r, inner, &e->call.fn->body, negated)
                                      : new_rule(r, RULE_OTHER);
-    default:
-        return new_rule(r, RULE_OTHER);
+    default: return new_rule(r, RULE_OTHER);
     }
 }
 

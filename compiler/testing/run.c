@@ -81,8 +81,8 @@ static bool is_expected(const Test *one, const EvalTrap *trap)
     const char *text = one->fails;
     if (!text || is_own_condition(trap) || trap->kind >= HTRAP_UNFINISHED)
         return false;
-    bool found = strstr(hir_trap(trap->kind)->text, text) ||
-                 (trap->message && strstr(trap->message, text));
+    bool found =
+        strstr(hir_trap(trap->kind)->text, text) || (trap->message && strstr(trap->message, text));
     for (uint32_t i = 0; i < trap->violations.len; i++)
         found = found || strstr(trap->violations.data[i], text);
     return found;
@@ -106,20 +106,14 @@ static void run_written(Tests *t, Test *one, Eval *ev)
 void test_run(Tests *t, Test *one, Eval *ev)
 {
     switch (one->kind) {
-    case TEST_PROSE:
-        break;
-    case TEST_WRITTEN: case TEST_EXAMPLE:
-        run_written(t, one, ev);
-        break;
+    case TEST_PROSE: break;
+    case TEST_WRITTEN:
+    case TEST_EXAMPLE: run_written(t, one, ev); break;
     case TEST_LAW:
         one->failure = eval_try_law(ev, one->law);
         one->status = one->failure ? TEST_FAILED : TEST_PASSED;
         break;
-    case TEST_FUNCTION:
-        generated_function(t, one);
-        break;
-    case TEST_SYSTEM:
-        generated_system(t, one);
-        break;
+    case TEST_FUNCTION: generated_function(t, one); break;
+    case TEST_SYSTEM: generated_system(t, one); break;
     }
 }

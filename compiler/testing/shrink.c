@@ -124,11 +124,20 @@ static void value(Shrinking *s, Sample **place)
 {
     switch ((int)(*place)->type->kind) {
     case HT_BOOL: with_bits(s, place, 0); break;
-    case HT_I8: case HT_I16: case HT_I32: case HT_I64: integer(s, place, true); break;
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64: integer(s, place, false); break;
-    case HT_F32: case HT_F64: real(s, place); break;
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64: integer(s, place, true); break;
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64: integer(s, place, false); break;
+    case HT_F32:
+    case HT_F64: real(s, place); break;
     case HT_STRING: text(s, place); break;
-    case HT_LIST: case HT_SET: case HT_MAP: items(s, place); break;
+    case HT_LIST:
+    case HT_SET:
+    case HT_MAP: items(s, place); break;
     case HT_VARIANT: variant(s, place); break;
     default: break;
     }
@@ -160,8 +169,14 @@ static void find_numbers(Numbers *numbers, Sample **place)
     const Sample *s = *place;
     bool positive = false;
     switch ((int)s->type->kind) {
-    case HT_I8: case HT_I16: case HT_I32: case HT_I64: positive = (int64_t)s->bits > 0; break;
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64: positive = s->bits != 0; break;
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64: positive = (int64_t)s->bits > 0; break;
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64: positive = s->bits != 0; break;
     default: break;
     }
     if (positive && numbers->n < MOST_NUMBERS)

@@ -21,8 +21,8 @@ static void add(Finder *f, Mutation site)
 
 static void look_for_case(void *found, HExpr **e)
 {
-    *(bool *)found |= (*e)->kind == HX_IS_CASE || ((*e)->kind == HX_PRIM &&
-                                                   (*e)->prim.op == HP_MAP_FIND);
+    *(bool *)found |=
+        (*e)->kind == HX_IS_CASE || ((*e)->kind == HX_PRIM && (*e)->prim.op == HP_MAP_FIND);
 }
 
 /* Whether what follows may rely on the condition: the payload of a variant is only there if it has
@@ -125,7 +125,8 @@ static void visit_block(void *user, HBlock *b)
         if (can_skip(f, s))
             add(f, (Mutation){.change = CHANGE_SKIP, .block = b, .at = i, .span = s->span});
         if (is_written_if(s) && !is_relied_on(s->if_.cond))
-            add(f, (Mutation){.change = CHANGE_NEVER, .expr = &s->if_.cond, .span = s->if_.cond->span});
+            add(f, (Mutation){
+                       .change = CHANGE_NEVER, .expr = &s->if_.cond, .span = s->if_.cond->span});
         hir_stmt_exprs(s, visit_tree, f);
         hir_stmt_blocks(s, visit_block, f);
     }

@@ -23,8 +23,8 @@ typedef struct Drive {
     Sample *(*answers)[ANSWERS]; /* of each host function, by its id */
     Step steps[MOST_STEPS + 1];
     uint32_t n;
-    uint64_t chance, clock;      /* of the running step, for host functions */
-    bool answered;               /* a host function answered during the running step */
+    uint64_t chance, clock; /* of the running step, for host functions */
+    bool answered;          /* a host function answered during the running step */
     HTrap kind;
     Span at;
 } Drive;
@@ -222,7 +222,7 @@ static void shrink(Drive *d)
     drop_steps(d);
     while (shrink_arguments(d, &tries))
         ;
-    drop_steps(d); /* some are needed no more when the values are simple */
+    drop_steps(d);  /* some are needed no more when the values are simple */
     fails_again(d); /* so that the trap is that of the smallest sequence */
 }
 
@@ -250,8 +250,8 @@ static void report(Tests *t, Test *one, Drive *d)
     const HFunc *last = d->steps[d->n - 1].fn;
     Out found = {.arena = t->session->arena};
     one->status = TEST_FAILED;
-    Diag *diag = one->failure = diag_add(bag, DIAG_SEQUENCE, last->span, one->name,
-                                         test_trap_text(t, trap));
+    Diag *diag = one->failure =
+        diag_add(bag, DIAG_SEQUENCE, last->span, one->name, test_trap_text(t, trap));
     if (trap->span.lo)
         diag_peer(bag, diag, trap->span, "here");
     for (uint32_t i = 0; i < d->n; i++) {

@@ -28,9 +28,9 @@ typedef struct Test {
     const char *fails;         /* the test must end with a trap that has this text, which is "" for
                                   `#[fails]`; or NULL */
     TestStatus status;
-    const char *why;           /* TEST_SKIPPED: the reason */
-    Diag *failure;             /* TEST_FAILED */
-    const char *found;         /* the call that fails, as DOL, if it was generated */
+    const char *why;   /* TEST_SKIPPED: the reason */
+    Diag *failure;     /* TEST_FAILED */
+    const char *found; /* the call that fails, as DOL, if it was generated */
 } Test;
 
 typedef struct Tests {
@@ -38,12 +38,12 @@ typedef struct Tests {
     Program *program;
     HProgram *hir;
     void (*ran)(void *user, const HFunc *f, Span at); /* see EvalOptions; or NULL */
-    Map *ran_by;               /* what has run: functions (mutate.c), or places (coverage.c) */
+    Map *ran_by; /* what has run: functions (mutate.c), or places (coverage.c) */
     const char *filter;
-    uint64_t seed;             /* of generated values */
-    uint32_t cases;            /* generated calls of each function and system; 0: none */
-    double reach;              /* greatest generated number, where constraints allow it */
-    VEC(Test) all;             /* in source order */
+    uint64_t seed;  /* of generated values */
+    uint32_t cases; /* generated calls of each function and system; 0: none */
+    double reach;   /* greatest generated number, where constraints allow it */
+    VEC(Test) all;  /* in source order */
 } Tests;
 
 /* Adds the tests of the requested modules that are wanted. `runs` are the lowered functions of

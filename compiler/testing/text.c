@@ -124,9 +124,16 @@ void text_value(Out *o, const Sample *s)
     case HT_UNIT: out_str(o, "()"); break;
     case HT_BOOL: out_str(o, s->bits ? "true" : "false"); break;
     case HT_CHAR: character(o, (uint32_t)s->bits); break;
-    case HT_I8: case HT_I16: case HT_I32: case HT_I64: out_i64(o, (int64_t)s->bits); break;
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64: out_u64(o, s->bits); break;
-    case HT_F32: case HT_F64: number(o, s->type->kind, real); break;
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64: out_i64(o, (int64_t)s->bits); break;
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64: out_u64(o, s->bits); break;
+    case HT_F32:
+    case HT_F64: number(o, s->type->kind, real); break;
     case HT_STRING: text(o, s); break;
     case HT_LIST:
     case HT_SET:
@@ -137,7 +144,8 @@ void text_value(Out *o, const Sample *s)
     case HT_MAP: map(o, s); break;
     case HT_RECORD: record(o, s); break;
     case HT_VARIANT: variant(o, s); break;
-    case HT_FUN: case HT_COUNT: break;
+    case HT_FUN:
+    case HT_COUNT: break;
     }
 }
 
@@ -146,7 +154,7 @@ const char *text_operator(const HFunc *f)
 {
     static const char *const signs[][2] = {
         {"add_", "+"}, {"sub_", "-"}, {"mul_", "*"}, {"div_", "/"}, {"rem_", "%"}, {"pow_", "^"},
-        {"eq_", "=="}, {"ne_", "!="}, {"lt_", "<"}, {"gt_", ">"}, {"le_", "<="}, {"ge_", ">="},
+        {"eq_", "=="}, {"ne_", "!="}, {"lt_", "<"},  {"gt_", ">"},  {"le_", "<="}, {"ge_", ">="},
     };
     const char *name = strrchr(f->name, '.') + 1;
     if (f->kind != HF_METHOD || f->nparams != 2)

@@ -12,8 +12,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { TOKEN = 33, WHY = 200, SECONDS = 60, MOST_NODES = 1000, MOST_ANSWER = 16 << 20,
-       MOST_NEWS = 1000 };
+enum {
+    TOKEN = 33,
+    WHY = 200,
+    SECONDS = 60,
+    MOST_NODES = 1000,
+    MOST_ANSWER = 16 << 20,
+    MOST_NEWS = 1000
+};
 
 typedef struct Seen {
     char name[ENR_NAME];
@@ -64,7 +70,10 @@ void enr_client_free(enr_Client *client)
     free(client);
 }
 
-const char *enr_why(const enr_Client *client) { return client->why; }
+const char *enr_why(const enr_Client *client)
+{
+    return client->why;
+}
 
 static enr_Answer fail(enr_Client *client, enr_Answer answer, const char *why)
 {
@@ -137,7 +146,8 @@ static char *exchange(const enr_Client *client, const char *method, const char *
                       const void *data, size_t len, bool *sent)
 {
     char head[600];
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(client->port),
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_port = htons(client->port),
                                   .sin_addr = {htonl(INADDR_LOOPBACK)}};
     struct timeval wait = {.tv_sec = SECONDS};
     int n = snprintf(head, sizeof head,
@@ -205,8 +215,9 @@ static enr_Answer ask(enr_Client *client, const char *method, const char *path, 
     client->body = exchange(client, method, path, data, len, &sent);
     char *start = client->body ? strstr(client->body, "\r\n\r\n") : NULL;
     if (!start || sscanf(client->body, "HTTP/1.%*d %d", &status) != 1)
-        return sent ? fail(client, ENR_LATER, "the node did not answer in time; it may have done "
-                                              "what it was asked for")
+        return sent ? fail(client, ENR_LATER,
+                           "the node did not answer in time; it may have done "
+                           "what it was asked for")
                     : fail(client, ENR_UNREACHABLE, "the node does not answer");
     memmove(client->body, start + 4, strlen(start + 4) + 1);
     if (status == 200)
@@ -451,8 +462,8 @@ enr_Answer enr_watch(enr_Client *client)
     enr_Answer answer = ask(client, "GET", "/v1/status", NULL, 0);
     if (answer != ENR_OK)
         return answer;
-    uint64_t begun = number_of(value_of(client->body, "now")) -
-                     number_of(value_of(client->body, "up_ms"));
+    uint64_t begun =
+        number_of(value_of(client->body, "now")) - number_of(value_of(client->body, "up_ms"));
     if (!find_parts(client->body, parts))
         return fail(client, ENR_UNREACHABLE, "the node's answer cannot be understood");
     if (begun != client->begun)

@@ -18,12 +18,12 @@ enum { ENR_NAME = 33, ENR_SIGNATURE = 129 /* bytes of these texts, with the fina
 
 typedef enum enr_Answer {
     ENR_OK,
-    ENR_REFUSED,     /* the credits do not suffice, or no node deals with that one now */
-    ENR_LATER,       /* the books cannot be reached, or the node did not answer in time; the same
-                        call may succeed later. A payment may have been made: the balance tells */
-    ENR_WRONG,       /* an argument is wrong, or the token: see enr_why */
-    ENR_UNREACHABLE  /* nothing was done: the node does not run, or its answer cannot be
-                        understood */
+    ENR_REFUSED,    /* the credits do not suffice, or no node deals with that one now */
+    ENR_LATER,      /* the books cannot be reached, or the node did not answer in time; the same
+                       call may succeed later. A payment may have been made: the balance tells */
+    ENR_WRONG,      /* an argument is wrong, or the token: see enr_why */
+    ENR_UNREACHABLE /* nothing was done: the node does not run, or its answer cannot be
+                       understood */
 } enr_Answer;
 
 typedef struct enr_Client enr_Client;

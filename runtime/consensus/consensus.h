@@ -25,8 +25,8 @@
    The driver need not wait for the disk. It may call consensus_stored later, after other calls, but
    it must store and confirm writes in the order of their numbers. A crash may lose writes that were
    not confirmed, or parts of them. A driver of many groups can save calls: it calls consensus_tick
-   only when consensus_ticks_until_due says so, and before any other call that changes the member, so that the
-   member's clock is right.
+   only when consensus_ticks_until_due says so, and before any other call that changes the member,
+   so that the member's clock is right.
 
    Memory: functions copy the bytes that they receive. Results belong to the member and are valid
    until the next call for the same member, unless that call takes it as const. So read work->write
@@ -54,7 +54,7 @@ typedef enum ConsensusResult {
     CONSENSUS_NOT_LEADER,   /* another member leads: ConsensusStatus.leader */
     CONSENSUS_TRANSFERRING, /* this leader is handing over leadership; try again in some ticks */
     CONSENSUS_BUSY,         /* the log is too far ahead of others; try again in some ticks */
-    CONSENSUS_IN_PROGRESS,    /* the change of members is not complete; call again in some ticks */
+    CONSENSUS_IN_PROGRESS,  /* the change of members is not complete; call again in some ticks */
     CONSENSUS_BAD_ARGUMENT, /* too large, an id of 0 or given twice, no voters, no such index */
     CONSENSUS_BAD_MESSAGE,  /* bytes that no honest member sends; nothing has changed */
     CONSENSUS_DAMAGED,      /* the stored log is damaged, see consensus_open */
@@ -71,7 +71,7 @@ typedef struct ConsensusBytes {
 } ConsensusBytes;
 
 #define CONSENSUS_MAX_COMMAND (1u << 20)  /* bytes of one command */
-#define CONSENSUS_MAX_SNAPSHOT (1u << 30)    /* bytes of the books in a snapshot */
+#define CONSENSUS_MAX_SNAPSHOT (1u << 30) /* bytes of the books in a snapshot */
 #define CONSENSUS_MAX_MEMBERS 64          /* voters and learners of a group */
 
 typedef struct ConsensusOptions {
@@ -115,8 +115,8 @@ typedef struct ConsensusOptions {
 
    consensus_new makes a member that has not stored anything yet. All first voters of a group must
    be made with the same voters and the same books, which are the state before the first command and
-   at most CONSENSUS_MAX_SNAPSHOT long. The first of `voters` starts an election at its first tick, so
-   the group soon has a leader, and normally this one. A member that joins later is made without
+   at most CONSENSUS_MAX_SNAPSHOT long. The first of `voters` starts an election at its first tick,
+   so the group soon has a leader, and normally this one. A member that joins later is made without
    voters (count 0) and without books. The leader sends it everything (see consensus_members).
 
    consensus_open restarts a member from its log, which consists of the last write that replaced the

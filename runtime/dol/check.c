@@ -109,8 +109,11 @@ static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_C
             dol_text_str(&path, ".");
         dol_text_str(&path, j->path);
     }
-    dol_Violation v = {kept(ctx, t->name), kept(ctx, c->name), dol_text_end(&path),
-                       kept(ctx, j ? j->text : c->name), {NULL, 0, 0}};
+    dol_Violation v = {kept(ctx, t->name),
+                       kept(ctx, c->name),
+                       dol_text_end(&path),
+                       kept(ctx, j ? j->text : c->name),
+                       {NULL, 0, 0}};
     for (uint32_t i = 0; j && i < j->count; i++) {
         dol_String text = shown(ctx, &j->values[i], value);
         *(dol_String *)dol_list_add(ctx, &v.values, sizeof text) = text;

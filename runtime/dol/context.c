@@ -363,7 +363,10 @@ static void send_effects(dol_Context *ctx, Call *call)
 void dol_send_rest(dol_Context *ctx)
 {
     dol_Inner *inner = ctx->inner;
-    Call call = {.stored = true, .again = true, .sent = inner->unsent, .outer = inner->region,
+    Call call = {.stored = true,
+                 .again = true,
+                 .sent = inner->unsent,
+                 .outer = inner->region,
                  .region = &inner->temporary};
     if (inner->unsent >= inner->effects.len)
         return;
@@ -375,8 +378,8 @@ void dol_send_rest(dol_Context *ctx)
 }
 #endif
 
-DOL_FLAT bool dol_protect(dol_Context *ctx, dol_System *system,
-                          void (*body)(dol_Context *, void *), void *data)
+DOL_FLAT bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),
+                          void *data)
 {
     Call call;
     open_call(ctx, &call, system);
@@ -392,8 +395,8 @@ DOL_FLAT bool dol_protect(dol_Context *ctx, dol_System *system,
     return true;
 }
 
-DOL_FLAT bool dol_call(dol_Context *ctx, dol_System *system,
-                       void (*body)(dol_Context *, void *), void *data)
+DOL_FLAT bool dol_call(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),
+                       void *data)
 {
     dol_Inner *inner = ctx->inner;
     if (inner->call) /* a host function needs a context of its own */
@@ -415,8 +418,7 @@ void dol_unwind(dol_Context *ctx)
     dol_Inner *inner = ctx->inner;
     Call *call = inner->call;
     if (!call) {
-        fprintf(stderr, "dol: %s outside of dol_call at %s\n", inner->error.name,
-                inner->error.at);
+        fprintf(stderr, "dol: %s outside of dol_call at %s\n", inner->error.name, inner->error.at);
         abort();
     }
     inner->failing = false;

@@ -104,8 +104,8 @@ static uint32_t big_bits(const Big *b)
 /* ---- floats as m * 2^e ---- */
 
 typedef struct Format {
-    int digits;  /* bits of the significand */
-    int least;   /* exponent of the least number */
+    int digits; /* bits of the significand */
+    int least;  /* exponent of the least number */
 } Format;
 
 static Format format_of(bool single)

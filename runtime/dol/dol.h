@@ -85,12 +85,12 @@ extern "C" {
 #if defined __TINYC__
 #define DOL_LAYOUT(T, bytes) DOL_STATIC_ASSERT(sizeof(T) >= (bytes), #T " is cut off")
 #elif defined __cplusplus
-#define DOL_LAYOUT(T, bytes)                                                                    \
-    DOL_STATIC_ASSERT(sizeof(T) == (bytes) || alignof(uint64_t) != 8 || sizeof(void *) != 8,    \
+#define DOL_LAYOUT(T, bytes)                                                                 \
+    DOL_STATIC_ASSERT(sizeof(T) == (bytes) || alignof(uint64_t) != 8 || sizeof(void *) != 8, \
                       #T " is not laid out as dolc expects")
 #else
-#define DOL_LAYOUT(T, bytes)                                                                    \
-    DOL_STATIC_ASSERT(sizeof(T) == (bytes) || _Alignof(uint64_t) != 8 || sizeof(void *) != 8,   \
+#define DOL_LAYOUT(T, bytes)                                                                  \
+    DOL_STATIC_ASSERT(sizeof(T) == (bytes) || _Alignof(uint64_t) != 8 || sizeof(void *) != 8, \
                       #T " is not laid out as dolc expects")
 #endif
 
@@ -106,7 +106,7 @@ typedef struct dol_Function dol_Function;
 
 /* ---- values ------------------------------------------------------------------------------- */
 
-typedef uint8_t dol_Unit; /* the value of (): always 0 */
+typedef uint8_t dol_Unit;  /* the value of (): always 0 */
 typedef uint32_t dol_Char; /* a Unicode scalar value */
 
 /* UTF-8, immutable, not NUL-terminated. */
@@ -143,10 +143,10 @@ typedef struct dol_List_String {
 } dol_List_String;
 
 typedef struct dol_Violation {
-    dol_String gene;       /* "enr.core.Credits" */
-    dol_String constraint; /* its name */
-    dol_String path;       /* the invalid field: "pool.recycled_credits.amount" */
-    dol_String conjunct;   /* the failing condition, as written */
+    dol_String gene;        /* "enr.core.Credits" */
+    dol_String constraint;  /* its name */
+    dol_String path;        /* the invalid field: "pool.recycled_credits.amount" */
+    dol_String conjunct;    /* the failing condition, as written */
     dol_List_String values; /* "amount = 7" */
 } dol_Violation;
 typedef struct dol_List_Violation {
@@ -166,11 +166,23 @@ static inline dol_String dol_str(const char *text)
 /* ---- type descriptors ---------------------------------------------------------------------- */
 
 typedef enum dol_Kind {
-    DOL_KIND_UNIT, DOL_KIND_BOOL, DOL_KIND_CHAR,
-    DOL_KIND_I8, DOL_KIND_I16, DOL_KIND_I32, DOL_KIND_I64,
-    DOL_KIND_U8, DOL_KIND_U16, DOL_KIND_U32, DOL_KIND_U64,
-    DOL_KIND_F32, DOL_KIND_F64,
-    DOL_KIND_STRING, DOL_KIND_LIST, DOL_KIND_SET, DOL_KIND_MAP,
+    DOL_KIND_UNIT,
+    DOL_KIND_BOOL,
+    DOL_KIND_CHAR,
+    DOL_KIND_I8,
+    DOL_KIND_I16,
+    DOL_KIND_I32,
+    DOL_KIND_I64,
+    DOL_KIND_U8,
+    DOL_KIND_U16,
+    DOL_KIND_U32,
+    DOL_KIND_U64,
+    DOL_KIND_F32,
+    DOL_KIND_F64,
+    DOL_KIND_STRING,
+    DOL_KIND_LIST,
+    DOL_KIND_SET,
+    DOL_KIND_MAP,
     DOL_KIND_RECORD,  /* struct of fields */
     DOL_KIND_TUPLE,   /* struct of fields, written as an array */
     DOL_KIND_NAMED,   /* struct of one field, written as that field */
@@ -191,25 +203,33 @@ typedef struct dol_Field {
     const char *name; /* as in DOL; "0", "1" in tuples and positional payloads */
     const dol_Type *type;
     uint32_t offset;
-    uint32_t name_len;  /* bytes */
+    uint32_t name_len; /* bytes */
     /* The value of the field if JSON omits it. If it is NULL, an Option is None, and any other type
        is an error. */
     const void *absent;
 } dol_Field;
 /* Table rows: for a member whose C name is its DOL name, and (AS) for one with another C name. With
    OR, the field has a default. */
-#define DOL_FIELD(T, member, type)                                                              \
-    {#member, &type##_type, offsetof(T, member), sizeof #member - 1, NULL}
-#define DOL_FIELD_AS(T, member, name, type)                                                     \
-    {name, &type##_type, offsetof(T, member), sizeof name - 1, NULL}
-#define DOL_FIELD_OR(T, member, type, value)                                                    \
-    {#member, &type##_type, offsetof(T, member), sizeof #member - 1, &value}
-#define DOL_FIELD_AS_OR(T, member, name, type, value)                                           \
-    {name, &type##_type, offsetof(T, member), sizeof name - 1, &value}
+#define DOL_FIELD(T, member, type)                                           \
+    {                                                                        \
+#member, &type##_type, offsetof(T, member), sizeof #member - 1, NULL \
+    }
+#define DOL_FIELD_AS(T, member, name, type)                            \
+    {                                                                  \
+        name, &type##_type, offsetof(T, member), sizeof name - 1, NULL \
+    }
+#define DOL_FIELD_OR(T, member, type, value)                                   \
+    {                                                                          \
+#member, &type##_type, offsetof(T, member), sizeof #member - 1, &value \
+    }
+#define DOL_FIELD_AS_OR(T, member, name, type, value)                    \
+    {                                                                    \
+        name, &type##_type, offsetof(T, member), sizeof name - 1, &value \
+    }
 
 typedef struct dol_Case {
     const char *name;
-    int64_t number; /* the explicit value, or the position of the case */
+    int64_t number;          /* the explicit value, or the position of the case */
     const dol_Field *fields; /* offsets from the start of the whole value */
     uint32_t count;
     bool named; /* payload is written as an object */
@@ -222,8 +242,14 @@ typedef struct dol_Shown {
     uint32_t offset;                                             /* the offset of that member */
 } dol_Shown;
 /* Table rows for a member that is shown with its name, and for one with another label. */
-#define DOL_SHOWN(T, member, type) {#member, &type##_type, NULL, offsetof(T, member)}
-#define DOL_SHOWN_AS(T, member, label, type) {label, &type##_type, NULL, offsetof(T, member)}
+#define DOL_SHOWN(T, member, type)                       \
+    {                                                    \
+#member, &type##_type, NULL, offsetof(T, member) \
+    }
+#define DOL_SHOWN_AS(T, member, label, type)           \
+    {                                                  \
+        label, &type##_type, NULL, offsetof(T, member) \
+    }
 
 typedef struct dol_Conjunct {
     const char *text; /* the condition as written */
@@ -244,12 +270,12 @@ typedef struct dol_Constraint {
 struct dol_Type {
     const char *name; /* "enr.core.Credits", "List<u64>" */
     dol_Kind kind;
-    uint32_t size;  /* bytes in C */
-    uint32_t flags; /* a combination of DOL_POINTS, DOL_VALIDATED and DOL_ALIEN */
-    uint32_t entry;  /* MAP: size of an entry in bytes */
-    uint32_t offset; /* MAP: offset of the value in an entry; OPTION, RESULT: offset of the
-                        payload */
-    uint32_t count;  /* number of fields or cases */
+    uint32_t size;        /* bytes in C */
+    uint32_t flags;       /* a combination of DOL_POINTS, DOL_VALIDATED and DOL_ALIEN */
+    uint32_t entry;       /* MAP: size of an entry in bytes */
+    uint32_t offset;      /* MAP: offset of the value in an entry; OPTION, RESULT: offset of the
+                             payload */
+    uint32_t count;       /* number of fields or cases */
     const dol_Type *elem; /* LIST, SET, OPTION: element; MAP, RESULT: value */
     const dol_Type *key;  /* MAP: key; RESULT: error */
     const dol_Field *fields;
@@ -261,16 +287,22 @@ struct dol_Type {
 
 /* The descriptor of a struct T with its tables T_fields and T_constraints. */
 #define DOL_COUNT(table) ((uint32_t)(sizeof(table) / sizeof *(table)))
-#define DOL_RECORD(T, name, flags)                                                              \
-    {name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL,          \
-     T##_fields, NULL, NULL, 0, NULL}
-#define DOL_CHECKED_RECORD(T, name, flags)                                                      \
-    {name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL,          \
-     T##_fields, NULL, T##_constraints, DOL_COUNT(T##_constraints), NULL}
+#define DOL_RECORD(T, name, flags)                                                        \
+    {                                                                                     \
+        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
+            T##_fields, NULL, NULL, 0, NULL                                               \
+    }
+#define DOL_CHECKED_RECORD(T, name, flags)                                                \
+    {                                                                                     \
+        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
+            T##_fields, NULL, T##_constraints, DOL_COUNT(T##_constraints), NULL           \
+    }
 /* The descriptor of the state of a system with laws. */
-#define DOL_STATE(T, name, flags, laws)                                                         \
-    {name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL,          \
-     T##_fields, NULL, NULL, 0, laws}
+#define DOL_STATE(T, name, flags, laws)                                                   \
+    {                                                                                     \
+        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
+            T##_fields, NULL, NULL, 0, laws                                               \
+    }
 
 DOL_API extern const dol_Type dol_Unit_type, dol_Bool_type, dol_Char_type, dol_Int8_type,
     dol_Int16_type, dol_Int32_type, dol_Int64_type, dol_UInt8_type, dol_UInt16_type,
@@ -285,7 +317,7 @@ typedef struct dol_Param {
 
 /* A function that can be called by name. `invoke` gets one pointer to a value per parameter. */
 struct dol_Function {
-    const char *name; /* "enr.market.Ledger.transfer" */
+    const char *name;       /* "enr.market.Ledger.transfer" */
     const dol_Type *system; /* for a method, the type of the state, which is argument 0; or NULL */
     const dol_Type *result;
     const dol_Param *params;
@@ -341,10 +373,10 @@ typedef enum dol_TrapKind {
 
 typedef struct dol_Error {
     dol_TrapKind kind;
-    const char *name;    /* "overflow" */
-    const char *at;      /* "core.dol:12:5", or "" */
-    dol_String message;  /* the message that the program gives, or empty */
-    dol_List_String values; /* the operands as JSON */
+    const char *name;              /* "overflow" */
+    const char *at;                /* "core.dol:12:5", or "" */
+    dol_String message;            /* the message that the program gives, or empty */
+    dol_List_String values;        /* the operands as JSON */
     dol_List_Violation violations; /* only for the kind DOL_TRAP_VIOLATION */
 } dol_Error;
 
@@ -377,8 +409,8 @@ DOL_API const dol_Function *dol_find(const dol_Module *const *modules, uint32_t 
    system, on which the methods after it work. The exit code is 0, 1 if a call failed, or 2 after a
    usage error or if the output could not be written. */
 DOL_API int dol_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count);
-DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv,
-                          const dol_Module *const *modules, uint32_t count);
+DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv, const dol_Module *const *modules,
+                          uint32_t count);
 
 /* ---- systems ------------------------------------------------------------------------------- */
 
@@ -444,21 +476,21 @@ typedef struct dol_Region {
 } dol_Region;
 
 struct dol_Context {
-    uint64_t serial;     /* the serial of new blocks; always even */
-    uint64_t floor;      /* blocks from this serial on can be changed without an undo record */
-    char *next, *end;    /* free part of the region in use */
-    bool logging;        /* changes of older blocks are recorded */
+    uint64_t serial;  /* the serial of new blocks; always even */
+    uint64_t floor;   /* blocks from this serial on can be changed without an undo record */
+    char *next, *end; /* free part of the region in use */
+    bool logging;     /* changes of older blocks are recorded */
     uint32_t depth, depth_limit;
     struct dol_Inner *inner;
-    size_t used;         /* size of the region in use, in bytes */
-    size_t patience;     /* by how much it may grow before a loop looks for memory to reuse */
+    size_t used;     /* size of the region in use, in bytes */
+    size_t patience; /* by how much it may grow before a loop looks for memory to reuse */
 };
 
 DOL_NORETURN DOL_API DOL_COLD void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_text(dol_Context *ctx, dol_TrapKind kind,
                                                  const char *at, dol_String message);
-DOL_NORETURN DOL_API DOL_COLD void dol_trap_int(dol_Context *ctx, dol_TrapKind kind,
-                                                const char *at, int64_t a, int64_t b);
+DOL_NORETURN DOL_API DOL_COLD void dol_trap_int(dol_Context *ctx, dol_TrapKind kind, const char *at,
+                                                int64_t a, int64_t b);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_uint(dol_Context *ctx, dol_TrapKind kind,
                                                  const char *at, uint64_t a, uint64_t b);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_count(dol_Context *ctx, dol_TrapKind kind,
@@ -514,7 +546,7 @@ typedef struct dol_Live {
 /* A loop that makes values which it does not keep. When they have taken much memory since the loop
    began, dol_again moves what `live` refers to and frees the rest (reuse.c). */
 typedef struct dol_Loop {
-    size_t limit;          /* dol_again has work to do if ctx->used is greater */
+    size_t limit; /* dol_again has work to do if ctx->used is greater */
     dol_Context *ctx;
     const char *next, *end; /* those of ctx when the loop began */
     const dol_Live *live;
@@ -531,8 +563,8 @@ static inline dol_Loop dol_loop(dol_Context *ctx, const dol_Live *live, size_t c
     loop.count = count;
     return loop;
 }
-#define DOL_LOOP(ctx, ...)                                                                      \
-    dol_loop(ctx, (const dol_Live[]){__VA_ARGS__},                                              \
+#define DOL_LOOP(ctx, ...)                         \
+    dol_loop(ctx, (const dol_Live[]){__VA_ARGS__}, \
              sizeof((const dol_Live[]){__VA_ARGS__}) / sizeof(dol_Live))
 DOL_API void dol_reuse(dol_Loop *loop);
 /* Must be called after each round. */
@@ -612,8 +644,7 @@ DOL_API void *dol_most(dol_Context *ctx, const void *given, const dol_Type *type
 DOL_API bool dol_all(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part);
 DOL_API bool dol_any(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part);
 
-DOL_API const void *dol_host(dol_Context *ctx, const void *key, const char *module,
-                             const char *at);
+DOL_API const void *dol_host(dol_Context *ctx, const void *key, const char *module, const char *at);
 /* Queues the call `send(ctx, table, args)`, which is made after the outermost call has succeeded.
    `args` is copied. */
 DOL_API void dol_effect(dol_Context *ctx, const void *key, const char *module, const char *at,
@@ -713,8 +744,8 @@ DOL_API void dol_list_of(dol_Context *ctx, void *list, const void *items, uint32
 DOL_API bool dol_list_pop(dol_Context *ctx, void *list, void *item, size_t size);
 DOL_API void dol_list_insert(dol_Context *ctx, void *list, uint64_t index, const void *item,
                              size_t size, const char *at);
-DOL_API void dol_list_remove(dol_Context *ctx, void *list, uint64_t index, void *item,
-                             size_t size, const char *at);
+DOL_API void dol_list_remove(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size,
+                             const char *at);
 DOL_API void dol_list_clear(void *list);
 DOL_API void dol_list_extend(dol_Context *ctx, void *list, const void *more, size_t size);
 DOL_API void dol_list_slice(dol_Context *ctx, const void *list, uint64_t from, uint64_t to,
@@ -729,8 +760,7 @@ DOL_API void dol_list_sort_keys(dol_Context *ctx, size_t size, const void *list,
 DOL_API void dol_list_dedup(dol_Context *ctx, const dol_Type *elem, const void *list, void *out);
 
 /* Returns the index of the key, or -1. */
-DOL_API int64_t dol_map_find(dol_Context *ctx, const dol_Type *map, const void *m,
-                             const void *key);
+DOL_API int64_t dol_map_find(dol_Context *ctx, const dol_Type *map, const void *m, const void *key);
 /* Makes a map of `count` entries. Traps if two keys are equal. */
 DOL_API void dol_map_of(dol_Context *ctx, const dol_Type *map, void *m, const void *entries,
                         uint32_t count, const char *at);
@@ -745,8 +775,8 @@ DOL_API bool dol_set_insert(dol_Context *ctx, const dol_Type *set, void *s, cons
 DOL_API bool dol_set_remove(dol_Context *ctx, const dol_Type *set, void *s, const void *item);
 DOL_API void dol_set_union(dol_Context *ctx, const dol_Type *set, const void *a, const void *b,
                            void *out);
-DOL_API void dol_set_intersect(dol_Context *ctx, const dol_Type *set, const void *a,
-                               const void *b, void *out);
+DOL_API void dol_set_intersect(dol_Context *ctx, const dol_Type *set, const void *a, const void *b,
+                               void *out);
 DOL_API void dol_set_diff(dol_Context *ctx, const dol_Type *set, const void *a, const void *b,
                           void *out);
 DOL_API bool dol_set_subset(const dol_Type *set, const void *a, const void *b);

@@ -56,11 +56,11 @@ enum { DOL_SIZE_CLASSES = 212 }; /* for blocks of up to 2^31 bytes */
 typedef struct dol_Heap {
     dol_Allocator memory;
     dol_Slab *slabs;
-    dol_Free *waiting[DOL_SIZE_CLASSES]; /* free lists, by size class */
+    dol_Free *waiting[DOL_SIZE_CLASSES];                   /* free lists, by size class */
     uint64_t some[DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK / 64]; /* bits: the first lists with blocks */
-    char *next, *end;                    /* free part of the latest slab */
-    size_t used;                         /* bytes taken from the allocator */
-    size_t loose, given;                 /* bytes in free lists, and given since they were joined */
+    char *next, *end;                                      /* free part of the latest slab */
+    size_t used;                                           /* bytes taken from the allocator */
+    size_t loose, given; /* bytes in free lists, and given since they were joined */
 } dol_Heap;
 void *dol_heap_take(dol_Heap *heap, size_t size); /* 16-byte aligned, or NULL */
 void dol_heap_give(dol_Heap *heap, void *block, size_t size);
@@ -89,17 +89,17 @@ static inline unsigned dol_size_class(size_t size, size_t *room)
    block. */
 typedef struct Head {
     union {
-        struct Head *next;    /* fresh or dead: the next block in that list */
-        dol_System *system;   /* stored: the system whose state it is part of */
+        struct Head *next;  /* fresh or dead: the next block in that list */
+        dol_System *system; /* stored: the system whose state it is part of */
     };
-    struct Head *origin;      /* fresh: the stored block that it began as a copy of, or NULL */
-    const dol_Type *type;     /* stored: the type of the list. dead: the same while its items hold
-                                 references, or NULL */
-    struct Kept *kept;        /* cached results of laws over its items */
-    uint32_t refs;            /* stored: reference count */
-    uint32_t heir;            /* while a call is stored: 1 + its index in dol_Inner.pairs, or 0 */
-    uint32_t bytes;           /* size of the whole block, if it is in the memory of a system */
-    uint32_t height;          /* levels of the tree below this node */
+    struct Head *origin;  /* fresh: the stored block that it began as a copy of, or NULL */
+    const dol_Type *type; /* stored: the type of the list. dead: the same while its items hold
+                             references, or NULL */
+    struct Kept *kept;    /* cached results of laws over its items */
+    uint32_t refs;        /* stored: reference count */
+    uint32_t heir;        /* while a call is stored: 1 + its index in dol_Inner.pairs, or 0 */
+    uint32_t bytes;       /* size of the whole block, if it is in the memory of a system */
+    uint32_t height;      /* levels of the tree below this node */
     /* Branches: bit i is clear if child i is that of `origin`; if the node is edited, bit i is
        clear if no node below child i is. Leaves: 0 if no item was inserted or removed since the
        block was copied from `origin`. */
@@ -108,14 +108,14 @@ typedef struct Head {
        `before` is UNTOLD if that is not known: in blocks that generated code changes directly, in
        copies of leaves, and in leaves that were such a block until a rollback. */
     uint16_t before, behind;
-    uint32_t room, count;     /* items that fit, items. A record of changes begins here. */
-    uint32_t leaf_from;       /* root: the index of the first item in `leaf` */
-    uint64_t edited;          /* stored: the number of the latest call that edited it */
-    size_t edits;             /* edited leaf: offset of its latest ItemsChange in the log, or
-                                 SIZE_MAX. edited root: counts the edits of the tree */
-    const struct Head *leaf;  /* root: the leaf in which an item was found lately, or NULL */
-    uint64_t way;             /* root: which children lead to `leaf`, see dol_tree.h */
-    uint64_t serial;          /* the serial that precedes every block of items; see dol.h */
+    uint32_t room, count;    /* items that fit, items. A record of changes begins here. */
+    uint32_t leaf_from;      /* root: the index of the first item in `leaf` */
+    uint64_t edited;         /* stored: the number of the latest call that edited it */
+    size_t edits;            /* edited leaf: offset of its latest ItemsChange in the log, or
+                                SIZE_MAX. edited root: counts the edits of the tree */
+    const struct Head *leaf; /* root: the leaf in which an item was found lately, or NULL */
+    uint64_t way;            /* root: which children lead to `leaf`, see dol_tree.h */
+    uint64_t serial;         /* the serial that precedes every block of items; see dol.h */
 } Head;
 enum { DOL_IN_HEAP = 1 }; /* flag in the serial of fresh blocks in the memory of a system */
 enum { UNTOLD = UINT16_MAX };
@@ -193,13 +193,13 @@ typedef struct Buffer { /* grows as needed; its memory is reused by later calls 
 /* The running outermost call. */
 typedef struct Call {
     dol_System *system;
-    void *state;      /* the system's state, which the call changes */
-    uint64_t first;   /* the least serial of blocks that the call has made */
+    void *state;                     /* the system's state, which the call changes */
+    uint64_t first;                  /* the least serial of blocks that the call has made */
     dol_System *made, *outer_system; /* set while it makes another system */
-    bool stored;      /* it has succeeded, and its changes are permanent */
-    bool unchecked;   /* it has changed a system without checking the laws */
-    bool again;       /* WebAssembly: it sends the effects that follow one that failed */
-    size_t sent;      /* bytes of inner->effects that have been sent */
+    bool stored;                     /* it has succeeded, and its changes are permanent */
+    bool unchecked;                  /* it has changed a system without checking the laws */
+    bool again;  /* WebAssembly: it sends the effects that follow one that failed */
+    size_t sent; /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
     dol_Chunk *chunk; /* this and the following: the region as it was before the call */
     char *next, *end;
@@ -211,17 +211,21 @@ typedef struct Call {
    number or a string inside a few records, or with such a value as the payload of a case. */
 typedef struct Sought {
     enum {
-        SOUGHT_NUMBER, SOUGHT_NARROW, /* numbers of 64 and of 32 bits */
-        SOUGHT_TEXT, SOUGHT_NOTHING, SOUGHT_VALUE, SOUGHT_UNKNOWN
+        SOUGHT_NUMBER,
+        SOUGHT_NARROW, /* numbers of 64 and of 32 bits */
+        SOUGHT_TEXT,
+        SOUGHT_NOTHING,
+        SOUGHT_VALUE,
+        SOUGHT_UNKNOWN
     } kind;
-    uint32_t at;              /* the offset in each key of the value with which it begins */
-    uint32_t tag, tag_at;     /* the case that it belongs to; if none, 0 and UINT32_MAX */
-    bool more;                /* keys that begin in the same way may differ */
-    uint64_t number;          /* a number, or the first eight bytes of a text */
-    uint64_t flip;            /* the bits to invert in a number, to order it as unsigned */
-    uint64_t last;            /* the last eight bytes of a text that has so many */
+    uint32_t at;          /* the offset in each key of the value with which it begins */
+    uint32_t tag, tag_at; /* the case that it belongs to; if none, 0 and UINT32_MAX */
+    bool more;            /* keys that begin in the same way may differ */
+    uint64_t number;      /* a number, or the first eight bytes of a text */
+    uint64_t flip;        /* the bits to invert in a number, to order it as unsigned */
+    uint64_t last;        /* the last eight bytes of a text that has so many */
     dol_String text;
-    const dol_Type *key;      /* of `whole`, the key */
+    const dol_Type *key; /* of `whole`, the key */
     const void *whole;
 } Sought;
 
@@ -229,8 +233,8 @@ typedef struct Sought {
    (map.c). */
 enum { FINDS = 4, FIND_LISTS = 8 };
 typedef struct Find {
-    Sought key;              /* SOUGHT_UNKNOWN if the entry cannot be used */
-    int64_t index;           /* as dol_search returns it */
+    Sought key;    /* SOUGHT_UNKNOWN if the entry cannot be used */
+    int64_t index; /* as dol_search returns it */
     uint32_t leaf_from;
     const struct Head *leaf; /* of a tree: the leaf that holds the index, as in Head; or NULL */
     uint64_t way;
@@ -246,7 +250,11 @@ typedef struct Finds {
     FindList of[FIND_LISTS];
     /* The latest result of dol_tree_difference while laws are checked, because several of them
        often ask for it. `root` is NULL if there is none. */
-    struct { const Head *root; size_t edits; Difference items; } changed;
+    struct {
+        const Head *root;
+        size_t edits;
+        Difference items;
+    } changed;
 } Finds;
 
 typedef struct HostTable {
@@ -260,7 +268,7 @@ typedef struct Results {
 
 typedef struct dol_Inner {
     dol_Allocator memory;
-    Results results;               /* of all systems, if they share it */
+    Results results; /* of all systems, if they share it */
     bool share_results;
     dol_Region temporary, failure; /* memory of ordinary calls; memory of the latest error */
     dol_Region *region;            /* the current region: ctx->next to ctx->end is its free part */
@@ -272,22 +280,22 @@ typedef struct dol_Inner {
     uint64_t looked_at;            /* blocks below this serial may have cached results of laws */
     const struct Instead *instead; /* computes the whole when a part traps: see below; or NULL */
     Finds finds;
-    size_t copied;                 /* bytes of stored state that the running call copied */
+    size_t copied; /* bytes of stored state that the running call copied */
     Buffer log;
-    size_t last_change;            /* offset of the latest record in log, or SIZE_MAX */
-    size_t last_edit;              /* offset of the latest ItemsChange in log, or SIZE_MAX */
-    bool may_shorten;              /* dol_shorten_log may find something to remove */
-    Buffer differences;            /* used by store.c: what the edits have changed */
-    Buffer places, pairs, counted, shared; /* used by store.c while a call is stored */
-    Buffer effects;                /* contains Effects */
+    size_t last_change; /* offset of the latest record in log, or SIZE_MAX */
+    size_t last_edit;   /* offset of the latest ItemsChange in log, or SIZE_MAX */
+    bool may_shorten;   /* dol_shorten_log may find something to remove */
+    Buffer differences; /* used by store.c: what the edits have changed */
+    Buffer places, pairs, counted, shared;  /* used by store.c while a call is stored */
+    Buffer effects;                         /* contains Effects */
     const char *effects_next, *effects_end; /* ctx->next and end after the latest effect, or NULL */
     Buffer parts, marks, slots, todo;       /* used by reuse.c while a loop reuses memory */
-    size_t unsent;                 /* WebAssembly: after an effect has failed, the offset of the
-                                      effects that are still to be sent; otherwise SIZE_MAX */
-    Buffer hosts;                  /* contains HostTables */
-    bool failing;                  /* an error is being recorded */
-    dol_Error error, first;        /* the latest error; WebAssembly: the error of the first failed
-                                      effect */
+    size_t unsent;          /* WebAssembly: after an effect has failed, the offset of the
+                               effects that are still to be sent; otherwise SIZE_MAX */
+    Buffer hosts;           /* contains HostTables */
+    bool failing;           /* an error is being recorded */
+    dol_Error error, first; /* the latest error; WebAssembly: the error of the first failed
+                               effect */
 } dol_Inner;
 
 /* The header of a string, or of the captures of a function, in the memory of a system. */
@@ -322,24 +330,24 @@ uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
    outside the state, or removed memory from the state, this is freed only when the call after the
    next begins. */
 struct dol_System {
-    dol_Heap heap;           /* where the stored state lies */
+    dol_Heap heap; /* where the stored state lies */
     const dol_Type *type;
-    void *state;             /* the state after the latest call; during a call, a copy of it */
-    Place *places;           /* where the state's own struct has references; the last one has no
-                                type and an `inner` of 1 */
-    void *working;           /* during a call, what `state` was before: the call changes it */
-    const dol_Inner *inner;  /* of the context that runs the call, if there is one */
+    void *state;            /* the state after the latest call; during a call, a copy of it */
+    Place *places;          /* where the state's own struct has references; the last one has no
+                               type and an `inner` of 1 */
+    void *working;          /* during a call, what `state` was before: the call changes it */
+    const dol_Inner *inner; /* of the context that runs the call, if there is one */
     Results results;
-    Head *fresh;             /* blocks that the running call has made */
+    Head *fresh;              /* blocks that the running call has made */
     Head *dead, *dead_before; /* unreferenced blocks of the latest call, and of earlier ones */
     Blob *fresh_blobs, *dead_blobs, *dead_blobs_before;
     Known *known, *known_before; /* laws that hold for the stored state: now, and before the call */
-    bool doubtful;           /* nested systems may have changed without a check of their laws */
-    size_t deaths;           /* blocks that have become unreferenced since the latest call began */
-    uint64_t calls;          /* the number of the latest call */
-    uint64_t lent;           /* the latest call in which a value got a share of stored blocks */
-    uint64_t epoch;          /* rises whenever edits must be recorded anew, because a rollback may
-                                end between them and earlier ones */
+    bool doubtful;               /* nested systems may have changed without a check of their laws */
+    size_t deaths;  /* blocks that have become unreferenced since the latest call began */
+    uint64_t calls; /* the number of the latest call */
+    uint64_t lent;  /* the latest call in which a value got a share of stored blocks */
+    uint64_t epoch; /* rises whenever edits must be recorded anew, because a rollback may
+                       end between them and earlier ones */
 };
 static inline dol_System *dol_running(const dol_Context *ctx)
 {
@@ -401,8 +409,8 @@ typedef bool dol_Visit(void *user, const void *value);
 bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const char *value,
               dol_Visit *visit, void *user);
 /* The values that occur in `after`, and in `before` unless it is NULL. They are sorted. */
-Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
-                  const void *before, const void *after);
+Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
+                  const void *after);
 /* Only the values in which the two states differ from the lawful one, and the keys of map entries
    that differ. They are not sorted. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
@@ -440,7 +448,6 @@ void dol_forget(dol_Context *ctx, dol_System *system);
 /* Frees some of the blocks that were unreferenced before the latest call: at least twice as many as
    the latest call has added, but never so many that it takes long. */
 void dol_reclaim(dol_Context *ctx, dol_System *system);
-
 
 void *dol_take(const dol_Allocator *m, size_t size); /* NULL if there is no memory */
 /* Frees the chunks that are newer than `stop`, or all if it is NULL. */
@@ -531,9 +538,9 @@ typedef struct dol_Program {
     dol_System *system; /* what the latest constructor made */
 } dol_Program;
 typedef enum dol_Called {
-    CALLED_WELL,    /* the call succeeded; *out is the result as JSON */
-    CALLED_IN_VAIN, /* the call trapped; *out is the error as JSON */
-    CALLED_NOTHING, /* there is no such function */
+    CALLED_WELL,          /* the call succeeded; *out is the result as JSON */
+    CALLED_IN_VAIN,       /* the call trapped; *out is the error as JSON */
+    CALLED_NOTHING,       /* there is no such function */
     CALLED_WITHOUT_SYSTEM /* it is a method, but its system has not been made yet */
 } dol_Called;
 dol_Called dol_program_call(dol_Program *p, const char *name, dol_String args, dol_String *out);
@@ -707,8 +714,8 @@ const char *dol_read_quick(const dol_Type *type, const char *s, const char *end,
 enum { DOL_JSON_NESTING = 2000 };
 /* Reads arguments from a JSON array with one value for each parameter, or from an object with the
    names of the parameters. Stores the addresses of the values in `args`. */
-void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t count,
-                        dol_String text, void **args);
+void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t count, dol_String text,
+                        void **args);
 
 static inline bool dol_is_record(const dol_Type *t)
 {

@@ -4,103 +4,132 @@
 #define DOL_NUM_H
 
 /* --- integers up to 32 bits: computed in 64 */
-#define DOL_NARROW_SIGNED(T, S, LO, HI)                                                         \
-    static inline T dol_fit_##S(dol_Context *ctx, int64_t r, int64_t a, int64_t b,              \
-                                const char *at)                                                 \
-    {                                                                                           \
-        if (r < (LO) || r > (HI))                                                               \
-            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                     \
-        return (T)r;                                                                            \
-    }                                                                                           \
-    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (int64_t)a + b, a, b, at);                                      \
-    }                                                                                           \
-    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (int64_t)a - b, a, b, at);                                      \
-    }                                                                                           \
-    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (int64_t)a * b, a, b, at);                                      \
-    }                                                                                           \
-    static inline T dol_wrap_add_##S(T a, T b) { return (T)((uint64_t)a + (uint64_t)b); }       \
-    static inline T dol_wrap_sub_##S(T a, T b) { return (T)((uint64_t)a - (uint64_t)b); }       \
-    static inline T dol_wrap_mul_##S(T a, T b) { return (T)((uint64_t)a * (uint64_t)b); }       \
-    static inline T dol_clamp_##S(int64_t r)                                                    \
-    {                                                                                           \
-        return (T)(r < (LO) ? (LO) : r > (HI) ? (HI) : r);                                      \
-    }                                                                                           \
-    static inline T dol_sat_add_##S(T a, T b) { return dol_clamp_##S((int64_t)a + b); }         \
-    static inline T dol_sat_sub_##S(T a, T b) { return dol_clamp_##S((int64_t)a - b); }         \
-    static inline T dol_sat_mul_##S(T a, T b) { return dol_clamp_##S((int64_t)a * b); }         \
-    static inline bool dol_chk_set_##S(int64_t r, T *out)                                       \
-    {                                                                                           \
-        *out = dol_clamp_##S(r);                                                                \
-        return r >= (LO) && r <= (HI);                                                          \
-    }                                                                                           \
-    static inline bool dol_chk_add_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((int64_t)a + b, r);                                              \
-    }                                                                                           \
-    static inline bool dol_chk_sub_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((int64_t)a - b, r);                                              \
-    }                                                                                           \
-    static inline bool dol_chk_mul_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((int64_t)a * b, r);                                              \
+#define DOL_NARROW_SIGNED(T, S, LO, HI)                                                            \
+    static inline T dol_fit_##S(dol_Context *ctx, int64_t r, int64_t a, int64_t b, const char *at) \
+    {                                                                                              \
+        if (r < (LO) || r > (HI))                                                                  \
+            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                        \
+        return (T)r;                                                                               \
+    }                                                                                              \
+    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at)                        \
+    {                                                                                              \
+        return dol_fit_##S(ctx, (int64_t)a + b, a, b, at);                                         \
+    }                                                                                              \
+    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at)                        \
+    {                                                                                              \
+        return dol_fit_##S(ctx, (int64_t)a - b, a, b, at);                                         \
+    }                                                                                              \
+    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at)                        \
+    {                                                                                              \
+        return dol_fit_##S(ctx, (int64_t)a * b, a, b, at);                                         \
+    }                                                                                              \
+    static inline T dol_wrap_add_##S(T a, T b)                                                     \
+    {                                                                                              \
+        return (T)((uint64_t)a + (uint64_t)b);                                                     \
+    }                                                                                              \
+    static inline T dol_wrap_sub_##S(T a, T b)                                                     \
+    {                                                                                              \
+        return (T)((uint64_t)a - (uint64_t)b);                                                     \
+    }                                                                                              \
+    static inline T dol_wrap_mul_##S(T a, T b)                                                     \
+    {                                                                                              \
+        return (T)((uint64_t)a * (uint64_t)b);                                                     \
+    }                                                                                              \
+    static inline T dol_clamp_##S(int64_t r)                                                       \
+    {                                                                                              \
+        return (T)(r < (LO) ? (LO) : r > (HI) ? (HI) : r);                                         \
+    }                                                                                              \
+    static inline T dol_sat_add_##S(T a, T b)                                                      \
+    {                                                                                              \
+        return dol_clamp_##S((int64_t)a + b);                                                      \
+    }                                                                                              \
+    static inline T dol_sat_sub_##S(T a, T b)                                                      \
+    {                                                                                              \
+        return dol_clamp_##S((int64_t)a - b);                                                      \
+    }                                                                                              \
+    static inline T dol_sat_mul_##S(T a, T b)                                                      \
+    {                                                                                              \
+        return dol_clamp_##S((int64_t)a * b);                                                      \
+    }                                                                                              \
+    static inline bool dol_chk_set_##S(int64_t r, T *out)                                          \
+    {                                                                                              \
+        *out = dol_clamp_##S(r);                                                                   \
+        return r >= (LO) && r <= (HI);                                                             \
+    }                                                                                              \
+    static inline bool dol_chk_add_##S(T a, T b, T *r)                                             \
+    {                                                                                              \
+        return dol_chk_set_##S((int64_t)a + b, r);                                                 \
+    }                                                                                              \
+    static inline bool dol_chk_sub_##S(T a, T b, T *r)                                             \
+    {                                                                                              \
+        return dol_chk_set_##S((int64_t)a - b, r);                                                 \
+    }                                                                                              \
+    static inline bool dol_chk_mul_##S(T a, T b, T *r)                                             \
+    {                                                                                              \
+        return dol_chk_set_##S((int64_t)a * b, r);                                                 \
     }
 
-#define DOL_NARROW_UNSIGNED(T, S, HI)                                                           \
-    static inline T dol_fit_##S(dol_Context *ctx, uint64_t r, uint64_t a, uint64_t b,           \
-                                const char *at)                                                 \
-    {                                                                                           \
-        if (r > (HI))                                                                           \
-            dol_trap_uint(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                    \
-        return (T)r;                                                                            \
-    }                                                                                           \
-    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (uint64_t)a + b, a, b, at);                                     \
-    }                                                                                           \
-    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (uint64_t)a - b, a, b, at);                                     \
-    }                                                                                           \
-    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        return dol_fit_##S(ctx, (uint64_t)a * b, a, b, at);                                     \
-    }                                                                                           \
-    static inline T dol_wrap_add_##S(T a, T b) { return (T)((uint64_t)a + b); }                 \
-    static inline T dol_wrap_sub_##S(T a, T b) { return (T)((uint64_t)a - b); }                 \
-    static inline T dol_wrap_mul_##S(T a, T b) { return (T)((uint64_t)a * b); }                 \
-    static inline T dol_sat_add_##S(T a, T b)                                                   \
-    {                                                                                           \
-        return (T)((uint64_t)a + b > (HI) ? (HI) : a + b);                                      \
-    }                                                                                           \
-    static inline T dol_sat_sub_##S(T a, T b) { return a < b ? (T)0 : (T)(a - b); }             \
-    static inline T dol_sat_mul_##S(T a, T b)                                                   \
-    {                                                                                           \
-        uint64_t r = (uint64_t)a * b;                                                           \
-        return r > (HI) ? (T)(HI) : (T)r;                                                       \
-    }                                                                                           \
-    static inline bool dol_chk_set_##S(uint64_t r, T *out)                                      \
-    {                                                                                           \
-        *out = (T)r;                                                                            \
-        return r <= (HI);                                                                       \
-    }                                                                                           \
-    static inline bool dol_chk_add_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((uint64_t)a + b, r);                                             \
-    }                                                                                           \
-    static inline bool dol_chk_sub_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((uint64_t)a - b, r);                                             \
-    }                                                                                           \
-    static inline bool dol_chk_mul_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        return dol_chk_set_##S((uint64_t)a * b, r);                                             \
+#define DOL_NARROW_UNSIGNED(T, S, HI)                                                 \
+    static inline T dol_fit_##S(dol_Context *ctx, uint64_t r, uint64_t a, uint64_t b, \
+                                const char *at)                                       \
+    {                                                                                 \
+        if (r > (HI))                                                                 \
+            dol_trap_uint(ctx, DOL_TRAP_OVERFLOW, at, a, b);                          \
+        return (T)r;                                                                  \
+    }                                                                                 \
+    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at)           \
+    {                                                                                 \
+        return dol_fit_##S(ctx, (uint64_t)a + b, a, b, at);                           \
+    }                                                                                 \
+    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at)           \
+    {                                                                                 \
+        return dol_fit_##S(ctx, (uint64_t)a - b, a, b, at);                           \
+    }                                                                                 \
+    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at)           \
+    {                                                                                 \
+        return dol_fit_##S(ctx, (uint64_t)a * b, a, b, at);                           \
+    }                                                                                 \
+    static inline T dol_wrap_add_##S(T a, T b)                                        \
+    {                                                                                 \
+        return (T)((uint64_t)a + b);                                                  \
+    }                                                                                 \
+    static inline T dol_wrap_sub_##S(T a, T b)                                        \
+    {                                                                                 \
+        return (T)((uint64_t)a - b);                                                  \
+    }                                                                                 \
+    static inline T dol_wrap_mul_##S(T a, T b)                                        \
+    {                                                                                 \
+        return (T)((uint64_t)a * b);                                                  \
+    }                                                                                 \
+    static inline T dol_sat_add_##S(T a, T b)                                         \
+    {                                                                                 \
+        return (T)((uint64_t)a + b > (HI) ? (HI) : a + b);                            \
+    }                                                                                 \
+    static inline T dol_sat_sub_##S(T a, T b)                                         \
+    {                                                                                 \
+        return a < b ? (T)0 : (T)(a - b);                                             \
+    }                                                                                 \
+    static inline T dol_sat_mul_##S(T a, T b)                                         \
+    {                                                                                 \
+        uint64_t r = (uint64_t)a * b;                                                 \
+        return r > (HI) ? (T)(HI) : (T)r;                                             \
+    }                                                                                 \
+    static inline bool dol_chk_set_##S(uint64_t r, T *out)                            \
+    {                                                                                 \
+        *out = (T)r;                                                                  \
+        return r <= (HI);                                                             \
+    }                                                                                 \
+    static inline bool dol_chk_add_##S(T a, T b, T *r)                                \
+    {                                                                                 \
+        return dol_chk_set_##S((uint64_t)a + b, r);                                   \
+    }                                                                                 \
+    static inline bool dol_chk_sub_##S(T a, T b, T *r)                                \
+    {                                                                                 \
+        return dol_chk_set_##S((uint64_t)a - b, r);                                   \
+    }                                                                                 \
+    static inline bool dol_chk_mul_##S(T a, T b, T *r)                                \
+    {                                                                                 \
+        return dol_chk_set_##S((uint64_t)a * b, r);                                   \
     }
 
 DOL_NARROW_SIGNED(int8_t, i8, INT8_MIN, INT8_MAX)
@@ -176,31 +205,40 @@ static inline bool dol_chk_sub_u64(uint64_t a, uint64_t b, uint64_t *r)
     return a >= b;
 }
 
-#define DOL_WIDE(T, S, TRAP)                                                                    \
-    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        T r;                                                                                    \
-        if (!dol_chk_add_##S(a, b, &r))                                                         \
-            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                             \
-        return r;                                                                               \
-    }                                                                                           \
-    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        T r;                                                                                    \
-        if (!dol_chk_sub_##S(a, b, &r))                                                         \
-            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                             \
-        return r;                                                                               \
-    }                                                                                           \
-    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        T r;                                                                                    \
-        if (!dol_chk_mul_##S(a, b, &r))                                                         \
-            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                             \
-        return r;                                                                               \
-    }                                                                                           \
-    static inline T dol_wrap_add_##S(T a, T b) { return (T)((uint64_t)a + (uint64_t)b); }       \
-    static inline T dol_wrap_sub_##S(T a, T b) { return (T)((uint64_t)a - (uint64_t)b); }       \
-    static inline T dol_wrap_mul_##S(T a, T b) { return (T)((uint64_t)a * (uint64_t)b); }
+#define DOL_WIDE(T, S, TRAP)                                                \
+    static inline T dol_add_##S(dol_Context *ctx, T a, T b, const char *at) \
+    {                                                                       \
+        T r;                                                                \
+        if (!dol_chk_add_##S(a, b, &r))                                     \
+            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                         \
+        return r;                                                           \
+    }                                                                       \
+    static inline T dol_sub_##S(dol_Context *ctx, T a, T b, const char *at) \
+    {                                                                       \
+        T r;                                                                \
+        if (!dol_chk_sub_##S(a, b, &r))                                     \
+            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                         \
+        return r;                                                           \
+    }                                                                       \
+    static inline T dol_mul_##S(dol_Context *ctx, T a, T b, const char *at) \
+    {                                                                       \
+        T r;                                                                \
+        if (!dol_chk_mul_##S(a, b, &r))                                     \
+            TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, b);                         \
+        return r;                                                           \
+    }                                                                       \
+    static inline T dol_wrap_add_##S(T a, T b)                              \
+    {                                                                       \
+        return (T)((uint64_t)a + (uint64_t)b);                              \
+    }                                                                       \
+    static inline T dol_wrap_sub_##S(T a, T b)                              \
+    {                                                                       \
+        return (T)((uint64_t)a - (uint64_t)b);                              \
+    }                                                                       \
+    static inline T dol_wrap_mul_##S(T a, T b)                              \
+    {                                                                       \
+        return (T)((uint64_t)a * (uint64_t)b);                              \
+    }
 
 DOL_WIDE(int64_t, i64, dol_trap_int)
 DOL_WIDE(uint64_t, u64, dol_trap_uint)
@@ -236,107 +274,116 @@ static inline uint64_t dol_sat_mul_u64(uint64_t a, uint64_t b)
 }
 
 /* --- division, powers, shifts, differences: all widths */
-#define DOL_SIGNED(T, U, S, BITS, LO)                                                           \
-    static inline T dol_div_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        if (b == 0)                                                                             \
-            dol_trap_int(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                                     \
-        if (b == -1 && a == (LO))                                                               \
-            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                     \
-        return (T)(a / b);                                                                      \
-    }                                                                                           \
-    static inline T dol_rem_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        if (b == 0)                                                                             \
-            dol_trap_int(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                                     \
-        return (T)(b == -1 ? 0 : a % b);                                                         \
-    }                                                                                           \
-    static inline bool dol_chk_div_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        bool good = b != 0 && !(b == -1 && a == (LO));                                          \
-        *r = (T)(good ? a / b : 0);                                                              \
-        return good;                                                                            \
-    }                                                                                           \
-    static inline T dol_neg_##S(dol_Context *ctx, T a, const char *at)                          \
-    {                                                                                           \
-        int64_t v = a;                                                                          \
-        if (a == (LO))                                                                          \
-            dol_trap_value(ctx, DOL_TRAP_OVERFLOW, at, &dol_Int64_type, &v);                    \
-        return (T)-a;                                                                           \
-    }                                                                                           \
-    static inline T dol_abs_##S(dol_Context *ctx, T a, const char *at)                          \
-    {                                                                                           \
-        return a < 0 ? dol_neg_##S(ctx, a, at) : a;                                             \
-    }                                                                                           \
-    static inline T dol_abs_diff_##S(dol_Context *ctx, T a, T b, const char *at)                \
-    {                                                                                           \
-        T r;                                                                                    \
-        if (a < b ? !dol_chk_sub_##S(b, a, &r) : !dol_chk_sub_##S(a, b, &r))                    \
-            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                                     \
-        return r;                                                                               \
-    }                                                                                           \
-    static inline T dol_shl_##S(dol_Context *ctx, T a, uint64_t n, const char *at)              \
-    {                                                                                           \
-        if (n >= (BITS))                                                                        \
-            dol_trap_count(ctx, DOL_TRAP_SHIFT, at, a, n);                                      \
-        return (T)(U)((uint64_t)(U)a << n);                                                     \
-    }                                                                                           \
-    static inline T dol_shr_##S(dol_Context *ctx, T a, uint64_t n, const char *at)              \
-    {                                                                                           \
-        if (n >= (BITS))                                                                        \
-            dol_trap_count(ctx, DOL_TRAP_SHIFT, at, a, n);                                      \
-        return (T)(a < 0 ? ~(T)((U)~a >> n) : (T)((U)a >> n));                                  \
+#define DOL_SIGNED(T, U, S, BITS, LO)                                              \
+    static inline T dol_div_##S(dol_Context *ctx, T a, T b, const char *at)        \
+    {                                                                              \
+        if (b == 0)                                                                \
+            dol_trap_int(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                        \
+        if (b == -1 && a == (LO))                                                  \
+            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                        \
+        return (T)(a / b);                                                         \
+    }                                                                              \
+    static inline T dol_rem_##S(dol_Context *ctx, T a, T b, const char *at)        \
+    {                                                                              \
+        if (b == 0)                                                                \
+            dol_trap_int(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                        \
+        return (T)(b == -1 ? 0 : a % b);                                           \
+    }                                                                              \
+    static inline bool dol_chk_div_##S(T a, T b, T *r)                             \
+    {                                                                              \
+        bool good = b != 0 && !(b == -1 && a == (LO));                             \
+        *r = (T)(good ? a / b : 0);                                                \
+        return good;                                                               \
+    }                                                                              \
+    static inline T dol_neg_##S(dol_Context *ctx, T a, const char *at)             \
+    {                                                                              \
+        int64_t v = a;                                                             \
+        if (a == (LO))                                                             \
+            dol_trap_value(ctx, DOL_TRAP_OVERFLOW, at, &dol_Int64_type, &v);       \
+        return (T)-a;                                                              \
+    }                                                                              \
+    static inline T dol_abs_##S(dol_Context *ctx, T a, const char *at)             \
+    {                                                                              \
+        return a < 0 ? dol_neg_##S(ctx, a, at) : a;                                \
+    }                                                                              \
+    static inline T dol_abs_diff_##S(dol_Context *ctx, T a, T b, const char *at)   \
+    {                                                                              \
+        T r;                                                                       \
+        if (a < b ? !dol_chk_sub_##S(b, a, &r) : !dol_chk_sub_##S(a, b, &r))       \
+            dol_trap_int(ctx, DOL_TRAP_OVERFLOW, at, a, b);                        \
+        return r;                                                                  \
+    }                                                                              \
+    static inline T dol_shl_##S(dol_Context *ctx, T a, uint64_t n, const char *at) \
+    {                                                                              \
+        if (n >= (BITS))                                                           \
+            dol_trap_count(ctx, DOL_TRAP_SHIFT, at, a, n);                         \
+        return (T)(U)((uint64_t)(U)a << n);                                        \
+    }                                                                              \
+    static inline T dol_shr_##S(dol_Context *ctx, T a, uint64_t n, const char *at) \
+    {                                                                              \
+        if (n >= (BITS))                                                           \
+            dol_trap_count(ctx, DOL_TRAP_SHIFT, at, a, n);                         \
+        return (T)(a < 0 ? ~(T)((U)~a >> n) : (T)((U)a >> n));                     \
     }
 
-#define DOL_UNSIGNED(T, S, BITS)                                                                \
-    static inline T dol_div_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        if (b == 0)                                                                             \
-            dol_trap_uint(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                                    \
-        return (T)(a / b);                                                                      \
-    }                                                                                           \
-    static inline T dol_rem_##S(dol_Context *ctx, T a, T b, const char *at)                     \
-    {                                                                                           \
-        if (b == 0)                                                                             \
-            dol_trap_uint(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                                    \
-        return (T)(a % b);                                                                      \
-    }                                                                                           \
-    static inline bool dol_chk_div_##S(T a, T b, T *r)                                          \
-    {                                                                                           \
-        *r = (T)(b != 0 ? a / b : 0);                                                            \
-        return b != 0;                                                                          \
-    }                                                                                           \
-    static inline T dol_abs_diff_##S(T a, T b) { return (T)(a < b ? b - a : a - b); }         \
-    static inline T dol_shl_##S(dol_Context *ctx, T a, uint64_t n, const char *at)              \
-    {                                                                                           \
-        if (n >= (BITS))                                                                        \
-            dol_trap_uint(ctx, DOL_TRAP_SHIFT, at, a, n);                                       \
-        return (T)((uint64_t)a << n);                                                           \
-    }                                                                                           \
-    static inline T dol_shr_##S(dol_Context *ctx, T a, uint64_t n, const char *at)              \
-    {                                                                                           \
-        if (n >= (BITS))                                                                        \
-            dol_trap_uint(ctx, DOL_TRAP_SHIFT, at, a, n);                                       \
-        return (T)(a >> n);                                                                     \
+#define DOL_UNSIGNED(T, S, BITS)                                                   \
+    static inline T dol_div_##S(dol_Context *ctx, T a, T b, const char *at)        \
+    {                                                                              \
+        if (b == 0)                                                                \
+            dol_trap_uint(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                       \
+        return (T)(a / b);                                                         \
+    }                                                                              \
+    static inline T dol_rem_##S(dol_Context *ctx, T a, T b, const char *at)        \
+    {                                                                              \
+        if (b == 0)                                                                \
+            dol_trap_uint(ctx, DOL_TRAP_DIV_ZERO, at, a, b);                       \
+        return (T)(a % b);                                                         \
+    }                                                                              \
+    static inline bool dol_chk_div_##S(T a, T b, T *r)                             \
+    {                                                                              \
+        *r = (T)(b != 0 ? a / b : 0);                                              \
+        return b != 0;                                                             \
+    }                                                                              \
+    static inline T dol_abs_diff_##S(T a, T b)                                     \
+    {                                                                              \
+        return (T)(a < b ? b - a : a - b);                                         \
+    }                                                                              \
+    static inline T dol_shl_##S(dol_Context *ctx, T a, uint64_t n, const char *at) \
+    {                                                                              \
+        if (n >= (BITS))                                                           \
+            dol_trap_uint(ctx, DOL_TRAP_SHIFT, at, a, n);                          \
+        return (T)((uint64_t)a << n);                                              \
+    }                                                                              \
+    static inline T dol_shr_##S(dol_Context *ctx, T a, uint64_t n, const char *at) \
+    {                                                                              \
+        if (n >= (BITS))                                                           \
+            dol_trap_uint(ctx, DOL_TRAP_SHIFT, at, a, n);                          \
+        return (T)(a >> n);                                                        \
     }
 
-#define DOL_COMMON(T, S, TRAP)                                                                  \
-    static inline T dol_min_##S(T a, T b) { return b < a ? b : a; }                             \
-    static inline T dol_max_##S(T a, T b) { return b > a ? b : a; }                             \
-    static inline T dol_pow_##S(dol_Context *ctx, T a, uint64_t n, const char *at)              \
-    {                                                                                           \
-        T r = 1, square = a;                                                                    \
-        for (uint64_t left = n;;) {                                                             \
-            if (left & 1u && !dol_chk_mul_##S(r, square, &r))                                   \
-                break;                                                                          \
-            left >>= 1;                                                                         \
-            if (left == 0)                                                                      \
-                return r;                                                                       \
-            if (!dol_chk_mul_##S(square, square, &square))                                      \
-                break;                                                                          \
-        }                                                                                       \
-        TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, n);                                                 \
-        return 0;                                                                               \
+#define DOL_COMMON(T, S, TRAP)                                                     \
+    static inline T dol_min_##S(T a, T b)                                          \
+    {                                                                              \
+        return b < a ? b : a;                                                      \
+    }                                                                              \
+    static inline T dol_max_##S(T a, T b)                                          \
+    {                                                                              \
+        return b > a ? b : a;                                                      \
+    }                                                                              \
+    static inline T dol_pow_##S(dol_Context *ctx, T a, uint64_t n, const char *at) \
+    {                                                                              \
+        T r = 1, square = a;                                                       \
+        for (uint64_t left = n;;) {                                                \
+            if (left & 1u && !dol_chk_mul_##S(r, square, &r))                      \
+                break;                                                             \
+            left >>= 1;                                                            \
+            if (left == 0)                                                         \
+                return r;                                                          \
+            if (!dol_chk_mul_##S(square, square, &square))                         \
+                break;                                                             \
+        }                                                                          \
+        TRAP(ctx, DOL_TRAP_OVERFLOW, at, a, n);                                    \
+        return 0;                                                                  \
     }
 
 DOL_SIGNED(int8_t, uint8_t, i8, 8u, INT8_MIN)
@@ -361,47 +408,53 @@ DOL_COMMON(uint64_t, u64, dol_trap_uint)
 
 /* --- floats: the result is NaN if an operand is NaN, and -0.0 is less than 0.0. If the second
    operand is constant, these definitions compile to one or two instructions on most machines. */
-#define DOL_FLOAT(T, S)                                                                         \
-    static inline T dol_min_##S(T a, T b)                                                       \
-    {                                                                                           \
-        if (b != b || (a == b && signbit(b)))                                                   \
-            return b;                                                                           \
-        return b < a ? b : a;                                                                   \
-    }                                                                                           \
-    static inline T dol_max_##S(T a, T b)                                                       \
-    {                                                                                           \
-        if (b != b || (b == 0 && signbit(b)))                                                   \
-            return b > a || b != b ? b : a;                                                     \
-        return a <= b ? b : a;                                                                  \
+#define DOL_FLOAT(T, S)                       \
+    static inline T dol_min_##S(T a, T b)     \
+    {                                         \
+        if (b != b || (a == b && signbit(b))) \
+            return b;                         \
+        return b < a ? b : a;                 \
+    }                                         \
+    static inline T dol_max_##S(T a, T b)     \
+    {                                         \
+        if (b != b || (b == 0 && signbit(b))) \
+            return b > a || b != b ? b : a;   \
+        return a <= b ? b : a;                \
     }
 DOL_FLOAT(float, f32)
 DOL_FLOAT(double, f64)
 #undef DOL_FLOAT
 
-static inline bool dol_is_nan(double a) { return a != a; }
-static inline bool dol_is_finite(double a) { return a - a == 0; }
+static inline bool dol_is_nan(double a)
+{
+    return a != a;
+}
+static inline bool dol_is_finite(double a)
+{
+    return a - a == 0;
+}
 
 /* --- conversions: from the widest type of a kind to any other */
-#define DOL_TO_INT(T, S, LO, HI)                                                                \
-    static inline T dol_i64_to_##S(dol_Context *ctx, int64_t v, const char *at)                 \
-    {                                                                                           \
-        if (v < (int64_t)(LO) || (v > 0 && (uint64_t)v > (uint64_t)(HI)))                       \
-            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_Int64_type, &v);                        \
-        return (T)v;                                                                            \
-    }                                                                                           \
-    static inline T dol_u64_to_##S(dol_Context *ctx, uint64_t v, const char *at)                \
-    {                                                                                           \
-        if (v > (uint64_t)(HI))                                                                 \
-            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_UInt64_type, &v);                       \
-        return (T)v;                                                                            \
+#define DOL_TO_INT(T, S, LO, HI)                                                 \
+    static inline T dol_i64_to_##S(dol_Context *ctx, int64_t v, const char *at)  \
+    {                                                                            \
+        if (v < (int64_t)(LO) || (v > 0 && (uint64_t)v > (uint64_t)(HI)))        \
+            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_Int64_type, &v);         \
+        return (T)v;                                                             \
+    }                                                                            \
+    static inline T dol_u64_to_##S(dol_Context *ctx, uint64_t v, const char *at) \
+    {                                                                            \
+        if (v > (uint64_t)(HI))                                                  \
+            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_UInt64_type, &v);        \
+        return (T)v;                                                             \
     }
-#define DOL_FROM_FLOAT(T, S, BELOW, ABOVE)                                                      \
-    static inline T dol_f64_to_##S(dol_Context *ctx, double v, const char *at)                  \
-    {                                                                                           \
-        double whole = v < 0 ? ceil(v) : floor(v);                                              \
-        if (!(whole > (BELOW) && whole < (ABOVE)))                                              \
-            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_Float64_type, &v);                      \
-        return (T)whole;                                                                        \
+#define DOL_FROM_FLOAT(T, S, BELOW, ABOVE)                                     \
+    static inline T dol_f64_to_##S(dol_Context *ctx, double v, const char *at) \
+    {                                                                          \
+        double whole = v < 0 ? ceil(v) : floor(v);                             \
+        if (!(whole > (BELOW) && whole < (ABOVE)))                             \
+            dol_trap_value(ctx, DOL_TRAP_CAST, at, &dol_Float64_type, &v);     \
+        return (T)whole;                                                       \
     }
 DOL_TO_INT(int8_t, i8, INT8_MIN, INT8_MAX)
 DOL_TO_INT(int16_t, i16, INT16_MIN, INT16_MAX)
@@ -435,8 +488,7 @@ static inline dol_Char dol_i64_to_char(dol_Context *ctx, int64_t v, const char *
 }
 
 /* --- a * b / c through 128 bits */
-DOL_API uint64_t dol_mul_div(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c,
-                             const char *at);
+DOL_API uint64_t dol_mul_div(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c, const char *at);
 DOL_API uint64_t dol_mul_div_ceil(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c,
                                   const char *at);
 DOL_API uint64_t dol_mul_div_round(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c,

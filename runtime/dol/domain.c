@@ -294,8 +294,8 @@ void dol_sort_domain(Domain *d)
     dol_list_order(d->ctx, d->type, d->type->size, &d->values);
 }
 
-Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
-                  const void *before, const void *after)
+Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
+                  const void *after)
 {
     Domain d = {ctx, type, {NULL, 0, 0}};
     if (add_all_cases(&d))

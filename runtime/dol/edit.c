@@ -11,7 +11,7 @@
 
 enum {
     MOST_LOG = 1 << 16, /* bytes. Calls that change more work on copies, so the log stays small */
-    MANY = 8           /* after so many records of one leaf, all of its items are saved at once */
+    MANY = 8            /* after so many records of one leaf, all of its items are saved at once */
 };
 
 static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
@@ -82,10 +82,16 @@ static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void
 {
     dol_Inner *inner = ctx->inner;
     size_t start = inner->log.len;
-    ItemsChange *c = dol_buffer_add(ctx, &inner->log, NULL,
-                                    sizeof *c + ((size + 7u) & ~(size_t)7u));
-    *c = (ItemsChange){{inner->last_change, at, size, ITEMS_STAY, CHANGE_ITEMS}, root, leaf,
-                       leaf->edits, inner->last_edit, leaf->system->epoch, leaf->count, root->way};
+    ItemsChange *c =
+        dol_buffer_add(ctx, &inner->log, NULL, sizeof *c + ((size + 7u) & ~(size_t)7u));
+    *c = (ItemsChange){{inner->last_change, at, size, ITEMS_STAY, CHANGE_ITEMS},
+                       root,
+                       leaf,
+                       leaf->edits,
+                       inner->last_edit,
+                       leaf->system->epoch,
+                       leaf->count,
+                       root->way};
     inner->last_change = inner->last_edit = leaf->edits = start;
     inner->copied += size;
     if (size) /* for a few bytes, memcpy may also wait for the next line of the cache */
@@ -101,7 +107,7 @@ static bool covers(const ItemsChange *r, const char *from, size_t size)
 }
 
 static DOL_APART void *save_anew(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size,
-                                bool all)
+                                 bool all)
 {
     record(ctx, root, leaf, all ? dol_items(leaf) : at,
            all ? leaf->count * dol_step(leaf->type) : size);
@@ -374,8 +380,7 @@ static inline Difference of_record(const ItemsChange *r, size_t step)
 {
     char *was = (char *)(uintptr_t)(r + 1);
     if (r->change.tail != ITEMS_STAY)
-        return (Difference){was, r->change.at, r->leaf->count < r->count,
-                            r->leaf->count > r->count};
+        return (Difference){was, r->change.at, r->leaf->count<r->count, r->leaf->count> r->count};
     uint32_t n = r->change.size == step ? 1 : (uint32_t)(r->change.size / step);
     return (Difference){was, r->change.at, n, n};
 }
@@ -429,7 +434,8 @@ const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t
     for (const ItemsChange *r = dol_edited_leaf(ctx, root, inner->last_edit); r;
          r = dol_edited_leaf(ctx, root, r->previous)) {
         Difference d = r == record_at(inner, r->leaf->edits)
-                           ? of_record(r, step) : dol_leaf_difference(ctx, r->leaf, step);
+                           ? of_record(r, step)
+                           : dol_leaf_difference(ctx, r->leaf, step);
         add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
         add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }

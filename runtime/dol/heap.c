@@ -144,7 +144,7 @@ static bool join(dol_Heap *heap)
         return false;
     dol_Free *all = NULL;
     size_t n = 0;
-    for (unsigned class = 0; size_of(class) <= MOST_IN_SLAB; class++)
+    for (unsigned class = 0; size_of(class) <= MOST_IN_SLAB; class ++)
         for (; heap->waiting[class]; n++) {
             dol_Free *block = take_block(heap, class);
             *block = (dol_Free){all, size_of(class)};

@@ -45,8 +45,7 @@ static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **arg
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args)
 {
     for (uint32_t i = dol_running(ctx) != NULL; i < f->count; i++) /* the state is valid */
-        if (f->params[i].type->flags & DOL_VALIDATED &&
-            !dol_valid(ctx, f->params[i].type, args[i]))
+        if (f->params[i].type->flags & DOL_VALIDATED && !dol_valid(ctx, f->params[i].type, args[i]))
             dol_trap_input(ctx, f->params[i].type, args[i]);
 }
 

@@ -106,8 +106,7 @@ static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const v
     return !edited && memcmp(stored, state, laws->state->size) == 0 ? stored : NULL;
 }
 
-void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
-                    const void *state)
+void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws, const void *state)
 {
     dol_Inner *inner = ctx->inner;
     const dol_LawFrame *running = active(inner, laws);

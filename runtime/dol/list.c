@@ -381,8 +381,7 @@ void dol_list_sort_keys(dol_Context *ctx, size_t size, const void *list, const d
     dol_List l = dol_list_load(list), r = empty_for(ctx, l.len, size);
     Keys k = {key, dol_flat(ctx, dol_list_load(keys), key->size), key->size};
     const uint32_t *order = sorted(ctx, &k, l.len);
-    l.data = keys == list ? (void *)(uintptr_t)k.data
-                          : (void *)(uintptr_t)dol_flat(ctx, l, size);
+    l.data = keys == list ? (void *)(uintptr_t)k.data : (void *)(uintptr_t)dol_flat(ctx, l, size);
     for (uint32_t i = 0; i < l.len; i++)
         memcpy(dol_at(r.data, i, size), dol_at(l.data, order[i], size), size);
     r.len = l.len;

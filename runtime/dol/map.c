@@ -70,7 +70,8 @@ static inline bool is_held(const Sought *s, const char *key)
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
-static bool is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
+static bool
+is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
 {
     const dol_Type *key = key_of(type);
     size_t step = dol_step(type);
@@ -214,8 +215,8 @@ bool dol_map_remove(dol_Context *ctx, const dol_Type *map, void *m, const void *
     return true;
 }
 
-void dol_map_of(dol_Context *ctx, const dol_Type *map, void *m, const void *entries,
-                uint32_t count, const char *at)
+void dol_map_of(dol_Context *ctx, const dol_Type *map, void *m, const void *entries, uint32_t count,
+                const char *at)
 {
     dol_list_of(ctx, m, entries, count, map->entry);
     uint32_t again = dol_list_order(ctx, map->key, map->entry, m);
@@ -250,8 +251,8 @@ bool dol_set_remove(dol_Context *ctx, const dol_Type *set, void *s, const void *
 typedef enum Wanted { ONLY_A = 1, ONLY_B = 2, BOTH = 4 } Wanted;
 
 /* Walks both sets in order. An element that is in both is taken from `a`. */
-static void combine(dol_Context *ctx, const dol_Type *elem, dol_List a, dol_List b,
-                    unsigned wanted, void *out)
+static void combine(dol_Context *ctx, const dol_Type *elem, dol_List a, dol_List b, unsigned wanted,
+                    void *out)
 {
     dol_List r = {NULL, 0, 0};
     dol_Run in_a = {NULL, 0, 0}, in_b = {NULL, 0, 0};
@@ -271,8 +272,7 @@ static void combine(dol_Context *ctx, const dol_Type *elem, dol_List a, dol_List
     dol_list_store(out, r);
 }
 
-void dol_set_union(dol_Context *ctx, const dol_Type *set, const void *a, const void *b,
-                   void *out)
+void dol_set_union(dol_Context *ctx, const dol_Type *set, const void *a, const void *b, void *out)
 {
     combine(ctx, set->elem, dol_list_load(a), dol_list_load(b), ONLY_A | ONLY_B | BOTH, out);
 }

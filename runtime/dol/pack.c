@@ -128,21 +128,28 @@ static inline char *pack_part(Text *t, char *at, const dol_Type *type, const voi
     case DOL_KIND_I64: return pack_i64(at, *(const int64_t *)value);
     case DOL_KIND_U8: return pack_u64(at, *(const uint8_t *)value);
     case DOL_KIND_U16: return pack_u64(at, *(const uint16_t *)value);
-    case DOL_KIND_CHAR: case DOL_KIND_U32: return pack_u64(at, *(const uint32_t *)value);
+    case DOL_KIND_CHAR:
+    case DOL_KIND_U32: return pack_u64(at, *(const uint32_t *)value);
     case DOL_KIND_U64: return pack_u64(at, *(const uint64_t *)value);
-    case DOL_KIND_F32: case DOL_KIND_F64: return pack_float(at, type, value);
+    case DOL_KIND_F32:
+    case DOL_KIND_F64: return pack_float(at, type, value);
     case DOL_KIND_STRING: return pack_string(t, at, value);
-    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP: {
+    case DOL_KIND_LIST:
+    case DOL_KIND_SET:
+    case DOL_KIND_MAP: {
         dol_List l = dol_list_load(value);
         at = pack_u64(at, l.len);
         return l.len ? pack_items(t, at, type, l) : at;
     }
     case DOL_KIND_FUN:
         dol_trap_text(t->ctx, DOL_TRAP_INPUT, "", dol_str("a function has no bytes"));
-    case DOL_KIND_ENUM: case DOL_KIND_VARIANT: case DOL_KIND_OPTION: case DOL_KIND_RESULT:
-        at = pack_u64(at, dol_tag_of(type, value));
-        break;
-    case DOL_KIND_RECORD: case DOL_KIND_TUPLE: case DOL_KIND_NAMED:
+    case DOL_KIND_ENUM:
+    case DOL_KIND_VARIANT:
+    case DOL_KIND_OPTION:
+    case DOL_KIND_RESULT: at = pack_u64(at, dol_tag_of(type, value)); break;
+    case DOL_KIND_RECORD:
+    case DOL_KIND_TUPLE:
+    case DOL_KIND_NAMED:
         if (type->count == 0) /* so that a list never has more items than bytes */
             return pack_u64(at, 0);
         break;
@@ -364,19 +371,30 @@ static inline const char *unpack_part(Bytes *b, const char *at, const dol_Type *
         n = unpack_u64(b, at, UINT64_MAX);
         *(uint64_t *)out = n.value;
         return n.end;
-    case DOL_KIND_I8: case DOL_KIND_I16: case DOL_KIND_I32: case DOL_KIND_I64:
-    case DOL_KIND_U8: case DOL_KIND_U16: case DOL_KIND_U32: case DOL_KIND_CHAR:
-        return unpack_integer(b, at, type, out);
-    case DOL_KIND_F32: case DOL_KIND_F64: return unpack_float(b, at, type, out);
+    case DOL_KIND_I8:
+    case DOL_KIND_I16:
+    case DOL_KIND_I32:
+    case DOL_KIND_I64:
+    case DOL_KIND_U8:
+    case DOL_KIND_U16:
+    case DOL_KIND_U32:
+    case DOL_KIND_CHAR: return unpack_integer(b, at, type, out);
+    case DOL_KIND_F32:
+    case DOL_KIND_F64: return unpack_float(b, at, type, out);
     case DOL_KIND_STRING: return unpack_string(b, at, out);
-    case DOL_KIND_LIST: case DOL_KIND_SET: case DOL_KIND_MAP:
+    case DOL_KIND_LIST:
+    case DOL_KIND_SET:
+    case DOL_KIND_MAP:
         n = unpack_u64(b, at, UINT32_MAX);
         return n.value ? unpack_items(b, n.end, type, n.value, out) : n.end;
     case DOL_KIND_FUN: fail(b, at, "a function cannot come from outside");
-    case DOL_KIND_ENUM: case DOL_KIND_VARIANT: case DOL_KIND_OPTION: case DOL_KIND_RESULT:
-        at = unpack_tag(b, at, type, out);
-        break;
-    case DOL_KIND_RECORD: case DOL_KIND_TUPLE: case DOL_KIND_NAMED:
+    case DOL_KIND_ENUM:
+    case DOL_KIND_VARIANT:
+    case DOL_KIND_OPTION:
+    case DOL_KIND_RESULT: at = unpack_tag(b, at, type, out); break;
+    case DOL_KIND_RECORD:
+    case DOL_KIND_TUPLE:
+    case DOL_KIND_NAMED:
         if (type->count == 0)
             return unpack_u64(b, at, 0).end;
         break;

@@ -22,7 +22,9 @@ typedef enum How { SUM, SIGNED_SUM, LEAST, MOST, TEST } How;
    fail. */
 typedef union Result {
     Total total;
-    struct { int64_t sum, least, most; } span;
+    struct {
+        int64_t sum, least, most;
+    } span;
     uint64_t option[3];
 } Result;
 
@@ -32,7 +34,7 @@ struct Kept {
     bool known;       /* `result` is that of the stored node, as it was before the running call */
     bool updated;     /* it can be updated when items change */
     Result result;
-    Total newer;      /* an edited root: the result after `edits` edits in the call `call` */
+    Total newer; /* an edited root: the result after `edits` edits in the call `call` */
     uint64_t call;
     size_t edits;
     uint64_t n, numbers[]; /* the arguments besides the list */
@@ -47,10 +49,10 @@ typedef struct Parts {
     dol_PartTest *test;
     const dol_Type *option; /* LEAST, MOST: type of the result */
     How how;
-    bool expected;          /* what `test` returns for a part that passes */
-    bool failed;            /* a partial sum overflows, so the whole list is summed again */
+    bool expected; /* what `test` returns for a part that passes */
+    bool failed;   /* a partial sum overflows, so the whole list is summed again */
     /* find_tree sets the following. */
-    const void *key;        /* of the results in the cache */
+    const void *key; /* of the results in the cache */
     Head *root;
     size_t step;
     uint64_t n, numbers[MOST_NUMBERS];
@@ -127,8 +129,7 @@ static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct
         k = dol_heap_take(&system->heap, sizeof *k + p->n * sizeof *k->numbers);
         if (!k)
             return NULL;
-        *k = (struct Kept){.next = h->kept, .part = p->key, .updated = can_subtract(p),
-                           .n = p->n};
+        *k = (struct Kept){.next = h->kept, .part = p->key, .updated = can_subtract(p), .n = p->n};
         h->kept = k;
     }
     if (p->n) {
@@ -250,7 +251,8 @@ static void join(Parts *p, Result *a, Result b)
     } else if (p->how == LEAST || p->how == MOST) {
         bool some = dol_tag_of(p->option, a);
         int order = some && dol_tag_of(p->option, &b)
-                        ? dol_compare(p->option->elem, value_of(p, &b), value_of(p, a)) : 0;
+                        ? dol_compare(p->option->elem, value_of(p, &b), value_of(p, a))
+                        : 0;
         if (!some || (p->how == MOST ? order > 0 : order < 0))
             *a = b;
     } else {
@@ -527,7 +529,8 @@ int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
-static bool is_extreme(const Parts *p, const Result *r)
+static bool
+is_extreme(const Parts *p, const Result *r)
 {
     Result all = whole(p);
     return dol_compare(p->option, r, &all) == 0;

@@ -33,7 +33,7 @@ DOL_NORETURN DOL_COLD static void fail(Reader *r, const char *place, const char 
 }
 
 DOL_NORETURN DOL_COLD static void fail_type(Reader *r, const char *place, const char *wanted,
-                                   const char *name)
+                                            const char *name)
 {
     Text t = {r->ctx, NULL, 0, 0};
     dol_text_str(&t, wanted);
@@ -304,8 +304,8 @@ static bool is_seen(const Seen *s, uint32_t i)
 }
 
 /* Sets each missing field to its default, which is never changed in place, or to None. */
-static void fill_missing(Reader *r, const dol_Field *f, uint32_t count, const Seen *seen,
-                         char *out, const char *place)
+static void fill_missing(Reader *r, const dol_Field *f, uint32_t count, const Seen *seen, char *out,
+                         const char *place)
 {
     for (uint32_t i = 0; i < count; i++) {
         if (is_seen(seen, i))
@@ -508,8 +508,8 @@ static void read_variant(Reader *r, const dol_Type *type, char *out)
     read_case_name(r, type, read_name(r), at, out);
     const dol_Case *c = &type->cases[dol_tag_of(type, out)];
     if (payload != (c->count != 0))
-        fail_type(r, at, payload ? "this case has no payload: " : "this case has a payload: ",
-                  c->name);
+        fail_type(r, at,
+                  payload ? "this case has no payload: " : "this case has a payload: ", c->name);
     if (!payload)
         return;
     expect(r, ':');
@@ -585,9 +585,16 @@ static void read_value(Reader *r, const dol_Type *type, void *out)
         break;
     case DOL_KIND_BOOL: read_bool(r, out); break;
     case DOL_KIND_CHAR: read_char(r, out); break;
-    case DOL_KIND_I8: case DOL_KIND_I16: case DOL_KIND_I32: case DOL_KIND_I64:
-    case DOL_KIND_U8: case DOL_KIND_U16: case DOL_KIND_U32: case DOL_KIND_U64:
-    case DOL_KIND_F32: case DOL_KIND_F64: read_number(r, type, out); break;
+    case DOL_KIND_I8:
+    case DOL_KIND_I16:
+    case DOL_KIND_I32:
+    case DOL_KIND_I64:
+    case DOL_KIND_U8:
+    case DOL_KIND_U16:
+    case DOL_KIND_U32:
+    case DOL_KIND_U64:
+    case DOL_KIND_F32:
+    case DOL_KIND_F64: read_number(r, type, out); break;
     case DOL_KIND_STRING: *(dol_String *)out = read_string(r); break;
     case DOL_KIND_LIST: read_list(r, type, out); break;
     case DOL_KIND_SET:
@@ -653,8 +660,8 @@ static void read_args_by_name(Reader *r, const dol_Param *params, uint32_t count
     read_object(r, fields, count, all);
 }
 
-void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t count,
-                        dol_String text, void **args)
+void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t count, dol_String text,
+                        void **args)
 {
     Reader r = reader(ctx, text);
     skip_space(&r);

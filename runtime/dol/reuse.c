@@ -14,7 +14,7 @@
 
 #include <assert.h>
 
-enum { GRAIN = 8, WORD = 64 }; /* bytes for one bit, bits in one word */
+enum { GRAIN = 8, WORD = 64 };   /* bytes for one bit, bits in one word */
 enum { LARGE_BUFFER = 1 << 20 }; /* larger ones are freed after use */
 
 enum { LEAST = DOL_REUSE_AFTER, ALWAYS = LEAST == 0 };

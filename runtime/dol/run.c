@@ -13,9 +13,10 @@ static int call(dol_Program *p, const char *name, const char *args)
     dol_String result = {NULL, 0};
     dol_Called called = dol_program_call(p, name, dol_str(args), &result);
     if (called == CALLED_NOTHING || called == CALLED_WITHOUT_SYSTEM) {
-        fprintf(stderr, called == CALLED_NOTHING
-                            ? "no function '%s'\n"
-                            : "'%s' needs a system: call what makes one first\n", name);
+        fprintf(stderr,
+                called == CALLED_NOTHING ? "no function '%s'\n"
+                                         : "'%s' needs a system: call what makes one first\n",
+                name);
         return 2;
     }
     bool printed = print(stdout, result);

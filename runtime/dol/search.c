@@ -210,7 +210,8 @@ static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
-static bool belongs_below(const Head *h, uint32_t k, const Sought *wanted)
+static bool
+belongs_below(const Head *h, uint32_t k, const Sought *wanted)
 {
     Head *const *c = dol_children(h);
     return (k == 0 || dol_compare(wanted->key, first_key(c[k]), wanted->whole) <= 0) &&

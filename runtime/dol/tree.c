@@ -52,7 +52,8 @@ void dol_find_leaf(Head *root, uint64_t index, size_t size)
 }
 
 __attribute__((unused)) /* without DOL_VERIFY */
-static bool remembers(Head *root, uint64_t index)
+static bool
+remembers(Head *root, uint64_t index)
 {
     const Head *leaf = root->leaf;
     uint64_t from = root->leaf_from, way = root->way;
@@ -115,8 +116,11 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
     Head *h = dol_heap_take(&system->heap, sizeof *h + room * size);
     if (!h)
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
-    *h = (Head){.next = system->fresh, .bytes = (uint32_t)(sizeof *h + room * size), .refs = 1,
-                .room = room, .serial = ctx->serial | DOL_IN_HEAP};
+    *h = (Head){.next = system->fresh,
+                .bytes = (uint32_t)(sizeof *h + room * size),
+                .refs = 1,
+                .room = room,
+                .serial = ctx->serial | DOL_IN_HEAP};
     system->fresh = h;
     return h;
 }
@@ -273,9 +277,9 @@ void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size)
 typedef struct Gap {
     dol_Context *ctx;
     size_t step;
-    bool last;     /* the item is appended, so nodes are not split in half */
+    bool last; /* the item is appended, so nodes are not split in half */
     Access access;
-    uint32_t len;  /* of the list */
+    uint32_t len; /* of the list */
     void *item;
 } Gap;
 

@@ -155,8 +155,8 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);
-    bool plain = t->kind != DOL_KIND_MAP &&
-                 (item->kind == DOL_KIND_STRING || !(item->flags & DOL_POINTS));
+    bool plain =
+        t->kind != DOL_KIND_MAP && (item->kind == DOL_KIND_STRING || !(item->flags & DOL_POINTS));
     return !plain || l->cap == DOL_TREE || dol_head(l->data)->refs > 1 || dol_has_lent(system);
 }
 

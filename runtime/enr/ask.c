@@ -69,7 +69,7 @@ static void print_status(const JsonValue *status)
         puts("  It gives its duties to others ('enr drain').");
     printf("  It %s.\n", enr_is_true(status, "leads")   ? "leads its region and keeps the books"
                          : enr_is_true(status, "votes") ? "keeps the books with others"
-                                                    : "follows, and keeps no books");
+                                                        : "follows, and keeps no books");
     if (nexus && nexus->kind == JSON_STRING)
         printf("  The region is led by %.8s, in term %s.\n", nexus->text,
                enr_text(picture, "term"));
@@ -102,8 +102,8 @@ static void print_members(const JsonValue *status, bool narrow)
         const JsonValue *peer = &peers->items[i];
         const char *name = enr_text(peer, "name"), *credits = credits_of(status, name);
         printf("%.*s  %-10s%-*s%-8s%s\n", letters, name,
-               enr_is_true(peer, "revoked") ? "Revoked" : enr_text(peer, "standing"),
-               address, narrow ? "" : enr_text(peer, "address"),
+               enr_is_true(peer, "revoked") ? "Revoked" : enr_text(peer, "standing"), address,
+               narrow ? "" : enr_text(peer, "address"),
                json_get(peer, "region") ? enr_text(peer, "region") : "-", credits ? credits : "-");
     }
 }

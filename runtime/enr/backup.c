@@ -77,8 +77,8 @@ static bool read_words(int argc, char **argv, const char *usage, node_Config *co
 
 int enr_backup(int argc, char **argv)
 {
-    static const char *const files[] = {"admission", "api.token", "enr.toml", "peers", "revoked",
-                                        "node.key.new", "node.key.change"};
+    static const char *const files[] = {"admission", "api.token",    "enr.toml",       "peers",
+                                        "revoked",   "node.key.new", "node.key.change"};
     node_Config config;
     node_LogReport report;
     const char *to;

@@ -77,19 +77,25 @@ static bool read_range(const char *option, uint64_t least, uint64_t most, uint64
 static int read_options(int argc, char **argv, Options *o)
 {
     enum { SEED = 256, FIRST, ONE_WRITER, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
-    static const struct option names[] = {
-        {"all", no_argument, NULL, 'a'}, {"seeds", required_argument, NULL, 's'},
-        {"seed", required_argument, NULL, SEED},
-        {"first", required_argument, NULL, FIRST}, {"jobs", required_argument, NULL, 'j'},
-        {"one-writer", no_argument, NULL, ONE_WRITER}, {"list", no_argument, NULL, 'l'},
-        {"real", no_argument, NULL, REAL}, {"nodes", required_argument, NULL, NODES},
-        {"shrink", no_argument, NULL, SHRINK}, {"json", required_argument, NULL, JSON},
-        {"junit", required_argument, NULL, JUNIT}, {"html", required_argument, NULL, HTML},
-        {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"all", no_argument, NULL, 'a'},
+                                          {"seeds", required_argument, NULL, 's'},
+                                          {"seed", required_argument, NULL, SEED},
+                                          {"first", required_argument, NULL, FIRST},
+                                          {"jobs", required_argument, NULL, 'j'},
+                                          {"one-writer", no_argument, NULL, ONE_WRITER},
+                                          {"list", no_argument, NULL, 'l'},
+                                          {"real", no_argument, NULL, REAL},
+                                          {"nodes", required_argument, NULL, NODES},
+                                          {"shrink", no_argument, NULL, SHRINK},
+                                          {"json", required_argument, NULL, JSON},
+                                          {"junit", required_argument, NULL, JUNIT},
+                                          {"html", required_argument, NULL, HTML},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     int c;
-    *o = (Options){.seeds = 10, .first = 1, .jobs = processors > 0 ? (uint64_t)processors : 1,
-                   .nodes = 7};
+    *o = (Options){
+        .seeds = 10, .first = 1, .jobs = processors > 0 ? (uint64_t)processors : 1, .nodes = 7};
     while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
         bool good = true;
         switch (c) {
@@ -161,8 +167,8 @@ static int load(Chaos *chaos, const char *path)
     bool fits = true;
     for (uint32_t i = 0; i < count; i++) {
         snprintf(scenarios[i].argument, sizeof scenarios[i].argument, "%s", path);
-        fits &= scenarios[i].action_count <= TRIAL_ACTIONS &&
-                scenarios[i].sight_count <= TRIAL_SIGHTS;
+        fits &=
+            scenarios[i].action_count <= TRIAL_ACTIONS && scenarios[i].sight_count <= TRIAL_SIGHTS;
     }
     bool good = scenarios && fits && add(chaos, scenarios, count);
     free(scenarios);

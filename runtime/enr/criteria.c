@@ -26,8 +26,20 @@ enum { NODES = 24, DRAWS = 1000, CALLS = 100000 };
 
 /* The criteria that can be measured. The numbers of all others are left out. */
 typedef enum Measure {
-    NOTHING, ACCURACY, ELECTION, AGGREGATION, REDISTRIBUTION, ISOLATION, SCENARIOS, MASS_FAILURE,
-    PARTITION, CASCADE, CALCULATION, THROUGHPUT, GOSSIP, MEASURES
+    NOTHING,
+    ACCURACY,
+    ELECTION,
+    AGGREGATION,
+    REDISTRIBUTION,
+    ISOLATION,
+    SCENARIOS,
+    MASS_FAILURE,
+    PARTITION,
+    CASCADE,
+    CALCULATION,
+    THROUGHPUT,
+    GOSSIP,
+    MEASURES
 } Measure;
 
 typedef struct Criterion {
@@ -121,11 +133,17 @@ static bool measure_formula(uint64_t seed, double *measured)
 static sim_World *begin(uint64_t seed, sim_Time pay_every, uint64_t balance,
                         const sim_Listener *listener)
 {
-    sim_Config plan = {.leaves = NODES - 4, .nexuses = 3, .pillars = 1, .seed = seed,
-                     .balance = balance, .reserve = 1000, .pay_every = pay_every,
-                     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000,
-                              .twice = 1000},
-                     .skew = 200, .drift = 50};
+    sim_Config plan = {
+        .leaves = NODES - 4,
+        .nexuses = 3,
+        .pillars = 1,
+        .seed = seed,
+        .balance = balance,
+        .reserve = 1000,
+        .pay_every = pay_every,
+        .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
+        .skew = 200,
+        .drift = 50};
     char *why;
     sim_World *world = sim_new(&plan, listener, &why);
     if (!world)
@@ -197,7 +215,8 @@ static void watch_relief(sim_World *world, double *measured)
                     was_relieved(world, sim_node(world, leaf))))
         leaf--;
     sim_Time begin = sim_now(world), most = begin + 3600 * (sim_Time)SIM_SECOND;
-    sim_inject_fault(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0, SIM_NEVER);
+    sim_inject_fault(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0,
+                     SIM_NEVER);
     while (!was_relieved(world, sim_node(world, leaf)) && sim_now(world) <= most)
         sim_run(world, sim_now(world) + SIM_SECOND);
     measured[REDISTRIBUTION] = (double)(sim_now(world) - begin) / SIM_SECOND;
@@ -257,7 +276,8 @@ static bool measure_network(uint64_t seed, double *measured)
         uint32_t victim = nexus->index;
         sim_Time died = sim_now(world);
         election.region = 1;
-        sim_inject_fault(world, enr_chaos_ChaosAction_action_type_KillNode, &victim, 1, 0, 0, SIM_NEVER);
+        sim_inject_fault(world, enr_chaos_ChaosAction_action_type_KillNode, &victim, 1, 0, 0,
+                         SIM_NEVER);
         while (!election.at && sim_now(world) < died + 600 * SIM_SECOND)
             sim_run(world, sim_now(world) + SIM_SECOND);
         measured[ELECTION] =
@@ -386,7 +406,8 @@ int enr_criteria(int argc, char **argv)
 {
     static const struct option names[] = {{"seed", required_argument, NULL, 's'},
                                           {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     uint64_t seed = 1;
     bool json = false;
     int c, code = ENR_EXIT_OK;

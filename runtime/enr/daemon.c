@@ -44,7 +44,8 @@ int enr_read_config_option(int argc, char **argv, const char *usage, char path[N
 {
     static const struct option names[] = {{"config", required_argument, NULL, 'c'},
                                           {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     int c;
     enr_default_config(path);
     while ((c = getopt_long(argc, argv, json ? "c:jh" : "c:h", names, NULL)) != -1) {
@@ -92,7 +93,8 @@ int enr_run_node(const char *path, const char *record)
         return ENR_USAGE;
     if (config.gateway.sin6_family)
         return enr_error("%s has a part [gateway], and this build has no gateway: configure says "
-                         "what it needs", path);
+                         "what it needs",
+                         path);
     return node_run(path, record, NULL);
 }
 #endif
@@ -137,12 +139,15 @@ typedef struct Place {
 static int read_place(int argc, char **argv, const char *usage, bool joins, Place *place)
 {
     enum { HTTP = 256, BALANCE, NO_START, REGION, FOUND };
-    static const struct option names[] = {
-        {"folder", required_argument, NULL, 'd'}, {"address", required_argument, NULL, 'a'},
-        {"http", required_argument, NULL, HTTP}, {"balance", required_argument, NULL, BALANCE},
-        {"no-start", no_argument, NULL, NO_START}, {"region", required_argument, NULL, REGION},
-        {"found", no_argument, NULL, FOUND}, {"help", no_argument, NULL, 'h'},
-        {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"folder", required_argument, NULL, 'd'},
+                                          {"address", required_argument, NULL, 'a'},
+                                          {"http", required_argument, NULL, HTTP},
+                                          {"balance", required_argument, NULL, BALANCE},
+                                          {"no-start", no_argument, NULL, NO_START},
+                                          {"region", required_argument, NULL, REGION},
+                                          {"found", no_argument, NULL, FOUND},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     const char *home = getenv("HOME");
     char host[80];
     int c;
@@ -183,7 +188,8 @@ static int print_invitation(const char *folder, const node_Identity *me, const c
     if (!token)
         return enr_error("%s/invitations: %s", folder, strerror(errno));
     printf("Another machine joins with this command. It works once, within an hour:\n\n"
-           "    enr join %s %s\n\n", address, token);
+           "    enr join %s %s\n\n",
+           address, token);
     free(token);
     return ENR_EXIT_OK;
 }
@@ -204,8 +210,8 @@ int enr_init(int argc, char **argv)
     founder.region = place.region;
     memcpy(founder.key, me.key, NODE_KEY);
     node_read_address(place.address, &founder.address);
-    node_Network network = {.balance = place.balance, .reserve = place.balance,
-                            .founders = &founder, .count = 1};
+    node_Network network = {
+        .balance = place.balance, .reserve = place.balance, .founders = &founder, .count = 1};
     if (!node_write_founding(place.folder, &network, true))
         return ENR_USAGE;
     printf("The node %s is ready. Run it:\n\n    enr node --config %s/enr.toml\n\n", me.name,
@@ -247,8 +253,7 @@ int enr_join(int argc, char **argv)
         return enr_error("'enr join' needs an address and a token, as 'enr invite' prints them");
     if (sodium_init() < 0 ||
         !node_write_folder(place.folder, place.address, place.http, place.region, &me) ||
-        !node_join(place.folder, &me, argv[optind], argv[optind + 1], place.found,
-                   place.region))
+        !node_join(place.folder, &me, argv[optind], argv[optind + 1], place.found, place.region))
         return ENR_USAGE;
     snprintf(path, sizeof path, "%s/enr.toml", place.folder);
     if (!place.no_start)
@@ -306,9 +311,10 @@ int enr_log(int argc, char **argv)
     if (json)
         printf("{\"state\": \"%s\", \"records\": %" PRIu64 ", \"bytes\": %" PRIu64
                ", \"first\": %" PRIu64 ", \"last\": %" PRIu64 ", \"confirmed\": %" PRIu64
-               ", \"why\": %s%s%s}\n", words[report.state], report.records, report.bytes,
-               report.first, report.last, report.promised, report.why ? "\"" : "",
-               report.why ? report.why : "null", report.why ? "\"" : "");
+               ", \"why\": %s%s%s}\n",
+               words[report.state], report.records, report.bytes, report.first, report.last,
+               report.promised, report.why ? "\"" : "", report.why ? report.why : "null",
+               report.why ? "\"" : "");
     else if (report.state == NODE_LOG_NEW)
         puts("Nothing has been confirmed yet.");
     else if (report.state == NODE_LOG_UNREADABLE)
@@ -318,11 +324,11 @@ int enr_log(int argc, char **argv)
                report.records, report.first, report.last, report.bytes);
     if (!json && report.why && report.state != NODE_LOG_NEW)
         printf("%s at byte %" PRIu64 ": %s. Records up to %" PRIu64 " were confirmed.\n",
-               report.state == NODE_LOG_TORN ? "A torn end, as a crash leaves it,"
+               report.state == NODE_LOG_TORN      ? "A torn end, as a crash leaves it,"
                : report.state == NODE_LOG_FOREIGN ? "It cannot be used"
                                                   : "It is damaged",
                report.bytes, report.why, report.promised);
-    return report.state == NODE_LOG_DAMAGED ? ENR_EXIT_VIOLATION
+    return report.state == NODE_LOG_DAMAGED      ? ENR_EXIT_VIOLATION
            : report.state == NODE_LOG_UNREADABLE ? ENR_USAGE
            : report.state == NODE_LOG_FOREIGN    ? ENR_USAGE
                                                  : ENR_EXIT_OK;

@@ -8,8 +8,8 @@
 enum {
     ENR_EXIT_OK = 0,
     ENR_EXIT_VIOLATION = 1, /* the network violated one of its rules */
-    ENR_USAGE = 2,  /* the command line is wrong, or the system has reported an error */
-    ENR_UNKNOWN = 3 /* it may have been paid */
+    ENR_USAGE = 2,          /* the command line is wrong, or the system has reported an error */
+    ENR_UNKNOWN = 3         /* it may have been paid */
 };
 
 /* Prints "enr: …" on standard error and returns ENR_USAGE. */
@@ -39,14 +39,19 @@ bool enr_load_rule(const char *path, gateway_Rule *rule);
 /* ---- faults on the command line: kill nexus@30, pause n07@60+10, part 50%@30+270 ---- */
 
 typedef enum enr_FaultKind {
-    ENR_KILL, ENR_DAMAGE, ENR_PAUSE, ENR_PART, ENR_DEAF, ENR_MUTE
+    ENR_KILL,
+    ENR_DAMAGE,
+    ENR_PAUSE,
+    ENR_PART,
+    ENR_DEAF,
+    ENR_MUTE
 } enr_FaultKind;
 
 typedef struct enr_Fault {
     enr_FaultKind kind;
-    char who[16]; /* a node's name, nexus, leaf, pillar, a number of nodes, or N% */
+    char who[16];       /* a node's name, nexus, leaf, pillar, a number of nodes, or N% */
     sim_Time at, until; /* `until` is SIM_NEVER if the fault does not end */
-    uint32_t number;    /* the number that sim_inject_fault has returned, once the fault has begun */
+    uint32_t number; /* the number that sim_inject_fault has returned, once the fault has begun */
 } enr_Fault;
 
 /* Reads a fault. If the text is not a fault, returns false and stores an explanation of the syntax

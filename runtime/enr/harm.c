@@ -16,12 +16,13 @@
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
 enum {
-    SLOW = 100, BUSY = 40,    /* ms of each REAL_PERIOD */
-    SPARE = 1 << 20,          /* bytes that a process with limited memory can still allocate */
-    BANDWIDTH = 30000,        /* bytes a second of a saturated line */
-    QUEUE = BANDWIDTH / 2,    /* bytes that wait before it; the next are lost */
-    MESSAGE = 500,            /* usual bytes of a message */
-    EMPTY = 60                /* a wallet with so many credits counts as empty */
+    SLOW = 100,
+    BUSY = 40,             /* ms of each REAL_PERIOD */
+    SPARE = 1 << 20,       /* bytes that a process with limited memory can still allocate */
+    BANDWIDTH = 30000,     /* bytes a second of a saturated line */
+    QUEUE = BANDWIDTH / 2, /* bytes that wait before it; the next are lost */
+    MESSAGE = 500,         /* usual bytes of a message */
+    EMPTY = 60             /* a wallet with so many credits counts as empty */
 };
 
 /* Returns the first live machine that the action has not hit, or else the one after `node`.
@@ -57,8 +58,9 @@ static void lie(void *user, mesh_wire_Message *message)
         atomic_fetch_add(&lies->claims, 1);
     }
     if (victim && message->tag == mesh_wire_Message_Ack) {
-        mesh_wire_MemberUpdate rumour = {.record = liar->record, .standing = mesh_wire_MemberState_Suspect,
-                                 .incarnation = real_now(liar->real) / 1000};
+        mesh_wire_MemberUpdate rumour = {.record = liar->record,
+                                         .standing = mesh_wire_MemberState_Suspect,
+                                         .incarnation = real_now(liar->real) / 1000};
         rumour.record.id.value = dol_str(liar->real->up.nodes[victim - 1].name);
         if (sim_spread(&message->as.Ack.facts, &rumour, liar->rumours))
             atomic_fetch_add(&lies->rumours, 1);
@@ -124,11 +126,13 @@ static bool cut(Real *real, const real_Effect *effect, uint32_t node)
     if (effect->strength != SIM_OUTGOING)
         real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
                  "priority 0; }; add rule inet chaos in%d iifname eth0 ip saddr != { %s } counter "
-                 "drop'", getpid(), node + 1, i, i, addresses);
+                 "drop'",
+                 getpid(), node + 1, i, i, addresses);
     if (effect->strength != SIM_INCOMING)
         real_run("ip netns exec enr%d-%u nft 'add chain inet chaos out%d { type filter hook output "
                  "priority 0; }; add rule inet chaos out%d oifname eth0 ip daddr != { %s } counter "
-                 "drop'", getpid(), node + 1, i, i, addresses);
+                 "drop'",
+                 getpid(), node + 1, i, i, addresses);
     return false;
 }
 
@@ -137,7 +141,8 @@ static bool drop(Real *real, const real_Effect *effect, uint32_t node)
     int i = number_of(real, effect);
     real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
              "priority 0; }; add rule inet chaos in%d iifname eth0 numgen random mod 1000000 < "
-             "%" PRIu64 " counter drop'", getpid(), node + 1, i, i, effect->strength);
+             "%" PRIu64 " counter drop'",
+             getpid(), node + 1, i, i, effect->strength);
     return false;
 }
 
@@ -150,7 +155,8 @@ static uint64_t mend(Real *real, const real_Effect *effect, uint32_t node)
     snprintf(command, sizeof command,
              "ip netns exec enr%d-%u sh -c 'for c in in%d out%d; do nft list chain inet chaos $c "
              "&& nft flush chain inet chaos $c && nft delete chain inet chaos $c; done "
-             "2>/dev/null' | grep -o 'packets [0-9]*' | cut -d ' ' -f 2", getpid(), node + 1, i, i);
+             "2>/dev/null' | grep -o 'packets [0-9]*' | cut -d ' ' -f 2",
+             getpid(), node + 1, i, i);
     FILE *out = popen(command, "r");
     while (out && fscanf(out, "%llu", &packets) == 1)
         sum += packets;
@@ -178,7 +184,7 @@ static uint64_t plug(Real *real, const real_Effect *effect, uint32_t node)
 static bool delay(Real *real, const real_Effect *effect, uint32_t node)
 {
     return real_set_link(real, node, "delay %" PRIu64 "+%" PRIu64 "\n", effect->strength / 2,
-                     effect->variance / 2);
+                         effect->variance / 2);
 }
 
 static bool delay_answers(Real *real, const real_Effect *effect, uint32_t node)

@@ -42,9 +42,9 @@ int enr_http(const struct sockaddr_in6 *address, const char *method, const char 
     node_show_address(address, host, sizeof host);
     int len = snprintf(request, sizeof request,
                        "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Length: %zu\r\n"
-                       "%s%s%s\r\n%s", method, path, host, strlen(content),
-                       token ? "Authorization: Bearer " : "", token ? token : "",
-                       token ? "\r\n" : "", content);
+                       "%s%s%s\r\n%s",
+                       method, path, host, strlen(content), token ? "Authorization: Bearer " : "",
+                       token ? token : "", token ? "\r\n" : "", content);
     int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || len < 0 || (size_t)len >= sizeof request)
         return 0;

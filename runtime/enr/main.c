@@ -106,17 +106,21 @@ static int not_here(int argc, char **argv)
 static const struct {
     const char *name;
     int (*run)(int argc, char **argv);
-} commands[] = {{"up", enr_up}, {"init", enr_init}, {"invite", enr_invite}, {"join", enr_join},
-                {"node", enr_node}, {"status", cmd_status}, {"members", cmd_status},
-                {"balance", cmd_status}, {"gates", cmd_status}, {"top", cmd_status},
-                {"pay", cmd_pay}, {"reserve", cmd_pay}, {"price", cmd_price},
-                {"bid", cmd_trade}, {"ask", cmd_trade}, {"recall", cmd_cancel},
-                {"market", enr_market},
-                {"drain", enr_drain}, {"rekey", enr_rekey}, {"revoke", enr_revoke},
-                {"log", enr_log}, {"backup", enr_backup},
+} commands[] = {{"up", enr_up},           {"init", enr_init},
+                {"invite", enr_invite},   {"join", enr_join},
+                {"node", enr_node},       {"status", cmd_status},
+                {"members", cmd_status},  {"balance", cmd_status},
+                {"gates", cmd_status},    {"top", cmd_status},
+                {"pay", cmd_pay},         {"reserve", cmd_pay},
+                {"price", cmd_price},     {"bid", cmd_trade},
+                {"ask", cmd_trade},       {"recall", cmd_cancel},
+                {"market", enr_market},   {"drain", enr_drain},
+                {"rekey", enr_rekey},     {"revoke", enr_revoke},
+                {"log", enr_log},         {"backup", enr_backup},
                 {"restore", enr_restore}, {"replay", enr_replay},
                 {"gateway", enr_gateway}, {"sim", enr_sim},
-                {"chaos", enr_chaos}, {"criteria", enr_criteria}, {"route", enr_route}};
+                {"chaos", enr_chaos},     {"criteria", enr_criteria},
+                {"route", enr_route}};
 
 static int run(int argc, char **argv)
 {

@@ -29,9 +29,9 @@ int enr_revoke(int argc, char **argv);
 /* A command that asks the node of this machine for something. */
 typedef struct enr_Request {
     node_Config config;
-    bool json;    /* print the answer as it is */
-    int words;    /* number of arguments after the options */
-    Arena *arena; /* owns the answer; to be freed at the end */
+    bool json;               /* print the answer as it is */
+    int words;               /* number of arguments after the options */
+    Arena *arena;            /* owns the answer; to be freed at the end */
     const JsonValue *answer; /* to the latest request */
     const char *text;        /* the same as JSON */
 } enr_Request;

@@ -44,8 +44,9 @@ static void put_plot(FILE *out, const trial_Result *results, uint64_t seeds, uin
             WIDTH, HEIGHT, WIDTH, HEIGHT / 2, HEIGHT / 2, WIDTH, WIDTH, HEIGHT - 4);
     for (uint64_t i = 0; i < seeds; i++)
         if (results[i].taken[sight] >= 0)
-            fprintf(out, "<circle cx=\"%.1f\" cy=\"%d\" r=\"%d\"><title>seed %" PRIu64
-                         ": %.0f s</title></circle>",
+            fprintf(out,
+                    "<circle cx=\"%.1f\" cy=\"%d\" r=\"%d\"><title>seed %" PRIu64
+                    ": %.0f s</title></circle>",
                     (double)results[i].taken[sight] * WIDTH / (double)limit, HEIGHT / 2, DOT,
                     results[i].seed, (double)results[i].taken[sight] / 1000);
     fputs("</svg>", out);
@@ -61,8 +62,9 @@ static void put_behaviour(FILE *out, const trial_Scenario *scenario, uint32_t si
     put_text(out, scenario->sights[sight]);
     fputs("</td><td>", out);
     put_plot(out, results, seeds, sight, scenario->within[sight]);
-    fprintf(out, "</td><td class=\"n\">%.0f s</td><td class=\"n %s\">%" PRIu64 " of %" PRIu64
-                 "</td></tr>\n",
+    fprintf(out,
+            "</td><td class=\"n\">%.0f s</td><td class=\"n %s\">%" PRIu64 " of %" PRIu64
+            "</td></tr>\n",
             (double)scenario->within[sight] / 1000, seen == seeds ? "good" : "bad", seen, seeds);
 }
 
@@ -76,9 +78,10 @@ void report_html(FILE *out, const trial_Scenario *scenarios, uint32_t count,
             good += !results[k].findings;
         fputs("<h2>", out);
         put_text(out, scenarios[i].name);
-        fprintf(out, "</h2>\n<p class=\"%s\">%" PRIu64 " of %" PRIu64 " runs passed</p>\n<table>\n"
-                     "<tr><th>expected</th><th>seen after</th><th class=\"n\">limit</th>"
-                     "<th class=\"n\">runs</th></tr>\n",
+        fprintf(out,
+                "</h2>\n<p class=\"%s\">%" PRIu64 " of %" PRIu64 " runs passed</p>\n<table>\n"
+                "<tr><th>expected</th><th>seen after</th><th class=\"n\">limit</th>"
+                "<th class=\"n\">runs</th></tr>\n",
                 good == seeds ? "good" : "bad", good, seeds);
         for (uint32_t k = 0; k < scenarios[i].sight_count; k++)
             put_behaviour(out, &scenarios[i], k, results, seeds);

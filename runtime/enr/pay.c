@@ -44,7 +44,8 @@ static int print_end(const enr_Request *request)
         printf("Paid, for %s credits.\n", price);
     else if (good)
         printf("%s credits are set aside for five minutes. This pays with them:\n\n"
-               "    enr pay %s\n", price, enr_text(request->answer, "reservation"));
+               "    enr pay %s\n",
+               price, enr_text(request->answer, "reservation"));
     else if (!strcmp(end, "refused"))
         puts("Refused: the credits do not suffice, or the node is silent, isolated or drained.");
     else if (!strcmp(end, "unavailable"))
@@ -71,8 +72,8 @@ int cmd_pay(int argc, char **argv)
     else
         snprintf(path, sizeof path, "/v1/%s?to=%.40s&amount=%" PRIu64, argv[0], words[0], number);
     if (!good || (request.words == 2 && !is_name(words[0])))
-        code = enr_error("'enr %s' needs the name of a node and a whole number of credits",
-                         argv[0]);
+        code =
+            enr_error("'enr %s' needs the name of a node and a whole number of credits", argv[0]);
     else
         code = enr_request(&request, "POST", path);
     if (!code)
@@ -163,7 +164,8 @@ static int wait_until_free(enr_Request *request)
         fputs(request->text, stdout);
     else if (duty)
         printf("It still %s, because no other node can do that now. Stop it only if the others can "
-               "wait.\n", duty);
+               "wait.\n",
+               duty);
     else
         puts("It has no duties any more and can be stopped.");
     return duty ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;

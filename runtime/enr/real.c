@@ -16,11 +16,11 @@
 #include <unistd.h>
 
 enum {
-    BEGIN = 32,       /* s for finding a leader, and for two reviews of who should lead */
-    PAY_EVERY = 2000, /* ms, on average, between the purchases of a node */
+    BEGIN = 32,        /* s for finding a leader, and for two reviews of who should lead */
+    PAY_EVERY = 2000,  /* ms, on average, between the purchases of a node */
     MOST_CREDITS = 20, /* greatest amount of a purchase */
-    IN_TIME = 1500,   /* ms; a buyer who is refused so soon counts as served */
-    DISK = 128        /* MiB of a node's disk, which is a tmpfs */
+    IN_TIME = 1500,    /* ms; a buyer who is refused so soon counts as served */
+    DISK = 128         /* MiB of a node's disk, which is a tmpfs */
 };
 
 /* The highest multiple of a base price that a thrifty node pays. */
@@ -250,20 +250,23 @@ static void look_at(dol_Context *ctx, void *data)
         if (writes && !atomic_exchange(&real->writes[side], writes))
             atomic_store(&real->writes_since[side], real_now(real));
         atomic_store(&real->writes[side], writes);
-        traffic[side] = (enr_observation_Traffic){
-            .partition = side, .inside_done = atomic_load(&real->done[side]),
-            .inside_failed = atomic_load(&real->failed[side]),
-            .without_books = atomic_load(&real->without_books[side]),
-            .outside_refused = atomic_load(&real->outside_refused[side]),
-            .outside_broken = atomic_load(&real->outside_broken[side])};
+        traffic[side] =
+            (enr_observation_Traffic){.partition = side,
+                                      .inside_done = atomic_load(&real->done[side]),
+                                      .inside_failed = atomic_load(&real->failed[side]),
+                                      .without_books = atomic_load(&real->without_books[side]),
+                                      .outside_refused = atomic_load(&real->outside_refused[side]),
+                                      .outside_broken = atomic_load(&real->outside_broken[side])};
     }
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
         uint32_t side = atomic_load(&machine->side);
         cut_off |= side;
-        lives[i] = (mesh_scenario_Life){.id = {dol_str(machine->node->name)}, .alive = machine->alive,
-                                     .side = side, .cut_off = !atomic_load(&real->writes[side]),
-                                     .served = {atomic_load(&machine->served)}};
+        lives[i] = (mesh_scenario_Life){.id = {dol_str(machine->node->name)},
+                                        .alive = machine->alive,
+                                        .side = side,
+                                        .cut_off = !atomic_load(&real->writes[side]),
+                                        .served = {atomic_load(&machine->served)}};
     }
     if (!cut_off)
         atomic_store(&real->whole_at, real_now(real));
@@ -425,7 +428,7 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
         return false;
     for (uint32_t i = 0; i < real->up.count; i++) /* its disk */
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
-                 real->up.folder, i + 1, DISK, real->up.folder, i + 1))
+                      real->up.folder, i + 1, DISK, real->up.folder, i + 1))
             return enr_error("a small disk cannot be mounted") == ENR_EXIT_OK;
     if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
         !await_nexus(real))
@@ -447,8 +450,8 @@ bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t node
     real->up.regions = 1;
     real->up.balance = 100000;
     real->up.apart = true;
-    real_Lies *lies = mmap(NULL, nodes * sizeof *lies, PROT_READ | PROT_WRITE,
-                           MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    real_Lies *lies =
+        mmap(NULL, nodes * sizeof *lies, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     real->home = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     uv_mutex_init(&real->signals);
     for (uint32_t i = 0; i < nodes; i++) {
@@ -467,15 +470,16 @@ bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t node
     }
     for (uint32_t i = 0; i < real->action_count; i++)
         effects[i] = real->effects[i].done;
-    made = made && trial_verdict(real->ctx, real->system, real->judge, effects, real->action_count,
-                                 result);
+    made = made &&
+           trial_verdict(real->ctx, real->system, real->judge, effects, real->action_count, result);
     for (uint32_t side = 0; side < 2; side++)
         if (made && atomic_load(&real->done[side]))
-            real_tell(real, "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
-                 " refused because the books were out of reach",
-                 side ? "the part that was cut off" : "the others",
-                 atomic_load(&real->done[side]), atomic_load(&real->failed[side]),
-                 atomic_load(&real->without_books[side]));
+            real_tell(real,
+                      "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
+                      " refused because the books were out of reach",
+                      side ? "the part that was cut off" : "the others",
+                      atomic_load(&real->done[side]), atomic_load(&real->failed[side]),
+                      atomic_load(&real->without_books[side]));
     up_remove_folder(&real->up);
     if (real->system)
         dol_system_free(real->system);

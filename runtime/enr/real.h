@@ -44,7 +44,7 @@ typedef struct real_Effect {
 typedef struct Real {
     up_Network up;
     real_Machine machines[UP_NODES];
-    int home; /* the namespace of this process */
+    int home;           /* the namespace of this process */
     char faketime[200]; /* see up_Process */
     const trial_Judge *judge;
     dol_Context *ctx;
@@ -57,11 +57,14 @@ typedef struct Real {
     atomic_bool over;
     atomic_uint_least64_t done[2], failed[2], without_books[2], outside_refused[2];
     atomic_uint_least64_t outside_broken[2];
-    atomic_uint_least64_t whole_at; /* ms since the start when no machine was cut off last */
-    atomic_bool writes[2]; /* whether each side has a majority of the voters */
+    atomic_uint_least64_t whole_at;        /* ms since the start when no machine was cut off last */
+    atomic_bool writes[2];                 /* whether each side has a majority of the voters */
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
-    struct { uint64_t applied; char accounts[20]; } answers[4096]; /* see compare_books */
+    struct {
+        uint64_t applied;
+        char accounts[20];
+    } answers[4096]; /* see compare_books */
 } Real;
 
 uint64_t real_now(const Real *real); /* ms since the start */
@@ -79,7 +82,7 @@ bool real_build_machines(Real *real);
 void real_remove_machines(const Real *real);
 /* Changes the line of a machine by a command of wirefilter(1). Returns whether that was done. */
 __attribute__((format(printf, 3, 4))) bool real_set_link(const Real *real, uint32_t node,
-                                                     const char *format, ...);
+                                                         const char *format, ...);
 
 /* ---- harm.c ---- */
 

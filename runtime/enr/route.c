@@ -1,5 +1,5 @@
 /* enr route: repeats recorded decisions of a gateway, with its own rules or with those of a user.
-   */
+ */
 #include "enr/enr.h"
 #include "gateway/rule.h"
 #ifdef ENR_NODE
@@ -34,8 +34,8 @@ bool enr_load_rule(const char *path, gateway_Rule *rule)
     static const enr_Wanted wanted = {"routing/balancer.dol", "rule",
                                       "fun rule(question: Question) -> Decision"};
     dol_Fun (*value)(dol_Context *);
-    void *library = enr_load(path, &wanted), *symbol = library ? dlsym(library, "expressions_e1")
-                                                               : NULL;
+    void *library = enr_load(path, &wanted),
+         *symbol = library ? dlsym(library, "expressions_e1") : NULL;
     if (!symbol)
         return false;
     memcpy(&value, &symbol, sizeof value);
@@ -133,7 +133,8 @@ static int replay_file(Replay *replay)
             static const char first[] = "line 1, ";
             dol_String why = dol_error(ctx)->message;
             size_t skip = why.len > strlen(first) && !memcmp(why.data, first, strlen(first))
-                              ? strlen(first) : 0;
+                              ? strlen(first)
+                              : 0;
             code = enr_error("%s:%" PRIu64 ": %.*s", replay->path, replay->line,
                              (int)(why.len - skip), why.data + skip);
         }
@@ -162,7 +163,8 @@ int enr_route(int argc, char **argv)
 {
     static const struct option names[] = {{"replay", required_argument, NULL, 'r'},
                                           {"with", required_argument, NULL, 'w'},
-                                          {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     const char *with = NULL;
     Replay replay = {0};
     int c;

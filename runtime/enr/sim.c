@@ -96,26 +96,62 @@ static int add_fault(Options *o, enr_FaultKind kind, const char *text)
 static int read_options(int argc, char **argv, Options *o)
 {
     enum { LOSS = 256, KILL, DAMAGE, PAUSE, PART, DEAF, MUTE, ONE_WRITER, COST, TRADE };
-    static const struct option names[] = {
-        {"nodes", required_argument, NULL, 'n'}, {"regions", required_argument, NULL, 'r'},
-        {"seconds", required_argument, NULL, 't'}, {"seed", required_argument, NULL, 's'},
-        {"loss", required_argument, NULL, LOSS}, {"trade", required_argument, NULL, TRADE},
-        {"kill", required_argument, NULL, KILL}, {"damage", required_argument, NULL, DAMAGE},
-        {"deaf", required_argument, NULL, DEAF}, {"mute", required_argument, NULL, MUTE},
-        {"pause", required_argument, NULL, PAUSE}, {"part", required_argument, NULL, PART},
-        {"one-writer", no_argument, NULL, ONE_WRITER}, {"cost", no_argument, NULL, COST},
-        {"quiet", no_argument, NULL, 'q'}, {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
+                                          {"regions", required_argument, NULL, 'r'},
+                                          {"seconds", required_argument, NULL, 't'},
+                                          {"seed", required_argument, NULL, 's'},
+                                          {"loss", required_argument, NULL, LOSS},
+                                          {"trade", required_argument, NULL, TRADE},
+                                          {"kill", required_argument, NULL, KILL},
+                                          {"damage", required_argument, NULL, DAMAGE},
+                                          {"deaf", required_argument, NULL, DEAF},
+                                          {"mute", required_argument, NULL, MUTE},
+                                          {"pause", required_argument, NULL, PAUSE},
+                                          {"part", required_argument, NULL, PART},
+                                          {"one-writer", no_argument, NULL, ONE_WRITER},
+                                          {"cost", no_argument, NULL, COST},
+                                          {"quiet", no_argument, NULL, 'q'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     int c, code = ENR_EXIT_OK;
     *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .loss = 1};
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
-        struct { uint64_t *to; uint64_t most; const char *what; } number = {NULL, 0, NULL};
+        struct {
+            uint64_t *to;
+            uint64_t most;
+            const char *what;
+        } number = {NULL, 0, NULL};
         switch (c) {
-        case 'n': number.to = &o->nodes; number.most = 10000; number.what = "nodes"; break;
-        case 'r': number.to = &o->regions; number.most = 1000; number.what = "regions"; break;
-        case 't': number.to = &o->seconds; number.most = 100000000; number.what = "seconds"; break;
-        case 's': number.to = &o->seed; number.most = UINT64_MAX; number.what = "seed"; break;
-        case LOSS: number.to = &o->loss; number.most = 100; number.what = "loss"; break;
-        case TRADE: number.to = &o->trade; number.most = 1000000; number.what = "trade"; break;
+        case 'n':
+            number.to = &o->nodes;
+            number.most = 10000;
+            number.what = "nodes";
+            break;
+        case 'r':
+            number.to = &o->regions;
+            number.most = 1000;
+            number.what = "regions";
+            break;
+        case 't':
+            number.to = &o->seconds;
+            number.most = 100000000;
+            number.what = "seconds";
+            break;
+        case 's':
+            number.to = &o->seed;
+            number.most = UINT64_MAX;
+            number.what = "seed";
+            break;
+        case LOSS:
+            number.to = &o->loss;
+            number.most = 100;
+            number.what = "loss";
+            break;
+        case TRADE:
+            number.to = &o->trade;
+            number.most = 1000000;
+            number.what = "trade";
+            break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case DAMAGE: code = add_fault(o, ENR_DAMAGE, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
@@ -138,7 +174,8 @@ static int read_options(int argc, char **argv, Options *o)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
         code = enr_error("--nodes %" PRIu64 " is too few for %" PRIu64 " region%s: each region "
-                         "needs two nodes", o->nodes, o->regions, o->regions == 1 ? "" : "s");
+                         "needs two nodes",
+                         o->nodes, o->regions, o->regions == 1 ? "" : "s");
     return code;
 }
 
@@ -169,9 +206,8 @@ static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why
 {
     Show *show = user;
     if (show->faults++ < 5)
-        fprintf(stderr, "enr: %9.3f  %s has a fault: %.*s\n",
-                (double)sim_now(world) / SIM_SECOND, sim_node(world, node)->name, (int)why.len,
-                why.data);
+        fprintf(stderr, "enr: %9.3f  %s has a fault: %.*s\n", (double)sim_now(world) / SIM_SECOND,
+                sim_node(world, node)->name, (int)why.len, why.data);
 }
 
 /* ---- faults ---- */
@@ -204,15 +240,15 @@ static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *n
             continue;
         }
         tell(show, "%s is killed%s", node->name, leads ? ", the nexus of its region" : "");
-        show->deaths[show->death_count++] = (Death){
-            .node = nodes[i], .region = node->region, .at = sim_now(world), .led = leads};
+        show->deaths[show->death_count++] =
+            (Death){.node = nodes[i], .region = node->region, .at = sim_now(world), .led = leads};
     }
     if (state && count == 1)
         tell(show, "%s is %s", sim_node(world, *nodes)->name, state);
     else if (state && count)
         tell(show, "%u nodes are %s", count, state);
     fault->number = sim_inject_fault(world, kinds[fault->kind].kind, nodes, count,
-                               kinds[fault->kind].strength, 0, fault->until);
+                                     kinds[fault->kind].strength, 0, fault->until);
     if (fault->kind == ENR_DAMAGE && count)
         tell(show, "logs that are damaged: %" PRIu64 " (only voters have one)",
              sim_effects(world, fault->number));
@@ -289,8 +325,9 @@ static bool report(Show *show)
     const uint64_t *ended = counts->ended;
     printf("payments  %" PRIu64 " asked, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
            " without an answer in time, %" PRIu64 " not delivered\n",
-           counts->asked, ended[mesh_wire_PaymentResult_Paid], ended[mesh_wire_PaymentResult_Refused],
-           ended[mesh_wire_PaymentResult_Unavailable], ended[mesh_wire_PaymentResult_Lapsed]);
+           counts->asked, ended[mesh_wire_PaymentResult_Paid],
+           ended[mesh_wire_PaymentResult_Refused], ended[mesh_wire_PaymentResult_Unavailable],
+           ended[mesh_wire_PaymentResult_Lapsed]);
     if (counts->offers)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",

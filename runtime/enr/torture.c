@@ -124,8 +124,8 @@ int up_torture(up_Network *up)
     uint64_t earned = balance - up->balance;
     bool good = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
     printf("%" PRIu64 " kills, %" PRIu64 " payments confirmed, of %" PRIu64 " credits; %" PRIu64
-           " credits arrived, and the end of %" PRIu64 " was unknown.\n%s\n", kills, up->paid,
-           confirmed, earned, unknown,
+           " credits arrived, and the end of %" PRIu64 " was unknown.\n%s\n",
+           kills, up->paid, confirmed, earned, unknown,
            good ? "Nothing that was confirmed is lost, and nothing was paid twice."
                 : "BROKEN: the books do not have what was confirmed.");
     return good ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;

@@ -28,7 +28,10 @@ static const char trade_usage[] =
     "Exit status: 0; 1: the order was refused; 2: the node does not run, or the command line\n"
     "is wrong; 3: nobody answered in time, so the order may be in the market.\n";
 
-static const char *unit_of(const char *count) { return strcmp(count, "1") ? "units" : "unit"; }
+static const char *unit_of(const char *count)
+{
+    return strcmp(count, "1") ? "units" : "unit";
+}
 
 static uint64_t number_in(const JsonValue *answer, const char *name)
 {
@@ -111,7 +114,8 @@ int cmd_trade(int argc, char **argv)
         code = enr_request(&request, "POST", path);
     else
         code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, and whole numbers "
-                         "of units and credits", argv[0]);
+                         "of units and credits",
+                         argv[0]);
     if (is_done(&request, &code))
         print_trades(request.answer, !strcmp(argv[0], "bid"), units);
     arena_free(request.arena);

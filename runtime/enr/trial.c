@@ -1,6 +1,6 @@
-/* Runs a scenario in the simulator. The system Trial of specs/mesh/scenario.dol decides which faults
-   begin. This file shows it the state of the network once every virtual second, and starts these
-   faults. */
+/* Runs a scenario in the simulator. The system Trial of specs/mesh/scenario.dol decides which
+   faults begin. This file shows it the state of the network once every virtual second, and starts
+   these faults. */
 #include "enr/trial.h"
 
 #include "enr/enr.h"
@@ -10,8 +10,10 @@
 #include <stdlib.h>
 
 const trial_Judge trial_standard = {
-    &mesh_scenario_ScenarioRun_type, &enr_checker_Finding_type, mesh_scenario_ScenarioRun_with, mesh_scenario_ScenarioRun_step,
-    mesh_scenario_ScenarioRun_sights, mesh_scenario_ScenarioRun_findings, mesh_scenario_scenarios};
+    &mesh_scenario_ScenarioRun_type,  &enr_checker_Finding_type,
+    mesh_scenario_ScenarioRun_with,   mesh_scenario_ScenarioRun_step,
+    mesh_scenario_ScenarioRun_sights, mesh_scenario_ScenarioRun_findings,
+    mesh_scenario_scenarios};
 
 enum { UNCERTAIN = 10 * SIM_SECOND };
 
@@ -26,7 +28,7 @@ typedef struct Trial {
     uint32_t count;
     mesh_scenario_Life *lives;
     uint32_t *hit;
-    bool *quiet; /* for each node, whether it was reported to buy and sell nothing */
+    bool *quiet;   /* for each node, whether it was reported to buy and sell nothing */
     sim_Time *odd; /* for each node, since when its balance is not explained, or 0 */
     uint32_t faults[TRIAL_ACTIONS]; /* the simulator's number of the fault for each action */
     uint32_t action_count;
@@ -60,7 +62,8 @@ typedef struct Look {
 static enr_observation_Traffic traffic_of(const Trial *trial, bool cut_off)
 {
     const sim_Traffic *traffic = sim_traffic(trial->world, cut_off);
-    return (enr_observation_Traffic){.partition = cut_off, .inside_done = traffic->inside_done,
+    return (enr_observation_Traffic){.partition = cut_off,
+                                     .inside_done = traffic->inside_done,
                                      .inside_failed = traffic->inside_failed,
                                      .without_books = traffic->without_books,
                                      .outside_refused = traffic->outside_refused,
@@ -69,8 +72,7 @@ static enr_observation_Traffic traffic_of(const Trial *trial, bool cut_off)
 
 /* Counts the nodes whose balance is not explained by their purchases. When a node dies that has
    read more of its log than all others, they need some seconds to learn what it knew. */
-static uint64_t count_surprises(dol_Context *ctx, Trial *trial,
-                                const mesh_audit_Auditor *auditor)
+static uint64_t count_surprises(dol_Context *ctx, Trial *trial, const mesh_audit_Auditor *auditor)
 {
     uint64_t surprises = 0;
     for (uint32_t i = 0; i < trial->count; i++) {
@@ -99,11 +101,13 @@ static void look(dol_Context *ctx, void *data)
     Trial *trial = l->trial;
     for (uint32_t i = 0; i < trial->count; i++) {
         const sim_Node *node = sim_node(trial->world, i);
-        trial->lives[i] = (mesh_scenario_Life){.id = {dol_str(node->name)},
-                                            .region = {sim_region_id(trial->world, node->region)},
-                                            .alive = sim_is_alive(node), .side = node->side != 0,
-                                            .cut_off = !sim_can_write(trial->world, node),
-                                            .served = since_start(node->served)};
+        trial->lives[i] =
+            (mesh_scenario_Life){.id = {dol_str(node->name)},
+                                 .region = {sim_region_id(trial->world, node->region)},
+                                 .alive = sim_is_alive(node),
+                                 .side = node->side != 0,
+                                 .cut_off = !sim_can_write(trial->world, node),
+                                 .served = since_start(node->served)};
     }
     mesh_scenario_ScenarioRun *state = dol_state(ctx);
     dol_List_mesh_status_NodeStatus pictures = sim_statuses(trial->world, ctx);
@@ -113,9 +117,10 @@ static void look(dol_Context *ctx, void *data)
 }
 
 static const char *const kinds[] = {
-    "PartitionNetwork", "AddLatency", "DropPackets", "CorruptMessages", "KillNode", "PauseNode",
-    "SlowNode", "FillDisk", "SpikeCpu", "ExhaustMemory", "SaturateBandwidth", "DrainCredits",
-    "SendFalseGradients", "DelayResponses", "ColludeNodes", "TakeLinkDown", "JumpClock"};
+    "PartitionNetwork",  "AddLatency",   "DropPackets",        "CorruptMessages", "KillNode",
+    "PauseNode",         "SlowNode",     "FillDisk",           "SpikeCpu",        "ExhaustMemory",
+    "SaturateBandwidth", "DrainCredits", "SendFalseGradients", "DelayResponses",  "ColludeNodes",
+    "TakeLinkDown",      "JumpClock"};
 
 /* Prints the results of purchases during a partition. */
 static void tell_traffic(const Trial *trial)
@@ -123,7 +128,8 @@ static void tell_traffic(const Trial *trial)
     for (int cut_off = 0; cut_off < 2; cut_off++) {
         const sim_Traffic *t = sim_traffic(trial->world, cut_off);
         if (t->inside_done)
-            tell(trial, "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
+            tell(trial,
+                 "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
                  " refused because the books were out of reach, %" PRIu64 " across",
                  cut_off ? "the part that was cut off" : "the others", t->inside_done,
                  t->inside_failed, t->without_books, t->outside_refused);
@@ -148,9 +154,9 @@ static void strike(Trial *trial, const mesh_scenario_FaultInjection *what)
             used += (size_t)snprintf(names + used, sizeof names - used, " %s", node->name);
     }
     tell(trial, "%s strikes%s", kinds[what->kind], names);
-    trial->faults[what->action] =
-        sim_inject_fault(trial->world, what->kind, trial->hit, what->nodes.len, what->strength,
-                   what->variance, what->until.some ? what->until.value.ms * SIM_MS : SIM_NEVER);
+    trial->faults[what->action] = sim_inject_fault(
+        trial->world, what->kind, trial->hit, what->nodes.len, what->strength, what->variance,
+        what->until.some ? what->until.value.ms * SIM_MS : SIM_NEVER);
 }
 
 /* Prints which running nodes have stopped buying and selling, and which take part again. */
@@ -160,8 +166,9 @@ static void tell_quiet(Trial *trial)
         const sim_Node *node = sim_node(trial->world, i);
         bool quiet = sim_is_alive(node) && sim_now(trial->world) - node->served > 30 * SIM_SECOND;
         if (quiet != trial->quiet[i])
-            tell(trial, quiet ? "%s has not bought or sold anything for 30 s"
-                              : "%s takes part again", node->name);
+            tell(trial,
+                 quiet ? "%s has not bought or sold anything for 30 s" : "%s takes part again",
+                 node->name);
         trial->quiet[i] = quiet;
     }
 }
@@ -288,20 +295,25 @@ static bool prepare(Trial *trial, const trial_Scenario *scenario, uint64_t seed,
 {
     enr_chaos_TestCluster cluster;
     trial->ctx = dol_context_new(NULL);
-    trial->system = trial->ctx ? trial_watch(trial->ctx, scenario, seed, options->without, &cluster)
-                               : NULL;
+    trial->system =
+        trial->ctx ? trial_watch(trial->ctx, scenario, seed, options->without, &cluster) : NULL;
     if (!trial->system) {
         enr_error("the trial could not begin");
         return false;
     }
-    sim_Config plan = {.leaves = (uint32_t)cluster.leaf_count,
-                     .nexuses = (uint32_t)cluster.nexus_count,
-                     .pillars = (uint32_t)cluster.poteau_mitan_count, .seed = seed,
-                     .balance = cluster.initial_credits_per_node, .reserve = 1000,
-                     .pay_every = 5 * SIM_SECOND, .trade_every = 20 * SIM_SECOND,
-                     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000,
-                              .twice = 1000},
-                     .skew = 200, .drift = 50, .one_writer = options->one_writer};
+    sim_Config plan = {
+        .leaves = (uint32_t)cluster.leaf_count,
+        .nexuses = (uint32_t)cluster.nexus_count,
+        .pillars = (uint32_t)cluster.poteau_mitan_count,
+        .seed = seed,
+        .balance = cluster.initial_credits_per_node,
+        .reserve = 1000,
+        .pay_every = 5 * SIM_SECOND,
+        .trade_every = 20 * SIM_SECOND,
+        .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
+        .skew = 200,
+        .drift = 50,
+        .one_writer = options->one_writer};
     sim_Listener listener = {trial, on_leader, on_fault};
     char *why;
     sim_World *world = sim_new(&plan, &listener, &why);

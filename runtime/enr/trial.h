@@ -11,21 +11,24 @@ typedef struct trial_Result {
     uint64_t seed, hash;
     uint32_t sight_count;
     int64_t taken[TRIAL_SIGHTS]; /* ms until each behaviour was seen, or -1 if it was not */
-    bool stuck; /* at some time, a ledger had lost most of its voters */
+    bool stuck;                  /* at some time, a ledger had lost most of its voters */
     uint32_t findings;
     char text[TRIAL_TEXT]; /* one finding on each line */
 } trial_Result;
 
-/* The functions of specs/mesh/scenario.dol, either those that are compiled into enr, or a version that
-   was compiled with the scenarios of a user. */
+/* The functions of specs/mesh/scenario.dol, either those that are compiled into enr, or a version
+   that was compiled with the scenarios of a user. */
 typedef struct trial_Judge {
     const dol_Type *type, *finding;
-    mesh_scenario_ScenarioRun (*with)(dol_Context *, const enr_chaos_ChaosScenario *, uint64_t seed);
-    dol_List_mesh_scenario_FaultInjection (*step)(dol_Context *, mesh_scenario_ScenarioRun *, const mesh_scenario_GroundTruth *,
-                                       dol_List_mesh_status_NodeStatus);
-    dol_List_enr_checker_ExpectationResult (*sights)(dol_Context *, const mesh_scenario_ScenarioRun *);
+    mesh_scenario_ScenarioRun (*with)(dol_Context *, const enr_chaos_ChaosScenario *,
+                                      uint64_t seed);
+    dol_List_mesh_scenario_FaultInjection (*step)(dol_Context *, mesh_scenario_ScenarioRun *,
+                                                  const mesh_scenario_GroundTruth *,
+                                                  dol_List_mesh_status_NodeStatus);
+    dol_List_enr_checker_ExpectationResult (*sights)(dol_Context *,
+                                                     const mesh_scenario_ScenarioRun *);
     dol_List_enr_checker_Finding (*findings)(dol_Context *, const mesh_scenario_ScenarioRun *,
-                                           dol_List_UInt64 effects);
+                                             dol_List_UInt64 effects);
     dol_List_enr_chaos_ChaosScenario (*scenarios)(dol_Context *);
 } trial_Judge;
 
@@ -45,7 +48,7 @@ typedef struct trial_Scenario {
 
 typedef struct trial_Options {
     bool one_writer;
-    bool trace;       /* print events on standard output */
+    bool trace;                  /* print events on standard output */
     bool without[TRIAL_ACTIONS]; /* the actions that are left out */
 } trial_Options;
 

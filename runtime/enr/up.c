@@ -70,8 +70,8 @@ static void pause_for(unsigned ms)
 bool up_write_nodes(up_Network *up)
 {
     node_Founder founders[UP_NODES];
-    node_Network network = {.balance = up->balance, .reserve = up->balance, .founders = founders,
-                            .count = up->count};
+    node_Network network = {
+        .balance = up->balance, .reserve = up->balance, .founders = founders, .count = up->count};
     for (uint64_t i = 0; i < up->count; i++) {
         up_Process *node = &up->nodes[i];
         node_Identity me;
@@ -247,7 +247,7 @@ static up_Payment ask_to_pay(up_Process *payer, const char *path, const char *co
     const char *text = status == 200 ? (char *)body.data : "";
     /* If the node has not got the request, or answers with an error, it has not tried to pay. */
     bool tried = status == 200 || status < 0;
-    up_Payment end = strstr(text, "\"paid\"")                 ? UP_PAID
+    up_Payment end = strstr(text, "\"paid\"")                ? UP_PAID
                      : !tried || strstr(text, "\"refused\"") ? UP_NOT_PAID
                                                              : UP_UNKNOWN;
     node_bytes_free(&body);
@@ -314,13 +314,14 @@ static int run(up_Network *up)
         return ENR_EXIT_OK;
     if (!leader)
         return enr_error("no node leads after %d seconds; the journals in their folders tell "
-                         "more", START_SECONDS);
+                         "more",
+                         START_SECONDS);
     node_show_address(&leader->http, http, sizeof http);
     if (up->kills)
         return up_torture(up);
     printf("%" PRIu64 " nodes run, %.1f s after the start. The network's page: http://%s/\n"
-           "Ctrl-C ends it. What they keep is in %s\n", up->count, seconds_since(&start), http,
-           up->folder);
+           "Ctrl-C ends it. What they keep is in %s\n",
+           up->count, seconds_since(&start), http, up->folder);
     fflush(stdout);
     live(up, &start);
     printf("%" PRIu64 " payments were made, %" PRIu64 " were not.\n", up->paid, up->unpaid);
@@ -332,13 +333,17 @@ static int run(up_Network *up)
 static int read_options(int argc, char **argv, up_Network *up, bool *keep)
 {
     enum { KEEP = 256, KILL, IDLE, BALANCE };
-    static const struct option names[] = {
-        {"nodes", required_argument, NULL, 'n'}, {"regions", required_argument, NULL, 'r'},
-        {"seconds", required_argument, NULL, 't'},
-        {"port", required_argument, NULL, 'p'}, {"quiet", no_argument, NULL, 'q'},
-        {"kill", required_argument, NULL, KILL}, {"keep", no_argument, NULL, KEEP},
-        {"idle", no_argument, NULL, IDLE}, {"balance", required_argument, NULL, BALANCE},
-        {"help", no_argument, NULL, 'h'}, {NULL, 0, NULL, 0}};
+    static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
+                                          {"regions", required_argument, NULL, 'r'},
+                                          {"seconds", required_argument, NULL, 't'},
+                                          {"port", required_argument, NULL, 'p'},
+                                          {"quiet", no_argument, NULL, 'q'},
+                                          {"kill", required_argument, NULL, KILL},
+                                          {"keep", no_argument, NULL, KEEP},
+                                          {"idle", no_argument, NULL, IDLE},
+                                          {"balance", required_argument, NULL, BALANCE},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
     int c;
     while ((c = getopt_long(argc, argv, "n:r:t:p:qh", names, NULL)) != -1) {
         bool good = true;

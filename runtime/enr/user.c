@@ -54,7 +54,8 @@ static bool compile(const char *path, const char *directory, const enr_Wanted *w
              "-ffp-contract=off -I\"$ENR_OUT\" -I\"$ENR_INCLUDE\" "
              "-o \"$ENR_OUT/user.so\" {} +")) {
         enr_error("the C compiler could not compile %s; without LLVM, a file of your own "
-                  "needs one", path);
+                  "needs one",
+                  path);
         return false;
     }
     return true;
@@ -63,14 +64,16 @@ static bool compile(const char *path, const char *directory, const enr_Wanted *w
 /* Finds the functions and types of the library. Returns false if one is missing. */
 static bool find(void *library, trial_Judge *judge)
 {
-    struct { const char *name; void *to; } symbols[] = {
-        {"mesh_scenario_ScenarioRun_type", &judge->type},
-        {"enr_checker_Finding_type", &judge->finding},
-        {"mesh_scenario_ScenarioRun_with", &judge->with},
-        {"mesh_scenario_ScenarioRun_step", &judge->step},
-        {"mesh_scenario_ScenarioRun_sights", &judge->sights},
-        {"mesh_scenario_ScenarioRun_findings", &judge->findings},
-        {"expressions_e1", &judge->scenarios}};
+    struct {
+        const char *name;
+        void *to;
+    } symbols[] = {{"mesh_scenario_ScenarioRun_type", &judge->type},
+                   {"enr_checker_Finding_type", &judge->finding},
+                   {"mesh_scenario_ScenarioRun_with", &judge->with},
+                   {"mesh_scenario_ScenarioRun_step", &judge->step},
+                   {"mesh_scenario_ScenarioRun_sights", &judge->sights},
+                   {"mesh_scenario_ScenarioRun_findings", &judge->findings},
+                   {"expressions_e1", &judge->scenarios}};
     for (size_t i = 0; i < DOL_COUNT(symbols); i++) {
         void *symbol = dlsym(library, symbols[i].name);
         if (!symbol)

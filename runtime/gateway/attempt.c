@@ -31,10 +31,10 @@ static void learn(dol_Context *ctx, void *data)
     case DROPPED: *breaker = routing_breaker_Breaker_dropped(ctx, breaker); break;
     case GOOD:
         *breaker = routing_breaker_Breaker_succeeded(ctx, breaker);
-        seen->speed = routing_estimate_Speed_after(ctx, &seen->speed,
-                                                   &(prelude_Duration){lesson->taken});
-        lesson->credits = routing_estimate_cost(ctx, lesson->tokens,
-                                                lesson->provider->config->price);
+        seen->speed =
+            routing_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){lesson->taken});
+        lesson->credits =
+            routing_estimate_cost(ctx, lesson->tokens, lesson->provider->config->price);
         break;
     }
 }
@@ -154,8 +154,8 @@ static void pass_on(Attempt *attempt, bool all)
 {
     Request *request = attempt->request;
     node_Bytes *from = &attempt->answer;
-    size_t len = all || !request->stream || from->len > GATEWAY_AHEAD ? from->len
-                                                                      : complete_events(from);
+    size_t len =
+        all || !request->stream || from->len > GATEWAY_AHEAD ? from->len : complete_events(from);
     if (!len)
         return;
     node_bytes_append(&request->answer, from->data, len);
@@ -280,8 +280,9 @@ static void finish(Attempt *attempt, const char *why)
     if (!why && !resumes && !is_worth_another(attempt->status)) {
         answer_complete(attempt);
     } else {
-        const char *reason = why ? why : resumes ? "it cannot go on with an answer"
-                                                 : "it reports an error";
+        const char *reason = why       ? why
+                             : resumes ? "it cannot go on with an answer"
+                                       : "it reports an error";
         gateway_log("%s has failed at a request: %s", name, reason);
         if (!flows && !why && !resumes)
             hand_over(attempt); /* the client receives this error if all others fail, too */
@@ -348,11 +349,17 @@ bool attempt_start(Request *request, Provider *provider)
     Attempt *attempt = free_place(request);
     uint64_t now = gateway_now(gateway), end = request->arrived + gateway->config.deadline.ms;
     char url[600];
-    const char *const headers[] = {
-        "Content-Type: application/json", "Expect:", "X-Enr-Gateway: 1",
-        request->stream ? "Accept: text/event-stream" : "Accept: application/json", provider->key,
-        NULL};
-    *attempt = (Attempt){.request = request, .provider = provider, .asked = now, .heard = now,
+    const char *const headers[] = {"Content-Type: application/json",
+                                   "Expect:",
+                                   "X-Enr-Gateway: 1",
+                                   request->stream ? "Accept: text/event-stream"
+                                                   : "Accept: application/json",
+                                   provider->key,
+                                   NULL};
+    *attempt = (Attempt){.request = request,
+                         .provider = provider,
+                         .asked = now,
+                         .heard = now,
                          .transfer = {.user = attempt, .on_data = on_data, .on_end = on_end}};
     const node_Bytes *body = body_for(attempt, provider_model(provider, request->model));
     snprintf(url, sizeof url, "%s%s", provider->url, request->path);
@@ -360,9 +367,9 @@ bool attempt_start(Request *request, Provider *provider)
     request->tried[provider - gateway->providers] = true;
     provider->seen.busy++;
     dol_call(gateway->rules, NULL, learn, &(Lesson){.provider = provider, .end = SENT});
-    if (transfer_start(gateway, &attempt->transfer,
-                       &(Sending){url, (char *)body->data, body->len, end > now ? end - now : 1,
-                                  headers}))
+    if (transfer_start(
+            gateway, &attempt->transfer,
+            &(Sending){url, (char *)body->data, body->len, end > now ? end - now : 1, headers}))
         return true;
     release(attempt, DROPPED);
     return false;

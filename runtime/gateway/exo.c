@@ -49,8 +49,8 @@ dol_Option_UInt64 exo_free_memory(const JsonValue *state)
         const JsonValue *left = json_get(&machines->items[2 * i + 1], "ramAvailable");
         const JsonValue *bytes = left ? json_get(left, "inBytes") : NULL;
         memory.some = true;
-        memory.value += bytes && bytes->kind == JSON_NUMBER ? strtoull(bytes->text, NULL, 10) >> 20
-                                                            : 0;
+        memory.value +=
+            bytes && bytes->kind == JSON_NUMBER ? strtoull(bytes->text, NULL, 10) >> 20 : 0;
     }
     return memory;
 }

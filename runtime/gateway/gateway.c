@@ -10,8 +10,8 @@
 #include <sys/time.h>
 
 enum {
-    TICK = 250,       /* ms between two calls of on_tick */
-    FAREWELL = 30000  /* ms that running requests get when the gateway is told to end */
+    TICK = 250,      /* ms between two calls of on_tick */
+    FAREWELL = 30000 /* ms that running requests get when the gateway is told to end */
 };
 
 /* ---- used by all files ---- */
@@ -132,8 +132,7 @@ static void on_tick(uv_timer_t *timer)
     providers_tick(gateway);
     billing_tick(gateway);
     publish(gateway);
-    if (gateway->leaving &&
-        (!gateway->first || gateway_now(gateway) - gateway->leaving > FAREWELL))
+    if (gateway->leaving && (!gateway->first || gateway_now(gateway) - gateway->leaving > FAREWELL))
         uv_stop(&gateway->loop);
 }
 

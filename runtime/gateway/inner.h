@@ -19,11 +19,11 @@
 #include <uv.h>
 
 enum {
-    GATEWAY_BODY = 32 << 20,  /* most bytes in the body of a request */
-    GATEWAY_HELD = 8 << 20,   /* larger answers are passed on before they are complete */
-    GATEWAY_AHEAD = 1 << 20,  /* most bytes of an answer that wait for the client */
-    GATEWAY_MODEL = 200,      /* size of a model's name, with the NUL */
-    GATEWAY_TAIL = 2048       /* size of the buffer for the end of an answer */
+    GATEWAY_BODY = 32 << 20, /* most bytes in the body of a request */
+    GATEWAY_HELD = 8 << 20,  /* larger answers are passed on before they are complete */
+    GATEWAY_AHEAD = 1 << 20, /* most bytes of an answer that wait for the client */
+    GATEWAY_MODEL = 200,     /* size of a model's name, with the NUL */
+    GATEWAY_TAIL = 2048      /* size of the buffer for the end of an answer */
 };
 
 typedef struct gateway_Gateway Gateway;
@@ -46,7 +46,7 @@ typedef struct Sending {
     const char *url;
     const char *body; /* must stay valid until the end; if NULL, the method is GET */
     size_t len;
-    uint64_t deadline; /* most ms for the whole transfer */
+    uint64_t deadline;          /* most ms for the whole transfer */
     const char *const *headers; /* the last element is NULL */
 } Sending;
 
@@ -71,9 +71,9 @@ typedef struct Provider {
     Gateway *gateway;
     const enr_gateway_ProviderConfig *config;
     routing_balancer_Provider seen; /* input of the rules, without the request's model */
-    char url[500], root[500];     /* with and without "/v1" at the end */
-    char stand_in[GATEWAY_MODEL]; /* may be empty */
-    char *key;                    /* the header Authorization, or NULL */
+    char url[500], root[500];       /* with and without "/v1" at the end */
+    char stand_in[GATEWAY_MODEL];   /* may be empty */
+    char *key;                      /* the header Authorization, or NULL */
     Model *models;
     size_t model_count;
     Transfer probe;
@@ -193,7 +193,7 @@ struct Request {
     bool stream, forwarded; /* `forwarded`: it comes from another gateway */
     bool hedged;            /* the gateway has looked for a second provider */
     bool cached;
-    uint64_t tokens;        /* estimated length of the question and the answer */
+    uint64_t tokens;            /* estimated length of the question and the answer */
     uint64_t arrived, tried_at; /* times in ms; `tried_at`: of the latest decision */
     uint64_t turn;
     bool *tried; /* whether each provider was asked */
@@ -219,8 +219,7 @@ void request_begin(Request *request);
 void request_end(Request *request, unsigned status);
 /* Answers with an error in the format of OpenAI. */
 __attribute__((format(printf, 4, 5))) void request_fail(Request *request, unsigned status,
-                                                          const char *type, const char *format,
-                                                          ...);
+                                                        const char *type, const char *format, ...);
 /* Ends a request without an answer, because the client or the gateway has ended. */
 void request_cancel(Request *request);
 /* Ends a stream of which the client has received a part with an event that contains the error. */
@@ -279,8 +278,8 @@ struct gateway_Gateway {
     routing_balancer_Provider *asked; /* array for the input of the rules */
     Client *clients;
     size_t client_count;
-    bool spent;          /* clients have spent credits that are not in the file yet */
-    uint64_t settled;    /* time in ms at which billing_tick last did its work */
+    bool spent;       /* clients have spent credits that are not in the file yet */
+    uint64_t settled; /* time in ms at which billing_tick last did its work */
     Transfer payment;
     uint64_t number;     /* of the latest payment: the time in ms at which it began, or more */
     node_Bytes payments; /* the payment under way: a line "NODE CREDITS" for each node */
@@ -310,10 +309,11 @@ static inline bool gateway_is_stream(const char *type)
     return !strncmp(type, "text/event-stream", 17);
 }
 __attribute__((format(printf, 1, 2))) void gateway_log(const char *format, ...);
-__attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, const char *format, ...);
+__attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, const char *format,
+                                                           ...);
 void gateway_add_string(node_Bytes *text, const char *value, size_t len); /* as JSON */
 /* Returns the offset behind the string that begins at `at`, in JSON that was parsed successfully.
-   */
+ */
 uint32_t gateway_string_end(const node_Bytes *text, uint32_t at);
 
 #endif

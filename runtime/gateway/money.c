@@ -50,8 +50,10 @@ static bool read_clients(Gateway *gateway, char *text, const char *path)
         if (*line == '#' || !line[strspn(line, " \t\r")])
             continue;
         if (!read_client(line, client)) {
-            fprintf(stderr, "%s:%u: a line has a name, a key, and perhaps a number of credits: "
-                    "ada 6f1c… 1000\n", path, number);
+            fprintf(stderr,
+                    "%s:%u: a line has a name, a key, and perhaps a number of credits: "
+                    "ada 6f1c… 1000\n",
+                    path, number);
             return false;
         }
         gateway->client_count++;
@@ -131,7 +133,8 @@ bool billing_begin(Gateway *gateway)
     if (!gateway->config.keys_file.len) {
         if (!local)
             fputs("enr: gateway.address: everybody in the network could use the gateway; give "
-                  "gateway.keys_file, too\n", stderr);
+                  "gateway.keys_file, too\n",
+                  stderr);
         return local;
     }
     gateway_data_path(gateway, gateway->config.keys_file, path);
@@ -171,7 +174,7 @@ static void write_spent(Gateway *gateway)
         return;
     for (size_t i = 0; i < gateway->client_count; i++)
         gateway_appendf(&text, "%s %" PRIu64 "\n", gateway->clients[i].name,
-                    gateway->clients[i].spent);
+                        gateway->clients[i].spent);
     node_data_path(&gateway->node, spent_file, path);
     gateway->spent = !node_write_file(path, text.data, text.len, 0600);
     if (gateway->spent)
@@ -209,7 +212,8 @@ static bool write_owed(Gateway *gateway)
         const Provider *provider = &gateway->providers[i];
         dol_String node = provider->config->node;
         if (provider->owed)
-            gateway_appendf(&text, "owe %.*s %" PRIu64 "\n", (int)node.len, node.data, provider->owed);
+            gateway_appendf(&text, "owe %.*s %" PRIu64 "\n", (int)node.len, node.data,
+                            provider->owed);
     }
     node_data_path(&gateway->node, owed_file, path);
     bool good = node_write_file(path, text.data, text.len, 0600);
@@ -241,7 +245,7 @@ static void begin_payment(Gateway *gateway)
         dol_String node = provider->config->node;
         if (provider->owed)
             gateway_appendf(&gateway->payments, "%.*s %" PRIu64 "\n", (int)node.len, node.data,
-                        provider->owed);
+                            provider->owed);
         provider->owed = 0;
     }
     if (!gateway->payments.len)

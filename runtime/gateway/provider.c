@@ -18,9 +18,8 @@ enum {
 static bool is_name(const Provider *provider, const char *own, const char *asked)
 {
     size_t len = strlen(asked);
-    return !strcmp(own, asked) ||
-           (provider->config->kind == enr_gateway_ProviderKind_Ollama &&
-            !strncmp(own, asked, len) && !strcmp(own + len, ":latest"));
+    return !strcmp(own, asked) || (provider->config->kind == enr_gateway_ProviderKind_Ollama &&
+                                   !strncmp(own, asked, len) && !strcmp(own + len, ":latest"));
 }
 
 const Model *provider_find(const Provider *provider, const char *name)
@@ -115,8 +114,8 @@ static void set_well(Provider *provider, bool well, const char *why)
 {
     dol_String name = provider->config->name;
     if (well != provider->seen.well || !provider->known)
-        gateway_log("%.*s %s%s", (int)name.len, name.data, well ? "is there" : "does not answer: ",
-                    well ? "." : why);
+        gateway_log("%.*s %s%s", (int)name.len, name.data,
+                    well ? "is there" : "does not answer: ", well ? "." : why);
     provider->seen.well = well;
     provider->known = true;
 }
@@ -140,17 +139,18 @@ static void on_end(void *user, CURLcode code)
     JsonError error;
     transfer_stop(gateway, &provider->probe);
     Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *answer =
-        code == CURLE_OK && status == 200 && arena
-            ? json_parse(arena, (char *)provider->answer.data, provider->answer.len, NESTING,
-                         &error)
-            : NULL;
-    bool good = answer && (provider->second ? take_loaded(provider, answer)
-                           : provider->config->models.len ? true : take_list(provider, answer));
+    const JsonValue *answer = code == CURLE_OK && status == 200 && arena
+                                  ? json_parse(arena, (char *)provider->answer.data,
+                                               provider->answer.len, NESTING, &error)
+                                  : NULL;
+    bool good = answer && (provider->second               ? take_loaded(provider, answer)
+                           : provider->config->models.len ? true
+                                                          : take_list(provider, answer));
     arena_free(arena);
-    snprintf(why, sizeof why, "%s", code != CURLE_OK ? curl_easy_strerror(code)
-                                    : status != 200 ? "its list of models is refused"
-                                                    : "its list of models makes no sense");
+    snprintf(why, sizeof why, "%s",
+             code != CURLE_OK ? curl_easy_strerror(code)
+             : status != 200  ? "its list of models is refused"
+                              : "its list of models makes no sense");
     /* Some servers have no list of models. They are well if the configuration lists the models. */
     bool well = good || provider->second || (code == CURLE_OK && provider->config->models.len);
     enr_gateway_ProviderKind kind = provider->config->kind;
@@ -172,7 +172,9 @@ static bool ask(Provider *provider)
                                    NULL};
     bool exo = provider->config->kind == enr_gateway_ProviderKind_Exo;
     snprintf(url, sizeof url, "%s%s", provider->second ? provider->root : provider->url,
-             !provider->second ? "/models" : exo ? "/state" : "/api/ps");
+             !provider->second ? "/models"
+             : exo             ? "/state"
+                               : "/api/ps");
     provider->probe.user = provider;
     provider->probe.on_data = on_data;
     provider->probe.on_end = on_end;
@@ -254,8 +256,7 @@ bool providers_begin(Gateway *gateway)
         snprintf(provider->stand_in, sizeof provider->stand_in, "%.*s", (int)config->stand_in.len,
                  config->stand_in.data);
         read_url(provider);
-        if (!read_key(gateway, provider) ||
-            !dol_call(gateway->rules, NULL, set_initial, provider))
+        if (!read_key(gateway, provider) || !dol_call(gateway->rules, NULL, set_initial, provider))
             return false;
         for (uint32_t k = 0; k < config->models.len; k++) {
             char name[GATEWAY_MODEL];

@@ -28,8 +28,9 @@ void request_break(Request *request, const char *why)
     request->broken = !gateway_is_stream(request->type);
     gateway_appendf(&request->answer, "data: {\"error\": {\"message\": ");
     gateway_add_string(&request->answer, why, strlen(why));
-    gateway_appendf(&request->answer, ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
-                "\n\n");
+    gateway_appendf(&request->answer,
+                    ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
+                    "\n\n");
     request_end(request, request->status);
 }
 
@@ -50,7 +51,7 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     gateway_appendf(&request->answer, "{\"error\": {\"message\": ");
     gateway_add_string(&request->answer, why, strlen(why));
     gateway_appendf(&request->answer, ", \"type\": \"%s\", \"param\": null, \"code\": %u}}\n", type,
-                status);
+                    status);
     request->gateway->refused++;
     request_end(request, status);
 }
@@ -69,7 +70,7 @@ static bool read_body(Request *request, const JsonValue *body)
     if (body->kind != JSON_OBJECT || !model || model->kind != JSON_STRING || !model->len ||
         model->len >= GATEWAY_MODEL) {
         request_fail(request, 400, "invalid_request_error",
-                       "'model' must be the name of a model; GET /v1/models lists them");
+                     "'model' must be the name of a model; GET /v1/models lists them");
         return false;
     }
     memcpy(request->model, model->text, model->len + 1);
@@ -102,19 +103,24 @@ static void fill_question(Asking *asking)
         const Model *model = provider_find(provider, request->model);
         routing_balancer_Provider *seen = &gateway->asked[i];
         *seen = provider->seen;
-        seen->offers = provider_model(provider, request->model) &&
-                       !(request->forwarded &&
-                         provider->config->kind == enr_gateway_ProviderKind_Gateway);
+        seen->offers =
+            provider_model(provider, request->model) &&
+            !(request->forwarded && provider->config->kind == enr_gateway_ProviderKind_Gateway);
         seen->loaded = model ? model->loaded : seen->offers;
         seen->size = model ? model->size : 0;
         seen->tried = request->tried[i];
     }
-    asking->question = (routing_balancer_RoutingInput){
-        .at = {now}, .strategy = gateway->config.strategy, .shared = gateway->config.shared,
-        .request = {.model = dol_str(request->model), .tokens = request->tokens,
-                    .waited = {now - request->arrived}},
-        .overflow = gateway->config.overflow, .turn = request->turn, .draw = draw,
-        .providers = {gateway->asked, (uint32_t)count, 0}};
+    asking->question =
+        (routing_balancer_RoutingInput){.at = {now},
+                                        .strategy = gateway->config.strategy,
+                                        .shared = gateway->config.shared,
+                                        .request = {.model = dol_str(request->model),
+                                                    .tokens = request->tokens,
+                                                    .waited = {now - request->arrived}},
+                                        .overflow = gateway->config.overflow,
+                                        .turn = request->turn,
+                                        .draw = draw,
+                                        .providers = {gateway->asked, (uint32_t)count, 0}};
 }
 
 static void decide(dol_Context *ctx, void *data)
@@ -127,7 +133,7 @@ static void decide(dol_Context *ctx, void *data)
     if (gateway->record) {
         gateway_Digits digits;
         routing_balancer_Record record = {.question = asking->question,
-                                        .decision = asking->decision};
+                                          .decision = asking->decision};
         if (gateway->identity)
             gateway_seal(ctx, gateway->identity, &digits, &record);
         dol_String line = dol_json_write(ctx, &routing_balancer_Record_type, &record);
@@ -150,9 +156,12 @@ static void refuse(Request *request, const Asking *asking)
         request_end(request, request->status);
         return;
     }
-    request_fail(request, unknown ? 404 : wrong ? 400 : 503,
-                   unknown || wrong ? "invalid_request_error" : "server_error", "%.*s",
-                   (int)asking->words.len, asking->words.data);
+    request_fail(request,
+                 unknown ? 404
+                 : wrong ? 400
+                         : 503,
+                 unknown || wrong ? "invalid_request_error" : "server_error", "%.*s",
+                 (int)asking->words.len, asking->words.data);
 }
 
 static bool all_known(const Gateway *gateway)
@@ -168,7 +177,7 @@ static void wait_in_queue(Request *request)
     uint32_t most = request->gateway->config.queue;
     if (request->stage != QUEUED && requests_waiting(request->gateway) >= most)
         request_fail(request, 429, "rate_limit_error",
-                       "%" PRIu32 " requests wait already, and everybody is busy", most);
+                     "%" PRIu32 " requests wait already, and everybody is busy", most);
     else
         request->stage = QUEUED;
 }
@@ -206,7 +215,7 @@ void request_route(Request *request)
     request->tried_at = gateway_now(gateway);
     if (request->tried_at - request->arrived >= gateway->config.deadline.ms) {
         request_fail(request, 504, "server_error",
-                       "nobody has answered within %" PRIu64 " s, the gateway's deadline", seconds);
+                     "nobody has answered within %" PRIu64 " s, the gateway's deadline", seconds);
         return;
     }
     if (!all_known(gateway)) {
@@ -264,21 +273,21 @@ void request_begin(Request *request)
     JsonError error;
     const Client *client = request->client;
     Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *body = arena ? json_parse(arena, (char *)request->body.data,
-                                               request->body.len, NESTING, &error)
-                                  : NULL;
+    const JsonValue *body =
+        arena ? json_parse(arena, (char *)request->body.data, request->body.len, NESTING, &error)
+              : NULL;
     bool good = body && read_body(request, body);
     if (!body)
         request_fail(request, 400, "invalid_request_error",
-                       "the body is no JSON: %s, at byte %" PRIu32,
-                       arena ? error.message : "no memory", arena ? error.offset : 0);
+                     "the body is no JSON: %s, at byte %" PRIu32,
+                     arena ? error.message : "no memory", arena ? error.offset : 0);
     arena_free(arena);
     request->turn = request->gateway->turns++;
     if (!good || answer_from_cache(request))
         return;
     if (client && client->limited && client->spent >= client->budget)
-        request_fail(request, 429, "insufficient_quota",
-                       "%s has spent all of %" PRIu64 " credits", client->name, client->budget);
+        request_fail(request, 429, "insufficient_quota", "%s has spent all of %" PRIu64 " credits",
+                     client->name, client->budget);
     else
         request_route(request);
 }

@@ -73,8 +73,8 @@ static uint32_t array_end(const node_Bytes *text, uint32_t at)
 /* Whether the answer to this request is one plain text. */
 static bool wants_text(const JsonValue *body)
 {
-    static const char *const others[] = {"tools", "functions", "response_format", "logprobs",
-                                         "echo", "suffix"};
+    static const char *const others[] = {"tools",    "functions", "response_format",
+                                         "logprobs", "echo",      "suffix"};
     const JsonValue *count = json_get(body, "n");
     for (size_t i = 0; i < DOL_COUNT(others); i++) {
         const JsonValue *other = json_get(body, others[i]);
@@ -132,10 +132,9 @@ static bool add_answer(Request *request, const JsonValue *body, const node_Bytes
 static bool can_continue(const Provider *provider)
 {
     enr_gateway_ProviderKind kind = provider->config->kind;
-    return provider->config->continues.some
-               ? provider->config->continues.value
-               : kind == enr_gateway_ProviderKind_LlamaCpp ||
-                     kind == enr_gateway_ProviderKind_Ollama;
+    return provider->config->continues.some ? provider->config->continues.value
+                                            : kind == enr_gateway_ProviderKind_LlamaCpp ||
+                                                  kind == enr_gateway_ProviderKind_Ollama;
 }
 
 /* Excludes the providers that would begin anew, or use another model. */
@@ -160,8 +159,8 @@ bool request_resume(Request *request, const Provider *before)
                 strcmp(request->path, "/embeddings") != 0 &&
                 take_stream(arena, &request->copy, &said);
     if (good && said.len) {
-        const JsonValue *body = json_parse(arena, (char *)request->body.data, request->body.len,
-                                           NESTING, &error);
+        const JsonValue *body =
+            json_parse(arena, (char *)request->body.data, request->body.len, NESTING, &error);
         good = body && wants_text(body) && add_answer(request, body, &said);
         if (good)
             exclude(request, before, !strcmp(request->path, "/chat/completions"));

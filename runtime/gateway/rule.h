@@ -8,11 +8,11 @@
 typedef dol_Fun gateway_Rule;
 
 /* Must be called inside of a dol_call, like every compiled function. */
-static inline routing_balancer_Decision gateway_decide(dol_Context *ctx, gateway_Rule rule,
-                                                     const routing_balancer_RoutingInput *question)
+static inline routing_balancer_Decision
+gateway_decide(dol_Context *ctx, gateway_Rule rule, const routing_balancer_RoutingInput *question)
 {
     typedef routing_balancer_Decision Call(dol_Context *, const void *,
-                                         const routing_balancer_RoutingInput *);
+                                           const routing_balancer_RoutingInput *);
     return rule.code ? ((Call *)rule.code->call)(ctx, rule.env, question)
                      : routing_balancer_decide(ctx, question);
 }

@@ -8,12 +8,12 @@
 #include <sys/socket.h>
 
 enum {
-    IDLE = 60,         /* seconds after which a silent connection is closed */
-    SLOW_MS = 60000,   /* most ms for the arrival of a request */
+    IDLE = 60,       /* seconds after which a silent connection is closed */
+    SLOW_MS = 60000, /* most ms for the arrival of a request */
     ROUNDS = 10,
     CONNECTIONS = 30000,
     RESERVE = 1000, /* open files that are not connections of clients */
-    MEMORY = 32768,    /* bytes of memory for a connection, which limit its headers */
+    MEMORY = 32768, /* bytes of memory for a connection, which limit its headers */
     BLOCK = 16384
 };
 
@@ -74,8 +74,8 @@ static enum MHD_Result send_answer(Request *request)
 {
     struct MHD_Response *response;
     if (request->stage == FLOWING) {
-        response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream, request,
-                                                     NULL);
+        response =
+            MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream, request, NULL);
     } else {
         response = MHD_create_response_from_buffer(request->answer.len, request->answer.data,
                                                    MHD_RESPMEM_MUST_FREE);
@@ -120,7 +120,7 @@ static Client *find_client(const Gateway *gateway, const char *given)
 }
 
 /* Web pages must not use the gateway through the browser of a user. Only browsers send an Origin.
-   */
+ */
 static bool is_own_origin(const char *origin)
 {
     static const char *const own[] = {"http://127.0.0.1", "http://localhost", "http://[::1]"};
@@ -139,13 +139,13 @@ static bool is_allowed(Request *request)
         request->client = find_client(gateway, header(request, "Authorization"));
         if (!request->client)
             request_fail(request, 401, "invalid_request_error",
-                           "the gateway does not know this key");
+                         "the gateway does not know this key");
         return request->client != NULL;
     }
     if (is_own_origin(header(request, "Origin")))
         return true;
     request_fail(request, 403, "invalid_request_error",
-                   "without keys, the gateway takes no requests of pages from elsewhere");
+                 "without keys, the gateway takes no requests of pages from elsewhere");
     return false;
 }
 
@@ -183,8 +183,8 @@ static void begin(Request *request, const char *url)
     if (!request->path)
         request_fail(request, 404, "invalid_request_error", "there is no POST %s", url);
     else if (request->too_large)
-        request_fail(request, 413, "invalid_request_error",
-                       "a request has at most %d bytes", GATEWAY_BODY);
+        request_fail(request, 413, "invalid_request_error", "a request has at most %d bytes",
+                     GATEWAY_BODY);
     else
         request_begin(request);
 }
@@ -375,8 +375,9 @@ static void run_daemon(Gateway *gateway)
     do {
         gateway->resumed = false;
         MHD_run(gateway->daemon);
-    } while (++rounds < ROUNDS && (gateway->resumed ||
-             (MHD_get_timeout(gateway->daemon, &wait) == MHD_YES && wait == 0)));
+    } while (
+        ++rounds < ROUNDS &&
+        (gateway->resumed || (MHD_get_timeout(gateway->daemon, &wait) == MHD_YES && wait == 0)));
     if (gateway->resumed || wait == 0)
         uv_timer_start(&gateway->soon, on_soon, 0, 0);
 }
@@ -426,14 +427,13 @@ bool server_begin(Gateway *gateway)
     unsigned limit = connection_limit();
     gateway->most_connections = limit / 10 * 9;
     gateway->daemon = MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_IPv6 | MHD_USE_DUAL_STACK, 0, NULL,
-        NULL, on_request, gateway, MHD_OPTION_SOCK_ADDR, &gateway->node.gateway,
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_IPv6 | MHD_USE_DUAL_STACK, 0, NULL, NULL,
+        on_request, gateway, MHD_OPTION_SOCK_ADDR, &gateway->node.gateway,
         MHD_OPTION_NOTIFY_COMPLETED, on_done, gateway, MHD_OPTION_CONNECTION_TIMEOUT,
-        (unsigned)IDLE, MHD_OPTION_CONNECTION_LIMIT, limit,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY,
-        MHD_OPTION_CONNECTION_MEMORY_INCREMENT, (size_t)MEMORY / 4, MHD_OPTION_NOTIFY_CONNECTION,
-        on_connection, gateway, MHD_OPTION_LISTENING_ADDRESS_REUSE, 1u,
-        MHD_OPTION_END);
+        (unsigned)IDLE, MHD_OPTION_CONNECTION_LIMIT, limit, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)MEMORY, MHD_OPTION_CONNECTION_MEMORY_INCREMENT, (size_t)MEMORY / 4,
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, gateway, MHD_OPTION_LISTENING_ADDRESS_REUSE,
+        1u, MHD_OPTION_END);
     const union MHD_DaemonInfo *info =
         gateway->daemon ? MHD_get_daemon_info(gateway->daemon, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
     if (!info) {

@@ -84,7 +84,8 @@ static routing_presence_Member member_of(dol_Context *ctx, const Gateway *gatewa
     routing_presence_Member member = {.name = provider->config->name,
                                       .healthy = provider->seen.well};
     routing_presence_Activity activity = {
-        .queue = busy, .busy = {.some = true, .value = busy * UINT64_C(1000000) / slots},
+        .queue = busy,
+        .busy = {.some = true, .value = busy * UINT64_C(1000000) / slots},
         .task = {.some = true, .value = dol_str(task_of(gateway, provider))}};
     member.mind.some = busy != 0;
     if (busy)
@@ -100,12 +101,14 @@ static void add_provider(dol_Context *ctx, node_Bytes *text, const Provider *pro
     gateway_add_string(text, member->name.data, member->name.len);
     gateway_appendf(text, ", \"presence\": ");
     gateway_add_string(text, words.data, words.len);
-    gateway_appendf(text, ", \"there\": %s, \"busy\": %" PRIu32 ", \"slots\": %" PRIu32
-                ", \"expected_ms\": %" PRIu64 ",\n   \"requests\": %" PRIu64 ", \"failures\": %"
-                PRIu64 ", \"tokens\": %" PRIu64 ", \"credits\": %" PRIu64 ", \"models\": [",
-                provider->seen.well ? "true" : "false", provider->seen.busy, provider->seen.slots,
-                provider->seen.speed.latency, provider->requests, provider->failures,
-                provider->tokens, provider->credits);
+    gateway_appendf(text,
+                    ", \"there\": %s, \"busy\": %" PRIu32 ", \"slots\": %" PRIu32
+                    ", \"expected_ms\": %" PRIu64 ",\n   \"requests\": %" PRIu64
+                    ", \"failures\": %" PRIu64 ", \"tokens\": %" PRIu64 ", \"credits\": %" PRIu64
+                    ", \"models\": [",
+                    provider->seen.well ? "true" : "false", provider->seen.busy,
+                    provider->seen.slots, provider->seen.speed.latency, provider->requests,
+                    provider->failures, provider->tokens, provider->credits);
     for (size_t i = 0; i < provider->model_count; i++) {
         gateway_appendf(text, i ? ", " : "");
         gateway_add_string(text, provider->models[i].name, strlen(provider->models[i].name));
@@ -140,9 +143,11 @@ static void add_waiting(const Gateway *gateway, node_Bytes *text)
         uint64_t seconds = (expected_wait(gateway, request, before) + 999) / 1000;
         gateway_appendf(text, "%s\n  {\"model\": ", comma);
         gateway_add_string(text, request->model, strlen(request->model));
-        gateway_appendf(text, ", \"waited_ms\": %" PRIu64 ", \"before\": %" PRIu64 ", \"why\": \""
-                    "Everybody who has the model is busy. It will probably begin within %" PRIu64
-                    " s.\"}", gateway_now(gateway) - request->arrived, before, seconds);
+        gateway_appendf(
+            text,
+            ", \"waited_ms\": %" PRIu64 ", \"before\": %" PRIu64 ", \"why\": \""
+            "Everybody who has the model is busy. It will probably begin within %" PRIu64 " s.\"}",
+            gateway_now(gateway) - request->arrived, before, seconds);
         comma = ",";
     }
 }
@@ -156,8 +161,8 @@ static void show(dol_Context *ctx, void *data)
     routing_presence_Member *members = dol_alloc(ctx, count * sizeof *members);
     for (uint32_t i = 0; i < count; i++)
         members[i] = member_of(ctx, gateway, &gateway->providers[i]);
-    routing_presence_Fleet fleet = routing_presence_fleet(
-        ctx, (dol_List_routing_presence_Member){members, count, 0});
+    routing_presence_Fleet fleet =
+        routing_presence_fleet(ctx, (dol_List_routing_presence_Member){members, count, 0});
     gateway_appendf(text, "{\"status\": ");
     gateway_add_string(text, fleet.status.data, fleet.status.len);
     gateway_appendf(text, ", \"message\": ");
@@ -184,11 +189,11 @@ void status_json(Gateway *gateway, node_Bytes *text)
 
 /* ---- GET /metrics ---- */
 
-static void add_metric(const Gateway *gateway, node_Bytes *text, const char *name,
-                       const char *type, const char *help, double (*value)(const Provider *))
+static void add_metric(const Gateway *gateway, node_Bytes *text, const char *name, const char *type,
+                       const char *help, double (*value)(const Provider *))
 {
     gateway_appendf(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n", name, help, name,
-                type);
+                    type);
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
         gateway_appendf(text, "enr_gateway_%s{provider=", name);
@@ -197,12 +202,30 @@ static void add_metric(const Gateway *gateway, node_Bytes *text, const char *nam
     }
 }
 
-static double requests_of(const Provider *provider) { return (double)provider->requests; }
-static double failures_of(const Provider *provider) { return (double)provider->failures; }
-static double tokens_of(const Provider *provider) { return (double)provider->tokens; }
-static double credits_of(const Provider *provider) { return (double)provider->credits; }
-static double busy_of(const Provider *provider) { return provider->seen.busy; }
-static double well_of(const Provider *provider) { return provider->seen.well; }
+static double requests_of(const Provider *provider)
+{
+    return (double)provider->requests;
+}
+static double failures_of(const Provider *provider)
+{
+    return (double)provider->failures;
+}
+static double tokens_of(const Provider *provider)
+{
+    return (double)provider->tokens;
+}
+static double credits_of(const Provider *provider)
+{
+    return (double)provider->credits;
+}
+static double busy_of(const Provider *provider)
+{
+    return provider->seen.busy;
+}
+static double well_of(const Provider *provider)
+{
+    return provider->seen.well;
+}
 static double latency_of(const Provider *provider)
 {
     return (double)provider->seen.speed.latency / 1000;
@@ -221,7 +244,10 @@ void status_metrics(Gateway *gateway, node_Bytes *text)
         {"busy", "gauge", "Requests that it works on.", busy_of},
         {"up", "gauge", "1 when it answered the latest probe.", well_of},
         {"latency_seconds", "gauge", "Expected time of an answer.", latency_of}};
-    const struct { const char *name, *type, *help; uint64_t value; } own[] = {
+    const struct {
+        const char *name, *type, *help;
+        uint64_t value;
+    } own[] = {
         {"answered_total", "counter", "Requests that were answered.", gateway->answered},
         {"refused_total", "counter", "Requests that got an error of the gateway.",
          gateway->refused},
@@ -229,12 +255,13 @@ void status_metrics(Gateway *gateway, node_Bytes *text)
          gateway->retried},
         {"cancelled_total", "counter", "Requests whose client hung up.", gateway->cancelled},
         {"cache_hits_total", "counter", "Answers that were given again.", gateway->cache.hits},
-        {"waiting", "gauge", "Requests that wait for a free provider.",
-         requests_waiting(gateway)}};
+        {"waiting", "gauge", "Requests that wait for a free provider.", requests_waiting(gateway)}};
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         add_metric(gateway, text, rows[i].name, rows[i].type, rows[i].help, rows[i].value);
     for (size_t i = 0; i < DOL_COUNT(own); i++)
-        gateway_appendf(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n"
-                    "enr_gateway_%s %" PRIu64 "\n", own[i].name, own[i].help, own[i].name,
-                    own[i].type, own[i].name, own[i].value);
+        gateway_appendf(text,
+                        "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n"
+                        "enr_gateway_%s %" PRIu64 "\n",
+                        own[i].name, own[i].help, own[i].name, own[i].type, own[i].name,
+                        own[i].value);
 }

@@ -85,8 +85,8 @@ static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void
         socket->poll.data = socket;
         curl_multi_assign(gateway->multi, fd, socket);
     }
-    int events = (action & CURL_POLL_IN ? UV_READABLE : 0) |
-                 (action & CURL_POLL_OUT ? UV_WRITABLE : 0);
+    int events =
+        (action & CURL_POLL_IN ? UV_READABLE : 0) | (action & CURL_POLL_OUT ? UV_WRITABLE : 0);
     uv_poll_start(&socket->poll, events, on_socket);
     return 0;
 }

@@ -83,8 +83,7 @@ static void on_send(void *user, dol_Context *ctx, enr_types_NodeId to,
             core->effects.sign(core->current->user, text_of(ctx, &frame.message), proof);
         *signature = (dol_List_UInt8){proof, MESH_PROOF, 0};
     }
-    core->effects.send(core->current->user, to.value,
-                       dol_pack(ctx, &mesh_wire_Frame_type, &frame));
+    core->effects.send(core->current->user, to.value, dol_pack(ctx, &mesh_wire_Frame_type, &frame));
 }
 
 static void on_propose(void *user, dol_Context *ctx, const mesh_wire_ConsensusRequest *wish)
@@ -220,7 +219,8 @@ static bool has_signed(dol_Context *ctx, const mesh_Node *node, dol_String signe
             effects->verify(node->user, signer, text_of(ctx, &message), proof->data));
 }
 
-static bool is_claim_signed(dol_Context *ctx, const mesh_Node *node, const mesh_wire_GradientAggregate *claim)
+static bool is_claim_signed(dol_Context *ctx, const mesh_Node *node,
+                            const mesh_wire_GradientAggregate *claim)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Claimed};
     message.as.Claimed = *claim;
@@ -309,7 +309,8 @@ bool mesh_verify(mesh_Node *node, dol_String *entry)
 }
 
 /* Whether a voter of another region has signed the message that has led to an order. */
-static bool has_testified(dol_Context *ctx, const mesh_Node *node, const mesh_wire_LedgerRequest *order,
+static bool has_testified(dol_Context *ctx, const mesh_Node *node,
+                          const mesh_wire_LedgerRequest *order,
                           const mesh_wire_Attestation *testimony)
 {
     mesh_wire_Message message = {0};
@@ -355,7 +356,7 @@ static void judge_entry(dol_Context *ctx, void *data)
             check_evidence(ctx, in->node, &batch.orders.data[i]);
     }
     in->number = !mesh_validation_is_credible(ctx, dol_system_state(in->node->system), in->now,
-                                            in->number, &batch);
+                                              in->number, &batch);
 }
 
 bool mesh_rejects_entry(mesh_Node *node, uint64_t now, uint64_t doubted, dol_String entry)
@@ -420,8 +421,9 @@ static void give_books(dol_Context *ctx, void *data)
 {
     Input *in = data;
     const mesh_node_Node *state = dol_state(ctx);
-    in->bytes = state->books.some ? dol_pack(ctx, &mesh_replica_LedgerReplica_type, &state->books.value)
-                                  : (dol_String){NULL, 0};
+    in->bytes = state->books.some
+                    ? dol_pack(ctx, &mesh_replica_LedgerReplica_type, &state->books.value)
+                    : (dol_String){NULL, 0};
 }
 
 dol_String mesh_snapshot(mesh_Node *node)

@@ -5,8 +5,9 @@
 #include <string.h>
 
 enum {
-    HEARTBEAT = 3, ELECTION = 10, /* ticks */
-    IDLE = 10                     /* the clock of an idle group is slower by this factor */
+    HEARTBEAT = 3,
+    ELECTION = 10, /* ticks */
+    IDLE = 10      /* the clock of an idle group is slower by this factor */
 };
 
 /* Lengths of time, in ms. */
@@ -47,13 +48,18 @@ static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
 ConsensusResult mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driver, void *user,
                                  const mesh_VoterStart *start, uint64_t now)
 {
-    const ConsensusOptions options = {
-        .group = start->group, .id = start->id, .seed = start->seed, .heartbeat_ticks = HEARTBEAT,
-        .election_ticks = ELECTION, .idle_factor = IDLE, .message_bytes = driver->message_bytes,
-        .accepts = accepts, .user = voter};
+    const ConsensusOptions options = {.group = start->group,
+                                      .id = start->id,
+                                      .seed = start->seed,
+                                      .heartbeat_ticks = HEARTBEAT,
+                                      .election_ticks = ELECTION,
+                                      .idle_factor = IDLE,
+                                      .message_bytes = driver->message_bytes,
+                                      .accepts = accepts,
+                                      .user = voter};
     assert(!voter->member);
-    *voter = (mesh_Voter){.driver = driver, .user = user, .ticked = now, .heard = now,
-                          .last_wish = &voter->wishes};
+    *voter = (mesh_Voter){
+        .driver = driver, .user = user, .ticked = now, .heard = now, .last_wish = &voter->wishes};
     if (start->log.size)
         return consensus_open(&options, start->log, &voter->member);
     return consensus_new(&options, start->founders, start->founder_count, bytes_of(start->books),
@@ -89,7 +95,9 @@ static size_t nodes_in(const mesh_wire_ConsensusRequest *wish, const enr_types_N
     case mesh_wire_ConsensusRequest_HandOver: *nodes = &wish->as.HandOver; return 1;
     case mesh_wire_ConsensusRequest_Shun: *nodes = &wish->as.Shun; return 1;
     case mesh_wire_ConsensusRequest_Suspect: *nodes = &wish->as.Suspect; return 1;
-    case mesh_wire_ConsensusRequest_Voters: *nodes = wish->as.Voters.data; return wish->as.Voters.len;
+    case mesh_wire_ConsensusRequest_Voters:
+        *nodes = wish->as.Voters.data;
+        return wish->as.Voters.len;
     default: *nodes = NULL; return 0;
     }
 }
@@ -123,8 +131,12 @@ static void fulfil(mesh_Voter *voter, uint64_t now, mesh_PendingRequest *wish)
 {
     Consensus *member = voter->member;
     switch (wish->tag) {
-    case mesh_wire_ConsensusRequest_Write: consensus_propose(member, wish->about, wish->count, NULL); break;
-    case mesh_wire_ConsensusRequest_HandOver: consensus_transfer_leader(member, wish->about[0]); break;
+    case mesh_wire_ConsensusRequest_Write:
+        consensus_propose(member, wish->about, wish->count, NULL);
+        break;
+    case mesh_wire_ConsensusRequest_HandOver:
+        consensus_transfer_leader(member, wish->about[0]);
+        break;
     case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, wish->about[0]); break;
     case mesh_wire_ConsensusRequest_Shun: shun(voter, now, wish->about[0]); break;
     case mesh_wire_ConsensusRequest_Leave: voter->left = true; break;
@@ -192,7 +204,7 @@ static void let_time_pass(mesh_Voter *voter, uint64_t now)
 }
 
 mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
-                              ConsensusBytes message)
+                                      ConsensusBytes message)
 {
     let_time_pass(voter, now);
     if (voter->left || (sender == voter->shunned && now < voter->shunned_until))
@@ -225,7 +237,7 @@ static const uint64_t *all_voters(const ConsensusStatus *status,
     while ((news || olds) && count < CONSENSUS_MAX_MEMBERS) {
         uint64_t id = ids[count++] = !olds || (news && *new < *old) ? *new : *old;
         if (news && *new == id)
-            new++, news--;
+            new ++, news--;
         if (olds && *old == id)
             old++, olds--;
     }

@@ -44,10 +44,10 @@ typedef struct mesh_Voter {
 
     const mesh_VoterDriver *driver;
     void *user;
-    uint64_t ticked; /* the time up to which the member has received ticks */
-    uint64_t heard;  /* the time of the latest message from the group */
-    uint64_t commands, added; /* applied since the latest snapshot: their number, and bytes */
-    uint64_t leader, term, voters;   /* what the node was last told; `voters` is a hash */
+    uint64_t ticked;               /* the time up to which the member has received ticks */
+    uint64_t heard;                /* the time of the latest message from the group */
+    uint64_t commands, added;      /* applied since the latest snapshot: their number, and bytes */
+    uint64_t leader, term, voters; /* what the node was last told; `voters` is a hash */
     uint64_t shunned, shunned_until; /* a member whose messages are ignored */
     uint64_t objecting, objected;    /* when it first and last objected to an entry */
     struct mesh_PendingRequest **last_wish;
@@ -73,7 +73,8 @@ void mesh_voter_end(mesh_Voter *voter); /* it need not run */
 
 /* Keeps a wish for the next mesh_voter_work. It may be called from the effect `propose`. If the
    voter does not run or has no memory, the wish is dropped: nodes repeat their wishes. */
-void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *wish, dol_String entry);
+void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *wish,
+                        dol_String entry);
 
 /* The remaining functions need a voter that runs. */
 
@@ -85,7 +86,7 @@ typedef enum mesh_MessageResult {
 
 /* Processes a message of the group. The driver must have authenticated the sender. */
 mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t sender,
-                              ConsensusBytes message);
+                                      ConsensusBytes message);
 /* Does what is due. Call it after each event, and again until it returns false. */
 bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now);
 /* Returns the time at which mesh_voter_work must be called if nothing else happens. */

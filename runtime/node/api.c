@@ -92,9 +92,10 @@ static void add_peers(dol_Context *ctx, const Showing *show)
         const node_Peer *peer = node->peers.list[i];
         char address[80];
         node_show_address(&peer->address, address, sizeof address);
-        add(show->text, "%s\n  {\"name\": \"%s\", \"address\": \"%s\", \"revoked\": %s, "
-            "\"connected\": %s, \"standing\": ", i ? "," : "", peer->name, address,
-            peer->revoked ? "true" : "false",
+        add(show->text,
+            "%s\n  {\"name\": \"%s\", \"address\": \"%s\", \"revoked\": %s, "
+            "\"connected\": %s, \"standing\": ",
+            i ? "," : "", peer->name, address, peer->revoked ? "true" : "false",
             peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY) ? "true" : "false");
         add_value(ctx, show->text, type, &node->told[i].standing);
         dol_Option_enr_types_RegionId region = mesh_node_Node_region_of(
@@ -112,8 +113,9 @@ static void add_events(dol_Context *ctx, const Showing *show)
     for (uint64_t i = first; i < node->event_count; i++) {
         const node_Event *event = &node->events[i % NODE_EVENTS];
         dol_String sentence = dol_str(event->text);
-        add(show->text, "%s\n  {\"number\": %" PRIu64 ", \"at\": %" PRIu64 ", \"text\": ",
-            i > first ? "," : "", i + 1, event->at);
+        add(show->text,
+            "%s\n  {\"number\": %" PRIu64 ", \"at\": %" PRIu64 ", \"text\": ", i > first ? "," : "",
+            i + 1, event->at);
         add_value(ctx, show->text, &dol_String_type, &sentence);
         add(show->text, "}");
     }
@@ -124,7 +126,8 @@ static void add_news(const Showing *show)
 {
     const node_Node *node = show->node;
     char text[2 * NODE_BROADCAST_MAX_BYTES + 1];
-    uint64_t first = node->news_count > NODE_BROADCAST_HISTORY ? node->news_count - NODE_BROADCAST_HISTORY : 0;
+    uint64_t first =
+        node->news_count > NODE_BROADCAST_HISTORY ? node->news_count - NODE_BROADCAST_HISTORY : 0;
     for (uint64_t i = first; i < node->news_count; i++) {
         const node_Broadcast *item = &node->news[i % NODE_BROADCAST_HISTORY];
         add(show->text, "%s\n  {\"number\": %" PRIu64 ", \"from\": \"%s\", \"data\": \"",
@@ -142,7 +145,8 @@ static void show_status(dol_Context *ctx, void *data)
     node_RaftStatus seat;
     uint64_t now = node_now(node);
     node_raft_status(node, &seat);
-    add(show->text, "{\"name\": \"%s\", \"now\": %" PRIu64 ", \"up_ms\": %" PRIu64
+    add(show->text,
+        "{\"name\": \"%s\", \"now\": %" PRIu64 ", \"up_ms\": %" PRIu64
         ", \"leads\": %s, \"votes\": %s,\n\"log\": {\"records\": %" PRIu64 ", \"bytes\": %" PRIu64
         ", \"committed\": %" PRIu64 ", \"applied\": %" PRIu64 "},\n",
         node->me.name, now, now - node->base, seat.leads ? "true" : "false",
@@ -172,8 +176,7 @@ static Answer status(node_Api *api)
     Answer answer = {200, "application/json", {0}};
     Showing show = {.node = api->node, .text = &answer.text};
     dol_context_reset(api->ctx);
-    if (mesh_status(api->node->mesh, &show.picture) &&
-        dol_call(api->ctx, NULL, show_status, &show))
+    if (mesh_status(api->node->mesh, &show.picture) && dol_call(api->ctx, NULL, show_status, &show))
         return answer;
     node_bytes_free(&answer.text);
     return refusal(500, "the node cannot show itself now");
@@ -183,8 +186,8 @@ static uint64_t count_alive(const node_Node *node)
 {
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
-        alive += node->told[i].standing == mesh_wire_MemberState_Alive &&
-                 !node->peers.list[i]->revoked;
+        alive +=
+            node->told[i].standing == mesh_wire_MemberState_Alive && !node->peers.list[i]->revoked;
     return alive;
 }
 
@@ -195,12 +198,16 @@ static Answer metrics(const node_Api *api)
     Answer answer = {200, "text/plain; version=0.0.4", {0}};
     node_raft_status(api->node, &seat);
     const uint64_t *verdicts = c->verdicts;
-    const struct { const char *name, *type, *help; uint64_t value; } rows[] = {
+    const struct {
+        const char *name, *type, *help;
+        uint64_t value;
+    } rows[] = {
         {"frames_received_total", "counter", "Frames that were taken.", c->frames_in},
         {"frames_sent_total", "counter", "Frames that were sent.", c->frames_out},
         {"bytes_received_total", "counter", "Bytes of the frames that were taken.", c->bytes_in},
         {"bytes_sent_total", "counter", "Bytes of the frames that were sent.", c->bytes_out},
-        {"foreign_total", "counter", "Datagrams of other versions.", verdicts[NODE_VERSION_MISMATCH]},
+        {"foreign_total", "counter", "Datagrams of other versions.",
+         verdicts[NODE_VERSION_MISMATCH]},
         {"strangers_total", "counter", "Datagrams of strangers.", verdicts[NODE_UNKNOWN_PEER]},
         {"forged_total", "counter", "What had a wrong signature.", verdicts[NODE_BAD_SIGNATURE]},
         {"replayed_total", "counter", "Datagrams that had come before.", verdicts[NODE_REPLAYED]},
@@ -269,15 +276,18 @@ static void add_fills(node_Bytes *text, const mesh_wire_PaymentResult *end)
 {
     const enr_accounts_TradeReceipt *receipt = &end->as.Traded.receipt;
     const dol_List_enr_accounts_Fill *fills = &receipt->fills;
-    add(text, ", \"order\": \"%" PRIu64 "\", \"waiting\": %" PRIu64 ", \"further_units\": %"
-        PRIu64 ", \"further_price\": %" PRIu64 ", \"trades\": [", end->as.Traded.order.value,
-        receipt->waiting, receipt->further, receipt->further_price.amount);
+    add(text,
+        ", \"order\": \"%" PRIu64 "\", \"waiting\": %" PRIu64 ", \"further_units\": %" PRIu64
+        ", \"further_price\": %" PRIu64 ", \"trades\": [",
+        end->as.Traded.order.value, receipt->waiting, receipt->further,
+        receipt->further_price.amount);
     for (uint32_t i = 0; i < fills->len; i++) {
         const enr_accounts_Fill *fill = &fills->data[i];
-        add(text, "%s{\"with\": \"%.*s\", \"units\": %" PRIu64 ", \"price\": %" PRIu64
-            ", \"fee\": %" PRIu64 ", \"tax\": %" PRIu64 "}", i ? ", " : "",
-            (int)fill->with.value.len, fill->with.value.data, fill->quantity, fill->price.amount,
-            fill->fee.amount, fill->tax.amount);
+        add(text,
+            "%s{\"with\": \"%.*s\", \"units\": %" PRIu64 ", \"price\": %" PRIu64
+            ", \"fee\": %" PRIu64 ", \"tax\": %" PRIu64 "}",
+            i ? ", " : "", (int)fill->with.value.len, fill->with.value.data, fill->quantity,
+            fill->price.amount, fill->fee.amount, fill->tax.amount);
     }
     add(text, "]");
 }
@@ -303,15 +313,15 @@ static void add_refusal(node_Bytes *text, const enr_accounts_LedgerError *why)
 
 void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult end)
 {
-    static const char *const words[] = {"paid", "refused", "unavailable", "lapsed", "held",
-                                        "traded", "refused"};
+    static const char *const words[] = {"paid", "refused", "unavailable", "lapsed",
+                                        "held", "traded",  "refused"};
     Request *request = user;
     node_Bytes *text = &request->answer.text;
     request->answer.status = 200;
     request->answer.type = "application/json";
     uint64_t price = end.tag == mesh_wire_PaymentResult_Paid   ? end.as.Paid.amount
                      : end.tag == mesh_wire_PaymentResult_Held ? end.as.Held.price.amount
-                                                        : 0;
+                                                               : 0;
     add(text, "{\"end\": \"%s\", \"price\": %" PRIu64, words[end.tag], price);
     if (end.tag == mesh_wire_PaymentResult_Held)
         /* JavaScript cannot read such large numbers, so this is a text. */
@@ -328,8 +338,9 @@ static Answer priced(bool buys, uint64_t surcharge, uint64_t tax)
 {
     Answer answer = {200, "application/json", {0}};
     if (buys)
-        add(&answer.text, "{\"end\": \"priced\", \"surcharge\": %" PRIu64 ", \"tax\": %" PRIu64
-            "}\n", surcharge, tax);
+        add(&answer.text,
+            "{\"end\": \"priced\", \"surcharge\": %" PRIu64 ", \"tax\": %" PRIu64 "}\n", surcharge,
+            tax);
     else
         add(&answer.text, "{\"end\": \"refused\"}\n");
     return answer;
@@ -640,8 +651,8 @@ static Answer respond(node_Api *api, Request *request, const char *method, const
 
 static enum MHD_Result send_answer(const Request *request, Answer *answer)
 {
-    struct MHD_Response *response = MHD_create_response_from_buffer(
-        answer->text.len, answer->text.data, MHD_RESPMEM_MUST_FREE);
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer(answer->text.len, answer->text.data, MHD_RESPMEM_MUST_FREE);
     if (!response) {
         node_bytes_free(&answer->text);
         return MHD_NO;
@@ -757,9 +768,9 @@ bool node_api_begin(node_Node *node)
         return false;
     }
     api->daemon = MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_IPv6 | MHD_USE_DUAL_STACK, 0, NULL,
-        NULL, on_request, api, MHD_OPTION_SOCK_ADDR, address, MHD_OPTION_NOTIFY_COMPLETED, on_done,
-        api, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SLOW, MHD_OPTION_LISTENING_ADDRESS_REUSE, 1u,
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_IPv6 | MHD_USE_DUAL_STACK, 0, NULL, NULL,
+        on_request, api, MHD_OPTION_SOCK_ADDR, address, MHD_OPTION_NOTIFY_COMPLETED, on_done, api,
+        MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SLOW, MHD_OPTION_LISTENING_ADDRESS_REUSE, 1u,
         MHD_OPTION_END);
     const union MHD_DaemonInfo *info =
         api->daemon ? MHD_get_daemon_info(api->daemon, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
@@ -783,8 +794,9 @@ void node_api_end(node_Node *node)
         uv_poll_stop(&api->poll);
         for (node_Payment *payment = node->payments; payment; payment = payment->next)
             if (payment->user)
-                node_api_paid(node, payment->user,
-                              (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Unavailable});
+                node_api_paid(
+                    node, payment->user,
+                    (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Unavailable});
         MHD_run(api->daemon);
         MHD_stop_daemon(api->daemon);
     }

@@ -8,7 +8,7 @@
 /* A message is: load (1), name of the sender, number of the call (8), bytes. */
 enum {
     HEAD = 1 + NODE_NAME + 8,
-    PIECE = 256 << 10,  /* a server accepts 1 MiB by default */
+    PIECE = 256 << 10,       /* a server accepts 1 MiB by default */
     MOST_WAITING = 64 << 20, /* received bytes that the loop has not processed; more are dropped */
     SUBJECT = 100
 };
@@ -20,7 +20,7 @@ struct node_Bus {
     node_BusHandler take;
     void *user;
     uv_async_t arrived;
-    uv_mutex_t lock; /* for `waiting`, which the thread of the library fills */
+    uv_mutex_t lock;    /* for `waiting`, which the thread of the library fills */
     node_Bytes waiting; /* messages: length (4), bytes */
 };
 
@@ -58,8 +58,8 @@ static void on_arrived(uv_async_t *arrived)
         memcpy(from, message + 1, NODE_NAME);
         /* Answers go to a subject with this name, so it must not contain a command of NATS. */
         if (strspn(from, "0123456789abcdef") == NODE_NAME)
-            bus->take(bus->user, (node_BusMessageType)message[0], from, node_load_le(message + 1 + NODE_NAME, 8),
-                      message + HEAD, len - HEAD);
+            bus->take(bus->user, (node_BusMessageType)message[0], from,
+                      node_load_le(message + 1 + NODE_NAME, 8), message + HEAD, len - HEAD);
         at += 4 + len;
     }
     node_bytes_free(&messages);
@@ -96,8 +96,8 @@ static natsStatus connect_to(node_Bus *bus, const char *server)
     if (status == NATS_OK)
         status = natsConnection_Connect(&bus->connection, options);
     if (status == NATS_OK || status == NATS_NOT_YET_CONNECTED)
-        status = natsConnection_Subscribe(&bus->subscription, bus->connection, subject, on_message,
-                                          bus);
+        status =
+            natsConnection_Subscribe(&bus->subscription, bus->connection, subject, on_message, bus);
     natsOptions_Destroy(options);
     return status;
 }
@@ -140,8 +140,8 @@ void node_bus_free(node_Bus *bus)
     free(bus);
 }
 
-void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call, const void *data,
-                   size_t len)
+void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call,
+                   const void *data, size_t len)
 {
     char subject[SUBJECT];
     const uint8_t *from = data;

@@ -19,8 +19,9 @@ typedef enum node_BusMessageType {
 
 /* Receives what has arrived. `call` is the number of the stream, which its caller has chosen. The
    name of the sender is not verified. */
-typedef void (*node_BusHandler)(void *user, node_BusMessageType load, const char from[NODE_NAME + 1],
-                              uint64_t call, const uint8_t *data, size_t len);
+typedef void (*node_BusHandler)(void *user, node_BusMessageType load,
+                                const char from[NODE_NAME + 1], uint64_t call, const uint8_t *data,
+                                size_t len);
 
 /* Connects with a NATS server, such as "nats://10.0.0.1:4222", again and again if it does not
    answer. `network` is a name that only the nodes of one network use. If that can never succeed,
@@ -31,7 +32,7 @@ void node_bus_close(node_Bus *bus); /* before the end of the loop; NULL is fine 
 void node_bus_free(node_Bus *bus);  /* after the end of the loop; NULL is fine */
 
 /* Sends bytes to a node. They may be lost. */
-void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call, const void *data,
-                   size_t len);
+void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call,
+                   const void *data, size_t len);
 
 #endif

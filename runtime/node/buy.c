@@ -43,7 +43,8 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
 static void ask_core(node_Node *node, uint64_t request, mesh_wire_Message message)
 {
     if (!node_submit(node, message))
-        node_on_payment_result(node, request, (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Refused});
+        node_on_payment_result(node, request,
+                               (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Refused});
 }
 
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user)
@@ -98,11 +99,12 @@ void node_cancel_order(node_Node *node, uint64_t order, void *user)
 /* Another node has traded with an order of this one that had waited. */
 static void tell_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
-    const node_Peer *with = node_peer_named(&node->peers, fill->with.value.data,
-                                            fill->with.value.len);
-    node_log_event(node, "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
-              ".", with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
-              fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
+    const node_Peer *with =
+        node_peer_named(&node->peers, fill->with.value.data, fill->with.value.len);
+    node_log_event(
+        node, "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64 ".",
+        with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
+        fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
 }
 
 /* ---- a new key ---- */
@@ -118,7 +120,7 @@ static bool take_new_key(node_Node *node)
         node_revoke(node, node_peer_with(&node->peers, node->me.key), new.key);
     } else {
         node_log_event(node, "The new key cannot be written: %s. 'enr rekey' tries it again.",
-                  strerror(errno));
+                       strerror(errno));
     }
     sodium_memzero(&new, sizeof new);
     return good;
@@ -143,8 +145,8 @@ static bool may_have_credits(const node_Node *node, const char *name)
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
 {
     node_Identity new;
-    bool found = credits ? node_make_new_key(&node->config, &new)
-                         : node_find_new_key(&node->config, &new);
+    bool found =
+        credits ? node_make_new_key(&node->config, &new) : node_find_new_key(&node->config, &new);
     sodium_memzero(new.secret, sizeof new.secret);
     if (!found)
         return credits ? "the new key cannot be written" : "no earlier attempt has made a new key";
@@ -153,7 +155,8 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
     node_Payment *last = add_payment(node, user);
     last->last = true;
     if (!credits) {
-        node_on_payment_result(node, last->request, (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Paid});
+        node_on_payment_result(node, last->request,
+                               (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Paid});
         return NULL;
     }
     enr_accounts_Payment payment = {.to = {dol_str(new.name)}, .amount = {credits}};
@@ -213,7 +216,8 @@ void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data
         return;
     memcpy(answer, data, 8);
     if (mesh_quote(node->mesh, (dol_String){(const char *)data + 16, NODE_NAME},
-                   node_load_le(data + 8, 8), &quote) && quote.some) {
+                   node_load_le(data + 8, 8), &quote) &&
+        quote.some) {
         answer[8] = 1;
         node_store_le(answer + 9, quote.value.surcharge.amount, 8);
         node_store_le(answer + 17, quote.value.tax.amount, 8);

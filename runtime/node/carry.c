@@ -20,17 +20,27 @@ static void send_datagram(void *user, const char *to, const void *data, size_t l
     node_bus_send(user, NODE_LOAD_DATAGRAM, to, 0, data, len);
 }
 
-static void close_bus(void *user) { node_bus_close(user); }
-static void free_bus(void *user) { node_bus_free(user); }
+static void close_bus(void *user)
+{
+    node_bus_close(user);
+}
+static void free_bus(void *user)
+{
+    node_bus_free(user);
+}
 
-static void on_load(void *user, node_BusMessageType load, const char from[NODE_NAME + 1], uint64_t call,
-                    const uint8_t *data, size_t len)
+static void on_load(void *user, node_BusMessageType load, const char from[NODE_NAME + 1],
+                    uint64_t call, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
     switch (load) {
     case NODE_LOAD_DATAGRAM: node_take_datagram(node, data, len); break;
-    case NODE_LOAD_CALLER: node_transport_received(&node->listener, from, call, true, data, len); break;
-    case NODE_LOAD_CALLED: node_transport_received(&node->listener, from, call, false, data, len); break;
+    case NODE_LOAD_CALLER:
+        node_transport_received(&node->listener, from, call, true, data, len);
+        break;
+    case NODE_LOAD_CALLED:
+        node_transport_received(&node->listener, from, call, false, data, len);
+        break;
     case NODE_LOAD_END: node_transport_closed(&node->listener, from, call); break;
     }
 }
@@ -42,7 +52,11 @@ bool node_open_bus(node_Node *node)
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
     node->carrier = (node_Transport){
         node_bus_open(&node->loop, node->config.bus, network, node->me.name, on_load, node, &why),
-        carry, end, send_datagram, close_bus, free_bus};
+        carry,
+        end,
+        send_datagram,
+        close_bus,
+        free_bus};
     node->listener.carrier = &node->carrier;
     if (why)
         fprintf(stderr, "enr: %s: %s\n", node->config.bus, why);

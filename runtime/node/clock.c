@@ -58,8 +58,9 @@ void node_check_clock(node_Node *node)
         return;
     node->wrong_clock = wrong;
     if (wrong)
-        node_log_event(node, "The clock of this node was wrong when it started. It neither leads nor "
-                  "keeps the books.");
+        node_log_event(node,
+                       "The clock of this node was wrong when it started. It neither leads nor "
+                       "keeps the books.");
     else
         node_log_event(node, "The clocks of the others agree with this node's again.");
     node_update_drain(node);

@@ -81,13 +81,12 @@ static void put_members(Reading *r, const JsonValue *v, const dol_Type *type)
 /* Writes a value as JSON. `type` is NULL if it does not matter. */
 static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
 {
-    static const char *const words[] = {[JSON_NULL] = "null", [JSON_FALSE] = "false",
-                                        [JSON_TRUE] = "true"};
+    static const char *const words[] = {
+        [JSON_NULL] = "null", [JSON_FALSE] = "false", [JSON_TRUE] = "true"};
     if (type && type->kind == DOL_KIND_OPTION)
         type = type->elem;
     /* A plain 1000 stands for { amount = 1000 }. */
-    bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD &&
-                type->count == 1;
+    bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD && type->count == 1;
     if (bare) {
         put(r, "{\"", 2);
         put(r, type->fields->name, type->fields->name_len);
@@ -191,10 +190,18 @@ static void explain(const Reading *r, const dol_Error *error)
 
 /* The keys that a node uses, with all below them. The rest of enr.config holds for a whole network,
    whose nodes have to agree on it. */
-static const char *const used[] = {
-    "node", "septal", "gateway", "services", "gossip.listen_address", "gossip.seed_addresses",
-    "gossip.bus", "gossip.critical_ttl", "gossip.market_ttl", "gossip.background_ttl",
-    "credits.initial_reputation", "entropy.default_budget"};
+static const char *const used[] = {"node",
+                                   "septal",
+                                   "gateway",
+                                   "services",
+                                   "gossip.listen_address",
+                                   "gossip.seed_addresses",
+                                   "gossip.bus",
+                                   "gossip.critical_ttl",
+                                   "gossip.market_ttl",
+                                   "gossip.background_ttl",
+                                   "credits.initial_reputation",
+                                   "entropy.default_budget"};
 
 static bool is_used(const char *key)
 {
@@ -276,8 +283,8 @@ static bool take_bus(const Reading *r, node_Config *config)
     static const char key[] = "gossip.bus", scheme[] = "nats://";
     dol_String bus = r->config.gossip.bus;
     size_t len = strlen(scheme);
-    bool good = !bus.len || (bus.len > len && bus.len < sizeof config->bus &&
-                             !memcmp(bus.data, scheme, len));
+    bool good = !bus.len ||
+                (bus.len > len && bus.len < sizeof config->bus && !memcmp(bus.data, scheme, len));
     if (!good)
         complain(r, place_of(r, dol_str(key)), key,
                  "this is not the address of a message bus, such as \"nats://10.0.0.1:4222\"");
@@ -305,8 +312,7 @@ static bool take_settings(const Reading *r, node_Config *config)
     const enr_config_EnrConfig *from = &r->config;
     config->record = r->record;
     bool good = take_folder(r, config) && take_key_file(r, config);
-    good &= take_address(r, "gossip.listen_address", from->gossip.listen_address,
-                         &config->address);
+    good &= take_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
     good &= take_address(r, "node.http_address", from->node.http_address, &config->http);
     good &= refuse_unused(r, r->tree, "") && take_seeds(r, config) && take_bus(r, config);
     config->gates = from->septal;
@@ -329,9 +335,9 @@ static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
     }
-    r->tree = r->arena && ctx ? toml_parse(r->arena, (char *)r->text.data, r->text.len, NESTING,
-                                           &error)
-                              : NULL;
+    r->tree = r->arena && ctx
+                  ? toml_parse(r->arena, (char *)r->text.data, r->text.len, NESTING, &error)
+                  : NULL;
     if (!r->arena || !ctx)
         return false;
     if (!r->tree) {

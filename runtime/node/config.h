@@ -14,14 +14,14 @@ typedef struct node_Config {
     char folder[NODE_PATH - NODE_FILE]; /* contains enr.toml and everything that the node stores */
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
-    struct sockaddr_in6 gateway; /* if there is one */
-    uint64_t lasts[NODE_PRIORITIES]; /* ms that a datagram of each class may wait */
-    char bus[200]; /* the address of a message bus, or "" */
+    struct sockaddr_in6 gateway;           /* if there is one */
+    uint64_t lasts[NODE_PRIORITIES];       /* ms that a datagram of each class may wait */
+    char bus[200];                         /* the address of a message bus, or "" */
     struct sockaddr_in6 seeds[NODE_SEEDS]; /* called while no other node is connected */
     size_t seed_count;
     enr_types_NodeRecord record; /* the node's initial record, without its id */
     enr_core_SeptalGateConfig gates;
-    double budget; /* the highest multiple of a base price that it pays */
+    double budget;    /* the highest multiple of a base price that it pays */
     uint64_t history; /* the size in bytes to which books.sqlite may grow */
 } node_Config;
 

@@ -17,7 +17,7 @@ static size_t signed_text(const node_Network *network, const uint8_t *datagram, 
 }
 
 size_t node_datagram_sign(const node_Identity *me, const node_Network *network, uint64_t number,
-                 const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM])
+                          const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM])
 {
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
     size_t size = NODE_FRAME_HEAD + len;
@@ -68,8 +68,9 @@ bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, 
            !memcmp(frame + NODE_NAME + 2, to, NODE_NAME);
 }
 
-node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram, size_t len,
-                       node_Peer **from, const uint8_t **frame, size_t *frame_len)
+node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram,
+                                         size_t len, node_Peer **from, const uint8_t **frame,
+                                         size_t *frame_len)
 {
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
     if (len < NODE_FRAME_HEAD + NODE_SIGNATURE || len > NODE_DATAGRAM ||
@@ -81,13 +82,13 @@ node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t 
     if (!*from || (*from)->revoked)
         return NODE_UNKNOWN_PEER;
     len -= NODE_SIGNATURE;
-    if (!node_signed((*from)->key, purpose, text,
-                     signed_text(peers->network, datagram, len, text), datagram + len))
+    if (!node_signed((*from)->key, purpose, text, signed_text(peers->network, datagram, len, text),
+                     datagram + len))
         return NODE_BAD_SIGNATURE;
     if (!node_replay_window_accept(*from, node_load_le(datagram + NUMBER, 8)))
         return NODE_REPLAYED;
     *frame = datagram + NODE_FRAME_HEAD;
     *frame_len = len - NODE_FRAME_HEAD;
     return node_frame_matches((*from)->name, peers->me->name, *frame, *frame_len) ? NODE_VALID
-                                                                               : NODE_MALFORMED;
+                                                                                  : NODE_MALFORMED;
 }

@@ -12,13 +12,15 @@
 #include <unistd.h>
 
 enum {
-    MAGIC = 4, SIZE = 4, NUMBER = 8,
+    MAGIC = 4,
+    SIZE = 4,
+    NUMBER = 8,
     HEAD = MAGIC + SIZE + NUMBER + NODE_CHECK, /* the part of the head that the checksum covers,
                                                   besides the payload */
     HEADER = HEAD + NODE_CHECK,
     MARK_HEAD = 3 * 8 + NODE_CHECK,
     MARK = MARK_HEAD + NODE_CHECK,
-    PLACE = 512, /* bytes of a sector, which a disk writes as a whole */
+    PLACE = 512,    /* bytes of a sector, which a disk writes as a whole */
     AHEAD = 1 << 20 /* bytes of zeros that are added at a time */
 };
 #define MOST_BYTES (UINT64_C(4) << 30)
@@ -198,8 +200,7 @@ static bool write_mark(node_Log *log, uint64_t number, const uint8_t check[NODE_
     return write_at(log->mark, mark, MARK, number % 2 * PLACE) && fdatasync(log->mark) == 0;
 }
 
-bool node_log_open(node_Log *log, const char *folder, const node_LogReport *report,
-                   uint64_t member)
+bool node_log_open(node_Log *log, const char *folder, const node_LogReport *report, uint64_t member)
 {
     bool fresh = report->state == NODE_LOG_NEW;
     *log = (node_Log){.file = -1, .mark = -1, .member = member};

@@ -21,7 +21,7 @@
 enum { NODE_CHECK = 32 };
 
 typedef enum node_LogState {
-    NODE_LOG_NEW,       /* nothing was ever stored */
+    NODE_LOG_NEW, /* nothing was ever stored */
     NODE_LOG_GOOD,
     NODE_LOG_TORN,      /* good, except for an incomplete end that was never acknowledged */
     NODE_LOG_FOREIGN,   /* another version of enr has written it, whose books differ */
@@ -31,15 +31,15 @@ typedef enum node_LogState {
 
 typedef struct node_LogReport {
     node_LogState state;
-    uint64_t records, bytes; /* number and total size of the good records */
-    uint64_t first, last;    /* numbers of the first and the last good record */
-    uint64_t promised;       /* number of the last record that was acknowledged */
-    unsigned format;         /* MESH_FORMAT of the version that has written the latest record that
-                                was read; 1 if it did not write one */
-    const char *why;         /* what is wrong at the byte `bytes` of the file, or NULL */
+    uint64_t records, bytes;   /* number and total size of the good records */
+    uint64_t first, last;      /* numbers of the first and the last good record */
+    uint64_t promised;         /* number of the last record that was acknowledged */
+    unsigned format;           /* MESH_FORMAT of the version that has written the latest record that
+                                  was read; 1 if it did not write one */
+    const char *why;           /* what is wrong at the byte `bytes` of the file, or NULL */
     uint8_t check[NODE_CHECK]; /* checksum of the last good record */
-    uint64_t member; /* who stores this: see consensus.h, "ids" */
-    uint64_t time;   /* ms since 1970 when the latest record was acknowledged, or 0 if none was */
+    uint64_t member;           /* who stores this: see consensus.h, "ids" */
+    uint64_t time; /* ms since 1970 when the latest record was acknowledged, or 0 if none was */
 } node_LogReport;
 
 typedef struct node_Log {

@@ -45,16 +45,15 @@ void node_log_event(node_Node *node, const char *format, ...)
 static void call_peer(node_Node *node, node_Peer *peer)
 {
     uint64_t now = node_now(node);
-    if (peer->stream || peer->revoked || !peer->address.sin6_port ||
-        now < peer->tried + CALL_AGAIN)
+    if (peer->stream || peer->revoked || !peer->address.sin6_port || now < peer->tried + CALL_AGAIN)
         return;
     peer->tried = now;
     peer->stream = node->listener.carrier ? node_stream_connect_bus(&node->listener, peer->name)
                                           : node_stream_connect(&node->listener, &peer->address);
 }
 
-void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word, const void *data,
-                      size_t len)
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word,
+                      const void *data, size_t len)
 {
     node_Bytes message = {0};
     uint8_t first = (uint8_t)word;
@@ -70,8 +69,8 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType w
 static void send_datagram(node_Node *node, const node_Peer *peer, dol_String frame)
 {
     uint8_t datagram[NODE_DATAGRAM];
-    size_t len =
-        node_datagram_sign(&node->me, &node->network, ++node->number, frame.data, frame.len, datagram);
+    size_t len = node_datagram_sign(&node->me, &node->network, ++node->number, frame.data,
+                                    frame.len, datagram);
     const node_Transport *carrier = node->listener.carrier;
     if (carrier) {
         carrier->datagram(carrier->user, peer->name, datagram, len);
@@ -192,8 +191,9 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
         if (what != NODE_UPDATED)
             continue;
         node_Peer *gone = node_peer_with(&node->peers, data);
-        node_log_event(node, "The key of %.8s was revoked. It does not belong to the network any more.",
-                  gone->name);
+        node_log_event(node,
+                       "The key of %.8s was revoked. It does not belong to the network any more.",
+                       gone->name);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
@@ -295,7 +295,8 @@ static bool on_ready(void *user, node_Stream *stream)
 {
     node_Node *node = user;
     const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
-    bool is_self = !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may lead here */
+    bool is_self =
+        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may lead here */
     if (is_self || (peer && peer->revoked))
         return false;
     if (!peer)
@@ -406,7 +407,7 @@ static bool on_verify(void *user, dol_String by, dol_String order, const uint8_t
         return true;
     node->counts.verdicts[NODE_BAD_SIGNATURE]++;
     node_log_event(node, "%.*s has not signed an order or report in its name. It does not count.",
-              by.len < 8 ? (int)by.len : 8, by.data);
+                   by.len < 8 ? (int)by.len : 8, by.data);
     return false;
 }
 
@@ -443,7 +444,8 @@ static void leave(node_Node *node);
 
 static void see_to_wake(node_Node *node)
 {
-    uint64_t now = node_now(node), core = mesh_next_deadline(node->mesh), seat = node_raft_due(node);
+    uint64_t now = node_now(node), core = mesh_next_deadline(node->mesh),
+             seat = node_raft_due(node);
     uint64_t at = core < seat ? core : seat;
     if (at != UINT64_MAX)
         uv_timer_start(&node->waker, on_wake, at > now ? at - now : 0, 0);
@@ -585,8 +587,8 @@ static uint32_t former_names(const node_Node *node, enr_types_NodeId names[FORME
 static bool start_core(node_Node *node)
 {
     bool lies = node->companion && node->companion->tamper;
-    const mesh_Effects effects = {on_send, on_propose, on_ended, lies ? on_tamper : NULL, on_sign,
-                                  on_verify, NULL};
+    const mesh_Effects effects = {on_send, on_propose, on_ended, lies ? on_tamper : NULL,
+                                  on_sign, on_verify,  NULL};
     size_t count = node->network.count;
     enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
     for (size_t i = 0; i < count; i++) {
@@ -598,11 +600,13 @@ static bool start_core(node_Node *node)
     if (late)
         known[count++] = record_of(node, node->me.name);
     enr_types_NodeId former[FORMER_NAMES];
-    mesh_node_NodeOptions genesis = {
-        .formerly = {former, former_names(node, former), 0},
-        .record = record_of(node, node->me.name), .known = {known, (uint32_t)count, 0},
-        .balance = {node->network.balance}, .reserve = {node->network.reserve}, .late = late,
-        .gates = {true, node->config.gates}};
+    mesh_node_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
+                                     .record = record_of(node, node->me.name),
+                                     .known = {known, (uint32_t)count, 0},
+                                     .balance = {node->network.balance},
+                                     .reserve = {node->network.reserve},
+                                     .late = late,
+                                     .gates = {true, node->config.gates}};
     randombytes_buf(&genesis.seed, sizeof genesis.seed);
     node->core = mesh_core_new(&effects, NULL);
     uint64_t now = node_now(node);
@@ -628,8 +632,10 @@ static bool is_at_home(const node_Node *node)
         const node_Founder *founder = &node->network.founders[i];
         if (memcmp(founder->key, node->me.key, NODE_KEY) != 0 || founder->region == region)
             continue;
-        fprintf(stderr, "enr: enr.toml says that this node belongs to region %" PRIu64 ", but it "
-                "has founded region %" PRIu64 "\n", region, founder->region);
+        fprintf(stderr,
+                "enr: enr.toml says that this node belongs to region %" PRIu64 ", but it "
+                "has founded region %" PRIu64 "\n",
+                region, founder->region);
         return false;
     }
     return true;
@@ -647,8 +653,7 @@ static bool read_files(node_Node *node)
     }
     node_data_path(&node->config, "network", path);
     if (!node_read_file(path, 1 << 20, &text)) {
-        fprintf(stderr, "enr: %s: %s; 'enr init' and 'enr join' write it\n", path,
-                strerror(errno));
+        fprintf(stderr, "enr: %s: %s; 'enr init' and 'enr join' write it\n", path, strerror(errno));
         return false;
     }
     bool good = node_read_network((char *)text.data, &node->network, &line);
@@ -710,13 +715,14 @@ static bool introduce(node_Node *node)
     bool invited = node_read_file(path, NODE_KEY + NODE_SIGNATURE, &admission) &&
                    admission.len == NODE_KEY + NODE_SIGNATURE;
     node_sign_own_record(&node->peers, invited ? admission.data : NULL,
-                   invited ? admission.data + NODE_KEY : NULL, &address, node_raft_generation(node),
-                   node_now(node));
+                         invited ? admission.data + NODE_KEY : NULL, &address,
+                         node_raft_generation(node), node_now(node));
     node_bytes_free(&admission);
     if (node_peer_with(&node->peers, node->me.key))
         return true;
     fputs("enr: this node does not belong to the network: it is no founder, and the file admission "
-          "is missing or wrong\n", stderr);
+          "is missing or wrong\n",
+          stderr);
     return false;
 }
 
@@ -779,8 +785,8 @@ static bool begin(node_Node *node, const char *path)
     if (!node_read_config(path, &node->config) || !read_files(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
-    node->listener = (node_Listener){node, &node->loop, &node->me, on_ready, on_message,
-                                     on_stream_closed, 0, NULL, NULL};
+    node->listener = (node_Listener){
+        node, &node->loop, &node->me, on_ready, on_message, on_stream_closed, 0, NULL, NULL};
     node->told = node_alloc(NODE_MAX_PEERS, sizeof *node->told);
     if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
         !node_api_begin(node) || !open_view(node) || !node_services_begin(node, path))

@@ -18,7 +18,7 @@
 enum {
     NODE_EVENTS = 200, /* number of events that are kept */
     NODE_EVENT_MAX_BYTES = 200,
-    NODE_BROADCAST_HISTORY = 64,  /* how many news of programs are kept */
+    NODE_BROADCAST_HISTORY = 64,    /* how many news of programs are kept */
     NODE_BROADCAST_MAX_BYTES = 1000 /* the greatest length of one, in bytes */
 };
 
@@ -26,7 +26,7 @@ enum {
 typedef enum node_StreamMessageType {
     NODE_PEERS = 1, /* records, one after the other */
     NODE_FRAME,     /* a frame of mesh.h that is too long for a datagram */
-    NODE_RAFT,     /* a message of consensus.h */
+    NODE_RAFT,      /* a message of consensus.h */
     NODE_JOIN,      /* the secret of an invitation */
     NODE_WELCOME,   /* an admission and the text of the network */
     NODE_REFUSED,   /* a sentence */
@@ -34,8 +34,8 @@ typedef enum node_StreamMessageType {
     NODE_REVOKED,   /* revocations, one after the other */
     NODE_PRICE,     /* asks what work of a third node costs: see buy.c */
     NODE_PRICED,
-    NODE_CLOCK,     /* the sender's time (8) */
-    NODE_BROADCAST       /* news of a program */
+    NODE_CLOCK,    /* the sender's time (8) */
+    NODE_BROADCAST /* news of a program */
 } node_StreamMessageType;
 
 enum { NODE_INVITATION = 16 /* bytes of the secret */ };
@@ -55,7 +55,7 @@ typedef struct node_Broadcast {
 typedef struct node_Counts {
     uint64_t frames_in, frames_out, bytes_in, bytes_out;
     uint64_t verdicts[NODE_VERDICTS]; /* number of datagrams by verdict */
-    uint64_t refused; /* genuine frames that the core has refused */
+    uint64_t refused;                 /* genuine frames that the core has refused */
     uint64_t paid, unpaid, faults, written;
 } node_Counts;
 
@@ -63,9 +63,9 @@ typedef struct node_Counts {
 typedef struct node_Payment {
     uint64_t request;
     const node_Peer *asked; /* the node that was asked for a price; NULL: it is a payment */
-    uint64_t until; /* when to give up, in ms; 0: the core decides that */
-    void *user; /* NULL if nobody is waiting any more */
-    bool last;  /* after this payment, the node revokes its key */
+    uint64_t until;         /* when to give up, in ms; 0: the core decides that */
+    void *user;             /* NULL if nobody is waiting any more */
+    bool last;              /* after this payment, the node revokes its key */
     struct node_Payment *next;
 } node_Payment;
 
@@ -104,7 +104,7 @@ typedef struct node_Node {
     uv_timer_t waker, second;
     uv_signal_t signals[2];
     uint64_t base, started; /* the clock: see node_now */
-    uint64_t number; /* number of the latest datagram */
+    uint64_t number;        /* number of the latest datagram */
     mesh_Core *core;
     mesh_Node *mesh;
     FILE *record; /* recording of the core's inputs, or NULL */
@@ -113,7 +113,7 @@ typedef struct node_Node {
     const node_Plugin *companion;
     node_Services *services; /* NULL: the configuration has none */
     node_SqlExport *view;
-    uint64_t viewed; /* index of the last entry passed to `view` */
+    uint64_t viewed;   /* index of the last entry passed to `view` */
     node_Bytes echoes; /* frames that the node sends to itself: length (4), bytes */
     node_Payment *payments;
     uint64_t requests;
@@ -122,10 +122,10 @@ typedef struct node_Node {
     uint64_t event_count;
     node_Broadcast news[NODE_BROADCAST_HISTORY];
     uint64_t news_count;
-    node_ReportedState *told;     /* about each peer */
-    uint64_t shared_out; /* the latest round of the pool that the node knows of, in ms; or 0 */
-    uint64_t seconds; /* since the node started */
-    uint64_t leaving; /* when the node was told to end, or 0 */
+    node_ReportedState *told; /* about each peer */
+    uint64_t shared_out;      /* the latest round of the pool that the node knows of, in ms; or 0 */
+    uint64_t seconds;         /* since the node started */
+    uint64_t leaving;         /* when the node was told to end, or 0 */
     bool settling, ending;
     /* Why the node has no duties now. */
     bool drained;     /* its operator wants that */
@@ -174,8 +174,8 @@ bool node_open_bus(node_Node *node);
 
 /* Must be called after each event. Does the work that is due, and sets the timer for the next. */
 void node_process_pending(node_Node *node);
-void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word, const void *data,
-                      size_t len);
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word,
+                      const void *data, size_t len);
 
 /* Revokes the key of a node, and tells all others. Returns false if this node may not do that: see
    node_may_revoke. `successor` is the node's new key, or NULL. */
@@ -208,7 +208,8 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
 bool node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
                 void *user);
 void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len);
-void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
+void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data,
+                            size_t len);
 void node_expire_requests(node_Node *node); /* gives up those that are too old */
 
 /* ---- the part in the consensus group: seat.c ---- */
@@ -217,7 +218,8 @@ void node_expire_requests(node_Node *node); /* gives up those that are too old *
 bool node_raft_begin(node_Node *node);
 void node_raft_start(node_Node *node); /* call it when the core is running */
 void node_raft_end(node_Node *node);   /* waits until the disk has finished */
-bool node_raft_is_bootstrapping(const node_Node *node); /* whether it opens the first books of its region */
+bool node_raft_is_bootstrapping(
+    const node_Node *node); /* whether it opens the first books of its region */
 uint32_t node_raft_generation(const node_Node *node);
 uint64_t node_raft_time(const node_Node *node); /* when the latest record was stored */
 void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry);

@@ -8,8 +8,13 @@
 
 /* The parts of a record, with their offsets. */
 enum {
-    KEY = 0, BY = KEY + NODE_KEY, ADMISSION = BY + NODE_KEY,
-    ADDRESS = ADMISSION + NODE_SIGNATURE, PORT = ADDRESS + 16, LIFE = PORT + 2, STAMP = LIFE + 4,
+    KEY = 0,
+    BY = KEY + NODE_KEY,
+    ADMISSION = BY + NODE_KEY,
+    ADDRESS = ADMISSION + NODE_SIGNATURE,
+    PORT = ADDRESS + 16,
+    LIFE = PORT + 2,
+    STAMP = LIFE + 4,
     SIGNATURE = STAMP + 8
 };
 
@@ -70,9 +75,10 @@ void node_write_network(const node_Network *network, node_Bytes *text)
 {
     char line[200];
     uint64_t region = network->count ? network->founders->region : 0;
-    int n = snprintf(line, sizeof line,
-                     "enr network 1\nregion %" PRIu64 "\nbalance %" PRIu64 "\nreserve %" PRIu64
-                     "\n", region, network->balance, network->reserve);
+    int n =
+        snprintf(line, sizeof line,
+                 "enr network 1\nregion %" PRIu64 "\nbalance %" PRIu64 "\nreserve %" PRIu64 "\n",
+                 region, network->balance, network->reserve);
     node_bytes_append(text, line, (size_t)n);
     for (size_t i = 0; i < network->count; i++) {
         char key[2 * NODE_KEY + 1], address[80];
@@ -212,7 +218,7 @@ void node_admit(const node_Identity *me, const node_Network *network, const uint
 }
 
 void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
-                    const struct sockaddr_in6 *address, uint32_t life, uint64_t now)
+                          const struct sockaddr_in6 *address, uint32_t life, uint64_t now)
 {
     uint8_t record[NODE_RECORD] = {0}, text[NODE_NETWORK + NODE_RECORD];
     const node_Identity *me = peers->me;
@@ -254,8 +260,8 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
     uint64_t stamp = node_load_le(record + STAMP, 8), life = node_load_le(record + LIFE, 4);
     if (peer && (stamp <= peer->stamp || peer->revoked))
         return NODE_OLD;
-    if (life >> LIFE_BITS || (!peer && (peers->count == NODE_MAX_PEERS ||
-                                        node_peer_member(peers, node_member(key, 0)))))
+    if (life >> LIFE_BITS ||
+        (!peer && (peers->count == NODE_MAX_PEERS || node_peer_member(peers, node_member(key, 0)))))
         return NODE_FORGED;
     /* An admission stays valid when the key of the admitting node is revoked later. */
     bool known = peer && peer->stamp && !memcmp(peer->record + BY, record + BY, NODE_KEY);
@@ -268,8 +274,8 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
     memcpy(peer->record, record, NODE_RECORD);
     peer->stamp = stamp;
     peer->life = (uint32_t)life;
-    peer->address = (struct sockaddr_in6){.sin6_family = AF_INET6,
-                                          .sin6_port = htons((uint16_t)node_load_le(record + PORT, 2))};
+    peer->address = (struct sockaddr_in6){
+        .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)node_load_le(record + PORT, 2))};
     memcpy(peer->address.sin6_addr.s6_addr, record + ADDRESS, 16);
     return NODE_UPDATED;
 }
@@ -296,7 +302,8 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
               revocation + REVOKING);
 }
 
-node_UpdateResult node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION])
+node_UpdateResult node_learn_revocation(node_Peers *peers,
+                                        const uint8_t revocation[NODE_REVOCATION])
 {
     uint8_t text[NODE_NETWORK + REVOKING];
     const uint8_t *by = revocation + REVOKER;

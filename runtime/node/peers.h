@@ -38,12 +38,12 @@ typedef struct node_Peer {
     char name[NODE_NAME + 1];
     uint8_t record[NODE_RECORD]; /* in the form in which it is sent to others */
     struct sockaddr_in6 address; /* the port is 0 if the address is unknown */
-    uint32_t life; /* number of its latest log: see node_member */
-    uint64_t stamp; /* when it signed its record, in ms since 1970 */
+    uint32_t life;               /* number of its latest log: see node_member */
+    uint64_t stamp;              /* when it signed its record, in ms since 1970 */
     /* Which of its datagrams have arrived: the highest number, and a bit for each of the 63 before
        it. */
     uint64_t highest, seen;
-    void *stream; /* stream to this node, or NULL */
+    void *stream;   /* stream to this node, or NULL */
     uint64_t tried; /* when this node last tried to open a stream */
     bool has_clock; /* whether it has told its time */
     int64_t ahead;  /* ms by which its clock was ahead of this node's clock then */
@@ -64,7 +64,7 @@ bool node_read_address(const char *text, struct sockaddr_in6 *address);
 void node_show_address(const struct sockaddr_in6 *address, char *text, size_t room);
 
 /* Reads the description of a network. If a line is wrong, returns false and stores its number in
-   *line. */
+ *line. */
 bool node_read_network(const char *text, node_Network *network, unsigned *line);
 void node_write_network(const node_Network *network, node_Bytes *text);
 bool node_is_founder(const node_Network *network, const uint8_t key[NODE_KEY]);
@@ -85,7 +85,7 @@ bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member); /* with any `
    `admission` is the signature with which the node `by` has admitted this one; NULL for a
    founder. */
 void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
-                    const struct sockaddr_in6 *address, uint32_t life, uint64_t now);
+                          const struct sockaddr_in6 *address, uint32_t life, uint64_t now);
 void node_admit(const node_Identity *me, const node_Network *network, const uint8_t key[NODE_KEY],
                 uint8_t admission[NODE_SIGNATURE]);
 
@@ -102,7 +102,8 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
 /* Whether a node was revoked and has named this key as its new one. */
 bool node_is_successor(const node_Peer *revoked, const uint8_t key[NODE_KEY]);
 /* Verifies and stores a revocation. It may come from anyone. It begins with the revoked key. */
-node_UpdateResult node_learn_revocation(node_Peers *peers, const uint8_t revocation[NODE_REVOCATION]);
+node_UpdateResult node_learn_revocation(node_Peers *peers,
+                                        const uint8_t revocation[NODE_REVOCATION]);
 
 /* Whether the number of a datagram has not been seen before. It is remembered from now on. */
 bool node_replay_window_accept(node_Peer *peer, uint64_t number);

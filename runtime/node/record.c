@@ -84,7 +84,9 @@ static size_t read_input(const uint8_t *data, size_t len, node_Input *input)
 {
     if (len < HEAD || node_load_le(data + 17, 4) > len - HEAD)
         return 0;
-    *input = (node_Input){(node_InputKind)data[0], node_load_le(data + 1, 8), node_load_le(data + 9, 8),
+    *input = (node_Input){(node_InputKind)data[0],
+                          node_load_le(data + 1, 8),
+                          node_load_le(data + 9, 8),
                           {(const char *)data + HEAD, node_load_le(data + 17, 4)}};
     return HEAD + input->bytes.len;
 }
@@ -95,14 +97,16 @@ static int tell_end(const Birth *birth, uint64_t inputs, uint64_t refused)
     bool ended = birth->input.kind == NODE_IN_END, same = hash == birth->input.number;
     printf("%" PRIu64 " inputs, of which %" PRIu64 " were refused; state %016" PRIx64 "%s\n",
            inputs, refused, hash,
-           !ended ? "; the record has no end" : same ? ", as it was" : ", BUT IT WAS ANOTHER");
+           !ended ? "; the record has no end"
+           : same ? ", as it was"
+                  : ", BUT IT WAS ANOTHER");
     return ended && !same;
 }
 
 int node_replay(const char *path)
 {
-    static const mesh_Effects effects = {.send = ignore_send, .propose = ignore_propose,
-                                         .ended = ignore_ended};
+    static const mesh_Effects effects = {
+        .send = ignore_send, .propose = ignore_propose, .ended = ignore_ended};
     node_Bytes file;
     Birth birth = {.core = mesh_core_new(&effects, NULL)};
     uint64_t inputs = 0, refused = 0;

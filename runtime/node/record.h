@@ -14,7 +14,7 @@ typedef enum node_InputKind {
     NODE_IN_LEADER,      /* names on separate lines: the leader (or an empty line), then the voters;
                             `number` is the term */
     NODE_IN_TIME,        /* nothing */
-    NODE_IN_SNAPSHOT,       /* the books */
+    NODE_IN_SNAPSHOT,    /* the books */
     NODE_IN_END          /* `number` is a hash of the state */
 } node_InputKind;
 

@@ -8,8 +8,10 @@
 /* KEY.change has the new key, the content of the file `admission`, and the revocation of the old
    key. */
 enum {
-    ADMISSION = NODE_KEY, ADMISSION_LEN = NODE_KEY + NODE_SIGNATURE,
-    REVOCATION = ADMISSION + ADMISSION_LEN, CHANGE = REVOCATION + NODE_REVOCATION
+    ADMISSION = NODE_KEY,
+    ADMISSION_LEN = NODE_KEY + NODE_SIGNATURE,
+    REVOCATION = ADMISSION + ADMISSION_LEN,
+    CHANGE = REVOCATION + NODE_REVOCATION
 };
 
 enum { KEY_PATH = NODE_PATH + 10 };

@@ -75,8 +75,10 @@ static void on_written(uv_work_t *work, int status)
     (void)status;
     if (!seat->wrote) {
         if (!seat->failing)
-            node_log_event(node, "The books cannot be written: %s. This node confirms nothing until "
-                      "they can.", strerror(seat->write_error));
+            node_log_event(node,
+                           "The books cannot be written: %s. This node confirms nothing until "
+                           "they can.",
+                           strerror(seat->write_error));
         seat->failing = true;
         uv_timer_start(&seat->retry, on_retry, RETRY, 0);
         return;
@@ -225,7 +227,8 @@ static bool do_work(void *user, const ConsensusReady *work)
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->books.data, work->books.size})) {
         /* Without them, it would begin anew and confirm what contradicts them. */
-        fprintf(stderr, "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
+        fprintf(stderr,
+                "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
                 "     node that leads the region has sent it. This node ends, and its books stay\n"
                 "     as they are. Start it with the version of enr that the other nodes have.\n",
                 seat->log.path);
@@ -239,9 +242,10 @@ static bool do_work(void *user, const ConsensusReady *work)
             node_sql_export_entry(node->view, command->place.index, entry);
             good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
         } else if (!mesh_out_of_memory(node->core)) {
-            node_log_event(node, "Entry %" PRIu64 " of the books cannot be read, so all nodes "
-                      "leave it out. The node that has written it is faulty, or lies.",
-                      command->place.index);
+            node_log_event(node,
+                           "Entry %" PRIu64 " of the books cannot be read, so all nodes "
+                           "leave it out. The node that has written it is faulty, or lies.",
+                           command->place.index);
         }
         if (!good && mesh_out_of_memory(node->core)) {
             /* The books would be wrong from here on. After a restart they are read from the log
@@ -258,15 +262,22 @@ static bool do_work(void *user, const ConsensusReady *work)
 /* Becomes a member of the group, either with the state found in the log or as a new member. */
 static bool join_group(node_Node *node)
 {
-    static const mesh_VoterDriver driver = {
-        .id_of = id_of, .name_of = name_of, .objects = objects, .work = do_work,
-        .leader = tell_leader, .renews = tell_renewal,
-        .most_entries = 4096, .most_bytes = 16 << 20, .kept_entries = 256};
+    static const mesh_VoterDriver driver = {.id_of = id_of,
+                                            .name_of = name_of,
+                                            .objects = objects,
+                                            .work = do_work,
+                                            .leader = tell_leader,
+                                            .renews = tell_renewal,
+                                            .most_entries = 4096,
+                                            .most_bytes = 16 << 20,
+                                            .kept_entries = 256};
     node_Raft *seat = node->seat;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
-    mesh_VoterStart start = {.group = node->config.record.region.value + 1, .id = own_id(node),
+    mesh_VoterStart start = {.group = node->config.record.region.value + 1,
+                             .id = own_id(node),
                              .seed = node_load_le(node->me.key, 8),
-                             .log = {seat->found.data, seat->found.len}, .founders = founders};
+                             .log = {seat->found.data, seat->found.len},
+                             .founders = founders};
     if (!seat->opened &&
         !node_log_open(&seat->log, node->config.folder, &seat->report, own_id(node))) {
         node_log_event(node, "%s cannot be written: %s", seat->log.path, strerror(errno));
@@ -280,7 +291,7 @@ static bool join_group(node_Node *node)
     node_bytes_free(&seat->found);
     if (answer != CONSENSUS_OK)
         node_log_event(node, "This node cannot take part in keeping the books: %s.",
-                  consensus_strerror(answer));
+                       consensus_strerror(answer));
     return answer == CONSENSUS_OK;
 }
 
@@ -314,12 +325,14 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
     mesh_Voter *voter = &node->seat->voter;
     if (!voter->member && !join_group(node))
         return;
-    mesh_MessageResult heard = mesh_voter_message(voter, node_now(node), node_member(from->key, from->life),
-                                          (ConsensusBytes){data, len});
+    mesh_MessageResult heard = mesh_voter_message(
+        voter, node_now(node), node_member(from->key, from->life), (ConsensusBytes){data, len});
     node->counts.verdicts[NODE_MALFORMED] += heard == MESH_MALFORMED;
     if (heard == MESH_OPPOSED)
-        node_log_event(node, "%.8s leads the region, but what it wants to write cannot be true. Another "
-                  "node should lead.", from->name);
+        node_log_event(node,
+                       "%.8s leads the region, but what it wants to write cannot be true. Another "
+                       "node should lead.",
+                       from->name);
 }
 
 /* Ends the membership. Its log is kept, and the node continues from there when it is needed
@@ -358,21 +371,24 @@ static bool survive_damage(node_Node *node)
 {
     const node_Raft *seat = node->seat;
     const node_LogReport *report = &seat->report;
-    node_log_event(node, "The books of this node are damaged: %s, at byte %llu of books.log, after "
-              "record %llu; records up to %llu were confirmed.", report->why,
-              (unsigned long long)report->bytes, (unsigned long long)report->last,
-              (unsigned long long)report->promised);
+    node_log_event(node,
+                   "The books of this node are damaged: %s, at byte %llu of books.log, after "
+                   "record %llu; records up to %llu were confirmed.",
+                   report->why, (unsigned long long)report->bytes, (unsigned long long)report->last,
+                   (unsigned long long)report->promised);
     if (node->peers.count < 2) {
         fputs("enr: this node is alone, so nobody else has its books. It does not start.\n"
-              "     'enr restore FOLDER' takes them from a backup.\n", stderr);
+              "     'enr restore FOLDER' takes them from a backup.\n",
+              stderr);
         return false;
     }
     if (!node_log_quarantine(node->config.folder)) {
         fprintf(stderr, "enr: the damaged log cannot be renamed: %s\n", strerror(errno));
         return false;
     }
-    node_log_event(node, "They are put aside. This node does not vote until it has fetched them from "
-              "the others.");
+    node_log_event(node,
+                   "They are put aside. This node does not vote until it has fetched them from "
+                   "the others.");
     return true;
 }
 
@@ -413,11 +429,13 @@ bool node_raft_begin(node_Node *node)
         fprintf(stderr, "enr: the books cannot be read: %s\n", strerror(errno));
         return false;
     case NODE_LOG_TORN:
-        node_log_event(node, "The log ends within a record that nobody was told of; it is cut off.");
+        node_log_event(node,
+                       "The log ends within a record that nobody was told of; it is cut off.");
         return true;
     case NODE_LOG_GOOD: return true;
     case NODE_LOG_FOREIGN:
-        fprintf(stderr, "enr: another version of enr has written %s/books.log,\n"
+        fprintf(stderr,
+                "enr: another version of enr has written %s/books.log,\n"
                 "     in format %u. This one reads format %d. The node does not start, and its\n"
                 "     books stay as they are. Start it with the version that has written them.\n",
                 node->config.folder, seat->report.format, MESH_FORMAT);
@@ -459,9 +477,18 @@ void node_raft_end(node_Node *node)
     node->seat = NULL;
 }
 
-bool node_raft_is_bootstrapping(const node_Node *node) { return node->seat->founding; }
-uint32_t node_raft_generation(const node_Node *node) { return node->seat->life; }
-uint64_t node_raft_time(const node_Node *node) { return node->seat->report.time; }
+bool node_raft_is_bootstrapping(const node_Node *node)
+{
+    return node->seat->founding;
+}
+uint32_t node_raft_generation(const node_Node *node)
+{
+    return node->seat->life;
+}
+uint64_t node_raft_time(const node_Node *node)
+{
+    return node->seat->report.time;
+}
 
 void node_raft_status(const node_Node *node, node_RaftStatus *status)
 {

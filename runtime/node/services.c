@@ -209,8 +209,9 @@ static void on_soon(uv_timer_t *timer)
 void node_services_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     if (node->services)
-        inform(node->services, (Event){.what = HEAR, .from = dol_str(from->name),
-                                       .word = {(const char *)data, len}});
+        inform(
+            node->services,
+            (Event){.what = HEAR, .from = dol_str(from->name), .word = {(const char *)data, len}});
 }
 
 static void look_after(node_Services *services, Service *service)
@@ -227,11 +228,12 @@ static void look_after(node_Services *services, Service *service)
     }
     service->pid = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
-        node_log_event(services->node, "The program of %.*s cannot be run.", (int)name.len, name.data);
+        node_log_event(services->node, "The program of %.*s cannot be run.", (int)name.len,
+                       name.data);
     else
         node_log_event(services->node, "The program of %.*s has ended (%s %d).", (int)name.len,
-                  name.data, WIFSIGNALED(status) ? "signal" : "status",
-                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+                       name.data, WIFSIGNALED(status) ? "signal" : "status",
+                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     inform(services, (Event){.what = ENDED, .service = name});
 }
 
@@ -291,8 +293,7 @@ bool node_services_begin(node_Node *node, const char *config_path)
     for (uint32_t i = 0; i < services->count; i++)
         services->list[i].config = &settings.services.data[i];
     if (!dol_call(services->ctx, NULL, create_agent, &birth) ||
-        !(services->agent = dol_system_new(services->ctx, &routing_agent_Agent_type,
-                                           &birth.state)))
+        !(services->agent = dol_system_new(services->ctx, &routing_agent_Agent_type, &birth.state)))
         return false;
     uv_timer_init(&node->loop, &services->soon);
     services->soon.data = services;

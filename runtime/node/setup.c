@@ -137,8 +137,8 @@ static bool on_ready(void *user, node_Stream *stream)
     return node_stream_send(stream, message, sizeof message - (joining->founding ? 0 : 8));
 }
 
-static bool write_admission(const Joining *joining, const node_Stream *stream,
-                            const uint8_t *data, size_t len)
+static bool write_admission(const Joining *joining, const node_Stream *stream, const uint8_t *data,
+                            size_t len)
 {
     uint8_t admission[NODE_KEY + NODE_SIGNATURE];
     char path[NODE_PATH];
@@ -191,8 +191,8 @@ bool node_join(const char *folder, const node_Identity *me, const char *address,
     }
     if (uv_loop_init(&joining.loop) < 0)
         return false;
-    joining.listener = (node_Listener){&joining, &joining.loop, me, on_ready, on_message,
-                                       on_closed, 0, NULL, NULL};
+    joining.listener = (node_Listener){
+        &joining, &joining.loop, me, on_ready, on_message, on_closed, 0, NULL, NULL};
     node_stream_connect(&joining.listener, &where);
     uv_run(&joining.loop, UV_RUN_DEFAULT);
     uv_loop_close(&joining.loop);

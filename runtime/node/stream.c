@@ -8,7 +8,9 @@
 #include <sys/socket.h>
 
 enum {
-    HELLO = 4, DRAWN = 32, HEADER = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
+    HELLO = 4,
+    DRAWN = 32,
+    HEADER = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
     EXTRA = crypto_secretstream_xchacha20poly1305_ABYTES,
     PIECE = 1 << 16,
     PATIENCE = 5000, /* ms after which the other side must have proved its key */
@@ -32,8 +34,8 @@ struct node_Stream {
     node_Stream *next, **link; /* links of the listener's list */
     Phase phase;
     bool called, closing, belongs;
-    unsigned handles; /* number of handles that are not closed yet */
-    uint64_t call; /* with a carrier: the number of the stream; otherwise 0 */
+    unsigned handles;          /* number of handles that are not closed yet */
+    uint64_t call;             /* with a carrier: the number of the stream; otherwise 0 */
     char other[NODE_NAME + 1]; /* with a carrier: the name of the other node */
     uint8_t secret[DRAWN], drawn[DRAWN], key[NODE_KEY];
     uint8_t transcript[32];
@@ -48,9 +50,18 @@ typedef struct Writing {
     uint8_t *data;
 } Writing;
 
-const uint8_t *node_stream_peer_key(const node_Stream *stream) { return stream->key; }
-bool node_stream_is_initiator(const node_Stream *stream) { return stream->called; }
-void node_stream_set_member(node_Stream *stream) { stream->belongs = true; }
+const uint8_t *node_stream_peer_key(const node_Stream *stream)
+{
+    return stream->key;
+}
+bool node_stream_is_initiator(const node_Stream *stream)
+{
+    return stream->called;
+}
+void node_stream_set_member(node_Stream *stream)
+{
+    stream->belongs = true;
+}
 
 /* ---- beginning and end ---- */
 
@@ -253,8 +264,8 @@ static bool take_piece(node_Stream *stream, const uint8_t *data, size_t len)
     unsigned long long size;
     uint8_t tag;
     size_t most = stream->belongs ? NODE_STREAM_MAX_BYTES : NODE_UNAUTHENTICATED_MAX_BYTES;
-    if (crypto_secretstream_xchacha20poly1305_pull(&stream->in, plain, &size, &tag, data, len,
-                                                   NULL, 0) != 0 ||
+    if (crypto_secretstream_xchacha20poly1305_pull(&stream->in, plain, &size, &tag, data, len, NULL,
+                                                   0) != 0 ||
         stream->message.len + size > most)
         return false;
     node_bytes_append(&stream->message, plain, size);
@@ -289,8 +300,8 @@ static bool take_part(node_Stream *stream, const uint8_t *data, size_t len, size
             return true;
         *used = HEADER;
         stream->phase = WANTS_PROOF;
-        return crypto_secretstream_xchacha20poly1305_init_pull(&stream->in, data,
-                                                               stream->secret) == 0;
+        return crypto_secretstream_xchacha20poly1305_init_pull(&stream->in, data, stream->secret) ==
+               0;
     }
     if (len < 4)
         return true;
@@ -417,12 +428,12 @@ static node_Stream *find_carried(const node_Listener *listener, const char *from
 }
 
 void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
-                  const uint8_t *data, size_t len)
+                             const uint8_t *data, size_t len)
 {
     const node_Transport *carrier = listener->carrier;
     node_Stream *stream = find_carried(listener, from, call);
     /* A stream whose beginning is unknown was open before this node started, or was closed. */
-    bool new = !stream && called && call && len >= HELLO && !memcmp(data, hello, HELLO) &&
+    bool new = !stream &&called &&call &&len >= HELLO && !memcmp(data, hello, HELLO) &&
                listener->strangers <= MOST_STRANGERS;
     if (new)
         stream = begin_carried(listener, from, call, false);

@@ -17,7 +17,8 @@
 
 enum {
     NODE_STREAM_MAX_BYTES = 64 << 20, /* the most bytes of a message */
-    NODE_UNAUTHENTICATED_MAX_BYTES = 4096    /* the same if the sender does not belong to the network */
+    NODE_UNAUTHENTICATED_MAX_BYTES =
+        4096 /* the same if the sender does not belong to the network */
 };
 
 typedef struct node_Stream node_Stream;
@@ -44,8 +45,8 @@ typedef struct node_Listener {
     bool (*ready)(void *user, node_Stream *stream);
     void (*message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);
     void (*closed)(void *user, node_Stream *stream);
-    size_t strangers; /* callers that have not shown their key yet */
-    node_Stream *streams; /* the open streams */
+    size_t strangers;              /* callers that have not shown their key yet */
+    node_Stream *streams;          /* the open streams */
     const node_Transport *carrier; /* for node_stream_connect_bus, or NULL */
 } node_Listener;
 
@@ -57,7 +58,7 @@ node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name);
 /* Takes bytes that the carrier has brought, of a stream of this node or of a new one. `called`: the
    sender has made the call. */
 void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
-                  const uint8_t *data, size_t len);
+                             const uint8_t *data, size_t len);
 void node_transport_closed(node_Listener *listener, const char *from, uint64_t call);
 /* Accepts a call that is waiting at a listening socket. */
 void node_stream_accept(node_Listener *listener, uv_stream_t *server);

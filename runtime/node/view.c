@@ -60,7 +60,8 @@ static bool can_shrink(sqlite3 *file)
                                NULL) == SQLITE_OK;
 }
 
-node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why)
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most,
+                                     const char **why)
 {
     node_SqlExport *view = node_alloc(1, sizeof *view);
     view->loop = loop;
@@ -155,7 +156,8 @@ static void write_accounts(node_SqlExport *view)
     const node_Bytes *accounts = &view->accounts;
     sqlite3_exec(view->file, "DELETE FROM accounts", NULL, NULL, NULL);
     for (size_t at = 0; at < accounts->len;) {
-        dol_String name = {(char *)accounts->data + at + 12, node_load_le(accounts->data + at + 8, 4)};
+        dol_String name = {(char *)accounts->data + at + 12,
+                           node_load_le(accounts->data + at + 8, 4)};
         sqlite3_bind_int64(view->add_account, 2,
                            (sqlite3_int64)node_load_le(accounts->data + at, 8));
         bind_text(view->add_account, 1, name);
@@ -171,7 +173,8 @@ static void write_all(uv_work_t *work)
     size_t written = 0;
     sqlite3_exec(view->file, "BEGIN IMMEDIATE", NULL, NULL, NULL);
     for (size_t at = 0; at < entries->len;) {
-        Entry entry = {view, node_load_le(entries->data + at, 8),
+        Entry entry = {view,
+                       node_load_le(entries->data + at, 8),
                        {(char *)entries->data + at + 12, node_load_le(entries->data + at + 8, 4)}};
         /* Entries that nodes refuse are left out. */
         dol_call(view->ctx, NULL, add_orders, &entry);

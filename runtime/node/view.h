@@ -13,7 +13,8 @@ typedef struct node_SqlExport node_SqlExport;
 
 /* Opens the file, which may grow to `most` bytes. SQLite's log beside it takes a few megabytes
    more. On failure it returns NULL and stores the reason, a static string, in *why. */
-node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most, const char **why);
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most,
+                                     const char **why);
 /* Must be called after the loop has ended. `view` may be NULL. */
 void node_sql_export_close(node_SqlExport *view);
 

@@ -37,12 +37,12 @@ void node_watch_books(node_Node *node, const mesh_status_NodeStatus *picture)
         node_ReportedState *told = &node->told[i];
         if (has_changed(&told->shut, &picture->shut, peer))
             node_log_event(node, "The gate towards %.8s is %s", peer->name,
-                      told->shut ? "closed: this node does not trade with it."
-                                 : "no longer closed.");
+                           told->shut ? "closed: this node does not trade with it."
+                                      : "no longer closed.");
         if (picture->holdings.some && has_changed(&told->isolated, &picture->isolated, peer))
             node_log_event(node, "%.8s %s", peer->name,
-                      told->isolated ? "is isolated, and its credits wait in escrow."
-                                     : "is no longer isolated.");
+                           told->isolated ? "is isolated, and its credits wait in escrow."
+                                          : "is no longer isolated.");
     }
     uint64_t round = picture->shared_out.some ? picture->shared_out.value.ms : 0;
     if (node->shared_out && round > node->shared_out && round + RECENT > node_now(node))

@@ -34,8 +34,7 @@ dol_List_mesh_status_NodeStatus sim_statuses(const sim_World *world, dol_Context
         if (!world->nodes[i].mesh)
             continue;
         const mesh_node_Node *state = mesh_state(world->nodes[i].mesh);
-        pictures.data[pictures.len] =
-            mesh_status_outline_of(ctx, state, is_ahead(state, pictures));
+        pictures.data[pictures.len] = mesh_status_outline_of(ctx, state, is_ahead(state, pictures));
         pictures.len++;
     }
     return pictures;
@@ -94,8 +93,8 @@ uint64_t sim_circulating(sim_World *world)
     Look l = {world, {0}};
     if (!world->auditor)
         world->auditor = auditor_new();
-    bool good = world->auditor->system &&
-                dol_call(world->auditor->ctx, world->auditor->system, look, &l);
+    bool good =
+        world->auditor->system && dol_call(world->auditor->ctx, world->auditor->system, look, &l);
     return good ? l.found.amount : UINT64_MAX;
 }
 
@@ -107,8 +106,8 @@ typedef struct Search {
 static void search(dol_Context *ctx, void *data)
 {
     Search *s = data;
-    s->owned = mesh_audit_Auditor_owned(ctx, dol_state(ctx),
-                                        (enr_types_NodeId){dol_str(s->node->name)});
+    s->owned =
+        mesh_audit_Auditor_owned(ctx, dol_state(ctx), (enr_types_NodeId){dol_str(s->node->name)});
 }
 
 bool sim_owned(sim_World *world, const sim_Node *node, uint64_t *amount)

@@ -8,10 +8,10 @@
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
 enum {
-    SLOW = 200 * SIM_MS,  /* the greatest delay of an event on a slow machine */
-    BUSY = 50 * SIM_MS,   /* the same on a machine whose processor is busy with other work */
-    SCARCE = 100,         /* when memory is scarce, one in this many calls on a node fails */
-    DRAINS = 10           /* attempts to empty a wallet, a second apart */
+    SLOW = 200 * SIM_MS, /* the greatest delay of an event on a slow machine */
+    BUSY = 50 * SIM_MS,  /* the same on a machine whose processor is busy with other work */
+    SCARCE = 100,        /* when memory is scarce, one in this many calls on a node fails */
+    DRAINS = 10          /* attempts to empty a wallet, a second apart */
 };
 
 static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_FaultKind kind)
@@ -24,7 +24,8 @@ static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_Fau
 /* Tells a node the free resources of its machine, which depend on its faults. */
 static void measure(sim_World *world, sim_Node *node)
 {
-    mesh_wire_Frame frame = {.from = {dol_str(node->name)}, .to = {dol_str(node->name)},
+    mesh_wire_Frame frame = {.from = {dol_str(node->name)},
+                             .to = {dol_str(node->name)},
                              .message = {.tag = mesh_wire_Message_Machine}};
     frame.message.as.Machine.gradient = (enr_core_ResourceGradient){
         .cpu_available = node->faults[KIND(SpikeCpu)] ? 0 : 1,
@@ -73,8 +74,8 @@ static void forget_traffic(sim_World *world)
         world->nodes[i].traffic = (sim_Traffic){0};
 }
 
-uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
-                    uint64_t strength, uint64_t variance, sim_Time until)
+uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
+                          uint32_t count, uint64_t strength, uint64_t variance, sim_Time until)
 {
     if (world->fault_count == world->fault_cap) {
         uint32_t cap = world->fault_cap * 2 + 16;
@@ -185,10 +186,11 @@ void sim_drain(sim_World *world, const sim_Event *event)
         command.as.DrainTo._1.amount = fault->strength;
         static uint8_t proof[MESH_PROOF]; /* see on_sign in world.c */
         mesh_wire_LedgerRequest order = {.by = {dol_str("chaos")},
-                                 .number = (uint64_t)event->from << 32 | (node->index + 1),
-                                 .region = mesh_state(nexus->mesh)->record.region,
-                                 .authority = {.tag = enr_accounts_Authority_Chaos},
-                                 .command = command, .proof = {proof, MESH_PROOF, 0}};
+                                         .number = (uint64_t)event->from << 32 | (node->index + 1),
+                                         .region = mesh_state(nexus->mesh)->record.region,
+                                         .authority = {.tag = enr_accounts_Authority_Chaos},
+                                         .command = command,
+                                         .proof = {proof, MESH_PROOF, 0}};
         mesh_wire_ConsensusRequest wish = {.tag = mesh_wire_ConsensusRequest_Write};
         wish.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
         dol_String entry = mesh_pack(world->core, &mesh_wire_Batch_type, &wish.as.Write);
@@ -239,8 +241,8 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
     if (!victim)
         return;
     const mesh_wire_MemberUpdate rumour = {.record = world->records[victim->index],
-                                   .standing = mesh_wire_MemberState_Suspect,
-                                   .incarnation = world->now / SIM_SECOND};
+                                           .standing = mesh_wire_MemberState_Suspect,
+                                           .incarnation = world->now / SIM_SECOND};
     fault->effects += sim_spread(facts, &rumour, world->rumours);
 }
 

@@ -39,11 +39,11 @@ typedef struct Seat {
     uint64_t term;   /* the latest that the node was told */
     uint64_t applied;
     bool leads;
-    bool busy; /* settle() is running */
+    bool busy;  /* settle() is running */
     bool given; /* the member began with the books of the node, and will return them first */
     uint64_t founders[SIM_VOTERS]; /* first voters of a new group, which the node shall begin */
     size_t founder_count;
-    Buffer log; /* the content of the disk that survives a crash */
+    Buffer log;    /* the content of the disk that survives a crash */
     uint64_t mark; /* the hash of the log when the node stopped, like books.mark of a real node */
     OldLog *old;
     uint32_t old_count, old_cap;
@@ -239,10 +239,15 @@ static bool do_work(void *user, const ConsensusReady *work)
 }
 
 /* Most messages fit into a datagram. Logs are short, so that short runs use snapshots, too. */
-static const mesh_VoterDriver driver = {
-    .id_of = id_named, .name_of = name_of, .objects = objects, .work = do_work,
-    .leader = tell_leader, .message_bytes = 1100,
-    .most_entries = 96, .most_bytes = UINT64_MAX, .kept_entries = 32};
+static const mesh_VoterDriver driver = {.id_of = id_named,
+                                        .name_of = name_of,
+                                        .objects = objects,
+                                        .work = do_work,
+                                        .leader = tell_leader,
+                                        .message_bytes = 1100,
+                                        .most_entries = 96,
+                                        .most_bytes = UINT64_MAX,
+                                        .kept_entries = 32};
 
 /* ---- members ---- */
 
@@ -282,14 +287,17 @@ static void find_log(Seat *seat, uint32_t region)
 }
 
 static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
-                     dol_String books)
+                       dol_String books)
 {
     Seat *seat = seat_of(world, node);
     find_log(seat, node->region);
-    const mesh_VoterStart start = {
-        .group = node->region + 1, .id = id_of(node), .seed = world->plan.seed,
-        .log = {seat->log.data, seat->log.len}, .founders = voters, .founder_count = count,
-        .books = books};
+    const mesh_VoterStart start = {.group = node->region + 1,
+                                   .id = id_of(node),
+                                   .seed = world->plan.seed,
+                                   .log = {seat->log.data, seat->log.len},
+                                   .founders = voters,
+                                   .founder_count = count,
+                                   .books = books};
     ConsensusResult answer =
         mesh_voter_begin(&seat->voter, &driver, node, &start, world->now / SIM_MS);
     seat->due = SIM_NEVER;
@@ -345,7 +353,8 @@ static void settle_wishes(sim_World *world, sim_Node *node)
         settle(world, node);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what, dol_String entry)
+static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+                 dol_String entry)
 {
     Seat *seat = seat_of(world, node);
     if (what->tag == mesh_wire_ConsensusRequest_Found)
@@ -491,5 +500,14 @@ static void end(sim_World *world)
     free(world->kept);
 }
 
-const sim_Keeper sim_consensus = {"a consensus group for each region", begin, start, stop, wish,
-                                  happen, settle_wishes, leader, has_majority, flip_bit, end};
+const sim_Keeper sim_consensus = {"a consensus group for each region",
+                                  begin,
+                                  start,
+                                  stop,
+                                  wish,
+                                  happen,
+                                  settle_wishes,
+                                  leader,
+                                  has_majority,
+                                  flip_bit,
+                                  end};

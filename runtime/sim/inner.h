@@ -24,9 +24,9 @@ typedef struct sim_Event {
     sim_Kind kind;
     uint32_t node; /* or the index of a region */
     uint32_t from;
-    uint64_t life; /* the node's `lives`; the event is void after a restart */
-    bool late;     /* a slow machine has already delayed it */
-    bool damaged;  /* the signature is invalid */
+    uint64_t life;       /* the node's `lives`; the event is void after a restart */
+    bool late;           /* a slow machine has already delayed it */
+    bool damaged;        /* the signature is invalid */
     unsigned char *data; /* the bytes of a frame or message, from sim_keep_bytes; or NULL */
     size_t len;
 } sim_Event;
@@ -65,10 +65,11 @@ void sim_events_free(sim_Events *events);
 /* The implementation of the log of each region: by a consensus group, or by a single writer. */
 typedef struct sim_Keeper {
     const char *name;
-    bool (*begin)(sim_World *world); /* called when all nodes have started */
+    bool (*begin)(sim_World *world);                 /* called when all nodes have started */
     void (*start)(sim_World *world, sim_Node *node); /* called when a node has restarted */
     void (*stop)(sim_World *world, sim_Node *node);  /* called when a node was killed */
-    void (*wish)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry);
+    void (*wish)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *wish,
+                 dol_String entry);
     void (*happen)(sim_World *world, const sim_Event *event);
     /* Called after every call on a node, to carry out what the node has asked for. */
     void (*settle)(sim_World *world, sim_Node *node);
@@ -184,7 +185,8 @@ void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spen
 
 /* The market. sim_traded returns false if the request was not for the market. */
 void sim_trade(sim_World *world, sim_Node *node);
-bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_PaymentResult *end);
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
+                const mesh_wire_PaymentResult *end);
 void sim_abandon_trade(sim_World *world, sim_Node *node);
 void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spent,
                      uint64_t *earned);

@@ -5,11 +5,12 @@
 #include <assert.h>
 
 enum {
-    LOWEST = 8, PRICES = 5, /* prices are LOWEST or up to PRICES - 1 more */
-    MOST_UNITS = 5, /* so that one sale does not refill a wallet that a fault has emptied */
-    RESOURCES = 2, /* only some of the resources are traded, so that orders meet */
+    LOWEST = 8,
+    PRICES = 5,          /* prices are LOWEST or up to PRICES - 1 more */
+    MOST_UNITS = 5,      /* so that one sale does not refill a wallet that a fault has emptied */
+    RESOURCES = 2,       /* only some of the resources are traded, so that orders meet */
     LONGEST = 60 * 1000, /* ms that an order waits */
-    FICKLE = 5 /* one in this many orders is withdrawn */
+    FICKLE = 5           /* one in this many orders is withdrawn */
 };
 
 /* The numbers of these requests have the highest bit, which purchases never have. */
@@ -39,12 +40,14 @@ void sim_trade(sim_World *world, sim_Node *node)
         frame.message.as.Recall.order.value = bid->order;
         bid->order = 0;
     } else {
-        enr_accounts_MarketOrder offer = {
-            .id = {sim_draw(random) >> 1}, .node = {dol_str(node->name)},
-            .resource = (enr_types_ResourceType)sim_below(random, RESOURCES),
-            .buys = sim_below(random, 2), .price = {LOWEST + sim_below(random, PRICES)},
-            .quantity = 1 + sim_below(random, MOST_UNITS),
-            .lasts = {1 + sim_below(random, LONGEST)}};
+        enr_accounts_MarketOrder offer = {.id = {sim_draw(random) >> 1},
+                                          .node = {dol_str(node->name)},
+                                          .resource =
+                                              (enr_types_ResourceType)sim_below(random, RESOURCES),
+                                          .buys = sim_below(random, 2),
+                                          .price = {LOWEST + sim_below(random, PRICES)},
+                                          .quantity = 1 + sim_below(random, MOST_UNITS),
+                                          .lasts = {1 + sim_below(random, LONGEST)}};
         frame.message.tag = mesh_wire_Message_Trade;
         frame.message.as.Trade.request = request_of(node);
         frame.message.as.Trade.offer = offer;
@@ -89,7 +92,8 @@ static void leave_open(sim_World *world, const sim_Node *owner)
         }
 }
 
-bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_wire_PaymentResult *end)
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
+                const mesh_wire_PaymentResult *end)
 {
     if (!request) /* another node has traded with an order that waited; its receipt counts */
         return true;
@@ -100,7 +104,8 @@ bool sim_traded(sim_World *world, sim_Node *node, uint64_t request, const mesh_w
     if (end->tag == mesh_wire_PaymentResult_Traded)
         for (uint32_t i = 0; i < end->as.Traded.receipt.fills.len; i++)
             note_fill(world, node, &end->as.Traded.receipt.fills.data[i]);
-    else if (end->tag != mesh_wire_PaymentResult_Refused && end->tag != mesh_wire_PaymentResult_Declined)
+    else if (end->tag != mesh_wire_PaymentResult_Refused &&
+             end->tag != mesh_wire_PaymentResult_Declined)
         leave_open(world, node);
     return true;
 }

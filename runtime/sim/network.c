@@ -5,9 +5,9 @@
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
 enum {
-    SIGNATURE = 64,         /* bytes of a signature; frames have only its length */
-    QUEUE = 500 * SIM_MS,   /* the longest time that a frame waits for a saturated line */
-    OVERFLOW_PARTS = 50000  /* parts per million that a saturated line drops */
+    SIGNATURE = 64,        /* bytes of a signature; frames have only its length */
+    QUEUE = 500 * SIM_MS,  /* the longest time that a frame waits for a saturated line */
+    OVERFLOW_PARTS = 50000 /* parts per million that a saturated line drops */
 };
 
 bool sim_reaches(const sim_Node *a, const sim_Node *b)

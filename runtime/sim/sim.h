@@ -25,14 +25,14 @@ typedef struct sim_Link {
 typedef struct sim_Config {
     uint32_t leaves, nexuses, pillars; /* there is one region for each nexus */
     uint64_t seed;
-    uint64_t balance;   /* credits of each node at the beginning */
-    uint64_t reserve;   /* credits in the pool of each region */
-    sim_Time pay_every; /* mean time between two purchases of one node; 0 for none */
+    uint64_t balance;     /* credits of each node at the beginning */
+    uint64_t reserve;     /* credits in the pool of each region */
+    sim_Time pay_every;   /* mean time between two purchases of one node; 0 for none */
     sim_Time trade_every; /* the same for orders to the market of its region */
     sim_Link link;
-    uint32_t skew;      /* greatest error of a clock at the beginning, in ms */
-    uint32_t drift;     /* greatest error of a clock's speed, in parts per million */
-    bool one_writer;    /* no consensus groups, even if the build has them */
+    uint32_t skew;   /* greatest error of a clock at the beginning, in ms */
+    uint32_t drift;  /* greatest error of a clock's speed, in parts per million */
+    bool one_writer; /* no consensus groups, even if the build has them */
 } sim_Config;
 
 /* Returns the plan of `enr sim` without options, for a network of this size. Each region needs a
@@ -66,25 +66,25 @@ typedef struct sim_Bid {
 typedef struct sim_Traffic {
     uint64_t inside_done, inside_failed, without_books, outside_refused;
     uint64_t outside_broken; /* see Traffic in specs/enr/observation.dol */
-    uint64_t with_rights; /* paid with credits in the books of other regions */
-    sim_Time slowest;     /* the longest wait of one `without_books`, unless for lower prices */
+    uint64_t with_rights;    /* paid with credits in the books of other regions */
+    sim_Time slowest;        /* the longest wait of one `without_books`, unless for lower prices */
 } sim_Traffic;
 
 typedef struct sim_Node {
     sim_World *world;
-    mesh_Node *mesh; /* NULL if the node does not run */
+    mesh_Node *mesh;    /* NULL if the node does not run */
     mesh_Node *remains; /* the state in which it stopped with the latest books, or NULL */
     char name[16];
     uint32_t region; /* regions are counted in the order in which they began */
     uint32_t index;
-    uint32_t side;         /* the partition that cuts it off, or 0 */
+    uint32_t side;                    /* the partition that cuts it off, or 0 */
     uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
-    sim_Time paused_until; /* it does not react to events before then */
-    sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
-    uint64_t wanted;       /* what mesh_next_deadline has returned last */
-    int64_t skew, drift;   /* error of its clock in ms, and of its speed in parts per million */
-    uint64_t lives;        /* how often it has been started */
-    sim_Time served;       /* when it last bought or sold something */
+    sim_Time paused_until;            /* it does not react to events before then */
+    sim_Time wake;                    /* time of the next event for its timers, or SIM_NEVER */
+    uint64_t wanted;                  /* what mesh_next_deadline has returned last */
+    int64_t skew, drift; /* error of its clock in ms, and of its speed in parts per million */
+    uint64_t lives;      /* how often it has been started */
+    sim_Time served;     /* when it last bought or sold something */
     /* Credits that it has certainly spent and earned, and those of purchases whose end is
        unknown. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
@@ -101,10 +101,10 @@ enum { SIM_ENDINGS = 6 }; /* the number of cases of mesh_wire_PaymentResult */
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
-    uint64_t asked;              /* purchases that have begun */
-    uint64_t ended[SIM_ENDINGS]; /* purchases by how they ended */
-    uint64_t abandoned;          /* purchases whose buyer died */
-    uint64_t overcharged;        /* purchases that cost more than the buyer's limit */
+    uint64_t asked;                       /* purchases that have begun */
+    uint64_t ended[SIM_ENDINGS];          /* purchases by how they ended */
+    uint64_t abandoned;                   /* purchases whose buyer died */
+    uint64_t overcharged;                 /* purchases that cost more than the buyer's limit */
     uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
 } sim_Counts;
 
@@ -136,8 +136,8 @@ bool sim_is_alive(const sim_Node *node);
 /* Starts a fault at these nodes and returns its number. The meaning of `strength` and `variance`
    depends on the kind, as in Strike of specs/mesh/scenario.dol. `until` is the time at which the
    caller will end the fault with sim_heal, or SIM_NEVER. Killed nodes start again at that end. */
-uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes, uint32_t count,
-                    uint64_t strength, uint64_t variance, sim_Time until);
+uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
+                          uint32_t count, uint64_t strength, uint64_t variance, sim_Time until);
 void sim_heal(sim_World *world, uint32_t fault);
 /* Returns how often a fault has had an effect: a frame lost, a node killed, a write refused. */
 uint64_t sim_effects(const sim_World *world, uint32_t fault);

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 enum {
-    DEAREST = 3, /* the greatest price, as a multiple of the base price */
-    ABROAD = 10, /* one in this many purchases is made in another region */
-    PATIENT = 5, /* one in this many purchases waits for low prices */
-    MOST_CREDITS = 20,              /* greatest amount of a purchase */
+    DEAREST = 3,                       /* the greatest price, as a multiple of the base price */
+    ABROAD = 10,                       /* one in this many purchases is made in another region */
+    PATIENT = 5,                       /* one in this many purchases waits for low prices */
+    MOST_CREDITS = 20,                 /* greatest amount of a purchase */
     IN_TIME = SIM_SECOND + 50 * SIM_MS /* the limit for a refusal */
 };
 
@@ -86,7 +86,8 @@ void sim_buy(sim_World *world, sim_Node *node)
     deal->buyer = node->index;
     deal->seller = seller->index;
     world->counts.asked++;
-    mesh_wire_Frame frame = {.from = {dol_str(node->name)}, .to = {dol_str(node->name)},
+    mesh_wire_Frame frame = {.from = {dol_str(node->name)},
+                             .to = {dol_str(node->name)},
                              .message = {.tag = mesh_wire_Message_Buy}};
     frame.message.as.Buy.request = request_of(world, deal);
     frame.message.as.Buy.from.value = dol_str(seller->name);
@@ -121,7 +122,8 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal, mesh_wire_
 /* Whether a purchase may have been paid although it has not ended so. Within a region, a buyer who
    gets no answer has at most reserved credits. Between regions he may have sent a voucher, and
    after a division he may be wrong about the region of the seller. */
-static bool may_be_paid(const sim_World *world, const sim_Purchase *deal, mesh_wire_PaymentResult end)
+static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
+                        mesh_wire_PaymentResult end)
 {
     if (end.tag != mesh_wire_PaymentResult_Unavailable)
         return end.tag != mesh_wire_PaymentResult_Refused;
@@ -153,7 +155,8 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Pa
         leave_open(world, deal);
     }
     /* While the books cannot be written, a quick refusal is the best possible service. */
-    if ((end.tag == mesh_wire_PaymentResult_Refused || end.tag == mesh_wire_PaymentResult_Unavailable) &&
+    if ((end.tag == mesh_wire_PaymentResult_Refused ||
+         end.tag == mesh_wire_PaymentResult_Unavailable) &&
         world->now - deal->at <= IN_TIME && !world->keeper->writes(world, buyer))
         buyer->served = world->now;
     close_deal(world, deal);
@@ -169,8 +172,7 @@ void sim_abandon(sim_World *world, const sim_Node *buyer)
         }
 }
 
-void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
-                    uint64_t *earned)
+void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent, uint64_t *earned)
 {
     for (uint32_t i = 0; i < world->deal_cap; i++) {
         const sim_Purchase *deal = &world->deals[i];

@@ -296,10 +296,16 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
     uint32_t pillars = nodes > 3;
     assert(nodes >= regions + pillars);
     return (sim_Config){
-        .leaves = nodes - regions - pillars, .nexuses = regions, .pillars = pillars, .seed = 1,
-        .balance = 1000, .reserve = 1000, .pay_every = 10 * SIM_SECOND,
+        .leaves = nodes - regions - pillars,
+        .nexuses = regions,
+        .pillars = pillars,
+        .seed = 1,
+        .balance = 1000,
+        .reserve = 1000,
+        .pay_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
-        .skew = 200, .drift = 50};
+        .skew = 200,
+        .drift = 50};
 }
 
 /* Returns a random error from -most to most. */
@@ -369,8 +375,11 @@ void *sim_resize(void *block, size_t size)
 static bool fill(sim_World *world)
 {
     const sim_Config *plan = &world->plan;
-    static const mesh_Effects effects = {.send = on_send, .propose = on_propose, .ended = on_ended,
-                                         .tamper = on_tamper, .starves = starves};
+    static const mesh_Effects effects = {.send = on_send,
+                                         .propose = on_propose,
+                                         .ended = on_ended,
+                                         .tamper = on_tamper,
+                                         .starves = starves};
     world->count = plan->leaves + plan->nexuses + plan->pillars;
     world->core = mesh_core_new(&effects, NULL);
     world->logs = sim_alloc(plan->nexuses, sizeof *world->logs);
@@ -449,10 +458,22 @@ void sim_free(sim_World *world)
 
 /* ---- facts known to the simulator ---- */
 
-const char *sim_consensus_mode(const sim_World *world) { return world->keeper->name; }
-sim_Time sim_now(const sim_World *world) { return world->now; }
-uint32_t sim_count(const sim_World *world) { return world->count; }
-uint64_t sim_contradictions(const sim_World *world) { return world->contradictions; }
+const char *sim_consensus_mode(const sim_World *world)
+{
+    return world->keeper->name;
+}
+sim_Time sim_now(const sim_World *world)
+{
+    return world->now;
+}
+uint32_t sim_count(const sim_World *world)
+{
+    return world->count;
+}
+uint64_t sim_contradictions(const sim_World *world)
+{
+    return world->contradictions;
+}
 bool sim_can_write(sim_World *world, const sim_Node *node)
 {
     return world->keeper->writes(world, node);
@@ -461,8 +482,14 @@ const sim_Traffic *sim_traffic(const sim_World *world, bool cut_off)
 {
     return &world->traffic[cut_off];
 }
-const sim_Counts *sim_counts(const sim_World *world) { return &world->counts; }
-const sim_Config *sim_config(const sim_World *world) { return &world->plan; }
+const sim_Counts *sim_counts(const sim_World *world)
+{
+    return &world->counts;
+}
+const sim_Config *sim_config(const sim_World *world)
+{
+    return &world->plan;
+}
 
 sim_Node *sim_node(sim_World *world, uint32_t index)
 {
@@ -480,7 +507,10 @@ sim_Node *sim_find(sim_World *world, dol_String name)
     return dol_string_equal(world->records[index].id.value, name) ? &world->nodes[index] : NULL;
 }
 
-uint32_t sim_regions(const sim_World *world) { return world->region_count; }
+uint32_t sim_regions(const sim_World *world)
+{
+    return world->region_count;
+}
 
 uint64_t sim_region_id(const sim_World *world, uint32_t region)
 {

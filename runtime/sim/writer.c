@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 enum {
-    REVIEW = 250 * SIM_MS,    /* how often a region checks its writer */
+    REVIEW = 250 * SIM_MS,     /* how often a region checks its writer */
     PATIENCE = 2 * SIM_SECOND, /* how long the writer may be silent */
-    SHUN = 4 * SIM_SECOND     /* how long a voter's complaint about the writer counts */
+    SHUN = 4 * SIM_SECOND      /* how long a voter's complaint about the writer counts */
 };
 
 typedef struct Entry {
@@ -101,12 +101,14 @@ static void shun(sim_World *world, const sim_Node *node)
     appoint(world, node->region, next);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what, dol_String entry)
+static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+                 dol_String entry)
 {
     Region *region = region_at(world, node->region);
     if (what->tag == mesh_wire_ConsensusRequest_Shun)
         shun(world, node);
-    if (what->tag != mesh_wire_ConsensusRequest_Write || region->voters[region->leader] != node->index)
+    if (what->tag != mesh_wire_ConsensusRequest_Write ||
+        region->voters[region->leader] != node->index)
         return;
     if (region->len == region->cap) {
         uint64_t cap = region->cap * 2 + 64;
@@ -236,5 +238,14 @@ static void end(sim_World *world)
     free(world->kept);
 }
 
-const sim_Keeper sim_writer = {"one writer for each region", begin, start, stop, wish, happen,
-                               settle, leader, has_writer, NULL, end};
+const sim_Keeper sim_writer = {"one writer for each region",
+                               begin,
+                               start,
+                               stop,
+                               wish,
+                               happen,
+                               settle,
+                               leader,
+                               has_writer,
+                               NULL,
+                               end};

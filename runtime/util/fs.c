@@ -192,8 +192,8 @@ static int replace(const char *path, const char *text, size_t len, bool sync, bo
         return write_into(path, text, len);
     /* If the path is a symbolic link, the file that it points to is replaced, not the link. */
     char *real = realpath(path, NULL);
-    int err = write_beside(real ? real : path, there ? st.st_mode & 07777 : new_mode(), text, len,
-                           sync);
+    int err =
+        write_beside(real ? real : path, there ? st.st_mode & 07777 : new_mode(), text, len, sync);
     free(real);
     return err;
 }
@@ -293,8 +293,8 @@ static int scan(Arena *a, const char *dir, const char *suffix, Paths *found, Pat
         }
         if (e->d_name[0] == '.')
             continue;
-        err = visit(a, arena_printf(a, "%s%s%s", dir, slash, e->d_name), e->d_name, suffix,
-                    found, todo);
+        err = visit(a, arena_printf(a, "%s%s%s", dir, slash, e->d_name), e->d_name, suffix, found,
+                    todo);
         if (err)
             break;
     }

@@ -5,9 +5,9 @@
 #include "util/arena.h"
 
 typedef struct SymData {
-    uint32_t id;      /* names are numbered from 0 in order of creation, so that arrays can be
-                         indexed by name */
-    uint32_t len;     /* in bytes, without the NUL */
+    uint32_t id;  /* names are numbered from 0 in order of creation, so that arrays can be
+                     indexed by name */
+    uint32_t len; /* in bytes, without the NUL */
     uint32_t hash;
     uint16_t keyword; /* its token kind if it is a keyword, in some contexts at least; else 0 */
     char text[];      /* NUL-terminated UTF-8 */

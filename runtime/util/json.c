@@ -243,7 +243,11 @@ static void value(Parser *j, JsonValue *v)
 JsonValue *json_parse(Arena *a, const char *text, size_t len, uint32_t nesting, JsonError *error)
 {
     text = len ? text : ""; /* an empty text may have no address */
-    Parser j = {.arena = a, .start = text, .p = text, .end = text + len, .nesting = nesting,
+    Parser j = {.arena = a,
+                .start = text,
+                .p = text,
+                .end = text + len,
+                .nesting = nesting,
                 .error = error};
     if (len >= UINT32_MAX) {
         *error = (JsonError){0, "the text is larger than 4 GiB"};

@@ -11,7 +11,7 @@ typedef struct Out {
     char *data; /* NUL-terminated; NULL until something is written */
     size_t len, cap;
     Arena *arena; /* NULL for the heap; may be set only while the buffer is empty */
-} Out; /* a zeroed Out is empty */
+} Out;            /* a zeroed Out is empty */
 
 /* Makes room for n more bytes and a NUL. Calling it for a known length avoids repeated doubling. */
 void out_reserve(Out *o, size_t n);

@@ -10,10 +10,10 @@
 
 /* The way a table was created. It determines what may add keys to it. */
 typedef enum Origin {
-    ORIGIN_PASSED,  /* implied by the header of a nested table; its own header may still follow */
+    ORIGIN_PASSED, /* implied by the header of a nested table; its own header may still follow */
     ORIGIN_HEADER,
-    ORIGIN_KEY,     /* created by a dotted key; others under the same header may add to it */
-    ORIGIN_INLINE   /* an inline table; nothing may add to it */
+    ORIGIN_KEY,   /* created by a dotted key; others under the same header may add to it */
+    ORIGIN_INLINE /* an inline table; nothing may add to it */
 } Origin;
 
 typedef struct Node Node;
@@ -24,13 +24,13 @@ typedef struct Entry {
 } Entry;
 
 struct Node {
-    JsonValue value;       /* complete for scalars; other values are completed at the end */
-    bool is_tables;        /* an array made by [[headers]] */
-    Origin origin;         /* only for tables */
-    uint32_t header;       /* number of the header under which a dotted key created it */
-    VEC(Entry *) entries;  /* only for tables */
-    VEC(Node *) items;     /* only for arrays */
-    Map index;             /* maps the hash of a key to its Entry */
+    JsonValue value;      /* complete for scalars; other values are completed at the end */
+    bool is_tables;       /* an array made by [[headers]] */
+    Origin origin;        /* only for tables */
+    uint32_t header;      /* number of the header under which a dotted key created it */
+    VEC(Entry *) entries; /* only for tables */
+    VEC(Node *) items;    /* only for arrays */
+    Map index;            /* maps the hash of a key to its Entry */
 };
 
 typedef struct Parser {
@@ -97,8 +97,8 @@ static bool skip_lines(TomlText *t)
 
 static bool is_bare(char c)
 {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           c == '_' || c == '-';
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c == '-';
 }
 
 static bool simple_key(TomlText *t, JsonValue *key)

@@ -217,11 +217,11 @@ static bool decimal(TomlText *t, const char *s, size_t n, JsonValue *v)
 static bool special(TomlText *t, const char *s, size_t n, JsonValue *v)
 {
     size_t sign = n && (s[0] == '+' || s[0] == '-');
-    const char *text = n - sign != 3                        ? NULL
-                       : memcmp(s + sign, "nan", 3) == 0    ? "NaN"
-                       : memcmp(s + sign, "inf", 3) != 0    ? NULL
-                       : s[0] == '-'                        ? "-Infinity"
-                                                            : "Infinity";
+    const char *text = n - sign != 3                     ? NULL
+                       : memcmp(s + sign, "nan", 3) == 0 ? "NaN"
+                       : memcmp(s + sign, "inf", 3) != 0 ? NULL
+                       : s[0] == '-'                     ? "-Infinity"
+                                                         : "Infinity";
     if (text)
         set_text(t, v, JSON_STRING, text, strlen(text));
     return text != NULL;
@@ -343,6 +343,7 @@ bool toml_scalar(TomlText *t, JsonValue *v)
         good = based(t, s, n, v);
     else
         good = special(t, s, n, v) || decimal(t, s, n, v);
-    return good || toml_fail(t, s, n ? "this is not a value: texts are written in quotes"
-                                     : "a value is expected here");
+    return good || toml_fail(t, s,
+                             n ? "this is not a value: texts are written in quotes"
+                               : "a value is expected here");
 }

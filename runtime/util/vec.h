@@ -15,14 +15,14 @@
    arena. */
 void vec_grow(Arena *a, void **data, uint32_t *cap, uint32_t len, size_t size);
 
-#define vec_push(a, v, x)                                                                       \
-    do {                                                                                        \
-        if ((v)->len == (v)->cap) {                                                             \
-            void *vec_data_ = (v)->data;                                                        \
-            vec_grow((a), &vec_data_, &(v)->cap, (v)->len, sizeof *(v)->data);                  \
-            (v)->data = vec_data_;                                                              \
-        }                                                                                       \
-        (v)->data[(v)->len++] = (x);                                                            \
+#define vec_push(a, v, x)                                                      \
+    do {                                                                       \
+        if ((v)->len == (v)->cap) {                                            \
+            void *vec_data_ = (v)->data;                                       \
+            vec_grow((a), &vec_data_, &(v)->cap, (v)->len, sizeof *(v)->data); \
+            (v)->data = vec_data_;                                             \
+        }                                                                      \
+        (v)->data[(v)->len++] = (x);                                           \
     } while (0)
 
 #endif

@@ -2,8 +2,11 @@
    calls them by their name in the header with "w" before it. */
 #include "../dol/dol.h"
 
-#define WRAP(type, name, params, args)                                                          \
-    type wdol_##name params { return dol_##name args; }
+#define WRAP(type, name, params, args) \
+    type wdol_##name params            \
+    {                                  \
+        return dol_##name args;        \
+    }
 
 void wdol_loop(dol_Context *ctx, dol_Loop *loop, const dol_Live *live, size_t count)
 {
@@ -16,39 +19,40 @@ void wdol_again(dol_Context *ctx, dol_Loop *loop)
     dol_again(loop);
 }
 
-WRAP(void *, alloc, (dol_Context *ctx, size_t size), (ctx, size))
-WRAP(void *, list_item, (dol_Context *ctx, void *list, uint64_t index, size_t size, const char *at),
+WRAP(void *, alloc, (dol_Context * ctx, size_t size), (ctx, size))
+WRAP(void *, list_item,
+     (dol_Context * ctx, void *list, uint64_t index, size_t size, const char *at),
      (ctx, list, index, size, at))
-WRAP(void *, list_change, (dol_Context *ctx, void *list, uint64_t index, size_t size),
+WRAP(void *, list_change, (dol_Context * ctx, void *list, uint64_t index, size_t size),
      (ctx, list, index, size))
-WRAP(void *, list_add, (dol_Context *ctx, void *list, size_t size), (ctx, list, size))
+WRAP(void *, list_add, (dol_Context * ctx, void *list, size_t size), (ctx, list, size))
 WRAP(const void *, get, (const void *list, uint64_t index, size_t size),
      (dol_list_load(list), index, size))
 WRAP(bool, string_equal, (dol_String a, dol_String b), (a, b))
 WRAP(bool, is_finite, (double a), (a))
-WRAP(dol_Char, u64_to_char, (dol_Context *ctx, uint64_t v, const char *at), (ctx, v, at))
-WRAP(dol_Char, i64_to_char, (dol_Context *ctx, int64_t v, const char *at), (ctx, v, at))
+WRAP(dol_Char, u64_to_char, (dol_Context * ctx, uint64_t v, const char *at), (ctx, v, at))
+WRAP(dol_Char, i64_to_char, (dol_Context * ctx, int64_t v, const char *at), (ctx, v, at))
 
 #define BINARY(T, S, name) WRAP(T, name##_##S, (T a, T b), (a, b))
-#define CHECKED(T, S, name) WRAP(bool, name##_##S, (T a, T b, T *r), (a, b, r))
-#define COUNTED(T, S, name)                                                                     \
-    WRAP(T, name##_##S, (dol_Context *ctx, T a, uint64_t n, const char *at), (ctx, a, n, at))
-#define INTEGER(T, S)                                                                           \
-    BINARY(T, S, sat_add)                                                                       \
-    BINARY(T, S, sat_sub)                                                                       \
-    BINARY(T, S, sat_mul)                                                                       \
-    CHECKED(T, S, chk_add)                                                                      \
-    CHECKED(T, S, chk_sub)                                                                      \
-    CHECKED(T, S, chk_mul)                                                                      \
-    CHECKED(T, S, chk_div)                                                                      \
-    COUNTED(T, S, pow)                                                                          \
-    COUNTED(T, S, shl)                                                                          \
+#define CHECKED(T, S, name) WRAP(bool, name##_##S, (T a, T b, T * r), (a, b, r))
+#define COUNTED(T, S, name) \
+    WRAP(T, name##_##S, (dol_Context * ctx, T a, uint64_t n, const char *at), (ctx, a, n, at))
+#define INTEGER(T, S)      \
+    BINARY(T, S, sat_add)  \
+    BINARY(T, S, sat_sub)  \
+    BINARY(T, S, sat_mul)  \
+    CHECKED(T, S, chk_add) \
+    CHECKED(T, S, chk_sub) \
+    CHECKED(T, S, chk_mul) \
+    CHECKED(T, S, chk_div) \
+    COUNTED(T, S, pow)     \
+    COUNTED(T, S, shl)     \
     COUNTED(T, S, shr)
-#define SIGNED(T, S)                                                                            \
-    INTEGER(T, S)                                                                               \
-    WRAP(T, abs_diff_##S, (dol_Context *ctx, T a, T b, const char *at), (ctx, a, b, at))
-#define UNSIGNED(T, S)                                                                          \
-    INTEGER(T, S)                                                                               \
+#define SIGNED(T, S) \
+    INTEGER(T, S)    \
+    WRAP(T, abs_diff_##S, (dol_Context * ctx, T a, T b, const char *at), (ctx, a, b, at))
+#define UNSIGNED(T, S) \
+    INTEGER(T, S)      \
     BINARY(T, S, abs_diff)
 
 SIGNED(int8_t, i8)
@@ -60,8 +64,8 @@ UNSIGNED(uint16_t, u16)
 UNSIGNED(uint32_t, u32)
 UNSIGNED(uint64_t, u64)
 
-WRAP(int64_t, mul_i64, (dol_Context *ctx, int64_t a, int64_t b, const char *at), (ctx, a, b, at))
-WRAP(uint64_t, mul_u64, (dol_Context *ctx, uint64_t a, uint64_t b, const char *at),
+WRAP(int64_t, mul_i64, (dol_Context * ctx, int64_t a, int64_t b, const char *at), (ctx, a, b, at))
+WRAP(uint64_t, mul_u64, (dol_Context * ctx, uint64_t a, uint64_t b, const char *at),
      (ctx, a, b, at))
 
 /* Computes the same remainder as fmod in C. The result is exact, because `step` is always |b| times
@@ -86,15 +90,21 @@ double wdol_rem_f64(dol_Context *ctx, double a, double b)
 
 #include "module.h"
 
-#define FAIL(name, T, trap, kind)                                                               \
-    void wdol_##name(const char *at, T a, T b) { trap(CTX, DOL_TRAP_##kind, at, a, b); }
+#define FAIL(name, T, trap, kind)              \
+    void wdol_##name(const char *at, T a, T b) \
+    {                                          \
+        trap(CTX, DOL_TRAP_##kind, at, a, b);  \
+    }
 FAIL(overflow_i64, int64_t, dol_trap_int, OVERFLOW)
 FAIL(overflow_u64, uint64_t, dol_trap_uint, OVERFLOW)
 FAIL(div_zero_i64, int64_t, dol_trap_int, DIV_ZERO)
 FAIL(div_zero_u64, uint64_t, dol_trap_uint, DIV_ZERO)
 
-#define FAIL_ONE(name, T, type, kind)                                                           \
-    void wdol_##name(const char *at, T v) { dol_trap_value(CTX, DOL_TRAP_##kind, at, &type, &v); }
+#define FAIL_ONE(name, T, type, kind)                        \
+    void wdol_##name(const char *at, T v)                    \
+    {                                                        \
+        dol_trap_value(CTX, DOL_TRAP_##kind, at, &type, &v); \
+    }
 FAIL_ONE(no_negative, int64_t, dol_Int64_type, OVERFLOW)
 FAIL_ONE(no_cast_i64, int64_t, dol_Int64_type, CAST)
 FAIL_ONE(no_cast_u64, uint64_t, dol_UInt64_type, CAST)

@@ -58,12 +58,18 @@ int main(void)
     static routing_balancer_Provider providers[MOST];
     dol_Context *ctx = dol_context_new(NULL);
     for (uint32_t i = 0; i < MOST; i++)
-        providers[i] = (routing_balancer_Provider){
-            .name = dol_str("machine"), .slots = 4, .busy = i * 7 % 5, .offers = true, .well = true,
-            .loaded = i % 3 == 0, .speed = {.latency = 100 + i % 50, .measured = true}};
+        providers[i] =
+            (routing_balancer_Provider){.name = dol_str("machine"),
+                                        .slots = 4,
+                                        .busy = i * 7 % 5,
+                                        .offers = true,
+                                        .well = true,
+                                        .loaded = i % 3 == 0,
+                                        .speed = {.latency = 100 + i % 50, .measured = true}};
     for (uint32_t s = 0; s < 4; s++) {
         Asking asking = {{.request = {.model = dol_str("m"), .tokens = 100},
-                          .strategy = (enr_gateway_Strategy)s, .overflow = {30000}}};
+                          .strategy = (enr_gateway_Strategy)s,
+                          .overflow = {30000}}};
         asking.question.providers.data = providers;
         asking.question.providers.len = 64;
         double few = median(ctx, &asking);

@@ -75,8 +75,12 @@ static void begin(Group *g, uint32_t idle_factor)
     static const uint64_t voters[VOTERS] = {1, 2, 3};
     *g = (Group){.now = 0};
     for (uint64_t i = 0; i < VOTERS; i++) {
-        ConsensusOptions options = {.group = 1, .id = i + 1, .seed = 1, .heartbeat_ticks = 5,
-                                    .election_ticks = 20, .idle_factor = idle_factor};
+        ConsensusOptions options = {.group = 1,
+                                    .id = i + 1,
+                                    .seed = 1,
+                                    .heartbeat_ticks = 5,
+                                    .election_ticks = 20,
+                                    .idle_factor = idle_factor};
         if (consensus_new(&options, voters, VOTERS, (ConsensusBytes){0}, &g->members[i]))
             abort();
     }

@@ -98,16 +98,12 @@ static void fault(World *w)
         world_crash(w, place);
         m->up_at = w->now + 50 + world_random(w, world_random(w, 4) ? 3000 : 20000);
         break;
-    case 2:
-        m->paused_until = w->now + 50 + world_random(w, 3000);
-        break;
+    case 2: m->paused_until = w->now + 50 + world_random(w, 3000); break;
     case 3:
         for (unsigned i = 1; i <= PLACES; i++) /* divides the machines: one part is isolated */
             w->machines[i].deaf = w->machines[i].mute = world_random(w, 2);
         break;
-    default:
-        m->deaf = world_random(w, 2);
-        m->mute = !m->deaf || world_random(w, 2);
+    default: m->deaf = world_random(w, 2); m->mute = !m->deaf || world_random(w, 2);
     }
 }
 
@@ -205,7 +201,9 @@ static void describe(const World *w, const Operator *o)
         consensus_status(w->machines[i].member, &s);
         printf("  %llu: %s in term %llu, follows %llu, committed %llu, applied %llu%s",
                (unsigned long long)w->machines[i].id,
-               s.role == CONSENSUS_LEADER ? "leader" : s.role ? "candidate" : "follower",
+               s.role == CONSENSUS_LEADER ? "leader"
+               : s.role                   ? "candidate"
+                                          : "follower",
                (unsigned long long)s.term, (unsigned long long)s.leader,
                (unsigned long long)s.committed, (unsigned long long)s.applied,
                s.idle ? ", idle" : "");
@@ -236,9 +234,9 @@ static const char *random_run(uint64_t seed, const Settings *s, World *w)
     const char *verdict = s->garble ? w->broken : world_verdict(w, o.voters, o.voter_count);
     if (s->verbose || verdict)
         printf("seed %llu: %s; trace %016llx, %llu commands, %llu confirmed, %llu changes\n",
-               (unsigned long long)seed, verdict ? verdict : "good",
-               (unsigned long long)w->trace, (unsigned long long)w->commands,
-               (unsigned long long)w->confirmed, (unsigned long long)o.changes);
+               (unsigned long long)seed, verdict ? verdict : "good", (unsigned long long)w->trace,
+               (unsigned long long)w->commands, (unsigned long long)w->confirmed,
+               (unsigned long long)o.changes);
     if (verdict)
         describe(w, &o);
     return verdict;
@@ -282,10 +280,15 @@ static bool same_traces(const Settings *s)
 
 static void read_settings(Settings *s, int count, char **arguments)
 {
-    const struct { const char *name; uint64_t *value; } all[] = {
-        {"runs=", &s->runs}, {"seed=", &s->seed}, {"seconds=", &s->seconds}, {"loss=", &s->loss},
-        {"voters=", &s->voters}, {"idle=", &s->idle}, {"garble=", &s->garble},
-        {"every_tick=", &s->every_tick}, {"verbose=", &s->verbose},
+    const struct {
+        const char *name;
+        uint64_t *value;
+    } all[] = {
+        {"runs=", &s->runs},       {"seed=", &s->seed},
+        {"seconds=", &s->seconds}, {"loss=", &s->loss},
+        {"voters=", &s->voters},   {"idle=", &s->idle},
+        {"garble=", &s->garble},   {"every_tick=", &s->every_tick},
+        {"verbose=", &s->verbose},
     };
     for (int i = 0; i < count; i++)
         for (size_t k = 0; k < sizeof all / sizeof *all; k++)

@@ -443,8 +443,8 @@ static void members(World *w)
     found(w, 3);
     world_run(w, w->now + 5000);
     write_some(w, 300); /* so that newcomers need a snapshot */
-    check(change(w, (uint64_t[]){1, 2, 7}, 3, NULL, 0) == 99 &&
-              status_of(w, 1).voters[2] == 3 && status_of(w, 1).learners[0] == 7,
+    check(change(w, (uint64_t[]){1, 2, 7}, 3, NULL, 0) == 99 && status_of(w, 1).voters[2] == 3 &&
+              status_of(w, 1).learners[0] == 7,
           "who does not answer never becomes a voter");
     for (unsigned i = 4; i <= 6; i++)
         world_found(w, i, NULL, 0);

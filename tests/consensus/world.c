@@ -439,9 +439,16 @@ void world_run(World *w, uint64_t until)
 void world_begin(World *w, uint64_t seed)
 {
     *w = (World){
-        .options = {.group = 7, .seed = seed, .heartbeat_ticks = 3, .election_ticks = 10,
+        .options = {.group = 7,
+                    .seed = seed,
+                    .heartbeat_ticks = 3,
+                    .election_ticks = 10,
                     .idle_factor = 1},
-        .write_ms = 2, .keep = 32, .compact_after = 64, .now = 1000, .random = mix(seed, 1),
+        .write_ms = 2,
+        .keep = 32,
+        .compact_after = 64,
+        .now = 1000,
+        .random = mix(seed, 1),
         .trace = seed,
     };
     for (unsigned i = 1; i <= PLACES; i++)

@@ -43,8 +43,8 @@ typedef struct Machine {
     size_t write_count;
     uint64_t asked[64][3]; /* commands that it has accepted: index, term, id */
     size_t asked_count;
-    size_t whole; /* bytes on the disk before an incomplete write at the end */
-    bool flipped; /* whether one bit of them is wrong */
+    size_t whole;    /* bytes on the disk before an incomplete write at the end */
+    bool flipped;    /* whether one bit of them is wrong */
     bool deaf, mute; /* cut off from the others, in one direction or both */
 } Machine;
 
@@ -58,7 +58,7 @@ typedef struct Event Event;
 
 typedef struct World {
     /* --- settings of the test */
-    ConsensusOptions options; /* group, ticks, idle factor */
+    ConsensusOptions options;             /* group, ticks, idle factor */
     unsigned loss, twice, late, write_ms; /* probabilities in percent; duration of a write */
     bool garble;     /* messages are damaged, and members only have to survive */
     bool every_tick; /* members get every tick separately, even if they have nothing to do */

@@ -64,8 +64,8 @@ static unsigned print_errors(const char *path, TSNode n)
     bool missing = ts_node_is_missing(n);
     if (missing || strcmp(ts_node_type(n), "ERROR") == 0) {
         TSPoint at = ts_node_start_point(n);
-        printf("%s:%u:%u: %s%s\n", path, at.row + 1, at.column + 1,
-               missing ? "missing " : "error", missing ? ts_node_type(n) : "");
+        printf("%s:%u:%u: %s%s\n", path, at.row + 1, at.column + 1, missing ? "missing " : "error",
+               missing ? ts_node_type(n) : "");
         return 1;
     }
     for (uint32_t i = 0; i < ts_node_child_count(n); i++)
@@ -327,8 +327,8 @@ static int prefixes(const char *path)
     TSTree *typed = ts_parser_parse_string(p, NULL, buffer, 1);
     TSPoint end = {0, 0};
     for (uint32_t n = 0; n < t.len; n++) {
-        TSPoint next_end = t.data[n] == '\n' ? (TSPoint){end.row + 1, 0}
-                                             : (TSPoint){end.row, end.column + 1};
+        TSPoint next_end =
+            t.data[n] == '\n' ? (TSPoint){end.row + 1, 0} : (TSPoint){end.row, end.column + 1};
         TSInputEdit edit = {n, n, n + 1, end, end, next_end};
         ts_tree_edit(typed, &edit);
         buffer[n] = t.data[n];
@@ -377,8 +377,12 @@ static Text replaced(Text t, uint32_t start, uint32_t removed, const char *added
     memcpy(out.data + start, added, n);
     memcpy(out.data + start + n, t.data + start + removed, t.len - start - removed);
     out.data[out.len] = '\0';
-    *edit = (TSInputEdit){start, start + removed, start + n, point_at(&t, start),
-                          point_at(&t, start + removed), point_at(&out, start + n)};
+    *edit = (TSInputEdit){start,
+                          start + removed,
+                          start + n,
+                          point_at(&t, start),
+                          point_at(&t, start + removed),
+                          point_at(&out, start + n)};
     return out;
 }
 
@@ -394,8 +398,9 @@ static bool same_tree(TSTree *a, TSTree *b)
 /* Makes each edit and then undoes it, so that the text stays meaningful. */
 static int edits(uint64_t seed, unsigned count, const char *path)
 {
-    static const char *const added[] = {"", " ", "\n", "}", "{", "(", "x", ".", "has x: T\n", "\"",
-                                        "/*", "*/", "-", "x has y\n", "// c\n", ",", "exegesis {"};
+    static const char *const added[] = {"",  " ",         "\n",         "}",  "{",         "(",
+                                        "x", ".",         "has x: T\n", "\"", "/*",        "*/",
+                                        "-", "x has y\n", "// c\n",     ",",  "exegesis {"};
     TSParser *p = new_parser();
     Text t = read_file(path), original = read_file(path);
     TSTree *tree = ts_parser_parse_string(p, NULL, t.data, t.len);
@@ -532,8 +537,7 @@ static int captures(const char *query_path, const char *path)
     while (ts_query_cursor_next_capture(cursor, &match, &index)) {
         TSNode n = match.captures[index].node;
         uint32_t len;
-        const char *name =
-            ts_query_capture_name_for_id(query, match.captures[index].index, &len);
+        const char *name = ts_query_capture_name_for_id(query, match.captures[index].index, &len);
         printf("%u %u %.*s %u\n", ts_node_start_byte(n), ts_node_end_byte(n), (int)len, name,
                match.pattern_index);
     }

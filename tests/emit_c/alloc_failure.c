@@ -62,8 +62,8 @@ static int run_steps(dol_Context *ctx, dol_System *system, const Failing *f, uns
         bool before = f->failed;
         uint64_t hash = dol_hash(&kitchen_Ledger_type, dol_system_state(system));
         dol_String result;
-        bool good = dol_invoke_json(ctx, fn->system ? system : NULL, fn, dol_str(steps[i].args),
-                                    &result);
+        bool good =
+            dol_invoke_json(ctx, fn->system ? system : NULL, fn, dol_str(steps[i].args), &result);
         bool memory = !good && dol_error(ctx)->kind == DOL_TRAP_MEMORY;
         if (!good && hash != dol_hash(&kitchen_Ledger_type, dol_system_state(system)))
             return fail("the state has changed", n);

@@ -163,8 +163,7 @@ int main(void)
     dol_Context *ctx = dol_context_new(NULL);
     kitchen_Ledger empty = {{NULL, 0, 0}, 0, {NULL, 0, 0}};
     dol_System *system = dol_system_new(ctx, &kitchen_Ledger_type, &empty);
-    check(dol_call(ctx, system, open_accounts, NULL),
-          "typed calls inside dol_call");
+    check(dol_call(ctx, system, open_accounts, NULL), "typed calls inside dol_call");
     test_effects(ctx, system);
     test_snapshot(ctx, system);
     test_many(ctx, system);

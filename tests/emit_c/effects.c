@@ -24,8 +24,8 @@ static void send(void *user, dol_Context *ctx, const effects_Box *box, dol_List_
 {
     Seen *seen = user;
     dol_String a = dol_json_write(ctx, &effects_Box_type, box);
-    snprintf(seen->sent, sizeof seen->sent, "%.*s %u %u", (int)a.len, a.data,
-             (unsigned)xs.data[0], (unsigned)m.len);
+    snprintf(seen->sent, sizeof seen->sent, "%.*s %u %u", (int)a.len, a.data, (unsigned)xs.data[0],
+             (unsigned)m.len);
 }
 
 static void tell(void *user, dol_Context *ctx, uint64_t n)

@@ -12,7 +12,7 @@
 typedef struct Failing {
     unsigned long left; /* allocations before the one that fails; all after it succeed */
     unsigned long made;
-    size_t held;        /* bytes that are allocated now */
+    size_t held; /* bytes that are allocated now */
     bool failed;
 } Failing;
 

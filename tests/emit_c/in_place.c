@@ -77,8 +77,8 @@ static void change(dol_Context *ctx, void *data)
 static void change_copy(dol_Context *ctx, void *data)
 {
     Taken *t = data;
-    const dol_Type *type = dol_find((const dol_Module *const[]){&boxes_module}, 1,
-                                    "boxes.Shop.take")->result;
+    const dol_Type *type =
+        dol_find((const dol_Module *const[]){&boxes_module}, 1, "boxes.Shop.take")->result;
     dol_copy(ctx, type, &t->numbers, &t->numbers);
     change(ctx, t);
 }
@@ -195,7 +195,10 @@ static void make_desk(dol_Context *ctx, void *data)
 
 static dol_System *new_desk(dol_Context *ctx, uint64_t count)
 {
-    union { uint64_t count; boxes_Desk desk; } made = {.count = count};
+    union {
+        uint64_t count;
+        boxes_Desk desk;
+    } made = {.count = count};
     dol_call(ctx, NULL, make_desk, &made);
     return dol_system_new(ctx, &boxes_Desk_type, &made.desk);
 }

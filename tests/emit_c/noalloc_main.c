@@ -61,8 +61,8 @@ static void read_arguments(dol_Context *ctx, const Attempt *a, void **args)
     for (uint32_t i = 0; i < a->function->count; i++) {
         size_t end = value_end(a->given, at);
         args[i] = dol_alloc(ctx, a->function->params[i].type->size);
-        dol_json_read(ctx, a->function->params[i].type,
-                      (dol_String){a->given.data + at, end - at}, args[i]);
+        dol_json_read(ctx, a->function->params[i].type, (dol_String){a->given.data + at, end - at},
+                      args[i]);
         at = end + 1;
     }
 }

@@ -40,14 +40,28 @@ static const struct Call {
     const char *function, *args;
     const char *result; /* NULL if another call checks the answer */
 } calls[] = {
-    {"fill", "[0, 40]"},        {"shelve", "[\"a\", 7]"},      {"shelve", "[\"b\", 9]"},
-    {"rename", "[\"a\", \"!\"]"}, {"undone", "[100]"},         {"fill", "[60, 160]"},
-    {"turn", "[50, 120, 9]", "3"},   {"turn", "[41, 130, 3]", "6"},
-    {"turn", "[200, 50, 9]", "9"},   {"turn", "[300, 62, 30]", "12"},
-    {"trapping", "[500]"},      {"unlawful", "[3]"},           {"drop", "[10, 30]"},
-    {"invalid", "[2]"},         {"replace", "[\"c\"]"},        {"shelve", "[\"c\", 70]"},
-    {"fill", "[10, 12]"},       {"rename", "[\"c\", \" é\"]"}, {"drop", "[60, 158]"},
-    {"unlawful", "[1000]"},     {"replace", "[\"a\"]"},        {"drop", "[0, 1000]"},
+    {"fill", "[0, 40]"},
+    {"shelve", "[\"a\", 7]"},
+    {"shelve", "[\"b\", 9]"},
+    {"rename", "[\"a\", \"!\"]"},
+    {"undone", "[100]"},
+    {"fill", "[60, 160]"},
+    {"turn", "[50, 120, 9]", "3"},
+    {"turn", "[41, 130, 3]", "6"},
+    {"turn", "[200, 50, 9]", "9"},
+    {"turn", "[300, 62, 30]", "12"},
+    {"trapping", "[500]"},
+    {"unlawful", "[3]"},
+    {"drop", "[10, 30]"},
+    {"invalid", "[2]"},
+    {"replace", "[\"c\"]"},
+    {"shelve", "[\"c\", 70]"},
+    {"fill", "[10, 12]"},
+    {"rename", "[\"c\", \" é\"]"},
+    {"drop", "[60, 158]"},
+    {"unlawful", "[1000]"},
+    {"replace", "[\"a\"]"},
+    {"drop", "[0, 1000]"},
     {"fill", "[5, 9]"},
 };
 enum { CALLS = sizeof calls / sizeof *calls };
@@ -78,8 +92,8 @@ static bool call(dol_Context *ctx, dol_System *system, int i, uint64_t *answer)
     char name[64];
     dol_String text = {"", 0};
     snprintf(name, sizeof name, "shop.Shop.%s", calls[i].function);
-    bool good = dol_invoke_json(ctx, system, dol_find(modules, 1, name), dol_str(calls[i].args),
-                                &text);
+    bool good =
+        dol_invoke_json(ctx, system, dol_find(modules, 1, name), dol_str(calls[i].args), &text);
     bool memory = !good && dol_error(ctx)->kind == DOL_TRAP_MEMORY;
     *answer = answer_of(ctx, good, text);
     const char *wanted = calls[i].result;

@@ -30,9 +30,21 @@ static void value(Out *o, Random *r, const HType *t, uint32_t depth);
 
 static void integer(Out *o, Random *r, const HType *t)
 {
-    static const char *const ends[] = {"-128",  "127",   "-32768", "32767", "-2147483648",
-                                       "2147483647", "-9223372036854775808", "9223372036854775807",
-                                       "0", "255", "0", "65535", "0", "4294967295", "0",
+    static const char *const ends[] = {"-128",
+                                       "127",
+                                       "-32768",
+                                       "32767",
+                                       "-2147483648",
+                                       "2147483647",
+                                       "-9223372036854775808",
+                                       "9223372036854775807",
+                                       "0",
+                                       "255",
+                                       "0",
+                                       "65535",
+                                       "0",
+                                       "4294967295",
+                                       "0",
                                        "18446744073709551615"};
     uint32_t k = (uint32_t)(t->kind - HT_I8), pick = draw(r, 8);
     if (pick < 2)
@@ -46,8 +58,8 @@ static void items(Out *o, Random *r, const HType *t, uint32_t depth)
     uint32_t n = depth < MOST_DEPTH ? draw(r, 4) : 0;
     /* Sets and maps get at most one element, because two might be equal. */
     n = t->kind != HT_LIST && n > 1 ? 1 : n;
-    bool object = t->key && (t->key->kind == HT_STRING ||
-                             (t->key->kind >= HT_I8 && t->key->kind <= HT_U64));
+    bool object =
+        t->key && (t->key->kind == HT_STRING || (t->key->kind >= HT_I8 && t->key->kind <= HT_U64));
     out_char(o, object ? '{' : '[');
     for (uint32_t i = 0; i < n; i++) {
         out_str(o, i ? "," : "");
@@ -117,7 +129,7 @@ static void value(Out *o, Random *r, const HType *t, uint32_t depth)
     else if (t->kind == HT_RECORD)
         fields(o, r, t->fields.data, t->fields.len, t->origin != HR_TUPLE, depth);
     else
-        out_str(o, t->kind == HT_BOOL ? (draw(r, 2) ? "true" : "false")
+        out_str(o, t->kind == HT_BOOL   ? (draw(r, 2) ? "true" : "false")
                    : t->kind == HT_CHAR ? "\"k\""
                                         : "null");
 }
@@ -192,8 +204,8 @@ static uint64_t seed_of(const char *name)
 static void run_all(HProgram *p, const char *module, bool by_handle, Out *o)
 {
     EvalHost table = {.call = host};
-    EvalOptions options = {.steps = 20000, .depth = 60, .memory = 16 << 20, .host = &table,
-                           .by_handle = by_handle};
+    EvalOptions options = {
+        .steps = 20000, .depth = 60, .memory = 16 << 20, .host = &table, .by_handle = by_handle};
     Eval *ev = eval_new(p, &options);
     uint32_t calls = 0;
     for (uint32_t i = 0; i < p->funcs.len && calls < MOST_CALLS; i++) {

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 enum {
-    PATIENCE = 30,             /* s */
-    WHOLE = 200,               /* a path from here on: the whole request is made of the input */
-    QUESTION = 16 + NODE_NAME  /* see buy.c */
+    PATIENCE = 30,            /* s */
+    WHOLE = 200,              /* a path from here on: the whole request is made of the input */
+    QUESTION = 16 + NODE_NAME /* see buy.c */
 };
 
 typedef struct Live {
@@ -87,7 +87,8 @@ static void invite_guest(Live *live)
     unsigned line;
     snprintf(path, sizeof path, "%s/network", live->folder);
     expect(node_read_file(path, 10000, &text) &&
-               node_read_network((char *)text.data, &network, &line), path);
+               node_read_network((char *)text.data, &network, &line),
+           path);
     crypto_sign_keypair(live->guest.key, live->guest.secret);
     node_name(live->guest.key, live->guest.name);
     admission = (node_Bytes){0};
@@ -118,12 +119,17 @@ static int call(const Live *live)
 
 static void ask(const Live *live, unsigned path, const uint8_t *body, size_t size)
 {
-    static const char *const paths[] = {"payments", "payments?id=7", "tell", "sign",
-                                        "verify?node=0000&signature=00", "reserve?to=0&amount=1"};
+    static const char *const paths[] = {"payments",
+                                        "payments?id=7",
+                                        "tell",
+                                        "sign",
+                                        "verify?node=0000&signature=00",
+                                        "reserve?to=0&amount=1"};
     char head[300], answer[4096];
     int node = call(live);
     expect(node >= 0, "the node does not listen any more");
-    int len = snprintf(head, sizeof head, "POST /v1/%s HTTP/1.1\r\nHost: localhost:%u\r\n"
+    int len = snprintf(head, sizeof head,
+                       "POST /v1/%s HTTP/1.1\r\nHost: localhost:%u\r\n"
                        "Connection: close\r\nAuthorization: Bearer %s\r\n"
                        "Content-Length: %zu\r\n\r\n",
                        paths[path % DOL_COUNT(paths)], live->port + 1, live->token, size);
@@ -209,8 +215,8 @@ static void begin(Live *live)
     memcpy(live->token, token.data, token.len);
     node_bytes_free(&token);
     invite_guest(live);
-    live->listener = (node_Listener){live, &live->loop, &live->guest, on_ready, on_message,
-                                     on_closed, 0, NULL, NULL};
+    live->listener = (node_Listener){live,      &live->loop, &live->guest, on_ready, on_message,
+                                     on_closed, 0,           NULL,         NULL};
     uv_timer_init(&live->loop, &live->timer);
 }
 

@@ -66,10 +66,13 @@ static void read_network(const uint8_t *data, size_t size)
 
 static void take_frame(const uint8_t *data, size_t size)
 {
-    static const mesh_Effects effects = {.send = ignore_send, .propose = ignore_propose,
-                                         .ended = ignore_ended, .sign = ignore_sign};
-    enr_types_NodeRecord record = {.id = {dol_str("a")}, .uptime = 1, .bandwidth = 100000000,
-                                   .reputation = 0.8, .health_passing = true};
+    static const mesh_Effects effects = {
+        .send = ignore_send, .propose = ignore_propose, .ended = ignore_ended, .sign = ignore_sign};
+    enr_types_NodeRecord record = {.id = {dol_str("a")},
+                                   .uptime = 1,
+                                   .bandwidth = 100000000,
+                                   .reputation = 0.8,
+                                   .health_passing = true};
     mesh_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
     mesh_Core *core = mesh_core_new(&effects, NULL);
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
@@ -85,8 +88,8 @@ static void take_frame(const uint8_t *data, size_t size)
 static void take_message(const uint8_t *data, size_t size)
 {
     static const uint64_t voters[] = {1, 2, 3};
-    ConsensusOptions options = {.group = 1, .id = 1, .heartbeat_ticks = 3, .election_ticks = 10,
-                                .idle_factor = 1};
+    ConsensusOptions options = {
+        .group = 1, .id = 1, .heartbeat_ticks = 3, .election_ticks = 10, .idle_factor = 1};
     Consensus *member;
     const ConsensusReady *work;
     if (consensus_new(&options, voters, 3, (ConsensusBytes){(const uint8_t *)"b", 1}, &member) !=
@@ -137,7 +140,8 @@ static void take_stream(const uint8_t *data, size_t size)
         abort();
     crypto_sign_keypair(me.key, me.secret);
     node_Listener listener = {NULL, &loop, &me, on_ready, on_message, on_closed, 0, NULL, &carrier};
-    node_transport_received(&listener, other, 1, true, (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
+    node_transport_received(&listener, other, 1, true,
+                            (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
     if (!listener.streams)
         abort(); /* the greeting is out of date, so the input would reach no parser */
     node_transport_received(&listener, other, 1, true, data, part);
@@ -150,9 +154,8 @@ static void take_stream(const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static void (*const parsers[])(const uint8_t *, size_t) = {open_datagram, read_network,
-                                                               take_frame, take_message,
-                                                               take_stream};
+    static void (*const parsers[])(const uint8_t *, size_t) = {
+        open_datagram, read_network, take_frame, take_message, take_stream};
     if (size && sodium_init() >= 0)
         parsers[data[0] % 5](data + 1, size - 1);
     return 0;

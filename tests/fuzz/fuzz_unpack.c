@@ -11,7 +11,10 @@ typedef struct Cell {
     uint32_t tag; /* Empty, Text(String), Pair(Int8, Char) */
     union {
         dol_String text;
-        struct { int8_t a; dol_Char b; } pair;
+        struct {
+            int8_t a;
+            dol_Char b;
+        } pair;
     } as;
 } Cell;
 
@@ -27,12 +30,17 @@ typedef struct Row {
     double ratio;
     float single;
     dol_Unit nothing;
-    struct { bool some; uint16_t value; } maybe;
+    struct {
+        bool some;
+        uint16_t value;
+    } maybe;
     dol_List cells, numbers, by_name, rows, bytes;
 } Row;
 
-#define LIST(name, kind, elem, key, entry, offset)                                              \
-    {name, kind, sizeof(dol_List), DOL_POINTS, entry, offset, 0, elem, key, NULL, NULL, NULL, 0}
+#define LIST(name, kind, elem, key, entry, offset)                                                 \
+    {                                                                                              \
+        name, kind, sizeof(dol_List), DOL_POINTS, entry, offset, 0, elem, key, NULL, NULL, NULL, 0 \
+    }
 
 extern const dol_Type row_type;
 static const dol_Field text_fields[] = {{"0", &dol_String_type, offsetof(Cell, as.text), 1, NULL}};
@@ -41,10 +49,22 @@ static const dol_Field pair_fields[] = {{"0", &dol_Int8_type, offsetof(Cell, as.
 static const dol_Case cell_cases[] = {{"Empty", 0, NULL, 0, false},
                                       {"Text", 1, text_fields, 1, false},
                                       {"Pair", 2, pair_fields, 2, false}};
-static const dol_Type cell_type = {"Cell", DOL_KIND_VARIANT, sizeof(Cell), DOL_POINTS, 0, 0, 3,
-                                   NULL, NULL, NULL, cell_cases, NULL, 0};
-static const dol_Type maybe_type = {"Option<u16>", DOL_KIND_OPTION, sizeof(((Row *)NULL)->maybe), 0,
-                                    0, 2, 0, &dol_UInt16_type, NULL, NULL, NULL, NULL, 0};
+static const dol_Type cell_type = {
+    "Cell", DOL_KIND_VARIANT, sizeof(Cell), DOL_POINTS, 0, 0, 3, NULL, NULL,
+    NULL,   cell_cases,       NULL,         0};
+static const dol_Type maybe_type = {"Option<u16>",
+                                    DOL_KIND_OPTION,
+                                    sizeof(((Row *)NULL)->maybe),
+                                    0,
+                                    0,
+                                    2,
+                                    0,
+                                    &dol_UInt16_type,
+                                    NULL,
+                                    NULL,
+                                    NULL,
+                                    NULL,
+                                    0};
 static const dol_Type cells_type = LIST("List<Cell>", DOL_KIND_LIST, &cell_type, NULL, 0, 0);
 static const dol_Type numbers_type = LIST("Set<u32>", DOL_KIND_SET, &dol_UInt32_type, NULL, 0, 0);
 static const dol_Type names_type = LIST("Map<String, Cell>", DOL_KIND_MAP, &cell_type,
@@ -52,15 +72,16 @@ static const dol_Type names_type = LIST("Map<String, Cell>", DOL_KIND_MAP, &cell
 static const dol_Type bytes_type = LIST("List<u8>", DOL_KIND_LIST, &dol_UInt8_type, NULL, 0, 0);
 static const dol_Type rows_type = LIST("List<Row>", DOL_KIND_LIST, &row_type, NULL, 0, 0);
 static const dol_Field row_fields[] = {
-    DOL_FIELD(Row, big, dol_UInt64),       DOL_FIELD(Row, small, dol_Int32),
-    DOL_FIELD(Row, yes, dol_Bool),         DOL_FIELD(Row, ratio, dol_Float64),
-    DOL_FIELD(Row, single, dol_Float32),   DOL_FIELD(Row, nothing, dol_Unit),
-    DOL_FIELD(Row, maybe, maybe),          DOL_FIELD(Row, cells, cells),
-    DOL_FIELD(Row, numbers, numbers),      DOL_FIELD(Row, by_name, names),
-    DOL_FIELD(Row, rows, rows),            DOL_FIELD(Row, bytes, bytes),
+    DOL_FIELD(Row, big, dol_UInt64),     DOL_FIELD(Row, small, dol_Int32),
+    DOL_FIELD(Row, yes, dol_Bool),       DOL_FIELD(Row, ratio, dol_Float64),
+    DOL_FIELD(Row, single, dol_Float32), DOL_FIELD(Row, nothing, dol_Unit),
+    DOL_FIELD(Row, maybe, maybe),        DOL_FIELD(Row, cells, cells),
+    DOL_FIELD(Row, numbers, numbers),    DOL_FIELD(Row, by_name, names),
+    DOL_FIELD(Row, rows, rows),          DOL_FIELD(Row, bytes, bytes),
 };
-const dol_Type row_type = {"Row", DOL_KIND_RECORD, sizeof(Row), DOL_POINTS, 0, 0,
-                           DOL_COUNT(row_fields), NULL, NULL, row_fields, NULL, NULL, 0};
+const dol_Type row_type = {
+    "Row", DOL_KIND_RECORD, sizeof(Row), DOL_POINTS, 0, 0, DOL_COUNT(row_fields), NULL,
+    NULL,  row_fields,      NULL,        NULL,       0};
 
 typedef struct Input {
     dol_String bytes;

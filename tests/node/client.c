@@ -49,11 +49,11 @@ static void expect(const char *name, int good)
 
 #define NAME "0123456789abcdef0123456789abcdef"
 #define EVENT(number) "{\"number\": " number ", \"at\": 7, \"text\": \"[\\\"\"}"
-#define STATUS(now, up, events) \
-    "{\"name\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n" \
-    "  {\"name\": \"" NAME "\", \"address\": \"[::1]:7\", \"standing\": \"Alive\"}],\n" \
+#define STATUS(now, up, events)                                                            \
+    "{\"name\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"         \
+    "  {\"name\": \"" NAME "\", \"address\": \"[::1]:7\", \"standing\": \"Alive\"}],\n"    \
     "\"gateway\": {\"providers\": [{\"name\": \"picture\", \"presence\": \"events\"}]},\n" \
-    "\"picture\": {\"events\": []},\n\"events\": [" events "],\n" \
+    "\"picture\": {\"events\": []},\n\"events\": [" events "],\n"                          \
     "\"news\": [\n  {\"number\": 1, \"from\": \"" NAME "\", \"data\": \"6100622263\"}]}\n"
 
 static const char *const answers[] = {
@@ -76,7 +76,10 @@ static void answer_all(int listener)
     }
 }
 
-static void on_alarm(int number) { (void)number; }
+static void on_alarm(int number)
+{
+    (void)number;
+}
 
 static void test_answers(void)
 {
@@ -107,8 +110,8 @@ static void test_answers(void)
     expect("events of one moment", enr_watch(client) == ENR_OK && news.events == 2 && heard == 1);
     expect("providers are no nodes", news.alive == 1 && !strcmp(news.other, NAME));
     expect("a later event of that moment", enr_watch(client) == ENR_OK && news.events == 3);
-    expect("a node that has started again", enr_watch(client) == ENR_OK && news.events == 4 &&
-                                                heard == 2);
+    expect("a node that has started again",
+           enr_watch(client) == ENR_OK && news.events == 4 && heard == 2);
     expect("signals do not end a payment", enr_pay(client, NAME, 5, NULL) == ENR_OK);
     expect("a payment without an answer", enr_pay(client, NAME, 5, NULL) == ENR_LATER);
     setitimer(ITIMER_REAL, &never, NULL);
@@ -136,24 +139,24 @@ int main(int argc, char **argv)
            enr_watch(client) == ENR_OK && news.alive == 3 && news.events < events + 3);
     unsigned heard = 0;
     enr_on_gossip(client, on_gossip, &heard);
-    expect("news of a program", enr_tell(client, "a\0b\"c", 5) == ENR_OK &&
-                                    enr_watch(client) == ENR_OK && heard == 1);
+    expect("news of a program",
+           enr_tell(client, "a\0b\"c", 5) == ENR_OK && enr_watch(client) == ENR_OK && heard == 1);
     expect("they come once", enr_watch(client) == ENR_OK && heard == 1);
     expect("no news", enr_tell(client, "", 0) == ENR_WRONG);
     expect("a payment", enr_pay(client, news.other, 50, &price) == ENR_OK && price >= 50);
     expect("a reservation", enr_reserve(client, news.other, 70, &reservation) == ENR_OK);
     expect("it is paid", enr_spend(client, reservation, &price) == ENR_OK && price >= 70);
     expect("it is paid once", enr_spend(client, reservation, NULL) == ENR_REFUSED);
-    expect("too few credits", enr_pay(client, news.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
-                                  *enr_why(client));
+    expect("too few credits",
+           enr_pay(client, news.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED && *enr_why(client));
     expect("a wrong name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_WRONG);
     expect("no payment without the token", enr_pay(stranger, news.other, 5, NULL) == ENR_WRONG &&
                                                strstr(enr_why(stranger), "token"));
     /* The tax is 2 %. */
     expect("placement", enr_placement_cost(client, news.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);
-    expect("entropy", enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0 &&
-                          entropy <= 1);
+    expect("entropy",
+           enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0 && entropy <= 1);
     expect("a signature", enr_sign(client, "a\0b", 3, signature) == ENR_OK &&
                               enr_verify(stranger, me, "a\0b", 3, signature) == ENR_OK);
     expect("of other data", enr_verify(client, me, "a\0c", 3, signature) == ENR_REFUSED);

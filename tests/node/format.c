@@ -54,7 +54,8 @@ static void add_fields(node_Bytes *text, Types *types, const dol_Field *fields, 
 /* Lists all types of which frames, entries of the log and snapshots consist. */
 static node_Bytes list_types(void)
 {
-    Types types = {{&mesh_wire_Frame_type, &mesh_wire_Batch_type, &mesh_replica_LedgerReplica_type}, 3};
+    Types types = {{&mesh_wire_Frame_type, &mesh_wire_Batch_type, &mesh_replica_LedgerReplica_type},
+                   3};
     char first[40];
     node_Bytes text = {0};
     snprintf(first, sizeof first, "format %d\n", MESH_FORMAT);
@@ -90,8 +91,8 @@ static void test_types_have_their_format(void **state)
     node_bytes_free(&known);
     if (!same)
         fail_msg("%s", "Types have changed that nodes store or send. Raise MESH_FORMAT in "
-                 "runtime/mesh/mesh.h, unless no version with this number was released. Then "
-                 "write format.txt again: see tests/node/format.c.");
+                       "runtime/mesh/mesh.h, unless no version with this number was released. Then "
+                       "write format.txt again: see tests/node/format.c.");
 }
 
 int main(int argc, char **argv)

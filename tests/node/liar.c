@@ -54,18 +54,19 @@ typedef struct Lie {
     node_Bytes genuine; /* an order of the victim, packed */
 } Lie;
 
-static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number, enr_accounts_Payment *payment,
-                              uint8_t proof[MESH_PROOF])
+static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
+                                      enr_accounts_Payment *payment, uint8_t proof[MESH_PROOF])
 {
     enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
-    mesh_wire_LedgerRequest order = {.by = victim, .number = number,
-                             .authority = {.tag = enr_accounts_Authority_Owner},
-                             .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
+    mesh_wire_LedgerRequest order = {.by = victim,
+                                     .number = number,
+                                     .authority = {.tag = enr_accounts_Authority_Owner},
+                                     .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
     order.authority.as.Owner = victim;
     order.command.as.PayAll._0 = victim;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
-    node_sign_order(&members[THIEF].me, &network, dol_pack(ctx, &mesh_wire_LedgerRequest_type, &order),
-                    proof);
+    node_sign_order(&members[THIEF].me, &network,
+                    dol_pack(ctx, &mesh_wire_LedgerRequest_type, &order), proof);
     order.proof = (dol_List_UInt8){proof, MESH_PROOF, 0};
     return order;
 }
@@ -105,8 +106,8 @@ static void abuse_office(dol_Context *ctx, void *data)
     Lie *lie = data;
     mesh_wire_Batch batch;
     mesh_wire_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
-                              .authority = {.tag = enr_accounts_Authority_Septal},
-                              .command = {.tag = enr_accounts_LedgerCommand_Isolate}};
+                                     .authority = {.tag = enr_accounts_Authority_Septal},
+                                     .command = {.tag = enr_accounts_LedgerCommand_Isolate}};
     abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* it is its own witness */
@@ -195,10 +196,11 @@ static bool answers(const Member *member, const char *method, const char *path, 
     int node = socket(AF_INET6, SOCK_STREAM, 0);
     if (connect(node, (const struct sockaddr *)&member->http, sizeof member->http) == 0 &&
         node_read_file(file, 100, &token)) {
-        dprintf(node, "%s %s HTTP/1.1\r\nHost: localhost:%u\r\nConnection: close\r\n"
-                "Authorization: Bearer %.*s\r\nContent-Length: %zu\r\n\r\n%s", method, path,
-                ntohs(member->http.sin6_port), (int)token.len, (char *)token.data, strlen(body),
-                body);
+        dprintf(node,
+                "%s %s HTTP/1.1\r\nHost: localhost:%u\r\nConnection: close\r\n"
+                "Authorization: Bearer %.*s\r\nContent-Length: %zu\r\n\r\n%s",
+                method, path, ntohs(member->http.sin6_port), (int)token.len, (char *)token.data,
+                strlen(body), body);
         node_bytes_free(&token);
         while ((n = read(node, answer + len, sizeof answer - 1 - len)) > 0)
             len += (size_t)n;
@@ -274,7 +276,8 @@ static int count_lies(const Member *member, int *orders)
     sqlite3 *books;
     sqlite3_stmt *statement;
     snprintf(path, sizeof path, "%s/books.sqlite", member->folder);
-    snprintf(question, sizeof question, "SELECT count(*) FILTER (WHERE command LIKE '%%Isolate%%' "
+    snprintf(question, sizeof question,
+             "SELECT count(*) FILTER (WHERE command LIKE '%%Isolate%%' "
              "OR command LIKE '%%Accept%%' OR at > %lld), count(*) FROM orders",
              ((long long)time(NULL) + 3600) * 1000);
     assert_int_equal(sqlite3_open(path, &books), SQLITE_OK);
@@ -327,9 +330,8 @@ static void test_invented_credits(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_forged_orders),
-                                              cmocka_unit_test(test_wrong_time),
-                                              cmocka_unit_test(test_needless_isolation),
-                                              cmocka_unit_test(test_invented_credits)};
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_forged_orders), cmocka_unit_test(test_wrong_time),
+        cmocka_unit_test(test_needless_isolation), cmocka_unit_test(test_invented_credits)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -127,16 +127,17 @@ static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 /* A call that fails changes nothing, so the core will never say how the payment has ended. */
 static void test_failed_payment(void **state)
 {
-    static const mesh_Effects effects = {.send = on_frame, .propose = on_wish,
-                                         .ended = on_ended};
+    static const mesh_Effects effects = {.send = on_frame, .propose = on_wish, .ended = on_ended};
     static Place place;
     node_Node *node = node_alloc(1, sizeof *node);
     (void)state;
     make_place(&place, 1000);
     enr_types_NodeRecord record = place.config.record;
     record.id.value = dol_str(place.us.name);
-    const mesh_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0},
-                                       .balance = {5}, .gates = {true, place.config.gates}};
+    const mesh_node_NodeOptions genesis = {.record = record,
+                                           .known = {&record, 1, 0},
+                                           .balance = {5},
+                                           .gates = {true, place.config.gates}};
     node->me = place.us;
     node->settling = true; /* nothing else is to happen */
     node->core = mesh_core_new(&effects, NULL);
@@ -227,8 +228,8 @@ static void test_revoked_streams(void **state)
         _exit(node_run(place.config_path, NULL, NULL));
     }
     assert_int_equal(uv_loop_init(&intruder.loop), 0);
-    intruder.listener = (node_Listener){&intruder, &intruder.loop, &place.them, on_ready,
-                                        on_message, on_closed, 0, NULL, NULL};
+    intruder.listener = (node_Listener){
+        &intruder, &intruder.loop, &place.them, on_ready, on_message, on_closed, 0, NULL, NULL};
     uv_timer_init(&intruder.loop, &intruder.second);
     intruder.second.data = &intruder;
     uv_timer_start(&intruder.second, on_second, 0, 1000);
@@ -295,9 +296,8 @@ static void test_new_key(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_price_answers),
-                                              cmocka_unit_test(test_failed_payment),
-                                              cmocka_unit_test(test_revoked_streams),
-                                              cmocka_unit_test(test_new_key)};
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_price_answers), cmocka_unit_test(test_failed_payment),
+        cmocka_unit_test(test_revoked_streams), cmocka_unit_test(test_new_key)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }

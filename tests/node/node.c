@@ -189,7 +189,10 @@ static void test_truncated(void **state)
         expect(&place, NODE_LOG_DAMAGED, records);
         put_file(place.mark, &place.first_marks, place.first_marks.len);
         bool whole = len == place.ends[records];
-        expect(&place, records < 4 ? NODE_LOG_DAMAGED : whole ? NODE_LOG_GOOD : NODE_LOG_TORN,
+        expect(&place,
+               records < 4 ? NODE_LOG_DAMAGED
+               : whole     ? NODE_LOG_GOOD
+                           : NODE_LOG_TORN,
                records);
     }
     unlink(place.log);
@@ -315,7 +318,7 @@ static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
 }
 
 static const uint32_t kinds[NODE_PRIORITIES] = {mesh_wire_Message_Ping, mesh_wire_Message_Delivered,
-                                               mesh_wire_Message_Machine};
+                                                mesh_wire_Message_Machine};
 
 static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 {
@@ -443,11 +446,13 @@ static void test_forged_datagrams(void **state)
 /* Datagrams may arrive in another order, and each counts only once. */
 static void test_numbers(void **state)
 {
-    static const struct { uint64_t number; bool is_new; } steps[] = {
-        {100, true}, {100, false}, {102, true}, {101, true}, {101, false}, {102, false},
-        {163, true}, {100, false}, {101, false}, {103, true}, {103, false}, {227, true},
-        {163, false}, {164, true}, {164, false}, {1000, true}, {999, true}, {937, true},
-        {936, false}, {227, false}, {1000, false}};
+    static const struct {
+        uint64_t number;
+        bool is_new;
+    } steps[] = {{100, true},  {100, false}, {102, true},  {101, true},  {101, false}, {102, false},
+                 {163, true},  {100, false}, {101, false}, {103, true},  {103, false}, {227, true},
+                 {163, false}, {164, true},  {164, false}, {1000, true}, {999, true},  {937, true},
+                 {936, false}, {227, false}, {1000, false}};
     node_Peer peer = {0};
     (void)state;
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
@@ -487,7 +492,7 @@ static void test_records(void **state)
 
 /* Lets a node introduce itself to all that know its admission, and returns what they say. */
 static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
-                              uint64_t now)
+                                      uint64_t now)
 {
     node_Peers theirs;
     struct sockaddr_in6 address;
@@ -496,7 +501,8 @@ static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, cons
     node_peers_begin(&theirs, &pair->network, who);
     node_admit(by, &pair->network, who->key, admission);
     node_sign_own_record(&theirs, by->key, admission, &address, 3, now);
-    node_UpdateResult news = node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
+    node_UpdateResult news =
+        node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
     node_peers_end(&theirs);
     return news;
 }
@@ -531,7 +537,7 @@ static void test_revocations(void **state)
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_true(them->revoked);
     size_t len = node_datagram_sign(&pair.them, &pair.network, 9, frame,
-                           frame_between(pair.them.name, pair.us.name, frame), datagram);
+                                    frame_between(pair.them.name, pair.us.name, frame), datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The old key can admit nobody but the new one. */
     assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);
@@ -541,14 +547,19 @@ static void test_revocations(void **state)
 
 int main(int argc, char **argv)
 {
-    static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_flipped_bits),      cmocka_unit_test(test_truncated),
-        cmocka_unit_test(test_replaced),          cmocka_unit_test(test_torn_mark),
-        cmocka_unit_test(test_zeros),             cmocka_unit_test(test_open_log),
-        cmocka_unit_test(test_hostile_datagrams), cmocka_unit_test(test_forged_datagrams),
-        cmocka_unit_test(test_numbers),           cmocka_unit_test(test_records),
-        cmocka_unit_test(test_revocations),       cmocka_unit_test(test_no_class_starves),
-        cmocka_unit_test(test_stale_datagrams)};
+    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
+                                              cmocka_unit_test(test_truncated),
+                                              cmocka_unit_test(test_replaced),
+                                              cmocka_unit_test(test_torn_mark),
+                                              cmocka_unit_test(test_zeros),
+                                              cmocka_unit_test(test_open_log),
+                                              cmocka_unit_test(test_hostile_datagrams),
+                                              cmocka_unit_test(test_forged_datagrams),
+                                              cmocka_unit_test(test_numbers),
+                                              cmocka_unit_test(test_records),
+                                              cmocka_unit_test(test_revocations),
+                                              cmocka_unit_test(test_no_class_starves),
+                                              cmocka_unit_test(test_stale_datagrams)};
     if (argc > 1)
         hostile = strtoull(argv[1], NULL, 10);
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,8 +16,11 @@
 #include <unistd.h>
 
 enum {
-    PAYMENTS = 1000, ENTRIES = 500, AT_ONCE = 25, /* about 60 kB for each entry, so 30 MB in all */
-    LIMIT = 8 << 20, LOWER = 4 << 20
+    PAYMENTS = 1000,
+    ENTRIES = 500,
+    AT_ONCE = 25, /* about 60 kB for each entry, so 30 MB in all */
+    LIMIT = 8 << 20,
+    LOWER = 4 << 20
 };
 
 typedef struct File {
@@ -43,9 +46,10 @@ static void make_entry(dol_Context *ctx, void *data)
     File *file = data;
     for (uint64_t i = 0; i < PAYMENTS; i++)
         payments[i] = (enr_accounts_Payment){{dol_str("0123456789abcdef")}, {1000 + i}};
-    mesh_wire_LedgerRequest order = {.by = {dol_str("payer")}, .number = 1,
-                             .authority = {.tag = enr_accounts_Authority_Writer},
-                             .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
+    mesh_wire_LedgerRequest order = {.by = {dol_str("payer")},
+                                     .number = 1,
+                                     .authority = {.tag = enr_accounts_Authority_Writer},
+                                     .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
     order.command.as.PayAll._0 = order.by;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payments, PAYMENTS, 0};
     mesh_wire_Batch batch = {.at = {1}, .orders = {&order, 1, 0}};

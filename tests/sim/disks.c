@@ -17,9 +17,14 @@ static void test_full_disk(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        const sim_Config plan = {.leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed,
-                               .balance = 1000, .reserve = 1000, .pay_every = 5 * SIM_SECOND,
-                               .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS}};
+        const sim_Config plan = {.leaves = 20,
+                                 .nexuses = 3,
+                                 .pillars = 1,
+                                 .seed = seed,
+                                 .balance = 1000,
+                                 .reserve = 1000,
+                                 .pay_every = 5 * SIM_SECOND,
+                                 .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS}};
         char *why;
         sim_World *world = sim_new(&plan, NULL, &why);
         assert_non_null(world);
@@ -32,7 +37,8 @@ static void test_full_disk(void **state)
         sim_run(world, 45 * SIM_SECOND);
         const sim_Counts before = *sim_counts(world), *after = sim_counts(world);
         sim_run(world, 145 * SIM_SECOND); /* 24 nodes buy about 480 times */
-        assert_in_range(after->ended[mesh_wire_PaymentResult_Paid] - before.ended[mesh_wire_PaymentResult_Paid],
+        assert_in_range(after->ended[mesh_wire_PaymentResult_Paid] -
+                            before.ended[mesh_wire_PaymentResult_Paid],
                         430, 530);
         assert_int_equal(after->ended[mesh_wire_PaymentResult_Unavailable],
                          before.ended[mesh_wire_PaymentResult_Unavailable]);
@@ -99,9 +105,14 @@ static void catch_up(mesh_Voter *voter, mesh_Node *node, uint64_t now, size_t *n
 static void test_backlog(void **state)
 {
     (void)state;
-    static const mesh_VoterDriver driver = {
-        .id_of = id_of, .name_of = name_of, .work = write_later, .leader = ignore_leader,
-        .message_bytes = 1100, .most_entries = 96, .most_bytes = UINT64_MAX, .kept_entries = 32};
+    static const mesh_VoterDriver driver = {.id_of = id_of,
+                                            .name_of = name_of,
+                                            .work = write_later,
+                                            .leader = ignore_leader,
+                                            .message_bytes = 1100,
+                                            .most_entries = 96,
+                                            .most_bytes = UINT64_MAX,
+                                            .kept_entries = 32};
     static const char entry[ENTRY];
     Disk disk = {0};
     size_t next = 0;
@@ -110,8 +121,11 @@ static void test_backlog(void **state)
         .id = {dol_str("ada")}, .uptime = 1, .reputation = 1, .health_passing = true};
     const mesh_node_NodeOptions genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
     mesh_Node *node = mesh_node_new(core, &genesis, 0, NULL);
-    const mesh_VoterStart start = {.group = 1, .id = 1, .founders = &(uint64_t){1},
-                                   .founder_count = 1, .books = mesh_snapshot(node)};
+    const mesh_VoterStart start = {.group = 1,
+                                   .id = 1,
+                                   .founders = &(uint64_t){1},
+                                   .founder_count = 1,
+                                   .books = mesh_snapshot(node)};
     mesh_Voter voter = {0};
     assert_int_equal(mesh_voter_begin(&voter, &driver, &disk, &start, 0), CONSENSUS_OK);
     catch_up(&voter, node, 0, &next);

@@ -15,10 +15,16 @@
 enum { SEEDS = 5, STEP = 100 * SIM_MS };
 
 static const sim_Config plan_of_24 = {
-    .leaves = 20, .nexuses = 3, .pillars = 1, .seed = 1, .balance = 1000, .reserve = 1000,
+    .leaves = 20,
+    .nexuses = 3,
+    .pillars = 1,
+    .seed = 1,
+    .balance = 1000,
+    .reserve = 1000,
     .pay_every = 5 * SIM_SECOND,
     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
-    .skew = 200, .drift = 50};
+    .skew = 200,
+    .drift = 50};
 
 /* SEEDS=1000 runs more networks. */
 static uint64_t seeds(void)
@@ -236,7 +242,7 @@ static void test_pause(void **state)
     sim_run(world, 39 * SIM_SECOND);
     mesh_wire_MemberState standing;
     assert_true(mesh_member_state(sim_node(world, 1)->mesh, dol_str(sim_node(world, sleeper)->name),
-                              &standing));
+                                  &standing));
     assert_int_equal(standing, mesh_wire_MemberState_Suspect);
     sim_run(world, 60 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
@@ -308,7 +314,8 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, mesh_wire
     static const mesh_Effects none;
     mesh_Core *core = mesh_core_new(&none, NULL);
     mesh_wire_Frame frame = {.from = {dol_str(sim_node(world, from)->name)},
-                             .to = {dol_str(to->name)}, .message = message};
+                             .to = {dol_str(to->name)},
+                             .message = message};
     dol_String bytes = mesh_pack(core, &mesh_wire_Frame_type, &frame);
     assert_true(bytes.len > 0);
     int64_t ms = (int64_t)(sim_now(world) / SIM_MS);
@@ -321,9 +328,12 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, mesh_wire
 static void offer(sim_World *world, const sim_Node *node, bool buys)
 {
     mesh_wire_Message message = {.tag = mesh_wire_Message_Trade};
-    message.as.Trade.offer = (enr_accounts_MarketOrder){
-        .id = {node->index}, .node = {dol_str(node->name)}, .buys = buys, .price = {10},
-        .quantity = 5, .lasts = {60000}};
+    message.as.Trade.offer = (enr_accounts_MarketOrder){.id = {node->index},
+                                                        .node = {dol_str(node->name)},
+                                                        .buys = buys,
+                                                        .price = {10},
+                                                        .quantity = 5,
+                                                        .lasts = {60000}};
     forge(world, node->index, node, message);
     sim_run(world, sim_now(world) + SIM_SECOND);
 }
@@ -366,10 +376,15 @@ static void test_order_survives(void **state)
 /* Tells everybody that a node leads region 1 in a far later term than its nexus. */
 static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarnation)
 {
-    mesh_wire_MemberUpdate claim = {
-        .record = {.id = {dol_str(named->name)}, .role = enr_types_NodeRole_Nexus, .region = {1},
-                   .uptime = 1, .bandwidth = 100000000, .reputation = 1, .health_passing = true},
-        .incarnation = incarnation, .term = 1000};
+    mesh_wire_MemberUpdate claim = {.record = {.id = {dol_str(named->name)},
+                                               .role = enr_types_NodeRole_Nexus,
+                                               .region = {1},
+                                               .uptime = 1,
+                                               .bandwidth = 100000000,
+                                               .reputation = 1,
+                                               .health_passing = true},
+                                    .incarnation = incarnation,
+                                    .term = 1000};
     mesh_wire_Message news = {.tag = mesh_wire_Message_News};
     news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
@@ -380,8 +395,7 @@ static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarn
 static sim_Node *follower_in(sim_World *world, uint32_t region)
 {
     uint32_t i = 1; /* node 0 is the pillar */
-    while (sim_node(world, i)->region != region ||
-           sim_node(world, i) == nexus_of(world, region))
+    while (sim_node(world, i)->region != region || sim_node(world, i) == nexus_of(world, region))
         i++;
     return sim_node(world, i);
 }
@@ -398,7 +412,7 @@ static void test_false_loss(void **state)
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
     mesh_wire_MemberUpdate rumour = {.record = mesh_state(voter->mesh)->record,
-                             .standing = mesh_wire_MemberState_Lost};
+                                     .standing = mesh_wire_MemberState_Lost};
     rumour.record.id.value = dol_str(voter->name);
     mesh_wire_Message news = {.tag = mesh_wire_Message_News};
     news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&rumour, 1, 0};
@@ -463,10 +477,14 @@ static void test_forged_voucher(void **state)
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     mesh_wire_Message message = {.tag = mesh_wire_Message_Deliver};
-    message.as.Deliver.voucher = (enr_accounts_RegionTransfer){
-        .id = {UNUSED}, .from = {dol_str(follower_in(world, 1)->name)}, .from_region = {1},
-        .to = {dol_str(follower_in(world, 2)->name)}, .to_region = {2}, .amount = {500},
-        .number = UNUSED};
+    message.as.Deliver.voucher =
+        (enr_accounts_RegionTransfer){.id = {UNUSED},
+                                      .from = {dol_str(follower_in(world, 1)->name)},
+                                      .from_region = {1},
+                                      .to = {dol_str(follower_in(world, 2)->name)},
+                                      .to_region = {2},
+                                      .amount = {500},
+                                      .number = UNUSED};
     for (int i = 0; i < 5; i++) {
         forge(world, nexus_of(world, 1)->index, nexus_of(world, 2), message);
         sim_run(world, sim_now(world) + 2 * SIM_SECOND);
@@ -482,11 +500,14 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
     dol_Map_enr_core_AccountId_enr_accounts_Account_entry wallet = {
         .key = {.tag = enr_core_AccountId_Wallet}, .value = {.balance = {1000000}}};
     wallet.key.as.Wallet = keeper;
-    enr_accounts_AccountHandoff parcel = {
-        .voucher = {.from = keeper, .from_region = {1}, .to = keeper, .to_region = {99},
-                    .amount = {1000000}},
-        .belongings = {.terms = {.region = {99}}, .accounts = {&wallet, 1, 0},
-                       .keepers = {&keeper, 1, 0}}};
+    enr_accounts_AccountHandoff parcel = {.voucher = {.from = keeper,
+                                                      .from_region = {1},
+                                                      .to = keeper,
+                                                      .to_region = {99},
+                                                      .amount = {1000000}},
+                                          .belongings = {.terms = {.region = {99}},
+                                                         .accounts = {&wallet, 1, 0},
+                                                         .keepers = {&keeper, 1, 0}}};
     mesh_wire_Message message = {.tag = mesh_wire_Message_Convey};
     message.as.Convey.parcels = (dol_List_enr_accounts_AccountHandoff){&parcel, 1, 0};
     forge(world, from->index, leaf, message);
@@ -556,13 +577,20 @@ static void test_return(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_determinism), cmocka_unit_test(test_takeover),
-        cmocka_unit_test(test_credits),     cmocka_unit_test(test_audit_notices),
-        cmocka_unit_test(test_market),      cmocka_unit_test(test_order_survives),
-        cmocka_unit_test(test_pause),       cmocka_unit_test(test_return),
-        cmocka_unit_test(test_forged_claim), cmocka_unit_test(test_insistence),
-        cmocka_unit_test(test_forged_voucher), cmocka_unit_test(test_forged_region),
-        cmocka_unit_test(test_weather),     cmocka_unit_test(test_false_loss),
+        cmocka_unit_test(test_determinism),
+        cmocka_unit_test(test_takeover),
+        cmocka_unit_test(test_credits),
+        cmocka_unit_test(test_audit_notices),
+        cmocka_unit_test(test_market),
+        cmocka_unit_test(test_order_survives),
+        cmocka_unit_test(test_pause),
+        cmocka_unit_test(test_return),
+        cmocka_unit_test(test_forged_claim),
+        cmocka_unit_test(test_insistence),
+        cmocka_unit_test(test_forged_voucher),
+        cmocka_unit_test(test_forged_region),
+        cmocka_unit_test(test_weather),
+        cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_pairs_survive_drift),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

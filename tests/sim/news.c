@@ -1,7 +1,7 @@
-/* Tests the spreading of news (specs/mesh/gossip.dol) alone, without the rest of a node. It measures
-   in how many rounds news reaches all nodes when one frame in ten is lost. There are only a few
-   runs. With the argument "all", there are so many that the limits mean something: 1,000 of each
-   size, and 100 of the largest. */
+/* Tests the spreading of news (specs/mesh/gossip.dol) alone, without the rest of a node. It
+   measures in how many rounds news reaches all nodes when one frame in ten is lost. There are only
+   a few runs. With the argument "all", there are so many that the limits mean something: 1,000 of
+   each size, and 100 of the largest. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -42,8 +42,8 @@ static void create_agent(dol_Context *ctx, void *state)
 static void begin(Net *net, uint32_t count)
 {
     mesh_gossip_GossipQueue state;
-    *net = (Net){.ctx = dol_context_new(NULL), .count = count,
-                 .nodes = calloc(count, sizeof *net->nodes)};
+    *net = (Net){
+        .ctx = dol_context_new(NULL), .count = count, .nodes = calloc(count, sizeof *net->nodes)};
     assert_non_null(net->ctx);
     assert_non_null(net->nodes);
     assert_true(dol_call(net->ctx, NULL, create_agent, &state));
@@ -78,8 +78,8 @@ static bool tell(Net *net)
         dol_Option_mesh_gossip_GossipRound round;
         if (!((const mesh_gossip_GossipQueue *)dol_system_state(node->news))->spreading)
             continue;
-        assert_true(mesh_gossip_GossipQueue_round_call(net->ctx, node->news, net->count - 1, &node->random,
-                                              &round));
+        assert_true(mesh_gossip_GossipQueue_round_call(net->ctx, node->news, net->count - 1,
+                                                       &node->random, &round));
         if (!round.some)
             continue;
         any = true;

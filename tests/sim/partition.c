@@ -26,10 +26,16 @@ static uint64_t seeds(void)
 static sim_World *begin_with(uint64_t seed, uint64_t balance, sim_Time pay_every)
 {
     const sim_Config plan = {
-        .leaves = 20, .nexuses = 3, .pillars = 1, .seed = setting("FIRST", 1) + seed - 1,
-        .balance = balance, .reserve = 1000, .pay_every = pay_every,
+        .leaves = 20,
+        .nexuses = 3,
+        .pillars = 1,
+        .seed = setting("FIRST", 1) + seed - 1,
+        .balance = balance,
+        .reserve = 1000,
+        .pay_every = pay_every,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
-        .skew = 200, .drift = 50};
+        .skew = 200,
+        .drift = 50};
     char *why;
     sim_World *world = sim_new(&plan, NULL, &why);
     assert_non_null(world);
@@ -130,7 +136,8 @@ static void test_halves(void **state)
         sim_free(world);
     }
     print_message("%lu paid, %lu failed; %lu refused, each within %lu ms; the books agreed within "
-                  "%lu ms\n", (unsigned long)done, (unsigned long)failed, (unsigned long)refused,
+                  "%lu ms\n",
+                  (unsigned long)done, (unsigned long)failed, (unsigned long)refused,
                   (unsigned long)(refusal / SIM_MS), (unsigned long)(agreement / SIM_MS));
     assert_true(done * 60 > 100 * seconds && refused > 0);
     assert_true(failed * 200 <= done + failed); /* at least 99.5 % succeed */
@@ -376,10 +383,10 @@ static void test_too_much_damage(void **state)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_halves),     cmocka_unit_test(test_rights),
-        cmocka_unit_test(test_all_alone),
-        cmocka_unit_test(test_directions), cmocka_unit_test(test_one_way),
-        cmocka_unit_test(test_damage),     cmocka_unit_test(test_too_much_damage)};
+        cmocka_unit_test(test_halves),         cmocka_unit_test(test_rights),
+        cmocka_unit_test(test_all_alone),      cmocka_unit_test(test_directions),
+        cmocka_unit_test(test_one_way),        cmocka_unit_test(test_damage),
+        cmocka_unit_test(test_too_much_damage)};
     if (argc > 1)
         choose_test(tests, DOL_COUNT(tests), argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,8 +13,14 @@
 #include "sim/sim.h"
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
-enum { SEEDS = 8, MOST_LEAVES = 50, MOST_REGIONS = 8, NODES = 80,
-       ON_THE_WAY = 10 * SIM_SECOND, ORPHANED = 8 * SIM_SECOND };
+enum {
+    SEEDS = 8,
+    MOST_LEAVES = 50,
+    MOST_REGIONS = 8,
+    NODES = 80,
+    ON_THE_WAY = 10 * SIM_SECOND,
+    ORPHANED = 8 * SIM_SECOND
+};
 
 /* SEEDS=1000 runs more networks. */
 static uint64_t seeds(void)
@@ -26,10 +32,16 @@ static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32
                         sim_Time pay_every)
 {
     const sim_Config plan = {
-        .leaves = leaves, .nexuses = regions, .pillars = 1, .seed = seed, .balance = 1000,
-        .reserve = 1000, .pay_every = pay_every,
+        .leaves = leaves,
+        .nexuses = regions,
+        .pillars = 1,
+        .seed = seed,
+        .balance = 1000,
+        .reserve = 1000,
+        .pay_every = pay_every,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = loss, .twice = 1000},
-        .skew = 200, .drift = 50};
+        .skew = 200,
+        .drift = 50};
     char *why;
     sim_World *world = sim_new(&plan, NULL, &why);
     assert_non_null(world);

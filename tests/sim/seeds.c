@@ -13,10 +13,17 @@
 static uint64_t run(uint64_t seed)
 {
     const sim_Config plan = {
-        .leaves = 20, .nexuses = 3, .pillars = 1, .seed = seed, .balance = 1000, .reserve = 1000,
-        .pay_every = 5 * SIM_SECOND, .trade_every = 10 * SIM_SECOND,
+        .leaves = 20,
+        .nexuses = 3,
+        .pillars = 1,
+        .seed = seed,
+        .balance = 1000,
+        .reserve = 1000,
+        .pay_every = 5 * SIM_SECOND,
+        .trade_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
-        .skew = 200, .drift = 50};
+        .skew = 200,
+        .drift = 50};
     const uint32_t cut[] = {2, 3, 5, 7, 11, 13};
     char *why;
     sim_World *world = sim_new(&plan, NULL, &why);

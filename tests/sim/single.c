@@ -40,7 +40,8 @@ static dol_String entry_with_orders(mesh_Core *core, uint64_t index)
     const enr_types_NodeId ada = {dol_str("ada")};
     for (uint64_t i = 0; i < ORDERS; i++) {
         orders[i] = (mesh_wire_LedgerRequest){
-            .by = ada, .number = index * ORDERS + i,
+            .by = ada,
+            .number = index * ORDERS + i,
             .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = ada},
             .command = {.tag = enr_accounts_LedgerCommand_Deposit}};
         orders[i].command.as.Deposit._0 = ada;
@@ -58,8 +59,11 @@ static void test_failed_answers(void **state)
     const dol_Allocator memory = {scarce, release, NULL};
     const mesh_Effects effects = {.send = ignore};
     mesh_Core *core = mesh_core_new(&effects, &memory);
-    enr_types_NodeRecord ada = {.id = {dol_str("ada")}, .role = enr_types_NodeRole_Leaf,
-                                .uptime = 1, .reputation = 1, .health_passing = true};
+    enr_types_NodeRecord ada = {.id = {dol_str("ada")},
+                                .role = enr_types_NodeRole_Leaf,
+                                .uptime = 1,
+                                .reputation = 1,
+                                .health_passing = true};
     const mesh_node_NodeOptions genesis = {
         .record = ada, .known = {&ada, 1, 0}, .balance = {1000000}, .seed = 1};
     mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
@@ -108,8 +112,9 @@ static void test_refused_voucher(void **state)
     assert_true(mesh_frame(node, 1000, mesh_pack(core, &mesh_wire_Frame_type, &news)));
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
-        mesh_wire_LedgerRequest order = {.by = ada, .authority = {.tag = enr_accounts_Authority_Writer},
-                                 .command = {.tag = enr_accounts_LedgerCommand_Accept}};
+        mesh_wire_LedgerRequest order = {.by = ada,
+                                         .authority = {.tag = enr_accounts_Authority_Writer},
+                                         .command = {.tag = enr_accounts_LedgerCommand_Accept}};
         order.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
         const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
@@ -150,7 +155,8 @@ static void test_invented_claim(void **state)
     static uint8_t proof[MESH_PROOF];
     mesh_wire_ReportRef source = {ada, {900}};
     mesh_wire_Frame frame = {ada, bo, {.tag = mesh_wire_Message_Claimed}};
-    frame.message.as.Claimed = (mesh_wire_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
+    frame.message.as.Claimed =
+        (mesh_wire_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
     for (int i = 0; i < 3; i++) {
         if (i)
             frame.message.as.Claimed.proof = (dol_List_UInt8){proof, MESH_PROOF, 0};
@@ -216,8 +222,8 @@ static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message m
 
 static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_MemberState standing)
 {
-    mesh_wire_MemberUpdate fact = {.record = {.id = {dol_str(name)}}, .standing = standing,
-                           .incarnation = 1};
+    mesh_wire_MemberUpdate fact = {
+        .record = {.id = {dol_str(name)}}, .standing = standing, .incarnation = 1};
     tell(bo, now, name, (mesh_wire_Message){mesh_wire_Message_News, .as.News = {{&fact, 1, 0}}});
 }
 
@@ -303,7 +309,8 @@ static void test_shared_entry(void **state)
     mesh_wire_Message ask = {.tag = mesh_wire_Message_Ask};
     for (uint64_t i = 0; i < 4; i++) {
         ask.as.Ask.order = (mesh_wire_LedgerRequest){
-            .by = cy, .number = i + 1,
+            .by = cy,
+            .number = i + 1,
             .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
             .command = {.tag = enr_accounts_LedgerCommand_Release}};
         tell(bo, 1000 + 3 * i, "cy", ask);
@@ -336,9 +343,10 @@ static void test_entry_cache(void **state)
     dol_Context *ctx = dol_context_new(NULL);
     Reading r = {.entries = mesh_entries_new(NULL)};
     for (uint64_t i = 0; i < 100; i++) {
-        mesh_wire_LedgerRequest order = {.by = {dol_str("cy")}, .number = i % 40,
-                                 .authority = {.tag = enr_accounts_Authority_Writer},
-                                 .command = {.tag = enr_accounts_LedgerCommand_Release}};
+        mesh_wire_LedgerRequest order = {.by = {dol_str("cy")},
+                                         .number = i % 40,
+                                         .authority = {.tag = enr_accounts_Authority_Writer},
+                                         .command = {.tag = enr_accounts_LedgerCommand_Release}};
         mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};
         r.bytes = mesh_pack(bo->core, &mesh_wire_Batch_type, &batch);
         assert_true(dol_call(ctx, NULL, read_entry, &r));
@@ -360,11 +368,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_refused_voucher),
-        cmocka_unit_test(test_invented_claim),
-        SINGLE_TEST(test_join_during_probe), SINGLE_TEST(test_shared_entry),
-        SINGLE_TEST(test_lost_voter_is_probed), SINGLE_TEST(test_nexus_is_probed),
-        SINGLE_TEST(test_enquiry_is_answered), SINGLE_TEST(test_new_nexus_is_asked),
-        SINGLE_TEST(test_no_office_by_hearsay), SINGLE_TEST(test_entry_cache),
+        cmocka_unit_test(test_invented_claim), SINGLE_TEST(test_join_during_probe),
+        SINGLE_TEST(test_shared_entry),        SINGLE_TEST(test_lost_voter_is_probed),
+        SINGLE_TEST(test_nexus_is_probed),     SINGLE_TEST(test_enquiry_is_answered),
+        SINGLE_TEST(test_new_nexus_is_asked),  SINGLE_TEST(test_no_office_by_hearsay),
+        SINGLE_TEST(test_entry_cache),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

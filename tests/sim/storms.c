@@ -29,12 +29,18 @@ typedef struct Front {
 /* The first shape is a region that will be divided, and the last has regions with three voters. */
 static sim_World *begin(uint64_t seed, sim_Random *random)
 {
-    static const struct { uint32_t leaves, nexuses, least_pause; } shapes[] = {
-        {NODES - 2, 1, 500}, {20, 3, 100}, {9, 2, 100}};
+    static const struct {
+        uint32_t leaves, nexuses, least_pause;
+    } shapes[] = {{NODES - 2, 1, 500}, {20, 3, 100}, {9, 2, 100}};
     uint32_t pause = shapes[seed % 3].least_pause;
-    sim_Config plan = {.leaves = shapes[seed % 3].leaves, .nexuses = shapes[seed % 3].nexuses,
-                     .pillars = 1, .seed = seed, .reserve = 1000, .skew = 200, .drift = 50,
-                     .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .twice = 10000}};
+    sim_Config plan = {.leaves = shapes[seed % 3].leaves,
+                       .nexuses = shapes[seed % 3].nexuses,
+                       .pillars = 1,
+                       .seed = seed,
+                       .reserve = 1000,
+                       .skew = 200,
+                       .drift = 50,
+                       .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .twice = 10000}};
     plan.balance = sim_below(random, 2) ? 1000 : 200;
     plan.pay_every = (pause + sim_below(random, 2000)) * SIM_MS;
     plan.trade_every = sim_below(random, 2) * 3 * SIM_SECOND;
@@ -56,7 +62,8 @@ static void strike(sim_World *world, Front *front, uint64_t second, sim_Random *
     sim_FaultKind kind = front->kinds[sim_below(random, 2)];
     uint64_t direction = kind == KIND(PartitionNetwork) ? sim_below(random, 3) : 0;
     front->until = second + 1 + sim_below(random, LONGEST);
-    front->fault = sim_inject_fault(world, kind, nodes, count, direction, 0, front->until * SIM_SECOND);
+    front->fault =
+        sim_inject_fault(world, kind, nodes, count, direction, 0, front->until * SIM_SECOND);
 }
 
 /* Returns what is wrong with the books, or NULL. */

@@ -23,8 +23,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_ARGS = 32, MOST_STEPS = 300000, MOST_DEPTH = 200, MOST_MEMORY = 256 << 20,
-       SETTLED = 20 };
+enum {
+    MOST_ARGS = 32,
+    MOST_STEPS = 300000,
+    MOST_DEPTH = 200,
+    MOST_MEMORY = 256 << 20,
+    SETTLED = 20
+};
 
 typedef struct Options {
     const char *stdlib, *out;
@@ -113,10 +118,10 @@ static const struct {
     const char *name;
     void (*answer)(Out *o, const EvalValue *args); /* as JSON */
 } world[] = {
-    {"world.ask", ask},     {"world.draw", draw},   {"world.weigh", weigh},
-    {"world.sense", sense}, {"world.flag", flag},   {"world.count", count},
-    {"world.number", count}, {"world.title", title}, {"world.items", items},
-    {"world.table", table}, {"world.digest", digest},
+    {"world.ask", ask},      {"world.draw", draw},     {"world.weigh", weigh},
+    {"world.sense", sense},  {"world.flag", flag},     {"world.count", count},
+    {"world.number", count}, {"world.title", title},   {"world.items", items},
+    {"world.table", table},  {"world.digest", digest},
 };
 
 static bool call_host(void *user, Eval *ev, const HHost *host, const EvalValue *args,

@@ -19,8 +19,8 @@ typedef struct Program {
     dol_Context *contexts[2]; /* the system is moved from one to the other */
     const dol_Module *const *modules;
     uint32_t count;
-    dol_System *system; /* the system that the latest constructor has made */
-    const dol_Type *type; /* the type of its state */
+    dol_System *system;      /* the system that the latest constructor has made */
+    const dol_Type *type;    /* the type of its state */
     char sent[LONGEST_SENT]; /* effects that the call has sent */
     size_t sent_len;
 } Program;
@@ -197,9 +197,9 @@ static void call(Program *p, const char *name, const char *args)
     bool method = f->system != NULL, maker = !method && is_state(p, f->result);
     if (method && (!p->system || p->type != f->system))
         result = dol_str("no system");
-    else if (!(maker ? make_system(p, f, args, &result)
-                     : dol_invoke_json(p->ctx, method ? p->system : NULL, f, dol_str(args),
-                                       &result)))
+    else if (!(maker
+                   ? make_system(p, f, args, &result)
+                   : dol_invoke_json(p->ctx, method ? p->system : NULL, f, dol_str(args), &result)))
         result = dol_error_json(p->ctx);
     fwrite(result.data, 1, result.len, stdout);
     if (p->system && p->type == (method ? f->system : f->result))
@@ -249,8 +249,8 @@ int smith_main(int argc, char **argv, const dol_Module *const *modules, uint32_t
     static Program p;
     p.modules = modules;
     p.count = modules_count;
-    const world_host world = {&p, ask, draw, weigh, sense, flag, count, number, title,
-                              items, table, digest, tell, send};
+    const world_host world = {&p,     ask,   draw,  weigh, sense,  flag, count,
+                              number, title, items, table, digest, tell, send};
     for (int i = 0; i < 2; i++) {
         p.contexts[i] = dol_context_new(NULL);
         dol_context_set_host(p.contexts[i], world_host_key, &world);

@@ -16,7 +16,7 @@
 enum { LONGEST_SENT = 1 << 24, TRAP_DEPTH = 18 };
 
 static Z_module_instance_t instance;
-static dol_Context *outside; /* for this program; the module has a context of its own */
+static dol_Context *outside;    /* for this program; the module has a context of its own */
 static char sent[LONGEST_SENT]; /* effects that the call has sent */
 static size_t sent_len;
 

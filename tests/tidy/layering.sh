@@ -3,18 +3,18 @@
 # compiler's as well.
 set -u
 cd "$srcdir/compiler" || exit 2
-base="base"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
+base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
 hir="$sema hir"; emit="$hir emit"
-all="$emit eval jit data reason breaking prove test fmt doc lsp driver"
-for folder in base reason source syntax sema hir fmt doc eval breaking prove test emit/c emit/wasm \
+all="$emit eval jit data solver breaking prove testing fmt doc lsp driver"
+for folder in solver source syntax sema hir fmt doc eval breaking prove testing emit/c emit/wasm \
     emit/llvm jit data driver lsp; do
     [ -d "$folder" ] || continue
     case $folder in
-    base) may=$base ;; source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;
-    reason) may="$base reason" ;; prove) may="$hir eval test reason prove" ;;
-    hir) may=$hir ;; eval) may="$hir eval" ;; test) may="$hir eval test" ;;
+    source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;
+    solver) may="$base solver" ;; prove) may="$hir eval testing solver prove" ;;
+    hir) may=$hir ;; eval) may="$hir eval" ;; testing) may="$hir eval testing" ;;
     fmt) may="$syntax fmt" ;; jit) may="$hir eval emit jit dol" ;; data) may="$hir eval jit data" ;;
-    breaking) may="$hir eval reason prove breaking" ;;
+    breaking) may="$hir eval solver prove breaking" ;;
     doc) may="$sema fmt doc" ;; emit/llvm) may="$hir emit/c emit/llvm" ;;
     emit/*) may="$hir $folder" ;; *) may=$all ;;
     esac

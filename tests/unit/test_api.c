@@ -74,8 +74,9 @@ static void warnings_and_cancelling(void **state)
     Dolc *d = dolc_new();
     assert_int_equal(dolc_set_warning(d, "no-such-name"), -1);
     dolc_add_source(d, "a.dol");
-    set(d, "a.dol", "module a @ 1.0.0\n\n// dolc:allow(unused-allow) of no use\n"
-                    "pub fun f() -> UInt64 {\n    1\n}\n");
+    set(d, "a.dol",
+        "module a @ 1.0.0\n\n// dolc:allow(unused-allow) of no use\n"
+        "pub fun f() -> UInt64 {\n    1\n}\n");
     assert_int_equal(dolc_check(d), DOLC_OK);
     assert_int_equal(dolc_diagnostic_count(d), 1);
     assert_int_equal(dolc_set_warning(d, "error"), 0);

@@ -63,14 +63,13 @@ static bool host_call(void *user, Eval *ev, const HHost *h, const EvalValue *arg
     (void)nargs;
     for (int i = 0; i < REGISTERS && r->host_names[i]; i++)
         if (strcmp(r->host_names[i], h->name) == 0)
-            return eval_json_read(ev, h->result, r->host_texts[i], strlen(r->host_texts[i]),
-                                  result, &errors);
+            return eval_json_read(ev, h->result, r->host_texts[i], strlen(r->host_texts[i]), result,
+                                  &errors);
     *error = "not today";
     return false;
 }
 
-static void host_effect(void *user, Eval *ev, const HHost *h, const EvalValue *args,
-                        uint32_t nargs)
+static void host_effect(void *user, Eval *ev, const HHost *h, const EvalValue *args, uint32_t nargs)
 {
     Runner *r = user;
     out_printf(&r->effects, "[\"%s\"", h->name);
@@ -202,8 +201,9 @@ static void kept_line(Runner *r, const char *line, bool hash)
     split(r, line, &left, &right);
     EvalValue v = *kept(r, left);
     if (hash)
-        compare(r, left, arena_printf(r->s->arena, "%016llx",
-                                      (unsigned long long)eval_hash(r->ev, v)), right);
+        compare(r, left,
+                arena_printf(r->s->arena, "%016llx", (unsigned long long)eval_hash(r->ev, v)),
+                right);
     else
         compare(r, left, value_text(r, v), right);
 }
@@ -257,24 +257,13 @@ static void one_line(Runner *r, const char *line)
     if (strncmp(line, "//", 2) != 0)
         return;
     switch (line[2]) {
-    case '=':
-        call_line(r, line + 3);
-        return;
+    case '=': call_line(r, line + 3); return;
     case ':':
-    case '#':
-        kept_line(r, line + 3, line[2] == '#');
-        return;
-    case '!':
-        host_line(r, line + 3);
-        return;
-    case '~':
-        effect_line(r, line + 3);
-        return;
-    case '?':
-        violations_line(r, line + 3);
-        return;
-    default:
-        return;
+    case '#': kept_line(r, line + 3, line[2] == '#'); return;
+    case '!': host_line(r, line + 3); return;
+    case '~': effect_line(r, line + 3); return;
+    case '?': violations_line(r, line + 3); return;
+    default: return;
     }
 }
 
@@ -301,8 +290,7 @@ static uint32_t run_file(const char *path, bool settling)
     uint32_t n;
     diags_sorted(s->diags, &all, &n);
     if (!good)
-        fail_msg("%s:%u: %s", path, source_linecol(r.file, all[0]->span.lo).line,
-                 all[0]->message);
+        fail_msg("%s:%u: %s", path, source_linecol(r.file, all[0]->span.lo).line, all[0]->message);
     r.host = (EvalHost){.user = &r, .call = host_call, .effect = host_effect};
     r.options = (EvalOptions){.steps = 1000000, .memory = 32 << 20, .host = &r.host};
     r.ev = eval_new(r.p, &r.options);

@@ -206,7 +206,8 @@ static void test_verify_order(void **state)
     expect_disorder("set xs[0u64] = (x + 1u64)", "both the place and the value");
     expect_disorder("range L1 i: u64 in (x + 1u64) .. (x + 2u64) {\n}", "order of the bounds");
     expect_disorder("let mut v: u64 = x\ndo list list<Option<u64>> [list_pop(xs), "
-                    "case Option<u64>::Some(v)]", "reads beside one that may change");
+                    "case Option<u64>::Some(v)]",
+                    "reads beside one that may change");
     expect_disorder("do list_push(xs, (x + 1u64))", NULL);
 }
 
@@ -285,12 +286,9 @@ static void test_verify_programs(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_round_trip),
-        cmocka_unit_test(test_types_are_shared),
-        cmocka_unit_test(test_finish_types),
-        cmocka_unit_test(test_read_errors),
-        cmocka_unit_test(test_verify),
-        cmocka_unit_test(test_verify_order),
+        cmocka_unit_test(test_round_trip),      cmocka_unit_test(test_types_are_shared),
+        cmocka_unit_test(test_finish_types),    cmocka_unit_test(test_read_errors),
+        cmocka_unit_test(test_verify),          cmocka_unit_test(test_verify_order),
         cmocka_unit_test(test_verify_programs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -69,8 +69,8 @@ static bool accepts(JitChecker *c, const char *json)
 static void only_valid_values_are_accepted(void **state)
 {
     static const char *const wrong[] = {
-        "{\"low\":3,\"high\":2,\"name\":\"ab\"}",             /* not ordered */
-        "{\"low\":60,\"high\":70,\"name\":\"ab\"}",           /* not small */
+        "{\"low\":3,\"high\":2,\"name\":\"ab\"}",                   /* not ordered */
+        "{\"low\":60,\"high\":70,\"name\":\"ab\"}",                 /* not small */
         "{\"low\":4294967295,\"high\":4294967295,\"name\":\"ab\"}", /* the sum traps */
         "{\"low\":1,\"high\":2,\"name\":\"a\"}",
         "{\"low\":1,\"high\":2}",

@@ -21,18 +21,11 @@ static void write(Out *o, const JsonValue *v)
     switch (v->kind) {
     case JSON_NULL:
     case JSON_FALSE:
-    case JSON_TRUE:
-        out_str(o, words[v->kind]);
-        return;
-    case JSON_NUMBER:
-        out_str(o, v->text);
-        return;
-    case JSON_STRING:
-        out_json_string(o, v->text, v->len);
-        return;
+    case JSON_TRUE: out_str(o, words[v->kind]); return;
+    case JSON_NUMBER: out_str(o, v->text); return;
+    case JSON_STRING: out_json_string(o, v->text, v->len); return;
     case JSON_ARRAY:
-    case JSON_OBJECT:
-        break;
+    case JSON_OBJECT: break;
     }
     bool keys = v->kind == JSON_OBJECT;
     out_char(o, keys ? '{' : '[');
@@ -140,7 +133,9 @@ static void toml_values(void **state)
 {
     (void)state;
     expect_toml("", "{}");
-    expect_toml("\xEF\xBB\xBF" "a = 1 # one\r\n", "{\"a\":1}");
+    expect_toml("\xEF\xBB\xBF"
+                "a = 1 # one\r\n",
+                "{\"a\":1}");
     expect_toml("a = +1_000\nb = 0xFf\nc = 0o17\nd = 0b101\ne = 18446744073709551615",
                 "{\"a\":1000,\"b\":255,\"c\":15,\"d\":5,\"e\":18446744073709551615}");
     expect_toml("a = -1.5e+02\nb = -inf\nc = nan",
@@ -212,8 +207,13 @@ static void short_floats(void **state)
     static const struct {
         float value;
         const char *text;
-    } cases[] = {{0.1f, "0.1"}, {16777216.0f, "16777216.0"}, {3.4028235e38f, "3.4028235e38"},
-                 {1e-45f, "1e-45"}, {-0.0f, "-0.0"}, {0.3f, "0.3"}, {1.0f / 3.0f, "0.33333334"}};
+    } cases[] = {{0.1f, "0.1"},
+                 {16777216.0f, "16777216.0"},
+                 {3.4028235e38f, "3.4028235e38"},
+                 {1e-45f, "1e-45"},
+                 {-0.0f, "-0.0"},
+                 {0.3f, "0.3"},
+                 {1.0f / 3.0f, "0.33333334"}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         Out o = {0};
         out_f32(&o, cases[i].value);

@@ -72,7 +72,10 @@ static void test_texts(void **state)
     dol_String both[] = {{"a", 1}, {"\xc3\xa9", 2}};
     dol_List_String list = {both, 2, 0};
     same(&dol_String_type, &both[1], "\x02\xc3\xa9", 3);
-    same(&dol_List_String_type, &list, "\x02\x01" "a\x02\xc3\xa9", 6);
+    same(&dol_List_String_type, &list,
+         "\x02\x01"
+         "a\x02\xc3\xa9",
+         6);
 }
 
 static const dol_Type list_of_bytes = {
@@ -102,7 +105,10 @@ static void test_refused(void **state)
     refused(&dol_UInt64_type, "\x80", 1, "byte 1: the bytes end too early");
     refused(&dol_UInt64_type, "\x01\x01", 2, "byte 1: more bytes than the value has");
     refused(&dol_Bool_type, "\x02", 1, "byte 1: a number out of range");
-    refused(&dol_String_type, "\x05" "abc", 4, "byte 1: the bytes end too early");
+    refused(&dol_String_type,
+            "\x05"
+            "abc",
+            4, "byte 1: the bytes end too early");
     refused(&dol_String_type, "\x01\xff", 2, "byte 2: a text that is not UTF-8");
     refused(&dol_List_String_type, "\xff\xff\xff\xff\x0f\x00", 6, "byte 5: more items than bytes");
     refused(&list_of_bytes, "\x02\xff\x02", 3, "byte 3: a number out of range");
@@ -129,9 +135,14 @@ static void test_wrappers(void **state)
         dol_Field fields[DEEP];
         for (int i = 0; i < DEEP; i++) {
             fields[i] = (dol_Field){.name = "value", .type = i ? &types[i - 1] : &dol_UInt64_type};
-            types[i] = (dol_Type){.name = "Wrapper", .kind = DOL_KIND_RECORD, .size = 8, .count = 1,
-                                  .flags = i >= strict ? DOL_VALIDATED : 0, .fields = &fields[i],
-                                  .constraints = &even, .constraint_count = i == strict};
+            types[i] = (dol_Type){.name = "Wrapper",
+                                  .kind = DOL_KIND_RECORD,
+                                  .size = 8,
+                                  .count = 1,
+                                  .flags = i >= strict ? DOL_VALIDATED : 0,
+                                  .fields = &fields[i],
+                                  .constraints = &even,
+                                  .constraint_count = i == strict};
         }
         same(&types[DEEP - 1], &(uint64_t){2}, "\x02", 1);
         assert_false(dol_call(ctx, NULL, read_value, &(Case){&types[DEEP - 1], NULL, {"\x03", 1}}));
@@ -143,10 +154,8 @@ static void test_wrappers(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_numbers),
-        cmocka_unit_test(test_texts),
-        cmocka_unit_test(test_bytes),
-        cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_numbers),  cmocka_unit_test(test_texts),
+        cmocka_unit_test(test_bytes),    cmocka_unit_test(test_refused),
         cmocka_unit_test(test_wrappers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

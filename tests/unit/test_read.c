@@ -21,27 +21,59 @@ static const dol_Field Point_fields[] = {
     DOL_FIELD(Point, name, dol_String),
 };
 static const dol_Type Point_type = DOL_RECORD(Point, "test.Point", DOL_POINTS);
-static const dol_Type points_type = {
-    "List<Point>", DOL_KIND_LIST, sizeof(dol_List), DOL_POINTS, 0, 0, 0, &Point_type, NULL, NULL,
-    NULL, NULL, 0, NULL};
-static const dol_Type set_type = {
-    "Set<u64>", DOL_KIND_SET, sizeof(dol_List), DOL_POINTS, 0, 0, 0, &dol_UInt64_type, NULL, NULL,
-    NULL, NULL, 0, NULL};
+static const dol_Type points_type = {"List<Point>",
+                                     DOL_KIND_LIST,
+                                     sizeof(dol_List),
+                                     DOL_POINTS,
+                                     0,
+                                     0,
+                                     0,
+                                     &Point_type,
+                                     NULL,
+                                     NULL,
+                                     NULL,
+                                     NULL,
+                                     0,
+                                     NULL};
+static const dol_Type set_type = {"Set<u64>",
+                                  DOL_KIND_SET,
+                                  sizeof(dol_List),
+                                  DOL_POINTS,
+                                  0,
+                                  0,
+                                  0,
+                                  &dol_UInt64_type,
+                                  NULL,
+                                  NULL,
+                                  NULL,
+                                  NULL,
+                                  0,
+                                  NULL};
 
 typedef struct Entry {
     uint64_t key;
     dol_String value;
 } Entry;
-static const dol_Type map_type = {
-    "Map<u64, string>", DOL_KIND_MAP, sizeof(dol_List), DOL_POINTS, sizeof(Entry),
-    offsetof(Entry, value), 0, &dol_String_type, &dol_UInt64_type, NULL, NULL, NULL, 0, NULL};
+static const dol_Type map_type = {"Map<u64, string>",
+                                  DOL_KIND_MAP,
+                                  sizeof(dol_List),
+                                  DOL_POINTS,
+                                  sizeof(Entry),
+                                  offsetof(Entry, value),
+                                  0,
+                                  &dol_String_type,
+                                  &dol_UInt64_type,
+                                  NULL,
+                                  NULL,
+                                  NULL,
+                                  0,
+                                  NULL};
 
 enum { MANY = 70 };
 static dol_Field many_fields[MANY];
 static char many_names[MANY][8];
-static dol_Type many_type = {
-    "test.Many", DOL_KIND_RECORD, MANY, 0, 0, 0, MANY, NULL, NULL, many_fields, NULL, NULL,
-    0, NULL};
+static dol_Type many_type = {"test.Many", DOL_KIND_RECORD, MANY, 0,    0, 0,   MANY, NULL,
+                             NULL,        many_fields,     NULL, NULL, 0, NULL};
 
 typedef struct Reading {
     const dol_Type *type;

@@ -147,9 +147,9 @@ static void test_pairs(void **state)
     const dol_Field fields[] = {{.type = &dol_String_type},
                                 {.type = &dol_UInt64_type, .offset = offsetof(Pair, number)}};
     (void)state;
-    try_kind(&(dol_Type){.kind = DOL_KIND_TUPLE, .size = sizeof(Pair), .count = 2,
-                         .fields = fields},
-             make_pair);
+    try_kind(
+        &(dol_Type){.kind = DOL_KIND_TUPLE, .size = sizeof(Pair), .count = 2, .fields = fields},
+        make_pair);
 }
 
 static void make_numbers(dol_Context *ctx, uint32_t i, void *key)
@@ -163,15 +163,19 @@ static void test_pairs_of_numbers(void **state)
     const dol_Field fields[] = {{.type = &dol_UInt64_type},
                                 {.type = &dol_UInt64_type, .offset = sizeof(uint64_t)}};
     (void)state;
-    try_kind(&(dol_Type){.kind = DOL_KIND_TUPLE, .size = 2 * sizeof(uint64_t), .count = 2,
-                         .fields = fields},
-             make_numbers);
+    try_kind(
+        &(dol_Type){
+            .kind = DOL_KIND_TUPLE, .size = 2 * sizeof(uint64_t), .count = 2, .fields = fields},
+        make_numbers);
 }
 
 /* Cases with an even number have a text, and the others a number. */
 typedef struct Variant {
     uint32_t tag;
-    union { dol_String text; uint64_t number; } as;
+    union {
+        dol_String text;
+        uint64_t number;
+    } as;
 } Variant;
 
 static void make_variant(dol_Context *ctx, uint32_t i, void *key)
@@ -190,9 +194,10 @@ static void test_cases(void **state)
     (void)state;
     for (int i = 0; i < CASES; i++)
         cases[i] = (dol_Case){.fields = &fields[i % 2], .count = 1};
-    try_kind(&(dol_Type){.kind = DOL_KIND_VARIANT, .size = sizeof(Variant), .count = CASES,
-                         .cases = cases},
-             make_variant);
+    try_kind(
+        &(dol_Type){
+            .kind = DOL_KIND_VARIANT, .size = sizeof(Variant), .count = CASES, .cases = cases},
+        make_variant);
 }
 
 int main(void)

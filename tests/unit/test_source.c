@@ -38,8 +38,8 @@ static void columns_count_code_points(void **state)
     static const struct {
         uint32_t offset, line, column, byte;
     } expected[] = {
-        {0, 1, 1, 0}, {4, 1, 3, 4}, {2, 1, 2, 2}, {7, 2, 1, 0}, {8, 3, 1, 0}, {12, 3, 5, 4},
-        {99, 3, 5, 4},
+        {0, 1, 1, 0}, {4, 1, 3, 4},  {2, 1, 2, 2},  {7, 2, 1, 0},
+        {8, 3, 1, 0}, {12, 3, 5, 4}, {99, 3, 5, 4},
     };
     for (size_t i = 0; i < sizeof expected / sizeof *expected; i++) {
         LineCol lc = source_linecol(f, f->base + expected[i].offset);

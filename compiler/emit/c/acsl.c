@@ -37,15 +37,14 @@ static bool is_whole(const HType *t)
 static bool local(const Contract *c, const Inlined *in, const HLocal *l)
 {
     if (in->call)
-        return l->index < in->call->call.args.len
-               && term(c, in->outer, in->call->call.args.data[l->index]);
+        return l->index < in->call->call.args.len &&
+               term(c, in->outer, in->call->call.args.data[l->index]);
     if (l->index >= c->f->nparams)
         return false;
     if (c->g->funcs[c->f->id].untyped)
         out_printf(c->out, "(*(const %s *)value_)", c_info(c->g, l->type)->name);
     else
-        out_printf(c->out, c_info(c->g, l->type)->by_pointer ? "(*%s)" : "%s",
-                   c->locals[l->index]);
+        out_printf(c->out, c_info(c->g, l->type)->by_pointer ? "(*%s)" : "%s", c->locals[l->index]);
     return true;
 }
 
@@ -77,8 +76,8 @@ static bool pair(const Contract *c, const Inlined *in, const HExpr *e, const cha
 /* Sums of floats are rounded, which ACSL cannot say in a few words. */
 static bool arithmetic(const Contract *c, const Inlined *in, const HExpr *e)
 {
-    static const char *const signs[] = {[HB_ADD] = " + ", [HB_SUB] = " - ", [HB_MUL] = " * ",
-                                        [HB_DIV] = " / ", [HB_REM] = " % "};
+    static const char *const signs[] = {
+        [HB_ADD] = " + ", [HB_SUB] = " - ", [HB_MUL] = " * ", [HB_DIV] = " / ", [HB_REM] = " % "};
     return is_whole(e->type) && e->binary.op <= HB_REM && pair(c, in, e, "(", signs[e->binary.op]);
 }
 
@@ -97,11 +96,12 @@ static bool term(const Contract *c, const Inlined *in, const HExpr *e)
     case HX_GLOBAL: return e->global->value && term(c, in, e->global->value);
     case HX_BINARY: return arithmetic(c, in, e);
     case HX_CONVERT:
-        return is_whole(e->type) && is_whole(e->convert.operand->type)
-               && term(c, in, e->convert.operand);
+        return is_whole(e->type) && is_whole(e->convert.operand->type) &&
+               term(c, in, e->convert.operand);
     case HX_PRIM:
-        if ((e->prim.op != HP_STR_LEN && e->prim.op != HP_LIST_LEN && e->prim.op != HP_MAP_LEN
-             && e->prim.op != HP_SET_LEN) || !term(c, in, e->prim.args.data[0]))
+        if ((e->prim.op != HP_STR_LEN && e->prim.op != HP_LIST_LEN && e->prim.op != HP_MAP_LEN &&
+             e->prim.op != HP_SET_LEN) ||
+            !term(c, in, e->prim.args.data[0]))
             return false;
         out_str(c->out, ".len");
         return true;
@@ -114,14 +114,15 @@ static bool comparison(const Contract *c, const Inlined *in, const HExpr *e)
     static const char *const words[] = {[HB_EQ] = "eq", [HB_NE] = "ne", [HB_LT] = "lt",
                                         [HB_LE] = "le", [HB_GT] = "gt", [HB_GE] = "ge"};
     static const char *const signs[] = {[HB_EQ] = " == ", [HB_NE] = " != ", [HB_LT] = " < ",
-                                        [HB_LE] = " <= ", [HB_GT] = " > ", [HB_GE] = " >= "};
+                                        [HB_LE] = " <= ", [HB_GT] = " > ",  [HB_GE] = " >= "};
     const HType *t = e->binary.left->type;
     if (e->binary.op < HB_EQ)
         return false;
     if (is_float(t))
         return pair(c, in, e,
                     arena_printf(c->g->arena, "\\%s_%s(", words[e->binary.op],
-                                 t->kind == HT_F32 ? "float" : "double"), ", ");
+                                 t->kind == HT_F32 ? "float" : "double"),
+                    ", ");
     return is_whole(t) && pair(c, in, e, "(", signs[e->binary.op]);
 }
 
@@ -175,21 +176,21 @@ static bool truth(const Contract *c, const Inlined *in, const HExpr *e)
     const Inlined inner = {e, in, in->depth + 1};
     switch ((int)e->kind) {
     case HX_CONST: out_str(c->out, e->bits ? "\\true" : "\\false"); return true;
-    case HX_AND: case HX_OR: return both(c, in, e);
-    case HX_UNARY:
-        out_char(c->out, '!');
-        return truth(c, in, e->unary.operand);
+    case HX_AND:
+    case HX_OR: return both(c, in, e);
+    case HX_UNARY: out_char(c->out, '!'); return truth(c, in, e->unary.operand);
     case HX_BINARY: return comparison(c, in, e);
     case HX_IS_CASE: return is_case(c, in, e);
-    case HX_CALL:
-        return in->depth < MOST_CALLS && returned(c, &inner, &e->call.fn->body);
+    case HX_CALL: return in->depth < MOST_CALLS && returned(c, &inner, &e->call.fn->body);
     case HX_PRIM:
         out_str(c->out, "\\is_finite(");
         if (e->prim.op != HP_IS_FINITE || !term(c, in, e->prim.args.data[0]))
             return false;
         out_char(c->out, ')');
         return true;
-    case HX_LOCAL: case HX_FIELD: case HX_COPY:
+    case HX_LOCAL:
+    case HX_FIELD:
+    case HX_COPY:
         out_char(c->out, '(');
         if (!term(c, in, e))
             return false;
@@ -205,8 +206,8 @@ void c_contract(Cg *g, CText *o, const HFunc *f, const char *const *locals)
     const Contract c = {g, f, locals, &text};
     const Inlined outermost = {0};
     bool untyped = g->funcs[f->id].untyped;
-    if (f->result->kind == HT_BOOL && !(f->effects & HEFF_TRAPS)
-        && returned(&c, &outermost, &f->body)) {
+    if (f->result->kind == HT_BOOL && !(f->effects & HEFF_TRAPS) &&
+        returned(&c, &outermost, &f->body)) {
         const char *begin = "/*@ ";
         for (uint32_t i = 0; i < f->nparams; i++) {
             const CType *t = c_info(g, f->locals.data[i]->type);

@@ -31,12 +31,12 @@ typedef struct CMark {
    blank line after a function, and there are never two blank lines. All zero when empty. */
 typedef struct CText {
     Out out;
-    size_t line;      /* where the current line begins */
-    size_t start;     /* what stands before it does not belong to the same part of the file */
-    CMark *marks;     /* of the current line */
+    size_t line;  /* where the current line begins */
+    size_t start; /* what stands before it does not belong to the same part of the file */
+    CMark *marks; /* of the current line */
     uint32_t nmarks, capacity;
-    uint32_t open;    /* index of the innermost open bracket, plus 1; 0 if there is none */
-    Out broken;       /* the lines into which the last long line was broken */
+    uint32_t open; /* index of the innermost open bracket, plus 1; 0 if there is none */
+    Out broken;    /* the lines into which the last long line was broken */
 } CText;
 /* Writes C code. A long line may later be broken at its commas, in its brackets and after " = ".
    Names, and texts that contain such characters without that meaning, are written by c_put and %s,
@@ -44,17 +44,23 @@ typedef struct CText {
 void c_code(CText *o, const char *text);
 /* The same for the text before the next '%'. Returns the rest, which is empty if there is none. */
 const char *c_code_before_percent(CText *o, const char *text);
-static inline void c_put(CText *o, const char *text) { out_str(&o->out, text); }
+static inline void c_put(CText *o, const char *text)
+{
+    out_str(&o->out, text);
+}
 /* The same as c_code, for a format with %s, %u and %d. */
 void c_printf(CText *o, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static inline void c_blanks(CText *o, size_t n) { out_repeat(&o->out, ' ', n); }
+static inline void c_blanks(CText *o, size_t n)
+{
+    out_repeat(&o->out, ' ', n);
+}
 /* Writes an operator, before which a long line may be broken. `level` is its precedence, P_... */
 void c_infix(CText *o, const char *operator, int level);
 void c_align(CText *o); /* aligns the items in the bracket that was just opened */
 /* Adds code that was written separately: whole lines, or a part of one line. */
 void c_add(CText *o, const CText *text);
 void c_add_lines(CText *o, const char *lines); /* adds whole lines as they are */
-void c_cut(CText *o, size_t len); /* removes the lines from position `len` on */
+void c_cut(CText *o, size_t len);              /* removes the lines from position `len` on */
 void c_free(CText *o);
 /* Appends finished lines to a file, with one blank line or none between them and what it has. */
 void c_join(Out *file, const char *lines, size_t len);
@@ -75,11 +81,11 @@ typedef struct CType {
 typedef struct CFunc {
     const char *name;
     uint32_t unit;
-    bool is_private;  /* static, written in every unit that uses it */
-    bool recursive;   /* it can call itself, directly or not, so its depth is counted */
-    bool wrapped;     /* has an outer function for depth, rollback or laws */
-    bool untyped;     /* its parameter is a const void * (constraints) */
-    bool called;      /* it is untyped and called by functions that are defined before it */
+    bool is_private; /* static, written in every unit that uses it */
+    bool recursive;  /* it can call itself, directly or not, so its depth is counted */
+    bool wrapped;    /* has an outer function for depth, rollback or laws */
+    bool untyped;    /* its parameter is a const void * (constraints) */
+    bool called;     /* it is untyped and called by functions that are defined before it */
 } CFunc;
 
 /* Operations that a unit needs on a type, each a static inline function. */
@@ -96,22 +102,22 @@ typedef struct COp {
 
 typedef struct CUnit {
     uint32_t id;
-    HModule *module;      /* NULL: all modules in one */
-    const char *base;     /* path without suffix: "enr/core" */
-    const char *cname;    /* "enr_core" */
-    const char *guard;    /* "ENR_CORE" */
-    uint32_t group;       /* first unit of those that include each other; it defines the types */
-    bool grouped;         /* the group has more than one unit */
-    bool *in_header;      /* by type id: defined by the header (or its group's) */
-    bool *in_source;      /* by type id: instance that only the source needs */
-    bool *descriptor;     /* by type id: the source needs the descriptor of an instance */
-    bool *includes;       /* by unit: headers that the source needs */
+    HModule *module;   /* NULL: all modules in one */
+    const char *base;  /* path without suffix: "enr/core" */
+    const char *cname; /* "enr_core" */
+    const char *guard; /* "ENR_CORE" */
+    uint32_t group;    /* first unit of those that include each other; it defines the types */
+    bool grouped;      /* the group has more than one unit */
+    bool *in_header;   /* by type id: defined by the header (or its group's) */
+    bool *in_source;   /* by type id: instance that only the source needs */
+    bool *descriptor;  /* by type id: the source needs the descriptor of an instance */
+    bool *includes;    /* by unit: headers that the source needs */
     bool *header_includes;
-    bool *private_;       /* by function id: static functions that the source holds */
-    VEC(HFunc *) todo;    /* functions to be written; writing one may add more */
+    bool *private_;    /* by function id: static functions that the source holds */
+    VEC(HFunc *) todo; /* functions to be written; writing one may add more */
     VEC(COp) ops;
     VEC(HFunc *) closures; /* closures whose code object is needed */
-    CText literals;       /* static arrays of constants */
+    CText literals;        /* static arrays of constants */
     uint32_t next_literal;
 } CUnit;
 
@@ -130,23 +136,23 @@ typedef struct Cg {
     HProgram *hp;
     Arena *arena;
     const EmitOptions *options;
-    CType *types;         /* by HType.id */
-    CFunc *funcs;         /* by HFunc.id */
-    const char **consts;  /* by HConst.id */
-    CHost *hosts;         /* by HHost.id */
+    CType *types;        /* by HType.id */
+    CFunc *funcs;        /* by HFunc.id */
+    const char **consts; /* by HConst.id */
+    CHost *hosts;        /* by HHost.id */
     CUnit *units;
     uint32_t nunits;
     uint32_t *unit_of_module; /* by position in hp->modules */
-    Map by_name;          /* reserved C names: interned name -> the declaration that has it */
-    Map in_the_way;       /* declared names that equal a name which c_derived would generate */
+    Map by_name;              /* reserved C names: interned name -> the declaration that has it */
+    Map in_the_way;           /* declared names that equal a name which c_derived would generate */
     bool some_in_the_way;
     Map words;            /* cached results of c_word, by the address of the name */
     Map local_names;      /* the same for variables */
     CWords reserved[128]; /* by first letter */
     uint64_t derived[128];
     bool failed;
-    CText scratch;        /* text of the body that is being written */
-    CText spare;          /* a buffer that can be reused */
+    CText scratch; /* text of the body that is being written */
+    CText spare;   /* a buffer that can be reused */
 } Cg;
 
 /* ---- emit.c ---- */
@@ -182,40 +188,42 @@ const char *c_case(Cg *g, const HType *t, uint32_t index);
 const char *c_payload_field(Cg *g, const HCase *c, uint32_t index);
 
 /* ---- layout.c ---- */
-void c_make_units(Cg *g);      /* makes and names a unit for each module, or one for all */
-void c_layout(Cg *g);          /* decides where types are defined, and how they are passed */
+void c_make_units(Cg *g); /* makes and names a unit for each module, or one for all */
+void c_layout(Cg *g);     /* decides where types are defined, and how they are passed */
 uint32_t c_unit_of(const Cg *g, const char *module);
-void c_need_type(Cg *g, CUnit *u, HType *t);       /* records that the source uses the type */
+void c_need_type(Cg *g, CUnit *u, HType *t); /* records that the source uses the type */
 /* The following functions return a C name and record that the unit needs its declaration. */
 const char *c_type(Cg *g, CUnit *u, HType *t);
 const char *c_result_type(Cg *g, CUnit *u, HType *t); /* "void" for Void */
-const char *c_desc(Cg *g, CUnit *u, HType *t);     /* the descriptor of a type */
+const char *c_desc(Cg *g, CUnit *u, HType *t);        /* the descriptor of a type */
 const char *c_func(Cg *g, CUnit *u, HFunc *f);
-bool c_is_single(const HType *t);  /* record of one field: compared by that field */
-static inline CType *c_info(const Cg *g, const HType *t) { return &g->types[t->id]; }
+bool c_is_single(const HType *t); /* record of one field: compared by that field */
+static inline CType *c_info(const Cg *g, const HType *t)
+{
+    return &g->types[t->id];
+}
 
 /* ---- text.c ---- */
 const char *c_trap_name(HTrap kind); /* "OVERFLOW" */
 void c_comment(CText *o, const char *doc, unsigned indent);
 void c_string(CText *o, const char *s, size_t n); /* a C string literal, quotes included */
-const char *c_place(Cg *g, Span at);            /* "core.dol:12:5" */
+const char *c_place(Cg *g, Span at);              /* "core.dol:12:5" */
 
 /* ---- walk.c ---- */
 typedef struct CWalk {
     void *user;
-    void (*expr)(void *user, const HExpr *e);   /* before its operands */
-    void (*stmt)(void *user, const HStmt *s);   /* may be NULL */
+    void (*expr)(void *user, const HExpr *e); /* before its operands */
+    void (*stmt)(void *user, const HStmt *s); /* may be NULL */
 } CWalk;
 void c_walk_block(const CWalk *w, const HBlock *b);
 void c_walk_expr(const CWalk *w, const HExpr *e);
 
 /* ---- types.c ---- */
-void c_emit_type(Cg *g, CText *o, HType *t);          /* the definition, guarded when an instance */
-void c_emit_entry(Cg *g, CText *o, HType *map);       /* the struct of key and value */
-void c_emit_forward(Cg *g, CText *o, HType *t);       /* typedef struct X X; */
+void c_emit_type(Cg *g, CText *o, HType *t);    /* the definition, guarded when an instance */
+void c_emit_entry(Cg *g, CText *o, HType *map); /* the struct of key and value */
+void c_emit_forward(Cg *g, CText *o, HType *t); /* typedef struct X X; */
 /* Writes the row of a member in a table of fields. `member` is its path in the struct `owner`. */
-void c_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f,
-                 const char *member);
+void c_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f, const char *member);
 /* Writes the name of a descriptor without `_type`, which the macros of dol.h append. */
 void c_stem(CText *o, const char *desc);
 void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t);
@@ -244,9 +252,9 @@ typedef struct Fn {
     const char **locals; /* by HLocal.index */
     uint8_t *flags;      /* by HLocal.index: LOCAL_* */
     unsigned indent;
-    HExpr **alias_of;    /* see hir_aliases */
+    HExpr **alias_of; /* see hir_aliases */
     Loop *loops;
-    uint32_t line;       /* latest #line */
+    uint32_t line; /* latest #line */
 } Fn;
 enum { LOCAL_READ = 1, LOCAL_CHANGED = 2 };
 void c_declare_function(Cg *g, CUnit *u, CText *o, HFunc *f); /* writes a line, the prototype */
@@ -273,10 +281,20 @@ bool c_leaves(const HBlock *b); /* a C compiler can see that the end of the bloc
 
 /* ---- expr.c ---- */
 enum { /* C precedence, low to high */
-    P_ANY, P_SELECT, P_OR, P_AND, P_BITS, P_EQUAL, P_ORDER, P_ADD, P_MUL, P_UNARY, P_POST
+       P_ANY,
+       P_SELECT,
+       P_OR,
+       P_AND,
+       P_BITS,
+       P_EQUAL,
+       P_ORDER,
+       P_ADD,
+       P_MUL,
+       P_UNARY,
+       P_POST
 };
 void c_expr(Fn *fn, const HExpr *e, int level);
-void c_init(Fn *fn, const HExpr *e); /* as initialiser: braces without a type */
+void c_init(Fn *fn, const HExpr *e);                    /* as initialiser: braces without a type */
 void c_object(Fn *fn, const HExpr *place, bool change); /* an lvalue */
 void c_member(Fn *fn, const HExpr *place, bool change); /* the same, followed by '.' or '->' */
 void c_pointer(Fn *fn, const HExpr *e);                 /* const T *, to a place or a fresh value */
@@ -358,7 +376,7 @@ void c_emit_function_table(Cg *g, CUnit *u, CText *o);
 
 /* ---- header.c, module.c ---- */
 bool c_is_shown(const Cg *g, const CUnit *u, uint32_t func); /* public function of the unit */
-void c_emit_types(Cg *g, CText *o, const bool *wanted);        /* by type id */
+void c_emit_types(Cg *g, CText *o, const bool *wanted);      /* by type id */
 void c_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_group_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_banner(Cg *g, const CUnit *u, CText *o);

@@ -67,7 +67,7 @@ static HFunc *condition(const HConstraint *c, uint32_t i)
     return c->conjuncts.len ? c->conjuncts.data[i].holds : c->holds;
 }
 
-static void and(CText *o, bool *first)
+static void and (CText * o, bool *first)
 {
     if (*first)
         c_code(o, "    return ");
@@ -165,8 +165,8 @@ static const char *shown_member(Cg *g, const HExpr *path)
 {
     const HExpr *base = path->field.base;
     const char *member = c_word(g, base->type->fields.data[path->field.index].name);
-    return base->kind == HX_LOCAL
-               ? member : arena_printf(g->arena, "%s.%s", shown_member(g, base), member);
+    return base->kind == HX_LOCAL ? member
+                                  : arena_printf(g->arena, "%s.%s", shown_member(g, base), member);
 }
 
 static void shown_row(Cg *g, CUnit *u, CText *o, const HType *t, HFunc *f, const char *label)

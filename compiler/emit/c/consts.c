@@ -109,7 +109,7 @@ static void variant(Cg *g, CUnit *u, CText *o, const HExpr *e)
         c_code(o, "{.some = false}");
     } else {
         bool option = t->variant_origin == HV_OPTION;
-        c_code(o, option ? "{.some = true, .value = "
+        c_code(o, option          ? "{.some = true, .value = "
                   : e->make.case_ ? "{.ok = false, .as = {.error = "
                                   : "{.ok = true, .as = {.value = ");
         value(g, u, o, e->make.args.data[0]);

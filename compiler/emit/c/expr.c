@@ -62,10 +62,11 @@ void c_const_value(Cg *g, CText *o, const HType *t, uint64_t bits, int level)
     case HT_BOOL: c_code(o, bits ? "true" : "false"); return;
     case HT_F32: float_const(o, bits, true, level); return;
     case HT_F64: float_const(o, bits, false, level); return;
-    case HT_CHAR:
-        out_printf(&o->out, "0x%llXu", (unsigned long long)bits);
-        return;
-    case HT_U8: case HT_U16: case HT_U32: case HT_U64:
+    case HT_CHAR: out_printf(&o->out, "0x%llXu", (unsigned long long)bits); return;
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64:
         c_code(o, bits > UINT32_MAX ? "UINT64_C(" : "");
         out_u64(&o->out, bits);
         c_code(o, bits > UINT32_MAX ? ")" : "u");
@@ -191,7 +192,8 @@ void c_object(Fn *fn, const HExpr *e, bool change)
         c_member(fn, e->payload.base, change);
         c_put(fn->o, c_payload(fn->g, e->payload.base->type, e->payload.case_, e->payload.index));
         return;
-    case HX_ELEM: case HX_SLOT:
+    case HX_ELEM:
+    case HX_SLOT:
         if (is_starred(e, change)) {
             c_code(fn->o, "*");
             existing_pointer(fn, e, change);
@@ -256,8 +258,9 @@ static void arguments(Fn *fn, HExpr *const *args, uint32_t n, const bool *refs)
 static void call_in_parts(Fn *fn, const HExpr *e)
 {
     static const char *const names[] = {
-        [HF_SUM] = "sum", [HF_SIGNED_SUM] = "signed_sum", [HF_LEAST] = "least",
-        [HF_MOST] = "most", [HF_ALL] = "all", [HF_ANY] = "any",
+        [HF_SUM] = "sum",     [HF_SIGNED_SUM] = "signed_sum",
+        [HF_LEAST] = "least", [HF_MOST] = "most",
+        [HF_ALL] = "all",     [HF_ANY] = "any",
     };
     const HFunc *f = e->call.fn;
     const HExpr *given = e->call.args.data[0];
@@ -354,8 +357,8 @@ static void make_variant(Fn *fn, const HExpr *e)
         if (e->make.case_)
             c_init(fn, args[0]);
     } else if (t->variant_origin == HV_RESULT) {
-        c_code(fn->o, e->make.case_ ? ".ok = false, .as = {.error = "
-                                    : ".ok = true, .as = {.value = ");
+        c_code(fn->o,
+               e->make.case_ ? ".ok = false, .as = {.error = " : ".ok = true, .as = {.value = ");
         c_init(fn, args[0]);
         c_code(fn->o, "}");
     } else {
@@ -410,8 +413,8 @@ static void make_map(Fn *fn, const HExpr *e)
 {
     const char *name = c_type(fn->g, fn->u, e->type);
     uint32_t n = e->make.args.len;
-    c_printf(fn->o, "%s(ctx, (%s_entry[%u]){", c_op(fn->g, fn->u, COP_MAP_OF, e->type, NULL),
-             name, n / 2);
+    c_printf(fn->o, "%s(ctx, (%s_entry[%u]){", c_op(fn->g, fn->u, COP_MAP_OF, e->type, NULL), name,
+             n / 2);
     for (uint32_t i = 0; i < n; i += 2) {
         c_code(fn->o, i ? ", {" : "{");
         c_init(fn, e->make.args.data[i]);
@@ -487,9 +490,8 @@ static void infix(Fn *fn, const HExpr *left, const char *op, const HExpr *right,
 }
 
 static const char *const binary_text[] = {
-    [HB_ADD] = "+", [HB_SUB] = "-", [HB_MUL] = "*", [HB_DIV] = "/",  [HB_REM] = "%",
-    [HB_POW] = "^", [HB_EQ] = "==", [HB_NE] = "!=", [HB_LT] = "<", [HB_LE] = "<=",
-    [HB_GT] = ">",  [HB_GE] = ">=",
+    [HB_ADD] = "+", [HB_SUB] = "-", [HB_MUL] = "*", [HB_DIV] = "/", [HB_REM] = "%", [HB_POW] = "^",
+    [HB_EQ] = "==", [HB_NE] = "!=", [HB_LT] = "<",  [HB_LE] = "<=", [HB_GT] = ">",  [HB_GE] = ">=",
 };
 static const char *const checked_name[] = {
     [HB_ADD] = "add", [HB_SUB] = "sub", [HB_MUL] = "mul",
@@ -523,8 +525,7 @@ static void arithmetic(Fn *fn, const HExpr *e, int level)
 
 static bool is_plain(const Fn *fn, const HType *t) /* C can compare it */
 {
-    return t->kind <= HT_F64 ||
-           (t->kind == HT_VARIANT && c_info(fn->g, t)->is_enum);
+    return t->kind <= HT_F64 || (t->kind == HT_VARIANT && c_info(fn->g, t)->is_enum);
 }
 
 static void string_compare(Fn *fn, const HExpr *e, int level)
@@ -582,7 +583,8 @@ static void compare(Fn *fn, const HExpr *e, int level)
     bool equal = e->binary.op == HB_EQ || e->binary.op == HB_NE;
     if (t->kind == HT_UNIT) {
         c_code(fn->o, e->binary.op == HB_EQ || e->binary.op == HB_LE || e->binary.op == HB_GE
-                          ? "true" : "false");
+                          ? "true"
+                          : "false");
     } else if (is_plain(fn, t)) {
         infix(fn, e->binary.left, binary_text[e->binary.op], e->binary.right,
               equal ? P_EQUAL : P_ORDER, level);
@@ -609,10 +611,13 @@ static unsigned width(HTypeKind k)
 {
     switch (k) {
     case HT_BOOL: return 1;
-    case HT_I8: case HT_U8: return 8;
-    case HT_I16: case HT_U16: return 16;
+    case HT_I8:
+    case HT_U8: return 8;
+    case HT_I16:
+    case HT_U16: return 16;
     case HT_CHAR: return 21;
-    case HT_I32: case HT_U32: return 32;
+    case HT_I32:
+    case HT_U32: return 32;
     default: return 64;
     }
 }
@@ -753,7 +758,9 @@ void c_expr(Fn *fn, const HExpr *e, int level)
 {
     switch (e->kind) {
     case HX_CONST: c_const_value(fn->g, fn->o, e->type, e->bits, level); return;
-    case HX_STRING: case HX_RECORD: case HX_VARIANT: typed_braces(fn, e); return;
+    case HX_STRING:
+    case HX_RECORD:
+    case HX_VARIANT: typed_braces(fn, e); return;
     case HX_LIST:
         if (e->make.args.len)
             make_list(fn, e);
@@ -768,7 +775,10 @@ void c_expr(Fn *fn, const HExpr *e, int level)
         return;
     case HX_LOCAL: {
         bool star = local_is_pointer(fn, e->local);
-        c_printf(fn->o, star && level > P_UNARY ? "(*%s)" : star ? "*%s" : "%s",
+        c_printf(fn->o,
+                 star && level > P_UNARY ? "(*%s)"
+                 : star                  ? "*%s"
+                                         : "%s",
                  fn->locals[e->local->index]);
         return;
     }
@@ -780,7 +790,8 @@ void c_expr(Fn *fn, const HExpr *e, int level)
             c_object(fn, e, false);
         return;
     case HX_PAYLOAD: c_object(fn, e, false); return;
-    case HX_ELEM: case HX_SLOT: {
+    case HX_ELEM:
+    case HX_SLOT: {
         bool parens = is_starred(e, false) && level > P_UNARY;
         c_code(fn->o, parens ? "(" : "");
         c_object(fn, e, false);
@@ -795,7 +806,8 @@ void c_expr(Fn *fn, const HExpr *e, int level)
             arithmetic(fn, e, level);
         return;
     case HX_CONVERT: convert(fn, e, level); return;
-    case HX_AND: case HX_OR: and_or(fn, e, level); return;
+    case HX_AND:
+    case HX_OR: and_or(fn, e, level); return;
     case HX_SELECT: select_(fn, e, level); return;
     case HX_CALL: call(fn, e); return;
     case HX_CALL_VALUE: apply(fn, e); return;

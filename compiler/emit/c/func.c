@@ -76,7 +76,7 @@ static void signature(Cg *g, CUnit *u, CText *o, HFunc *f, bool inner, const cha
     c_code(o, "dol_Context *ctx");
     if (c->untyped)
         c_code(o, c_gives_by_pointer(f) ? ", const void *value_, void *result_"
-                                       : ", const void *value_");
+                                        : ", const void *value_");
     else if (f->kind == HF_CLOSURE)
         c_code(o, ", const void *env_");
     uint32_t first = f->kind == HF_CLOSURE ? f->ncaptures : 0;
@@ -130,8 +130,7 @@ static void open_closure(Fn *fn)
             continue;
         bool pointer = c_info(fn->g, l->type)->by_pointer;
         c_printf(fn->o, "    const %s %s%s = %senv->%s;\n", c_type(fn->g, fn->u, l->type),
-                 pointer ? "*" : "", fn->locals[i], pointer ? "&" : "",
-                 c_variable(fn->g, l->name));
+                 pointer ? "*" : "", fn->locals[i], pointer ? "&" : "", c_variable(fn->g, l->name));
     }
 }
 
@@ -166,8 +165,7 @@ static void wrapper_opens(const Wrapper *w, const HSystem *lawful)
         for (uint32_t i = 0; i < f->nparams; i++)
             if (f->locals.data[i]->kind == HL_REF)
                 c_printf(w->o, "    const %s %s_before_ = *%s;\n",
-                         c_type(w->g, w->u, f->locals.data[i]->type), w->locals[i],
-                         w->locals[i]);
+                         c_type(w->g, w->u, f->locals.data[i]->type), w->locals[i], w->locals[i]);
     }
     if (w->g->funcs[f->id].recursive)
         c_printf(w->o, "    dol_enter(ctx, %s);\n", c_place(w->g, f->span));

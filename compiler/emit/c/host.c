@@ -43,10 +43,11 @@ void c_emit_host_table(Cg *g, CUnit *u, CText *o)
 {
     if (!has_hosts(g, u))
         return;
-    c_printf(o, "/* Functions of the host. Set them with dol_context_set_host(ctx, %s, &table).\n"
-                "   Effects are called after the outermost call has succeeded. */\n"
-                "typedef struct %s {\n"
-                "    void *user; /* the first argument of each function */\n",
+    c_printf(o,
+             "/* Functions of the host. Set them with dol_context_set_host(ctx, %s, &table).\n"
+             "   Effects are called after the outermost call has succeeded. */\n"
+             "typedef struct %s {\n"
+             "    void *user; /* the first argument of each function */\n",
              host_key(g, u), host_table(g, u));
     for (uint32_t i = 0; i < g->hp->hosts.len; i++) {
         HHost *h = g->hp->hosts.data[i];
@@ -63,8 +64,7 @@ void c_emit_host_table(Cg *g, CUnit *u, CText *o)
         HHost *h = g->hp->hosts.data[i];
         if (c_unit_of(g, h->module) != u->id)
             continue;
-        c_printf(o, "%s %s(dol_Context *ctx", c_result_type(g, u, h->result),
-                 g->hosts[h->id].name);
+        c_printf(o, "%s %s(dol_Context *ctx", c_result_type(g, u, h->result), g->hosts[h->id].name);
         params(g, u, o, h);
         c_code(o, ");\n");
     }
@@ -110,8 +110,9 @@ static void emit_call(Cg *g, CUnit *u, CText *o, HHost *h)
     arguments(g, o, h, "");
     c_code(o, ");\n");
     if (value && h->result->validated)
-        c_printf(o, "    if (!dol_valid(ctx, &%s, &result))\n"
-                    "        dol_trap_invalid(ctx, &%s, &result, %s);\n",
+        c_printf(o,
+                 "    if (!dol_valid(ctx, &%s, &result))\n"
+                 "        dol_trap_invalid(ctx, &%s, &result, %s);\n",
                  c_desc(g, u, h->result), c_desc(g, u, h->result), c_place(g, h->span));
     if (value && c_info(g, h->result)->points)
         c_printf(o, "    dol_copy(ctx, &%s, &result, &result);\n", c_desc(g, u, h->result));
@@ -124,13 +125,13 @@ static void emit_effect(Cg *g, CUnit *u, CText *o, HHost *h)
     const char *send = c_derived(g, g->hosts[h->id].name, "send");
     c_printf(o, "\nstruct %s {\n", args);
     for (uint32_t i = 0; i < h->params.len; i++)
-        c_printf(o, "    %s %s;\n", c_type(g, u, h->params.data[i].type),
-                 param_name(g, h, i));
+        c_printf(o, "    %s %s;\n", c_type(g, u, h->params.data[i].type), param_name(g, h, i));
     if (h->params.len == 0)
         c_code(o, "    dol_Unit nothing;\n");
-    c_printf(o, "};\n\nstatic void %s(dol_Context *ctx, const void *table,"
-                " const void *args_)\n{\n"
-                "    const %s *host = (const %s *)table;\n",
+    c_printf(o,
+             "};\n\nstatic void %s(dol_Context *ctx, const void *table,"
+             " const void *args_)\n{\n"
+             "    const %s *host = (const %s *)table;\n",
              send, table, table);
     if (h->params.len)
         c_printf(o, "    const struct %s *args = (const struct %s *)args_;\n", args, args);

@@ -25,8 +25,10 @@ void c_declare_laws(Cg *g, CUnit *u, CText *o)
 static void emit_holds(Cg *g, CUnit *u, CText *o, const HSystem *s, const HLaw *l)
 {
     const char *name = c_func(g, u, l->holds);
-    c_printf(o, "static bool %s(dol_Context *ctx, const void *const *args)\n{\n"
-                "    return %s(ctx", c_derived(g, name, "holds"), name);
+    c_printf(o,
+             "static bool %s(dol_Context *ctx, const void *const *args)\n{\n"
+             "    return %s(ctx",
+             c_derived(g, name, "holds"), name);
     for (uint32_t i = 0; i < l->holds->nparams; i++) {
         HType *t = l->holds->locals.data[i]->type;
         c_printf(o, ", %s(const %s *)args[%u]", c_info(g, t)->by_pointer ? "" : "*",
@@ -67,8 +69,7 @@ static void emit_row(Cg *g, CUnit *u, CText *o, CText *tables, const HSystem *s,
     uint32_t n = hir_law_quantified(s, l);
     c_printf(o, ", %s, %s, %s, %s, %u, %s, %s},\n", c_place(g, l->span),
              c_derived(g, name, "holds"), n ? c_derived(g, name, "params") : "NULL", reads, n,
-             l->two_state ? "true" : "false",
-             hir_law_needs_old_lists(s, l) ? "false" : "true");
+             l->two_state ? "true" : "false", hir_law_needs_old_lists(s, l) ? "false" : "true");
 }
 
 void c_emit_laws(Cg *g, CUnit *u, CText *o)

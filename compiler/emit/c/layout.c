@@ -21,10 +21,10 @@ uint32_t c_unit_of(const Cg *g, const char *module)
 bool emit_hides_header(const char *base)
 {
     static const char *const names[] = {
-        "assert", "complex", "ctype", "errno", "fenv", "float", "inttypes", "iso646", "limits",
-        "locale", "math", "setjmp", "signal", "stdalign", "stdarg", "stdatomic", "stdbool",
-        "stddef", "stdint", "stdio", "stdlib", "stdnoreturn", "string", "tgmath", "threads",
-        "time", "uchar", "wchar", "wctype", "dol", "main",
+        "assert",  "complex", "ctype",  "errno",  "fenv",   "float",       "inttypes", "iso646",
+        "limits",  "locale",  "math",   "setjmp", "signal", "stdalign",    "stdarg",   "stdatomic",
+        "stdbool", "stddef",  "stdint", "stdio",  "stdlib", "stdnoreturn", "string",   "tgmath",
+        "threads", "time",    "uchar",  "wchar",  "wctype", "dol",         "main",
     };
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (strcmp(base, names[i]) == 0)
@@ -167,9 +167,15 @@ static void set_extent(CType *c, Extent x)
 static uint32_t scalar_size(HTypeKind k)
 {
     switch (k) {
-    case HT_I16: case HT_U16: return 2;
-    case HT_CHAR: case HT_I32: case HT_U32: case HT_F32: return 4;
-    case HT_I64: case HT_U64: case HT_F64: return 8;
+    case HT_I16:
+    case HT_U16: return 2;
+    case HT_CHAR:
+    case HT_I32:
+    case HT_U32:
+    case HT_F32: return 4;
+    case HT_I64:
+    case HT_U64:
+    case HT_F64: return 8;
     default: return 1;
     }
 }
@@ -186,9 +192,11 @@ static void measure(Cg *g, HType *t)
 {
     CType *c = c_info(g, t);
     switch (t->kind) {
-    case HT_STRING: case HT_LIST: case HT_SET: case HT_MAP: case HT_FUN:
-        set_extent(c, (Extent){16, 8, 2, true});
-        return;
+    case HT_STRING:
+    case HT_LIST:
+    case HT_SET:
+    case HT_MAP:
+    case HT_FUN: set_extent(c, (Extent){16, 8, 2, true}); return;
     case HT_RECORD: set_extent(c, struct_of(g, t)); break;
     case HT_VARIANT:
         c->is_enum = t->variant_origin == HV_ENUM && !has_payload(t);
@@ -197,9 +205,7 @@ static void measure(Cg *g, HType *t)
         else
             set_extent(c, variant_of(g, t));
         break;
-    default:
-        set_extent(c, (Extent){scalar_size(t->kind), scalar_size(t->kind), 1, false});
-        return;
+    default: set_extent(c, (Extent){scalar_size(t->kind), scalar_size(t->kind), 1, false}); return;
     }
     /* A type with fields may get more of them, which must not change the signatures of public
        functions. */
@@ -324,8 +330,8 @@ static void place_types(Cg *g)
 
 static bool is_exported(const HFunc *f)
 {
-    bool kind = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM ||
-                f->kind == HF_MIGRATE;
+    bool kind =
+        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_MIGRATE;
     return kind && f->is_pub && !strchr(f->name, '<');
 }
 

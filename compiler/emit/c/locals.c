@@ -69,9 +69,10 @@ static bool name_is_used(const Fn *fn, const char *name, uint32_t before)
 static bool hides(const char *name)
 {
     static const char *const names[] = {
-        "fabs", "floor", "ceil", "sqrt", "rint", "fabsf", "floorf", "ceilf", "sqrtf", "rintf",
-        "memcpy", "memmove", "memset", "memcmp", "strlen", "size_t", "y0", "y1", "yn", "j0", "j1",
-        "jn", "gamma", "index", "time", "log", "exp", "pow", "round", "signal", "div", "abs",
+        "fabs",  "floor", "ceil",   "sqrt",    "rint",   "fabsf",  "floorf", "ceilf",
+        "sqrtf", "rintf", "memcpy", "memmove", "memset", "memcmp", "strlen", "size_t",
+        "y0",    "y1",    "yn",     "j0",      "j1",     "jn",     "gamma",  "index",
+        "time",  "log",   "exp",    "pow",     "round",  "signal", "div",    "abs",
     };
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (strcmp(name, names[i]) == 0)

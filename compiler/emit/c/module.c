@@ -13,8 +13,23 @@ static void section(CText *o, const char *title)
 
 /* The sections, in their order in the file. */
 typedef enum Section {
-    S_HEAD, S_ENVS, S_PROTOTYPES, S_DECLARED, S_CODES, S_CONSTANTS, S_OPS, S_BODIES, S_CONDITIONS,
-    S_CHECKERS, S_LAWS, S_TRAITS, S_HOSTS, S_DESCRIPTORS, S_INSTANCES, S_TABLES, S_COUNT
+    S_HEAD,
+    S_ENVS,
+    S_PROTOTYPES,
+    S_DECLARED,
+    S_CODES,
+    S_CONSTANTS,
+    S_OPS,
+    S_BODIES,
+    S_CONDITIONS,
+    S_CHECKERS,
+    S_LAWS,
+    S_TRAITS,
+    S_HOSTS,
+    S_DESCRIPTORS,
+    S_INSTANCES,
+    S_TABLES,
+    S_COUNT
 } Section;
 
 static const char *const titles[S_COUNT] = {
@@ -208,17 +223,16 @@ static void write_part(Cg *g, CUnit *u, Parts *p, Section s, Writer *write)
 /* Rules for every function in the file and therefore also for inline functions in headers, because
    gcc only inlines functions that were compiled by the same rules. Warnings about useless
    comparisons are turned off, since the comparisons come from the specification. */
-static const char rules[] =
-    "/* These settings give floats the same bits on every machine. */\n"
-    "#if defined __clang__\n"
-    "#pragma STDC FP_CONTRACT OFF\n"
-    "#elif defined __GNUC__ && !defined __TINYC__\n"
-    "#pragma GCC optimize(\"fp-contract=off\")\n"
-    "#endif\n"
-    "#if defined __GNUC__ && !defined __TINYC__\n"
-    "#pragma GCC diagnostic ignored \"-Wtautological-compare\"\n"
-    "#pragma GCC diagnostic ignored \"-Wtype-limits\"\n"
-    "#endif\n\n";
+static const char rules[] = "/* These settings give floats the same bits on every machine. */\n"
+                            "#if defined __clang__\n"
+                            "#pragma STDC FP_CONTRACT OFF\n"
+                            "#elif defined __GNUC__ && !defined __TINYC__\n"
+                            "#pragma GCC optimize(\"fp-contract=off\")\n"
+                            "#endif\n"
+                            "#if defined __GNUC__ && !defined __TINYC__\n"
+                            "#pragma GCC diagnostic ignored \"-Wtautological-compare\"\n"
+                            "#pragma GCC diagnostic ignored \"-Wtype-limits\"\n"
+                            "#endif\n\n";
 
 static void write_head(Cg *g, CUnit *u, CText *o)
 {

@@ -16,8 +16,7 @@ static const char *op_name(Cg *g, const COp *op)
     if (op->kind == COP_APPLY)
         return arena_printf(g->arena, "dol_%s_apply", c->arg);
     if (op->kind == COP_LIST_SORT_KEYS)
-        return arena_printf(g->arena, "%s_sort_by_%s", c->name,
-                            c_info(g, op->other->elem)->arg);
+        return arena_printf(g->arena, "%s_sort_by_%s", c->name, c_info(g, op->other->elem)->arg);
     return c_derived(g, c->name, verbs[op->kind]);
 }
 
@@ -34,9 +33,11 @@ static bool is_by_parts(const Cg *g, const COp *op)
 const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
 {
     /* In the other operations, the second type follows from the first. */
-    COp op = {kind, type, kind == COP_LIST_SORT_KEYS || is_checker(kind) || kind == COP_LIST_POP ||
-                                  kind == COP_MAP_INSERT || kind == COP_MAP_REMOVE
-                              ? other : NULL};
+    COp op = {kind, type,
+              kind == COP_LIST_SORT_KEYS || is_checker(kind) || kind == COP_LIST_POP ||
+                      kind == COP_MAP_INSERT || kind == COP_MAP_REMOVE
+                  ? other
+                  : NULL};
     const char *name = op_name(g, &op);
     for (uint32_t i = 0; i < u->ops.len; i++)
         if (u->ops.data[i].kind == kind && u->ops.data[i].type == type &&
@@ -134,8 +135,7 @@ static const OpText texts[] = {
      BY_VALUE "    dol_list_sort(ctx, &%I, &list, &result);\n    return result;\n"},
     {COP_LIST_DEDUP, "%T ", "dol_Context *ctx, %T list",
      BY_VALUE "    dol_list_dedup(ctx, &%I, &list, &result);\n    return result;\n"},
-    {COP_MAP_OF, "%T ",
-     "dol_Context *ctx, const %T_entry *entries, uint32_t count, const char *at",
+    {COP_MAP_OF, "%T ", "dol_Context *ctx, const %T_entry *entries, uint32_t count, const char *at",
      BY_VALUE "    dol_map_of(ctx, &%D, &result, entries, count, at);\n    return result;\n"},
     {COP_MAP_ENTRY, "const %T_entry *", "%T map, uint64_t index",
      "    return (const %T_entry *)dol_get(dol_list_load(&map), index, sizeof(%T_entry));\n"},

@@ -187,8 +187,7 @@ static void sized_call(Fn *fn, const HExpr *e, const char *name, const HType *el
 
 static void index_of(Fn *fn, const HExpr *e)
 {
-    c_printf(fn->o, "dol_list_index_of(&%s, ",
-             c_desc(fn->g, fn->u, arg(e, 0)->type->elem));
+    c_printf(fn->o, "dol_list_index_of(&%s, ", c_desc(fn->g, fn->u, arg(e, 0)->type->elem));
     c_pointer(fn, arg(e, 0));
     c_code(fn->o, ", ");
     c_pointer(fn, arg(e, 1));
@@ -258,22 +257,24 @@ void c_prim(Fn *fn, const HExpr *e, int level)
     case HP_STR_BYTES: chars(fn, e, COP_STR_BYTES); return;
     case HP_STR_PARSE: parse(fn, e); return;
     case HP_TO_STRING: to_string(fn, e); return;
-    case HP_LIST_LEN: case HP_MAP_LEN: case HP_SET_LEN: length(fn, e); return;
+    case HP_LIST_LEN:
+    case HP_MAP_LEN:
+    case HP_SET_LEN: length(fn, e); return;
     case HP_LIST_RESERVE: sized_call(fn, e, "list_reserve", t->elem); return;
     case HP_LIST_EXTEND: sized_call(fn, e, "list_extend", t->elem); return;
     case HP_LIST_PUSH: op_call(fn, e, COP_LIST_PUSH, t, NULL, false); return;
     case HP_LIST_POP: op_call(fn, e, COP_LIST_POP, t, e->type, false); return;
     case HP_LIST_INSERT: op_call(fn, e, COP_LIST_INSERT, t, NULL, true); return;
     case HP_LIST_REMOVE: op_call(fn, e, COP_LIST_REMOVE, t, NULL, true); return;
-    case HP_LIST_CLEAR: case HP_MAP_CLEAR: case HP_SET_CLEAR: clear(fn, e); return;
+    case HP_LIST_CLEAR:
+    case HP_MAP_CLEAR:
+    case HP_SET_CLEAR: clear(fn, e); return;
     case HP_LIST_SLICE: op_call(fn, e, COP_LIST_SLICE, t, NULL, false); return;
     case HP_LIST_CONCAT: op_call(fn, e, COP_LIST_CONCAT, t, NULL, false); return;
     case HP_LIST_REVERSE: op_call(fn, e, COP_LIST_REVERSE, t, NULL, false); return;
     case HP_LIST_INDEX_OF: index_of(fn, e); return;
     case HP_LIST_SORT: op_call(fn, e, COP_LIST_SORT, t, NULL, false); return;
-    case HP_LIST_SORT_KEYS:
-        op_call(fn, e, COP_LIST_SORT_KEYS, t, arg(e, 1)->type, false);
-        return;
+    case HP_LIST_SORT_KEYS: op_call(fn, e, COP_LIST_SORT_KEYS, t, arg(e, 1)->type, false); return;
     case HP_LIST_DEDUP: op_call(fn, e, COP_LIST_DEDUP, t, NULL, false); return;
     case HP_MAP_KEY_AT: item_at(fn, e, level); return;
     case HP_MAP_INSERT: op_call(fn, e, COP_MAP_INSERT, t, e->type, false); return;

@@ -272,8 +272,8 @@ static void end_line(CText *o)
 {
     size_t len = o->out.len - o->line;
     char next = len ? o->out.data[o->line] : '\n';
-    int blank = o->line > o->start ? missing_blank(o->out.data + o->start, o->line - o->start, next)
-                                   : 0;
+    int blank =
+        o->line > o->start ? missing_blank(o->out.data + o->start, o->line - o->start, next) : 0;
     if (len > COLUMNS && o->nmarks && next != '#')
         break_line(o);
     if (blank > 0) {
@@ -292,7 +292,7 @@ static void end_line(CText *o)
 /* Characters that mean something to the printer. */
 static const bool special[256] = {
     ['\0'] = true, ['%'] = true, ['\n'] = true, [','] = true, ['='] = true, ['('] = true,
-    [')'] = true, ['['] = true, [']'] = true, ['{'] = true, ['}'] = true,
+    [')'] = true,  ['['] = true, [']'] = true,  ['{'] = true, ['}'] = true,
 };
 
 /* Writes the special character at s, and returns the position after what was written. */

@@ -23,9 +23,9 @@ void c_declare_runs(Fn *fn, const Loop *l)
         HType *t = list->type;
         bool map = t->kind == HT_MAP;
         c_blanks(fn->o, fn->indent * (size_t)4);
-        c_printf(fn->o, "const %s%s *%s = %s(", map ? c_type(fn->g, fn->u, t)
-                                                    : c_type(fn->g, fn->u, t->elem),
-                 map ? "_entry" : "", c_run_name(fn, l, k), c_op(fn->g, fn->u, COP_RUN, t, NULL));
+        c_printf(fn->o, "const %s%s *%s = %s(",
+                 map ? c_type(fn->g, fn->u, t) : c_type(fn->g, fn->u, t->elem), map ? "_entry" : "",
+                 c_run_name(fn, l, k), c_op(fn->g, fn->u, COP_RUN, t, NULL));
         c_expr(fn, list, P_SELECT);
         c_printf(fn->o, ", %s, &%s_stop_);\n", i, i);
     }

@@ -52,7 +52,8 @@ static bool stmt_breaks(const HStmt *s, uint32_t label)
             if (contains_break(&s->switch_.cases.data[i].body, label))
                 return true;
         return s->switch_.has_default && contains_break(&s->switch_.default_, label);
-    case HS_LOOP: case HS_BLOCK: return contains_break(&s->loop.body, label);
+    case HS_LOOP:
+    case HS_BLOCK: return contains_break(&s->loop.body, label);
     case HS_RANGE: return contains_break(&s->range.body, label);
     default: return false;
     }
@@ -72,7 +73,10 @@ bool c_leaves(const HBlock *b)
         return false;
     const HStmt *s = b->stmts.data[b->stmts.len - 1];
     switch (s->kind) {
-    case HS_RETURN: case HS_TRAP: case HS_BREAK: case HS_CONTINUE: return true;
+    case HS_RETURN:
+    case HS_TRAP:
+    case HS_BREAK:
+    case HS_CONTINUE: return true;
     case HS_IF: return c_leaves(&s->if_.then) && c_leaves(&s->if_.else_);
     case HS_SWITCH:
         for (uint32_t i = 0; i < s->switch_.cases.len; i++)
@@ -164,8 +168,8 @@ static void negated(Fn *fn, const HExpr *cond)
     }
     static const struct {
         HBinary from, to;
-    } opposite[] = {{HB_EQ, HB_NE}, {HB_NE, HB_EQ}, {HB_LT, HB_GE}, {HB_LE, HB_GT},
-                    {HB_GT, HB_LE}, {HB_GE, HB_LT}};
+    } opposite[] = {{HB_EQ, HB_NE}, {HB_NE, HB_EQ}, {HB_LT, HB_GE},
+                    {HB_LE, HB_GT}, {HB_GT, HB_LE}, {HB_GE, HB_LT}};
     if (cond->kind == HX_BINARY && !cond->binary.left->type->has_float) {
         for (size_t i = 0; i < sizeof opposite / sizeof *opposite; i++) {
             if (opposite[i].from == cond->binary.op) {
@@ -258,7 +262,8 @@ static uint64_t greatest(HTypeKind k)
     case HT_I16: return INT16_MAX;
     case HT_U16: return UINT16_MAX;
     case HT_I32: return INT32_MAX;
-    case HT_U32: case HT_CHAR: return UINT32_MAX;
+    case HT_U32:
+    case HT_CHAR: return UINT32_MAX;
     case HT_I64: return INT64_MAX;
     default: return UINT64_MAX;
     }
@@ -490,8 +495,7 @@ static void switch_(Fn *fn, const HStmt *s)
     } else {
         c_code(fn->o, "\n");
         line(fn);
-        c_printf(fn->o, "    dol_trap(ctx, DOL_TRAP_UNREACHABLE, %s);\n",
-                 c_place(fn->g, s->span));
+        c_printf(fn->o, "    dol_trap(ctx, DOL_TRAP_UNREACHABLE, %s);\n", c_place(fn->g, s->span));
     }
     fn->loops = l.outer;
     line(fn);
@@ -645,7 +649,8 @@ static void stmt(Fn *fn, HStmt *s)
     case HS_LOOP: loop(fn, s); return;
     case HS_RANGE: range(fn, s); return;
     case HS_BLOCK: labelled_block(fn, s); return;
-    case HS_BREAK: case HS_CONTINUE: jump(fn, s); return;
+    case HS_BREAK:
+    case HS_CONTINUE: jump(fn, s); return;
     case HS_RETURN: return_(fn, s); return;
     case HS_TRAP: trap(fn, s); return;
     case HS_CHECK: check(fn, s); return;

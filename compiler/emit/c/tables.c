@@ -12,8 +12,7 @@ static void emit_params(Cg *g, CUnit *u, CText *o, const HFunc *f, const char *n
         HLocal *l = f->locals.data[i];
         c_code(o, "    {");
         c_string(o, l->name, strlen(l->name));
-        c_printf(o, ", &%s, %s},\n", c_desc(g, u, l->type),
-                 l->kind == HL_REF ? "true" : "false");
+        c_printf(o, ", &%s, %s},\n", c_desc(g, u, l->type), l->kind == HL_REF ? "true" : "false");
     }
     c_code(o, "};\n");
 }
@@ -90,8 +89,8 @@ static void emit_system_call(Cg *g, CUnit *u, CText *o, const HFunc *f, uint32_t
     }
     c_code(o, f->nparams > 1 ? "};\n" : "");
     c_printf(o, "    return dol_invoke(ctx, system_, &%s[%u], %s, %s);\n}\n",
-             c_derived(g, u->cname, "functions"), row,
-             f->nparams > 1 ? "args_" : "NULL", f->result->kind == HT_UNIT ? "NULL" : "result_");
+             c_derived(g, u->cname, "functions"), row, f->nparams > 1 ? "args_" : "NULL",
+             f->result->kind == HT_UNIT ? "NULL" : "result_");
 }
 
 static void emit_system_calls(Cg *g, CUnit *u, CText *o)

@@ -84,8 +84,7 @@ static void declare(Cg *g, CUnit *u, CText *o, const HSystem *s, const HTrait *t
     c_printf(o, "typedef struct %s {\n", name);
     for (uint32_t i = 0; i < t->methods.len; i++) {
         const HFunc *f = c_trait_method(g, s, t->methods.data[i]);
-        c_printf(o, "    %s (*%s)", c_result_type(g, u, f->result),
-                 member(g, t->methods.data[i]));
+        c_printf(o, "    %s (*%s)", c_result_type(g, u, f->result), member(g, t->methods.data[i]));
         params(g, u, o, f);
         c_code(o, ";\n");
     }

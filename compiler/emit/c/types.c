@@ -117,8 +117,8 @@ static void define_container(Cg *g, CText *o, const HType *t)
                  "    %s_entry *entries;\n    uint32_t len, cap;\n} %s;\n",
                  name, name, name, name, name);
     else
-        c_printf(o, "typedef struct %s {%s\n    %s *data;\n    uint32_t len, cap;\n} %s;\n",
-                 name, t->kind == HT_SET ? " /* sorted */" : "", type_name(g, t->elem), name);
+        c_printf(o, "typedef struct %s {%s\n    %s *data;\n    uint32_t len, cap;\n} %s;\n", name,
+                 t->kind == HT_SET ? " /* sorted */" : "", type_name(g, t->elem), name);
 }
 
 /* Defines the entry of a map. Its key and value may contain the map, so entries come after all
@@ -249,14 +249,13 @@ static void payload_rows(Cg *g, CUnit *u, CText *o, const HType *t, uint32_t ind
 {
     const HCase *c = &t->cases.data[index];
     const char *member = arena_printf(g->arena, "as.%s", c_word(g, c->name));
-    c_printf(o, "static const dol_Field %s[] = {\n",
-             c_derived(g, c_case(g, t, index), "fields"));
+    c_printf(o, "static const dol_Field %s[] = {\n", c_derived(g, c_case(g, t, index), "fields"));
     for (uint32_t i = 0; i < c->fields.len; i++) {
         const HField *f = &c->fields.data[i];
         bool direct = c->is_tuple && c->fields.len == 1;
         c_field_row(g, u, o, type_name(g, t), f,
-                    direct ? member : arena_printf(g->arena, "%s.%s", member,
-                                                   c_payload_field(g, c, i)));
+                    direct ? member
+                           : arena_printf(g->arena, "%s.%s", member, c_payload_field(g, c, i)));
     }
     c_code(o, "};\n");
 }
@@ -275,8 +274,8 @@ static void case_rows(Cg *g, CUnit *u, CText *o, const HType *t)
         c_const_value(g, o, hir_type(g->hp, HT_I64), (uint64_t)c->number, P_SELECT);
         c_code(o, ", ");
         if (c->fields.len)
-            c_printf(o, "%s, %u, %s},\n", c_derived(g, c_case(g, t, i), "fields"),
-                     c->fields.len, c->is_tuple ? "false" : "true");
+            c_printf(o, "%s, %u, %s},\n", c_derived(g, c_case(g, t, i), "fields"), c->fields.len,
+                     c->is_tuple ? "false" : "true");
         else
             c_code(o, "NULL, 0, false},\n");
     }
@@ -322,7 +321,10 @@ static void record_descriptor(Cg *g, CUnit *u, CText *o, const HType *t, const c
     const CType *c = c_info(g, t);
     const HSystem *s = hir_lawful_state(g->hp, t);
     c_printf(o, "%sconst dol_Type %s =\n    %s(%s, ", storage, c->desc,
-             t->constraints.len ? "DOL_CHECKED_RECORD" : s ? "DOL_STATE" : "DOL_RECORD", c->name);
+             t->constraints.len ? "DOL_CHECKED_RECORD"
+             : s                ? "DOL_STATE"
+                                : "DOL_RECORD",
+             c->name);
     c_string(o, t->name, strlen(t->name));
     c_code(o, ", ");
     flags(g, o, t);
@@ -362,6 +364,6 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t)
     c_printf(o, ",\n    %s, %s, %s, %u, %s%s\n};\n",
              fields ? c_derived(g, c->name, "fields") : "NULL",
              tagged ? c_derived(g, c->name, "cases") : "NULL",
-             t->constraints.len ? c_derived(g, c->name, "constraints") : "NULL",
-             t->constraints.len, s ? "&" : "", s ? c_laws(g, u, s) : "NULL");
+             t->constraints.len ? c_derived(g, c->name, "constraints") : "NULL", t->constraints.len,
+             s ? "&" : "", s ? c_laws(g, u, s) : "NULL");
 }

@@ -13,7 +13,11 @@ void c_walk_expr(const CWalk *w, const HExpr *e)
         return;
     w->expr(w->user, e);
     switch (e->kind) {
-    case HX_CONST: case HX_STRING: case HX_LOCAL: case HX_GLOBAL: case HX_COUNT: return;
+    case HX_CONST:
+    case HX_STRING:
+    case HX_LOCAL:
+    case HX_GLOBAL:
+    case HX_COUNT: return;
     case HX_FIELD: c_walk_expr(w, e->field.base); return;
     case HX_PAYLOAD: c_walk_expr(w, e->payload.base); return;
     case HX_ELEM:
@@ -47,9 +51,10 @@ void c_walk_expr(const CWalk *w, const HExpr *e)
         return;
     case HX_CALL_HOST: walk_list(w, e->host.args.data, e->host.args.len); return;
     case HX_PRIM: walk_list(w, e->prim.args.data, e->prim.args.len); return;
-    case HX_RECORD: case HX_VARIANT: case HX_LIST: case HX_MAP:
-        walk_list(w, e->make.args.data, e->make.args.len);
-        return;
+    case HX_RECORD:
+    case HX_VARIANT:
+    case HX_LIST:
+    case HX_MAP: walk_list(w, e->make.args.data, e->make.args.len); return;
     case HX_IS_CASE: c_walk_expr(w, e->is.operand); return;
     case HX_CLOSURE: walk_list(w, e->closure.captures.data, e->closure.captures.len); return;
     case HX_COPY: c_walk_expr(w, e->copy.operand); return;
@@ -61,7 +66,8 @@ static void walk_stmt(const CWalk *w, const HStmt *s)
     if (w->stmt)
         w->stmt(w->user, s);
     switch (s->kind) {
-    case HS_LET: case HS_ALIAS: c_walk_expr(w, s->let.init); return;
+    case HS_LET:
+    case HS_ALIAS: c_walk_expr(w, s->let.init); return;
     case HS_SET:
         c_walk_expr(w, s->set.place);
         c_walk_expr(w, s->set.value);
@@ -79,13 +85,16 @@ static void walk_stmt(const CWalk *w, const HStmt *s)
         if (s->switch_.has_default)
             c_walk_block(w, &s->switch_.default_);
         return;
-    case HS_LOOP: case HS_BLOCK: c_walk_block(w, &s->loop.body); return;
+    case HS_LOOP:
+    case HS_BLOCK: c_walk_block(w, &s->loop.body); return;
     case HS_RANGE:
         c_walk_expr(w, s->range.lo);
         c_walk_expr(w, s->range.hi);
         c_walk_block(w, &s->range.body);
         return;
-    case HS_BREAK: case HS_CONTINUE: case HS_COUNT: return;
+    case HS_BREAK:
+    case HS_CONTINUE:
+    case HS_COUNT: return;
     case HS_RETURN: c_walk_expr(w, s->value); return;
     case HS_TRAP: c_walk_expr(w, s->trap.message); return;
     case HS_CHECK:

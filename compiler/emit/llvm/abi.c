@@ -213,11 +213,17 @@ const char *ll_extension(const LGen *g, const HType *t)
 {
     HTypeKind k = ll_kind(g, t);
     if (g->machine == L_AARCH64 || !is_scalar(g, t))
-        return ""; /* the callee extends */
+        return "";    /* the callee extends */
     switch ((int)k) { /* int permits missing cases: the others need no extension */
-    case HT_UNIT: case HT_BOOL: case HT_U8: case HT_U16: return "zeroext";
-    case HT_I8: case HT_I16: return "signext";
-    case HT_CHAR: case HT_I32: case HT_U32: return g->machine == L_RISCV64 ? "signext" : "";
+    case HT_UNIT:
+    case HT_BOOL:
+    case HT_U8:
+    case HT_U16: return "zeroext";
+    case HT_I8:
+    case HT_I16: return "signext";
+    case HT_CHAR:
+    case HT_I32:
+    case HT_U32: return g->machine == L_RISCV64 ? "signext" : "";
     default: return "";
     }
 }

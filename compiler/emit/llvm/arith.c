@@ -1,14 +1,20 @@
 /* Arithmetic: checked for integers, IEEE for floats. */
 #include "emit/llvm/llvm.h"
 
-static bool is_signed(HTypeKind k) { return k >= HT_I8 && k <= HT_I64; }
-static bool is_float(HTypeKind k) { return k == HT_F32 || k == HT_F64; }
+static bool is_signed(HTypeKind k)
+{
+    return k >= HT_I8 && k <= HT_I64;
+}
+static bool is_float(HTypeKind k)
+{
+    return k == HT_F32 || k == HT_F64;
+}
 
 static uint32_t width(HTypeKind k)
 {
     static const uint8_t bits[HT_COUNT] = {
-        [HT_BOOL] = 1, [HT_CHAR] = 32, [HT_I8] = 8, [HT_U8] = 8, [HT_I16] = 16, [HT_U16] = 16,
-        [HT_I32] = 32, [HT_U32] = 32, [HT_I64] = 64, [HT_U64] = 64};
+        [HT_BOOL] = 1, [HT_CHAR] = 32, [HT_I8] = 8,   [HT_U8] = 8,   [HT_I16] = 16,
+        [HT_U16] = 16, [HT_I32] = 32,  [HT_U32] = 32, [HT_I64] = 64, [HT_U64] = 64};
     return bits[k];
 }
 
@@ -72,8 +78,8 @@ static Exact exact(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b)
 {
     const char *t = ll_number(k), *sign = is_signed(k) ? "s" : "u";
     const char *pair = arena_printf(f->g->arena, "{ %s, i1 }", t);
-    const char *name = arena_printf(f->g->arena, "%s @llvm.%s%s.with.overflow.%s", pair, sign, op,
-                                    t);
+    const char *name =
+        arena_printf(f->g->arena, "%s @llvm.%s%s.with.overflow.%s", pair, sign, op, t);
     ll_declare(f->g, arena_printf(f->g->arena, "declare %s(%s, %s)", name, t, t));
     LVal both = ll_emit(f, "call %s(%s %s, %s %s)", name, t, a, t, b);
     LVal value = ll_emit(f, "extractvalue %s %s, 0", pair, both);
@@ -147,7 +153,8 @@ LVal ll_unary(LFunc *f, HExpr *e)
 
 LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
 {
-    static const char *const names[][3] = { /* signed, unsigned, float */
+    static const char *const names[][3] = {
+        /* signed, unsigned, float */
         [HB_EQ] = {"eq", "eq", "oeq"},   [HB_NE] = {"ne", "ne", "une"},
         [HB_LT] = {"slt", "ult", "olt"}, [HB_LE] = {"sle", "ule", "ole"},
         [HB_GT] = {"sgt", "ugt", "ogt"}, [HB_GE] = {"sge", "uge", "oge"}};
@@ -197,8 +204,11 @@ static LVal compare(LFunc *f, HExpr *e)
 
 static LVal float_binary(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
 {
-    static const char *const names[] = {[HB_ADD] = "fadd", [HB_SUB] = "fsub", [HB_MUL] = "fmul",
-                                        [HB_DIV] = "fdiv", [HB_REM] = "frem"};
+    static const char *const names[] = {[HB_ADD] = "fadd",
+                                        [HB_SUB] = "fsub",
+                                        [HB_MUL] = "fmul",
+                                        [HB_DIV] = "fdiv",
+                                        [HB_REM] = "frem"};
     return ll_emit(f, "%s %s %s, %s", names[op], ll_number(k), a, b);
 }
 
@@ -217,7 +227,12 @@ LVal ll_binary(LFunc *f, HExpr *e)
     case HB_DIV: return divide(f, k, a, b, false, e->span);
     case HB_REM: return divide(f, k, a, b, true, e->span);
     case HB_POW: return power(f, k, a, b, e->span);
-    case HB_EQ: case HB_NE: case HB_LT: case HB_LE: case HB_GT: case HB_GE: break;
+    case HB_EQ:
+    case HB_NE:
+    case HB_LT:
+    case HB_LE:
+    case HB_GT:
+    case HB_GE: break;
     }
     return "poison";
 }
@@ -284,7 +299,7 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     if (from == HT_F32)
         v = ll_emit(f, "fpext float %s to double", v);
     LVal a = ll_emit(f, "fcmp %s double %s, %s", is_signed(to) && bits == 63 ? "oge" : "ogt", v,
-                    ll_constant(g, f64, below));
+                     ll_constant(g, f64, below));
     LVal b = ll_emit(f, "fcmp olt double %s, %s", v, ll_constant(g, f64, above));
     LVal bad = ll_emit(f, "xor i1 %s, true", ll_emit(f, "and i1 %s, %s", a, b));
     trap_one_if(f, bad, HTRAP_CAST, at, HT_F64, v);
@@ -299,12 +314,12 @@ LVal ll_convert(LFunc *f, HExpr *e)
         return v;
     if (is_float(from) && is_float(to))
         return ll_emit(f, "%s %s %s to %s", to == HT_F64 ? "fpext" : "fptrunc", ll_number(from), v,
-                      ll_number(to));
+                       ll_number(to));
     if (is_float(from))
         return float_to_int(f, from, to, v, e->span);
     if (is_float(to))
         return ll_emit(f, "%s %s %s to %s", is_signed(from) ? "sitofp" : "uitofp", ll_number(from),
-                      v, ll_number(to));
+                       v, ll_number(to));
     return int_to_int(f, from, to, v, e->span);
 }
 
@@ -363,7 +378,7 @@ static LVal saturated_product(LFunc *f, HTypeKind k, LVal a, LVal b)
         LVal signs = ll_emit(f, "xor %s %s, %s", t, a, b);
         LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, signs);
         bound = ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, limit(f, k, false), t,
-                       limit(f, k, true));
+                        limit(f, k, true));
     }
     return ll_emit(f, "select i1 %s, %s %s, %s %s", r.overflow, t, bound, t, r.value);
 }
@@ -380,8 +395,11 @@ static LVal shift(LFunc *f, HExpr *e, LVal v, LVal n, bool left)
     ll_call_trap(&c, is_signed(k) ? "dol_trap_count" : "dol_trap_uint");
     ll_continue_at(f, good);
     LVal by = resize(f, HT_U64, k, times);
-    return ll_emit(f, "%s %s %s, %s", left ? "shl" : is_signed(k) ? "ashr" : "lshr", ll_number(k), v,
-                  by);
+    return ll_emit(f, "%s %s %s, %s",
+                   left           ? "shl"
+                   : is_signed(k) ? "ashr"
+                                  : "lshr",
+                   ll_number(k), v, by);
 }
 
 static LVal float_class(LFunc *f, HTypeKind k, LVal v, bool nan)
@@ -411,13 +429,16 @@ LVal ll_checked(LFunc *f, HExpr *e, LVal to)
     return ll_emit(f, "xor i1 %s, true", bad);
 }
 
-static bool is_arithmetic(HPrim op) { return op <= HP_BIT_XOR || op == HP_CHAR_CODE; }
+static bool is_arithmetic(HPrim op)
+{
+    return op <= HP_BIT_XOR || op == HP_CHAR_CODE;
+}
 
 LVal ll_arith_prim(LFunc *f, HExpr *e)
 {
     HPrim op = e->prim.op;
-    bool calls = (op >= HP_CHK_ADD && op <= HP_CHK_DIV) ||
-                 (op >= HP_MUL_DIV && op <= HP_MUL_DIV_ROUND);
+    bool calls =
+        (op >= HP_CHK_ADD && op <= HP_CHK_DIV) || (op >= HP_MUL_DIV && op <= HP_MUL_DIV_ROUND);
     if (!is_arithmetic(op) || calls)
         return NULL;
     HTypeKind k = e->prim.args.data[0]->type->kind;
@@ -429,9 +450,11 @@ LVal ll_arith_prim(LFunc *f, HExpr *e)
     case HP_FLOOR: return intrinsic(f, "floor", k, a, NULL);
     case HP_CEIL: return intrinsic(f, "ceil", k, a, NULL);
     case HP_ROUND: return intrinsic(f, "rint", k, a, NULL);
-    case HP_IS_NAN: case HP_IS_FINITE: return float_class(f, k, a, op == HP_IS_NAN);
+    case HP_IS_NAN:
+    case HP_IS_FINITE: return float_class(f, k, a, op == HP_IS_NAN);
     case HP_ABS: return absolute(f, k, a, e->span);
-    case HP_MIN: case HP_MAX: return min_max(f, k, a, b, op == HP_MAX);
+    case HP_MIN:
+    case HP_MAX: return min_max(f, k, a, b, op == HP_MAX);
     case HP_ABS_DIFF: return difference(f, k, a, b, e->span);
     case HP_WRAP_ADD: return ll_emit(f, "add %s %s, %s", t, a, b);
     case HP_WRAP_SUB: return ll_emit(f, "sub %s %s, %s", t, a, b);
@@ -439,7 +462,8 @@ LVal ll_arith_prim(LFunc *f, HExpr *e)
     case HP_SAT_ADD: return intrinsic(f, arena_printf(f->g->arena, "%sadd.sat", sign), k, a, b);
     case HP_SAT_SUB: return intrinsic(f, arena_printf(f->g->arena, "%ssub.sat", sign), k, a, b);
     case HP_SAT_MUL: return saturated_product(f, k, a, b);
-    case HP_SHL: case HP_SHR: return shift(f, e, a, b, op == HP_SHL);
+    case HP_SHL:
+    case HP_SHR: return shift(f, e, a, b, op == HP_SHL);
     case HP_BIT_AND: return ll_emit(f, "and %s %s, %s", t, a, b);
     case HP_BIT_OR: return ll_emit(f, "or %s %s, %s", t, a, b);
     case HP_BIT_XOR: return ll_emit(f, "xor %s %s, %s", t, a, b);

@@ -92,8 +92,8 @@ static LVal as_array(LFunc *f, const LPass *p, const char *type, LVal from)
     LVal all = "undef";
     for (uint32_t i = 0; i < p->n; i++) {
         LVal v = ll_load_part(f, from, &p->parts[i]);
-        all = ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all, ll_part_type(&p->parts[i]), v,
-                     i);
+        all =
+            ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all, ll_part_type(&p->parts[i]), v, i);
     }
     return all;
 }
@@ -127,8 +127,7 @@ void ll_arg_value(LCall *c, const HType *t, LVal v)
 static const char *result_text(const LCall *c)
 {
     const LGen *g = c->f->g;
-    return arena_printf(g->arena, "%s %s",
-                        c->pass.how == L_SCALAR ? ll_extension(g, c->type) : "",
+    return arena_printf(g->arena, "%s %s", c->pass.how == L_SCALAR ? ll_extension(g, c->type) : "",
                         ll_result_type(g, &c->pass, c->type));
 }
 
@@ -149,8 +148,9 @@ LVal ll_call_end(LCall *c, LVal callee)
     if (k <= HT_F64)
         return ll_from_register(f, k, &c->pass.parts[0], v);
     for (uint32_t i = 0; i < c->pass.n; i++) {
-        LVal part = c->pass.n == 1 ? v : ll_emit(f, "extractvalue %s %s, %u",
-                                                ll_result_type(f->g, &c->pass, c->type), v, i);
+        LVal part = c->pass.n == 1 ? v
+                                   : ll_emit(f, "extractvalue %s %s, %u",
+                                             ll_result_type(f->g, &c->pass, c->type), v, i);
         ll_store_part(f, c->to, &c->pass.parts[i], part);
     }
     return c->to;
@@ -206,8 +206,9 @@ static void arguments(LCall *c, HExpr *const *args, uint32_t n, const bool *refs
 static LVal call_in_parts(LFunc *f, HExpr *e, LVal to)
 {
     static const char *const names[] = {
-        [HF_SUM] = "dol_sum", [HF_SIGNED_SUM] = "dol_signed_sum", [HF_LEAST] = "dol_least",
-        [HF_MOST] = "dol_most", [HF_ALL] = "dol_all", [HF_ANY] = "dol_any",
+        [HF_SUM] = "dol_sum",     [HF_SIGNED_SUM] = "dol_signed_sum",
+        [HF_LEAST] = "dol_least", [HF_MOST] = "dol_most",
+        [HF_ALL] = "dol_all",     [HF_ANY] = "dol_any",
     };
     LGen *g = f->g;
     HFunc *callee = e->call.fn;
@@ -298,8 +299,8 @@ static LVal env_descriptor(LGen *g, const HFunc *fn)
 
 LVal ll_code(LGen *g, HFunc *fn)
 {
-    const char *name = arena_printf(g->arena, "@%s",
-                                    c_derived(&g->c, g->c.funcs[fn->id].name, "code"));
+    const char *name =
+        arena_printf(g->arena, "@%s", c_derived(&g->c, g->c.funcs[fn->id].name, "code"));
     if (!ll_is_new(g, name))
         return name;
     LVal env = fn->ncaptures ? env_descriptor(g, fn) : "null";

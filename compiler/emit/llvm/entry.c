@@ -32,7 +32,8 @@ void ll_entry(LGen *g)
     out_printf(&g->globals,
                "@dol.left = internal global i64 0\n"
                "@" EMIT_CODE " = constant { ptr, ptr, ptr, ptr } "
-               "{ ptr @dol.left, ptr %s, ptr %s, ptr %s }\n", type, check, functions);
+               "{ ptr @dol.left, ptr %s, ptr %s, ptr %s }\n",
+               type, check, functions);
 }
 
 bool ll_entry_fits(const LGen *g)

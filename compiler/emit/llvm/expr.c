@@ -10,13 +10,16 @@
 const char *ll_number(HTypeKind k)
 {
     static const char *const names[HT_COUNT] = {
-        [HT_BOOL] = "i1", [HT_CHAR] = "i32", [HT_I8] = "i8", [HT_I16] = "i16", [HT_I32] = "i32",
-        [HT_I64] = "i64", [HT_U8] = "i8", [HT_U16] = "i16", [HT_U32] = "i32", [HT_U64] = "i64",
-        [HT_F32] = "float", [HT_F64] = "double"};
+        [HT_BOOL] = "i1", [HT_CHAR] = "i32", [HT_I8] = "i8",     [HT_I16] = "i16",
+        [HT_I32] = "i32", [HT_I64] = "i64",  [HT_U8] = "i8",     [HT_U16] = "i16",
+        [HT_U32] = "i32", [HT_U64] = "i64",  [HT_F32] = "float", [HT_F64] = "double"};
     return names[k];
 }
 
-const char *ll_stored(HTypeKind k) { return k == HT_BOOL ? "i8" : ll_number(k); }
+const char *ll_stored(HTypeKind k)
+{
+    return k == HT_BOOL ? "i8" : ll_number(k);
+}
 
 LVal ll_load(LFunc *f, HTypeKind k, LVal at)
 {
@@ -41,9 +44,9 @@ void ll_copy(LFunc *f, LVal to, LVal from, const HType *t)
     if (strcmp(to, from) == 0)
         return;
     ll_declare(f->g, "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)");
-    ll_emit_void(f,
-           "call void @llvm.memcpy.p0.p0.i64(ptr align %u %s, ptr align %u %s, i64 %u, i1 false)",
-           l->align, to, l->align, from, l->size);
+    ll_emit_void(
+        f, "call void @llvm.memcpy.p0.p0.i64(ptr align %u %s, ptr align %u %s, i64 %u, i1 false)",
+        l->align, to, l->align, from, l->size);
 }
 
 LVal ll_constant(LGen *g, const HType *t, uint64_t bits)
@@ -100,8 +103,9 @@ static LVal global_value(LFunc *f, HExpr *e)
 /* Joins the values that two blocks compute. Both have ended with a jump to the current block. */
 static LVal join(LFunc *f, HTypeKind k, LVal a, LVal from_a, LVal b, LVal from_b)
 {
-    return k == HT_UNIT ? "" : ll_emit(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_number(k), a, from_a,
-                                      b, from_b);
+    return k == HT_UNIT
+               ? ""
+               : ll_emit(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_number(k), a, from_a, b, from_b);
 }
 
 static LVal logic(LFunc *f, HExpr *e)
@@ -133,15 +137,21 @@ LVal ll_value(LFunc *f, HExpr *e)
 {
     switch (e->kind) {
     case HX_CONST: return e->type->kind == HT_UNIT ? "" : ll_constant(f->g, e->type, e->bits);
-    case HX_LOCAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM: case HX_SLOT:
-        return load_value(f, e);
+    case HX_LOCAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT: return load_value(f, e);
     case HX_GLOBAL: return global_value(f, e);
     case HX_UNARY: return ll_unary(f, e);
     case HX_BINARY: return ll_binary(f, e);
     case HX_CONVERT: return ll_convert(f, e);
-    case HX_AND: case HX_OR: return logic(f, e);
+    case HX_AND:
+    case HX_OR: return logic(f, e);
     case HX_SELECT: return select_value(f, e);
-    case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: return ll_invoke(f, e, NULL);
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST: return ll_invoke(f, e, NULL);
     case HX_PRIM:
         if (e->prim.op == HP_MAP_KEY_AT || e->prim.op == HP_SET_AT)
             return load_value(f, e);
@@ -150,7 +160,11 @@ LVal ll_value(LFunc *f, HExpr *e)
     case HX_COPY: return ll_value(f, e->copy.operand);
     case HX_RECORD: return ll_value(f, e->make.args.data[0]); /* its only field */
     case HX_VARIANT: return arena_printf(f->g->arena, "%u", e->make.case_);
-    case HX_STRING: case HX_LIST: case HX_MAP: case HX_CLOSURE: case HX_COUNT: break;
+    case HX_STRING:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_CLOSURE:
+    case HX_COUNT: break;
     }
     return "poison"; /* the others are in memory */
 }
@@ -170,7 +184,7 @@ static void store_variant(LFunc *f, LVal to, HExpr *e)
 {
     store_parts(f, to, e, ll_layout(f->g, e->type)->payloads[e->make.case_]);
     ll_emit_void(f, "store i%u %u, ptr %s", layout_tag_size(e->type) * 8,
-           layout_tag_value(e->type, e->make.case_), to);
+                 layout_tag_value(e->type, e->make.case_), to);
 }
 
 static void store_string(LFunc *f, LVal to, HExpr *e)
@@ -287,12 +301,16 @@ static void store_in_memory(LFunc *f, LVal to, HExpr *e)
 {
     bool item = e->kind == HX_PRIM && (e->prim.op == HP_MAP_KEY_AT || e->prim.op == HP_SET_AT);
     switch (e->kind) {
-    case HX_LOCAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM: case HX_SLOT:
-        store_place(f, to, e);
-        return;
+    case HX_LOCAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT: store_place(f, to, e); return;
     case HX_STRING: store_string(f, to, e); return;
     case HX_GLOBAL: store_global(f, to, e); return;
-    case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: ll_invoke(f, e, to); return;
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST: ll_invoke(f, e, to); return;
     case HX_SELECT: select_store(f, to, e); return;
     case HX_COPY: copy(f, to, e); return;
     case HX_PRIM:
@@ -311,8 +329,14 @@ static void store_in_memory(LFunc *f, LVal to, HExpr *e)
         return;
     case HX_MAP: e->make.args.len ? store_map(f, to, e) : store_empty(f, to); return;
     case HX_CLOSURE: ll_closure(f, to, e); return;
-    case HX_CONST: case HX_UNARY: case HX_BINARY: case HX_CONVERT: case HX_AND: case HX_OR:
-    case HX_IS_CASE: case HX_COUNT: return; /* these are numbers */
+    case HX_CONST:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_IS_CASE:
+    case HX_COUNT: return; /* these are numbers */
     }
 }
 

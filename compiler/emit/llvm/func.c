@@ -58,7 +58,10 @@ void ll_emit_void(LFunc *f, const char *fmt, ...)
     end_line(f);
 }
 
-uint32_t ll_label(LFunc *f) { return ++f->blocks; }
+uint32_t ll_label(LFunc *f)
+{
+    return ++f->blocks;
+}
 
 void ll_begin_block(LFunc *f, uint32_t label)
 {
@@ -183,8 +186,7 @@ LVal ll_param_value(LFunc *f, const HType *t, const char *name)
         return add_param(f, arena_printf(g->arena, "%s %s", type, ll_extension(g, t)), name);
     }
     if (k <= HT_F64)
-        return ll_from_register(f, k, &p.parts[0],
-                                add_param(f, ll_part_type(&p.parts[0]), name));
+        return ll_from_register(f, k, &p.parts[0], add_param(f, ll_part_type(&p.parts[0]), name));
     if (p.how == L_COPY)
         return add_param(f, ll_copy_type(g, ll_layout(g, t)->size), name);
     return p.how == L_POINTER ? add_param(f, "ptr", name) : gather(f, t, &p, name);
@@ -200,9 +202,10 @@ LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *resul
                f.pass.how == L_SCALAR ? ll_extension(g, result) : "",
                ll_result_type(g, &f.pass, result), name);
     if (f.pass.how == L_POINTER) {
-        f.result = add_param(&f, arena_printf(g->arena, "ptr noalias sret([%u x i8]) align %u",
-                                              ll_layout(g, result)->size,
-                                              ll_layout(g, result)->align), "result");
+        f.result = add_param(&f,
+                             arena_printf(g->arena, "ptr noalias sret([%u x i8]) align %u",
+                                          ll_layout(g, result)->size, ll_layout(g, result)->align),
+                             "result");
         f.regs.integers -= g->machine != L_AARCH64;
     } else if (f.pass.how == L_PARTS) {
         f.result = ll_alloca(&f, ll_layout(g, result)->size, ll_layout(g, result)->align);
@@ -228,8 +231,8 @@ void ll_return(LFunc *f, LVal number)
         LVal all = p->n > 1 ? "undef" : ll_load_part(f, f->result, &p->parts[0]);
         for (uint32_t i = 0; p->n > 1 && i < p->n; i++) {
             LVal v = ll_load_part(f, f->result, &p->parts[i]);
-            all = ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all,
-                         ll_part_type(&p->parts[i]), v, i);
+            all = ll_emit(f, "insertvalue %s %s, %s %s, %u", type, all, ll_part_type(&p->parts[i]),
+                          v, i);
         }
         ll_emit_void(f, "ret %s %s", type, all);
     }
@@ -262,7 +265,10 @@ void ll_close(LFunc *f)
 
 /* ---- functions of the program ---- */
 
-bool ll_by_pointer(const LGen *g, const HType *t) { return c_info(&g->c, t)->by_pointer; }
+bool ll_by_pointer(const LGen *g, const HType *t)
+{
+    return c_info(&g->c, t)->by_pointer;
+}
 
 LVal ll_func(LGen *g, HFunc *fn)
 {
@@ -273,7 +279,10 @@ LVal ll_func(LGen *g, HFunc *fn)
     return arena_printf(g->arena, "@%s", g->c.funcs[fn->id].name);
 }
 
-static uint32_t first_param(const HFunc *fn) { return fn->kind == HF_CLOSURE ? fn->ncaptures : 0; }
+static uint32_t first_param(const HFunc *fn)
+{
+    return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
+}
 
 /* Takes the captures from their record. */
 static void take_captures(LFunc *f)
@@ -285,8 +294,8 @@ static void take_captures(LFunc *f)
     for (uint32_t i = 0; i < fn->ncaptures; i++) {
         HTypeKind k = ll_kind(f->g, fn->locals.data[i]->type);
         LVal from = ll_offset(f, env, at[i]);
-        f->homes[i] = k > HT_F64 ? (LHome){HOME_POINTER, from}
-                                 : (LHome){HOME_VALUE, ll_load(f, k, from)};
+        f->homes[i] =
+            k > HT_F64 ? (LHome){HOME_POINTER, from} : (LHome){HOME_VALUE, ll_load(f, k, from)};
     }
 }
 
@@ -344,7 +353,7 @@ static void open_atomic(LFunc *f, Around *a)
     a->before = ARENA_ARRAY(g->arena, LVal, f->fn->nparams + 1);
     const char *params = "ptr sret([32 x i8]) align 8, ptr";
     ll_emit_void(f, "call void @%s(ptr sret([32 x i8]) align 8 %s, ptr %%ctx)",
-           runtime(g, "dol_mark", params), a->mark);
+                 runtime(g, "dol_mark", params), a->mark);
     for (uint32_t i = 0; i < f->fn->nparams; i++) {
         const HLocal *l = f->fn->locals.data[i];
         if (l->kind != HL_REF)
@@ -388,15 +397,15 @@ static void open_around(LFunc *f, Around *a)
     if (a->lawful && f->fn->kind == HF_SYSTEM) {
         a->laws = ll_alloca(f, LAW_FRAME_SIZE, 8);
         ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s, ptr %s)",
-               runtime(g, "dol_laws_begin", "ptr, ptr, ptr, ptr"), a->laws, ll_laws(g, a->lawful),
-               f->homes[0].at);
+                     runtime(g, "dol_laws_begin", "ptr, ptr, ptr, ptr"), a->laws,
+                     ll_laws(g, a->lawful), f->homes[0].at);
     }
     if (f->fn->is_atomic)
         open_atomic(f, a);
     g->recursive |= a->recursive;
     if (a->recursive)
         ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "enter"),
-               ll_site(g, f->fn->span));
+                     ll_site(g, f->fn->span));
     if (!a->lawful && !f->fn->is_atomic && !a->recursive)
         return;
     f->end = ll_label(f);
@@ -414,10 +423,11 @@ static void close_around(LFunc *f, const Around *a)
         close_atomic(f, a);
     if (a->laws)
         ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
-               runtime(g, "dol_laws_end", "ptr, ptr, ptr"), a->laws, f->homes[0].at);
+                     runtime(g, "dol_laws_end", "ptr, ptr, ptr"), a->laws, f->homes[0].at);
     else if (a->lawful)
         ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s)",
-               runtime(g, "dol_laws_made", "ptr, ptr, ptr"), ll_laws(g, a->lawful), f->result);
+                     runtime(g, "dol_laws_made", "ptr, ptr, ptr"), ll_laws(g, a->lawful),
+                     f->result);
     LVal number = f->pass.how == L_SCALAR ? ll_load(f, ll_kind(g, f->type), f->result) : NULL;
     ll_return(f, number);
 }

@@ -11,11 +11,10 @@ typedef struct Helper {
     const char *name;
     const char *symbol, *declaration; /* the function of libdol that it needs, or NULL */
     const char *text;
-    const char *uses;                 /* another helper, or NULL */
+    const char *uses; /* another helper, or NULL */
 } Helper;
 
-#define TREE_RUN                                                                                \
-    "declare void @dol_tree_run(ptr sret(%Run), ptr, i64, i64, ptr)"
+#define TREE_RUN "declare void @dol_tree_run(ptr sret(%Run), ptr, i64, i64, ptr)"
 
 /* clang-format off */
 static const Helper helpers[] = {
@@ -375,9 +374,9 @@ LVal ll_power(LGen *g, HTypeKind k)
 {
     const char *sign = k >= HT_I8 && k <= HT_I64 ? "s" : "u", *type = ll_number(k);
     LVal symbol = arena_printf(g->arena, "@dol.%spow.%s", sign, type);
-    const char *declaration = arena_printf(
-        g->arena, "declare { %s, i1 } @llvm.%smul.with.overflow.%s(%s, %s)", type, sign, type, type,
-        type);
+    const char *declaration =
+        arena_printf(g->arena, "declare { %s, i1 } @llvm.%smul.with.overflow.%s(%s, %s)", type,
+                     sign, type, type, type);
     ll_declare(g, declaration);
     if (ll_is_new(g, symbol))
         add(&g->code, power_text, type, sign);

@@ -4,7 +4,10 @@
 
 #include <string.h>
 
-static uint32_t unit_of(const LGen *g, const HHost *h) { return c_unit_of(&g->c, h->module); }
+static uint32_t unit_of(const LGen *g, const HHost *h)
+{
+    return c_unit_of(&g->c, h->module);
+}
 
 static LVal key_of(LGen *g, const HHost *h)
 {
@@ -97,8 +100,7 @@ static void define_call(LGen *g, const HHost *h, LVal name)
     ll_begin(&f);
     LCall given = ll_call(&f, ll_address_type(g), NULL);
     key_args(&given, h);
-    LVal table = ll_emit(&f, "inttoptr %s %s to ptr", g->size,
-                        ll_call_runtime(&given, "dol_host"));
+    LVal table = ll_emit(&f, "inttoptr %s %s to ptr", g->size, ll_call_runtime(&given, "dol_host"));
     LVal v = call_table(&f, h, table, values, f.result);
     if (k <= HT_F64 && k != HT_UNIT) {
         LVal at = f.result ? f.result : ll_temp(&f, 8);

@@ -67,8 +67,8 @@ static void add_law(LGen *g, Out *rows, const HSystem *s, const HLaw *l)
 LVal ll_laws(LGen *g, const HSystem *s)
 {
     uint32_t n = hir_checked_laws(s);
-    LVal name = arena_printf(g->arena, "@%s",
-                             c_derived(&g->c, c_info(&g->c, s->state)->name, "laws"));
+    LVal name =
+        arena_printf(g->arena, "@%s", c_derived(&g->c, c_info(&g->c, s->state)->name, "laws"));
     if (!ll_is_new(g, name))
         return name;
     Out rows = {0};

@@ -12,10 +12,15 @@
 #define VERSION TEXT(LLVM_VERSION_MAJOR)
 
 /* The version whose headers were used comes first. Debian's names differ between versions. */
-static const char *const library_names[] = {
-    "libLLVM.so." VERSION ".1", "libLLVM-" VERSION ".so.1", "libLLVM-" VERSION ".so",
-    "libLLVM.so.19.1", "libLLVM.so.18.1", "libLLVM-17.so.1", "libLLVM-16.so.1", "libLLVM.dylib",
-    NULL};
+static const char *const library_names[] = {"libLLVM.so." VERSION ".1",
+                                            "libLLVM-" VERSION ".so.1",
+                                            "libLLVM-" VERSION ".so",
+                                            "libLLVM.so.19.1",
+                                            "libLLVM.so.18.1",
+                                            "libLLVM-17.so.1",
+                                            "libLLVM-16.so.1",
+                                            "libLLVM.dylib",
+                                            NULL};
 
 static const LoadFunction functions[] = {
 #define F(name) {"LLVM" #name, offsetof(Llvm, name)},
@@ -26,8 +31,8 @@ static const LoadFunction functions[] = {
 bool llvm_load(Llvm *l, const char **why)
 {
     memset(l, 0, sizeof *l);
-    l->handle = load_library(library_names, functions, sizeof functions / sizeof *functions, l,
-                             true, why);
+    l->handle =
+        load_library(library_names, functions, sizeof functions / sizeof *functions, l, true, why);
     return l->handle;
 }
 

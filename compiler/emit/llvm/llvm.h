@@ -24,7 +24,7 @@ typedef const char *LVal; /* an operand: "%12", "7", "@name" */
 typedef enum LMachine { L_X86_64, L_AARCH64, L_RISCV64, L_I386 } LMachine;
 
 typedef struct LGen {
-    Cg c;               /* the names and signatures of the C target */
+    Cg c; /* the names and signatures of the C target */
     HProgram *hp;
     Arena *arena;
     const EmitOptions *options;
@@ -32,24 +32,24 @@ typedef struct LGen {
     struct Llvm *llvm;
     const char *triple; /* "x86_64-pc-linux-gnu" */
     LMachine machine;
-    uint32_t word;      /* bytes of a pointer */
-    const char *size;   /* the type of a size_t: "i64" or "i32" */
-    Out globals;        /* constants, tables and declarations */
-    Out code;           /* functions */
-    Map known;          /* symbols that are declared or defined */
-    Map texts;          /* interned text -> name of its constant */
-    Map sites;          /* place -> name of its text */
-    uint32_t next;      /* number of the next private constant */
-    bool large;         /* a function is too large to be optimised */
-    uint64_t frames;    /* bytes of the frames of all functions */
-    bool recursive;     /* whether a function can call itself */
-    bool *asked;        /* by HFunc.id: the function is in `todo` or written */
+    uint32_t word;    /* bytes of a pointer */
+    const char *size; /* the type of a size_t: "i64" or "i32" */
+    Out globals;      /* constants, tables and declarations */
+    Out code;         /* functions */
+    Map known;        /* symbols that are declared or defined */
+    Map texts;        /* interned text -> name of its constant */
+    Map sites;        /* place -> name of its text */
+    uint32_t next;    /* number of the next private constant */
+    bool large;       /* a function is too large to be optimised */
+    uint64_t frames;  /* bytes of the frames of all functions */
+    bool recursive;   /* whether a function can call itself */
+    bool *asked;      /* by HFunc.id: the function is in `todo` or written */
     VEC(HFunc *) todo;
-    bool *checked;      /* by HType.id: the function that checks values is in `checks` or written */
+    bool *checked; /* by HType.id: the function that checks values is in `checks` or written */
     VEC(HType *) checks;
-    Out places;         /* -g: the metadata */
-    Map files;          /* -g: SourceFile -> number of its metadata */
-    Map shapes;         /* -g: HType -> number of its metadata */
+    Out places; /* -g: the metadata */
+    Map files;  /* -g: SourceFile -> number of its metadata */
+    Map shapes; /* -g: HType -> number of its metadata */
     uint32_t next_place;
 } LGen;
 
@@ -57,8 +57,8 @@ typedef struct LGen {
 typedef struct LPart { /* a register that holds a part of a value */
     char kind;         /* 'i' integer, 'f' float, 'd' double */
     uint8_t offset, bytes;
-    uint8_t align;     /* in memory */
-    uint8_t wide;      /* bits of an integer register that holds it */
+    uint8_t align; /* in memory */
+    uint8_t wide;  /* bits of an integer register that holds it */
 } LPart;
 typedef enum LHow {
     L_NOTHING, /* the result of a function without one */
@@ -128,33 +128,33 @@ typedef struct LJump {
 } LJump;
 typedef struct LFunc {
     LGen *g;
-    HFunc *fn;          /* NULL if the back end made the function */
-    bool inlines;       /* it is made, but does more than to pass its arguments on */
+    HFunc *fn;    /* NULL if the back end made the function */
+    bool inlines; /* it is made, but does more than to pass its arguments on */
     Out head, slots, body;
-    uint32_t next;      /* number of the next instruction with a result */
-    uint32_t block;     /* the block that is being written */
-    uint32_t blocks;    /* number of blocks */
-    bool closed;        /* the block has its last instruction */
-    bool first;         /* no parameter is written yet */
+    uint32_t next;   /* number of the next instruction with a result */
+    uint32_t block;  /* the block that is being written */
+    uint32_t blocks; /* number of blocks */
+    bool closed;     /* the block has its last instruction */
+    bool first;      /* no parameter is written yet */
     LRegs regs;
-    LPass pass;         /* of the result */
-    const HType *type;  /* of the result */
-    LVal result;        /* memory for it, or NULL */
-    uint32_t end;       /* block that returns, if code must run before; else 0 */
-    LHome *homes;       /* by HLocal.index */
-    HExpr **alias_of;   /* by HLocal.index */
+    LPass pass;        /* of the result */
+    const HType *type; /* of the result */
+    LVal result;       /* memory for it, or NULL */
+    uint32_t end;      /* block that returns, if code must run before; else 0 */
+    LHome *homes;      /* by HLocal.index */
+    HExpr **alias_of;  /* by HLocal.index */
     VEC(LSlot) room;
     VEC(uint32_t) busy; /* indexes into `room` */
     LJump *jumps;
-    uint32_t place;     /* -g: metadata of the current source place, or 0 */
-    uint32_t scope;     /* -g: metadata of the function */
+    uint32_t place; /* -g: metadata of the current source place, or 0 */
+    uint32_t scope; /* -g: metadata of the function */
 } LFunc;
 
 LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *result);
 LVal ll_param(LFunc *f, const char *type, const char *name); /* an address or integer */
 /* Adds a parameter that is passed by value. Returns the number, or the address of the value. */
 LVal ll_param_value(LFunc *f, const HType *t, const char *name);
-void ll_begin(LFunc *f); /* after the last parameter */
+void ll_begin(LFunc *f);               /* after the last parameter */
 void ll_return(LFunc *f, LVal number); /* `number` is NULL if the result is in f->result */
 void ll_close(LFunc *f);
 /* Returns the name of a function, and records that it is needed. */
@@ -164,20 +164,25 @@ bool ll_by_pointer(const LGen *g, const HType *t); /* parameters of this type ar
 
 /* Adds an instruction with a result, and returns the operand for it. */
 LVal ll_emit(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-void ll_emit_void(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3))); /* without */
-uint32_t ll_label(LFunc *f);                /* a new block */
-void ll_begin_block(LFunc *f, uint32_t label);    /* the block begins here */
-void ll_jump(LFunc *f, uint32_t label);     /* does nothing if the current block has ended */
+void ll_emit_void(LFunc *f, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));     /* without */
+uint32_t ll_label(LFunc *f);                   /* a new block */
+void ll_begin_block(LFunc *f, uint32_t label); /* the block begins here */
+void ll_jump(LFunc *f, uint32_t label);        /* does nothing if the current block has ended */
 void ll_branch(LFunc *f, LVal cond, uint32_t yes, uint32_t no);
-LVal ll_current_block(LFunc *f);                     /* the name of the current block, for phi */
+LVal ll_current_block(LFunc *f); /* the name of the current block, for phi */
 void ll_unreachable(LFunc *f);
-/* Begins a block that only runs if `cond` is true and that never returns. ll_continue_at ends it. */
+/* Begins a block that only runs if `cond` is true and that never returns. ll_continue_at ends it.
+ */
 uint32_t ll_branch_unlikely(LFunc *f, LVal cond);
 void ll_continue_at(LFunc *f, uint32_t label);
 LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align); /* room for the whole function */
 /* Returns room for an intermediate value. It is reused after ll_temps_end. */
 LVal ll_temp(LFunc *f, uint32_t size);
-static inline uint32_t ll_temps(const LFunc *f) { return f->busy.len; }
+static inline uint32_t ll_temps(const LFunc *f)
+{
+    return f->busy.len;
+}
 void ll_temps_end(LFunc *f, uint32_t before);
 void ll_source(LFunc *f, Span at); /* -g: the next instructions belong to this place */
 /* -g: from here on, the variable is in its home. `argument` is its number among the parameters,
@@ -191,13 +196,13 @@ typedef struct LCall {
     LRegs regs;
     const HType *type; /* of the result */
     LPass pass;
-    LVal to;           /* memory for a result that is no number */
+    LVal to; /* memory for a result that is no number */
 } LCall;
 /* Begins a call. The first argument is the context, except with ll_call_plain. */
 LCall ll_call(LFunc *f, const HType *result, LVal to); /* `to` may be NULL */
 LCall ll_call_plain(LFunc *f, const HType *result, LVal to);
-void ll_arg(LCall *c, const char *type, LVal v);       /* an address or integer */
-void ll_arg_value(LCall *c, const HType *t, LVal v);   /* by value: a number or an address */
+void ll_arg(LCall *c, const char *type, LVal v);     /* an address or integer */
+void ll_arg_value(LCall *c, const HType *t, LVal v); /* by value: a number or an address */
 /* Make the call. They return the result if it is a number, otherwise its address. */
 LVal ll_call_end(LCall *c, LVal callee);
 LVal ll_call_runtime(LCall *c, const char *name);
@@ -220,32 +225,38 @@ static inline const Layout *ll_layout(const LGen *g, const HType *t)
 {
     return layout_of(&g->layouts, t);
 }
-static inline HTypeKind ll_kind(const LGen *g, const HType *t) { return ll_layout(g, t)->kind; }
+static inline HTypeKind ll_kind(const LGen *g, const HType *t)
+{
+    return ll_layout(g, t)->kind;
+}
 static inline bool ll_is_number(const LGen *g, const HType *t)
 {
     return ll_kind(g, t) >= HT_BOOL && ll_kind(g, t) <= HT_F64;
 }
-static inline bool ll_in_memory(const LGen *g, const HType *t) { return ll_kind(g, t) > HT_F64; }
+static inline bool ll_in_memory(const LGen *g, const HType *t)
+{
+    return ll_kind(g, t) > HT_F64;
+}
 /* The integer that is passed and returned like an address. */
 static inline const HType *ll_address_type(const LGen *g)
 {
     return hir_type(g->hp, g->word == 8 ? HT_U64 : HT_U32);
 }
-const char *ll_number(HTypeKind k);               /* the type of an operand: "i1", "double" */
-const char *ll_stored(HTypeKind k);               /* the same in memory: "i8", "double" */
+const char *ll_number(HTypeKind k); /* the type of an operand: "i1", "double" */
+const char *ll_stored(HTypeKind k); /* the same in memory: "i8", "double" */
 LVal ll_constant(LGen *g, const HType *t, uint64_t bits);
-LVal ll_value(LFunc *f, HExpr *e);                /* a number; "" for unit */
-void ll_store(LFunc *f, LVal to, HExpr *e);       /* into memory that nothing else refers to */
+LVal ll_value(LFunc *f, HExpr *e);          /* a number; "" for unit */
+void ll_store(LFunc *f, LVal to, HExpr *e); /* into memory that nothing else refers to */
 LVal ll_load(LFunc *f, HTypeKind k, LVal at);
 void ll_store_number(LFunc *f, HTypeKind k, LVal at, LVal v);
 LVal ll_offset(LFunc *f, LVal address, uint32_t offset);
 void ll_copy(LFunc *f, LVal to, LVal from, const HType *t);
-LVal ll_tag(LFunc *f, HExpr *e);                  /* i32: index of the case of a variant */
+LVal ll_tag(LFunc *f, HExpr *e); /* i32: index of the case of a variant */
 
 /* ---- place.c ---- */
 LVal ll_address(LFunc *f, HExpr *e, bool change); /* of a place, or of a value in the frame */
 LVal ll_copied(LFunc *f, HExpr *e);
-LVal ll_own_address(LFunc *f, HExpr *e);          /* where the call cannot change the value */
+LVal ll_own_address(LFunc *f, HExpr *e); /* where the call cannot change the value */
 /* Sets j->bases for the items from `from` on, and reduces the u64 at `stop` to the end of those
    that are contiguous. */
 void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop);
@@ -255,22 +266,22 @@ LVal ll_unary(LFunc *f, HExpr *e);
 LVal ll_binary(LFunc *f, HExpr *e);
 LVal ll_convert(LFunc *f, HExpr *e);
 LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b);
-LVal ll_arith_prim(LFunc *f, HExpr *e);           /* NULL if it is no arithmetic */
-LVal ll_checked(LFunc *f, HExpr *e, LVal to);     /* CHK_*: stores the number, returns whether */
+LVal ll_arith_prim(LFunc *f, HExpr *e);       /* NULL if it is no arithmetic */
+LVal ll_checked(LFunc *f, HExpr *e, LVal to); /* CHK_*: stores the number, returns whether */
 
 /* ---- prim.c, stmt.c ---- */
 LVal ll_prim(LFunc *f, HExpr *e, LVal to);
 void ll_block(LFunc *f, const HBlock *b);
 
 /* ---- consts.c, types.c, check.c ---- */
-LVal ll_global(LGen *g, HConst *c);               /* the address of its value */
+LVal ll_global(LGen *g, HConst *c); /* the address of its value */
 void ll_put_constant(LData *d, uint32_t offset, const HExpr *e);
 LVal ll_items(LGen *g, HExpr *const *items, uint32_t n, const HType *elem);
 LVal ll_desc(LGen *g, HType *t);
 LVal ll_fields(LGen *g, const HField *fields, const uint32_t *offsets, uint32_t n);
 LVal ll_constraints(LGen *g, HType *t);
-LVal ll_valid(LFunc *f, HType *t, LVal at);       /* i1 */
-void ll_checker(LGen *g, HType *t);               /* defines the function that ll_valid calls */
+LVal ll_valid(LFunc *f, HType *t, LVal at); /* i1 */
+void ll_checker(LGen *g, HType *t);         /* defines the function that ll_valid calls */
 void ll_checkers(LGen *g);
 
 /* ---- laws.c, host.c, tables.c ---- */

@@ -12,7 +12,7 @@ static const struct Machine {
     const char *prefix;       /* of the triple */
     const char *architecture; /* in the names of LLVM's functions */
     const char *cpu, *features;
-    const char *layout;       /* how numbers are aligned where the text does not say it */
+    const char *layout; /* how numbers are aligned where the text does not say it */
 } machines[] = {
     {L_X86_64, "x86_64-", "X86", "x86-64", "", ALIGNED_64},
     {L_AARCH64, "aarch64-", "AArch64", "generic", "", ALIGNED_64},
@@ -21,7 +21,10 @@ static const struct Machine {
     {L_I386, "i686-", "X86", "pentium4", "", ALIGNED_32},
 };
 
-static DiagBag *diags(const LGen *g) { return g->hp->session->diags; }
+static DiagBag *diags(const LGen *g)
+{
+    return g->hp->session->diags;
+}
 
 static void internal_error(const LGen *g, const char *what)
 {

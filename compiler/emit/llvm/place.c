@@ -28,8 +28,8 @@ void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop)
     j->bases = ARENA_ARRAY(f->g->arena, LVal, j->runs.len + 1);
     for (uint32_t i = 0; i < j->runs.len; i++)
         j->bases[i] = ll_emit(f, "call ptr %s(ptr %s, i64 %s, ptr %s, i64 %u)",
-                             ll_helper(f->g, "run"), ll_address(f, j->runs.data[i], false), from,
-                             stop, item_size(f, j->runs.data[i]->type));
+                              ll_helper(f->g, "run"), ll_address(f, j->runs.data[i], false), from,
+                              stop, item_size(f, j->runs.data[i]->type));
 }
 
 /* If an enclosing loop reads the list in order and `number` is its counter, returns the address of
@@ -54,7 +54,7 @@ static LVal item(LFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t o
         return ll_offset(f, current, offset);
     LVal list = ll_address(f, base, false), index = ll_value(f, number);
     LVal at = ll_emit(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
-                     size);
+                      size);
     return ll_offset(f, at, offset);
 }
 
@@ -82,9 +82,9 @@ static LVal element(LFunc *f, HExpr *e, bool change)
         check_index(f, list, index, e->span);
     if (change)
         return ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
-                      ll_helper(f->g, "change"), list, index, size);
+                       ll_helper(f->g, "change"), list, index, size);
     return ll_emit(f, "call ptr %s(ptr %s, i64 %s, i64 %u)", ll_helper(f->g, "get"), list, index,
-                  size);
+                   size);
 }
 
 static LVal slot(LFunc *f, HExpr *e, bool change)
@@ -94,7 +94,7 @@ static LVal slot(LFunc *f, HExpr *e, bool change)
         return item(f, e->slot.base, e->slot.index, l->entry, l->value);
     LVal map = ll_address(f, e->slot.base, true), index = ll_value(f, e->slot.index);
     LVal at = ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s, i64 %u)",
-                     ll_helper(f->g, "change"), map, index, l->entry);
+                      ll_helper(f->g, "change"), map, index, l->entry);
     return ll_offset(f, at, l->value);
 }
 
@@ -150,7 +150,8 @@ static bool is_own(const LFunc *f, const HExpr *e)
     case HX_FIELD: return is_own(f, e->field.base);
     case HX_PAYLOAD: return is_own(f, e->payload.base);
     case HX_LOCAL: return f->homes[e->local->index].kind != HOME_POINTER;
-    case HX_ELEM: case HX_SLOT: return false;
+    case HX_ELEM:
+    case HX_SLOT: return false;
     case HX_PRIM: return e->prim.op != HP_MAP_KEY_AT && e->prim.op != HP_SET_AT;
     default: return true;
     }

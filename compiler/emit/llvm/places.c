@@ -105,7 +105,8 @@ static const char *structure(LGen *g, const char *name, uint32_t size, const Out
     uint32_t all = add(g, arena_printf(g->arena, "!{%s}", parts->len ? parts->data : ""));
     return arena_printf(g->arena,
                         "distinct !DICompositeType(tag: DW_TAG_structure_type, name: %s, size: %u, "
-                        "elements: !%u)", quoted(g, name), size * 8, all);
+                        "elements: !%u)",
+                        quoted(g, name), size * 8, all);
 }
 
 static const char *number_shape(LGen *g, const HType *t)
@@ -122,8 +123,10 @@ static const char *number_shape(LGen *g, const HType *t)
 
 static uint32_t pointer_to(LGen *g, uint32_t shape)
 {
-    return add(g, arena_printf(g->arena, "!DIDerivedType(tag: DW_TAG_pointer_type, baseType: !%u, "
-                                         "size: %u)", shape, g->word * 8));
+    return add(g, arena_printf(g->arena,
+                               "!DIDerivedType(tag: DW_TAG_pointer_type, baseType: !%u, "
+                               "size: %u)",
+                               shape, g->word * 8));
 }
 
 /* Strings, lists, sets and maps: where their items are, and how many. */
@@ -151,11 +154,11 @@ static uint32_t tag_shape(LGen *g, const HType *t)
                    add(g, arena_printf(g->arena, "!DIEnumerator(name: %s, value: %u)",
                                        quoted(g, t->cases.data[i].name), layout_tag_value(t, i))));
     uint32_t all = add(g, arena_printf(g->arena, "!{%s}", cases.len ? cases.data : ""));
-    return add(g, arena_printf(g->arena,
-                               "!DICompositeType(tag: DW_TAG_enumeration_type, name: %s, "
-                               "size: %u, elements: !%u)",
-                               quoted(g, hir_type_spelled(g->arena, t)), layout_tag_size(t) * 8,
-                               all));
+    return add(g,
+               arena_printf(g->arena,
+                            "!DICompositeType(tag: DW_TAG_enumeration_type, name: %s, "
+                            "size: %u, elements: !%u)",
+                            quoted(g, hir_type_spelled(g->arena, t)), layout_tag_size(t) * 8, all));
 }
 
 /* The payloads of all cases, of which only that of the tag has a meaning. */
@@ -165,10 +168,10 @@ static void variant_parts(LGen *g, const HType *t, Out *parts)
     for (uint32_t i = 0; i < t->cases.len; i++) {
         const HCase *c = &t->cases.data[i];
         for (uint32_t j = 0; j < c->fields.len; j++)
-            add_field(g, parts, c->fields.len == 1 && c->is_tuple
-                                    ? c->name
-                                    : arena_printf(g->arena, "%s_%s", c->name,
-                                                   c->fields.data[j].name),
+            add_field(g, parts,
+                      c->fields.len == 1 && c->is_tuple
+                          ? c->name
+                          : arena_printf(g->arena, "%s_%s", c->name, c->fields.data[j].name),
                       c->fields.data[j].type, ll_layout(g, t)->payloads[i][j]);
     }
 }
@@ -206,8 +209,9 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
     uint32_t in = file_of(g, file), shape = shape_of(g, l->type);
     uint32_t v = add(g, arena_printf(g->arena,
                                      "!DILocalVariable(name: %s, arg: %u, scope: !%u, file: !%u, "
-                                     "line: %u, type: !%u)", quoted(g, l->name), argument,
-                                     f->scope, in, source_linecol(file, l->span.lo).line, shape));
+                                     "line: %u, type: !%u)",
+                                     quoted(g, l->name), argument, f->scope, in,
+                                     source_linecol(file, l->span.lo).line, shape));
     const char *how = h->kind == HOME_VALUE ? "value" : "declare", *through = "";
     LVal at = h->at;
     if (h->kind == HOME_POINTER) { /* in a register, the address would soon be lost */
@@ -215,8 +219,9 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
         ll_emit_void(f, "store ptr %s, ptr %s", h->at, at);
         through = "DW_OP_deref";
     }
-    ll_declare(g, arena_printf(g->arena, "declare void @llvm.dbg.%s(metadata, metadata, metadata)",
-                               how));
-    ll_emit_void(f, "call void @llvm.dbg.%s(metadata %s %s, metadata !%u, metadata !DIExpression(%s))",
-           how, h->kind == HOME_VALUE ? ll_number(k) : "ptr", at, v, through);
+    ll_declare(
+        g, arena_printf(g->arena, "declare void @llvm.dbg.%s(metadata, metadata, metadata)", how));
+    ll_emit_void(f,
+                 "call void @llvm.dbg.%s(metadata %s %s, metadata !%u, metadata !DIExpression(%s))",
+                 how, h->kind == HOME_VALUE ? ll_number(k) : "ptr", at, v, through);
 }

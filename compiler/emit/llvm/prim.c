@@ -4,8 +4,14 @@
 #include "emit/calls.h"
 #include "hir/walk.h"
 
-static HExpr *arg(const HExpr *e, uint32_t i) { return e->prim.args.data[i]; }
-static const HType *type(const LFunc *f, HTypeKind k) { return hir_type(f->g->hp, k); }
+static HExpr *arg(const HExpr *e, uint32_t i)
+{
+    return e->prim.args.data[i];
+}
+static const HType *type(const LFunc *f, HTypeKind k)
+{
+    return hir_type(f->g->hp, k);
+}
 
 static LVal size_of(LFunc *f, const HType *t)
 {
@@ -92,7 +98,7 @@ static void push(LFunc *f, HExpr *e)
     LVal kept = memory ? ll_address(f, item, false) : ll_value(f, item);
     LVal list = container(f, e);
     LVal slot = ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s)", ll_helper(f->g, "add"), list,
-                       size_of(f, item->type));
+                        size_of(f, item->type));
     if (memory)
         ll_copy(f, slot, kept, item->type);
     else
@@ -242,12 +248,17 @@ static LVal prim_number(LFunc *f, HExpr *e)
     HType *t = arg(e, 0)->type;
     switch ((int)e->prim.op) { /* int permits missing cases: see prim_memory */
     case HP_MUL_DIV: return plain_call(f, e, "dol_mul_div", CALL_CONTEXT | CALL_PLACE, NULL);
-    case HP_STR_LEN: case HP_LIST_LEN: case HP_MAP_LEN: case HP_SET_LEN: return length(f, e);
+    case HP_STR_LEN:
+    case HP_LIST_LEN:
+    case HP_MAP_LEN:
+    case HP_SET_LEN: return length(f, e);
     case HP_LIST_RESERVE: grow(f, e, "dol_list_reserve"); return "";
     case HP_LIST_EXTEND: grow(f, e, "dol_list_extend"); return "";
     case HP_LIST_PUSH: push(f, e); return "";
     case HP_LIST_INSERT: insert(f, e); return "";
-    case HP_LIST_CLEAR: case HP_MAP_CLEAR: case HP_SET_CLEAR: clear(f, e); return "";
+    case HP_LIST_CLEAR:
+    case HP_MAP_CLEAR:
+    case HP_SET_CLEAR: clear(f, e); return "";
     case HP_LIST_INDEX_OF: return generic(f, e, "dol_list_index_of", 0, t->elem, NULL);
     default: return ll_arith_prim(f, e);
     }
@@ -257,8 +268,10 @@ static LVal prim_memory(LFunc *f, HExpr *e, LVal to)
 {
     HType *t = arg(e, 0)->type;
     switch ((int)e->prim.op) { /* int permits missing cases: see prim_number */
-    case HP_CHK_ADD: case HP_CHK_SUB: case HP_CHK_MUL: case HP_CHK_DIV:
-        return option(f, to, ll_checked(f, e, payload_of(f, e, to)));
+    case HP_CHK_ADD:
+    case HP_CHK_SUB:
+    case HP_CHK_MUL:
+    case HP_CHK_DIV: return option(f, to, ll_checked(f, e, payload_of(f, e, to)));
     case HP_STR_CHARS: return chars(f, e, "dol_string_chars", to);
     case HP_STR_BYTES: return chars(f, e, "dol_string_bytes", to);
     case HP_STR_PARSE: return parse(f, e, to);

@@ -78,7 +78,7 @@ static LVal open_reuse(LFunc *f, const HStmt *s)
         ll_emit_void(f, "store ptr %s, ptr %s", ll_desc(f->g, e->type), ll_offset(f, row, word));
     }
     ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s, ptr %s, %s %u)", ll_helper(f->g, "loop"), loop,
-           live, f->g->size, n);
+                 live, f->g->size, n);
     return loop;
 }
 
@@ -189,8 +189,8 @@ static void range_stmt(LFunc *f, HStmt *s)
     const HLocal *l = s->range.local;
     uint32_t next = ll_label(f), out = ll_label(f);
     LVal counter = ll_alloca(f, 8, 8), lo = ll_value(f, s->range.lo), hi = ll_value(f, s->range.hi);
-    LJump jump = {.outer = f->jumps, .label = s->range.label, .break_ = out, .continue_ = next,
-                  .counter = l};
+    LJump jump = {
+        .outer = f->jumps, .label = s->range.label, .break_ = out, .continue_ = next, .counter = l};
     ll_emit_void(f, "store %s %s, ptr %s", ll_number(ll_kind(f->g, l->type)), lo, counter);
     if (!l->mutable_)
         jump.runs = hir_runs(f->g->hp, f->fn, s);
@@ -323,7 +323,8 @@ static void check_stmt(LFunc *f, HStmt *s)
 static void stmt(LFunc *f, HStmt *s)
 {
     switch (s->kind) {
-    case HS_LET: case HS_ALIAS:
+    case HS_LET:
+    case HS_ALIAS:
         let_stmt(f, s);
         ll_variable(f, s->let.local, 0);
         return;
@@ -334,7 +335,8 @@ static void stmt(LFunc *f, HStmt *s)
     case HS_LOOP: loop_stmt(f, s); return;
     case HS_RANGE: range_stmt(f, s); return;
     case HS_BLOCK: block_stmt(f, s); return;
-    case HS_BREAK: case HS_CONTINUE: jump_stmt(f, s); return;
+    case HS_BREAK:
+    case HS_CONTINUE: jump_stmt(f, s); return;
     case HS_RETURN: return_stmt(f, s->value); return;
     case HS_TRAP: trap_stmt(f, s); return;
     case HS_CHECK: check_stmt(f, s); return;

@@ -9,7 +9,10 @@ static const char *derived(LGen *g, const char *name, const char *suffix)
     return arena_printf(g->arena, "@%s", c_derived(&g->c, name, suffix));
 }
 
-static const char *name_of(const LGen *g, const HFunc *fn) { return g->c.funcs[fn->id].name; }
+static const char *name_of(const LGen *g, const HFunc *fn)
+{
+    return g->c.funcs[fn->id].name;
+}
 
 /* Adds an argument that is stored at an address. */
 static void pass_stored(LCall *c, const HLocal *l, LVal at)
@@ -18,8 +21,8 @@ static void pass_stored(LCall *c, const HLocal *l, LVal at)
     if (l->kind == HL_REF || ll_by_pointer(g, l->type))
         ll_arg(c, "ptr", at);
     else
-        ll_arg_value(c, l->type, ll_in_memory(g, l->type) ? at
-                                                          : ll_load(c->f, ll_kind(g, l->type), at));
+        ll_arg_value(c, l->type,
+                     ll_in_memory(g, l->type) ? at : ll_load(c->f, ll_kind(g, l->type), at));
 }
 
 /* Makes the function invoke(ctx, args, result), which takes all arguments by address. */
@@ -111,8 +114,8 @@ LVal ll_functions(LGen *g, LVal name, const EmitFuncs *functions)
         return "null";
     for (uint32_t i = 0; i < functions->len; i++)
         add_function(g, &rows, functions->data[i]);
-    out_printf(&g->globals, "%s = internal constant [%u x %%Function] [%s]\n", name,
-               functions->len, rows.data);
+    out_printf(&g->globals, "%s = internal constant [%u x %%Function] [%s]\n", name, functions->len,
+               rows.data);
     out_free(&rows);
     return name;
 }
@@ -126,8 +129,11 @@ static void define_module(LGen *g, const CUnit *u)
         if (!c_is_shown(&g->c, u, i))
             continue;
         if (fn->kind == HF_SYSTEM)
-            define_system_call(g, fn, arena_printf(g->arena, "getelementptr (%%Function, ptr %s, "
-                                                             "i64 %u)", functions, shown.len));
+            define_system_call(g, fn,
+                               arena_printf(g->arena,
+                                            "getelementptr (%%Function, ptr %s, "
+                                            "i64 %u)",
+                                            functions, shown.len));
         vec_push(g->arena, &shown, fn);
     }
     LVal table = ll_functions(g, functions, &shown);

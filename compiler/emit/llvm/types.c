@@ -5,7 +5,10 @@
 
 #include <string.h>
 
-static LVal text(LGen *g, const char *s) { return ll_text(g, s, strlen(s)); }
+static LVal text(LGen *g, const char *s)
+{
+    return ll_text(g, s, strlen(s));
+}
 
 /* Writes a table of rows. Returns "null" if there are none. */
 static LVal table(LGen *g, const char *row, uint32_t n, Out *rows)
@@ -49,8 +52,8 @@ static LVal case_rows(LGen *g, const HType *t)
 /* Returns a function that stores what `fn` returns, in the form in which libdol calls it. */
 static LVal shown_bool(LGen *g, HFunc *fn)
 {
-    const char *name = arena_printf(g->arena, "@%s",
-                                    c_derived(&g->c, g->c.funcs[fn->id].name, "shown"));
+    const char *name =
+        arena_printf(g->arena, "@%s", c_derived(&g->c, g->c.funcs[fn->id].name, "shown"));
     if (!ll_is_new(g, name))
         return name;
     LFunc f = ll_open(g, "internal", name, hir_type(g->hp, HT_UNIT));
@@ -70,9 +73,9 @@ static LVal shown_rows(LGen *g, const HConjunct *c)
     for (uint32_t i = 0; i < c->values.len; i++) {
         HFunc *fn = c->values.data[i];
         LVal label = text(g, c->labels.data[i]), type = ll_desc(g, fn->result);
-        LVal get = fn->is_getter                   ? "null"
+        LVal get = fn->is_getter                 ? "null"
                    : fn->result->kind == HT_BOOL ? shown_bool(g, fn)
-                                                   : ll_func(g, fn);
+                                                 : ll_func(g, fn);
         out_printf(&rows, "%s%%Shown { ptr %s, ptr %s, ptr %s, i32 %u }", i ? ", " : "", label,
                    type, get, fn->is_getter ? layout_getter(&g->layouts, fn) : 0);
     }

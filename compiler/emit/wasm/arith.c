@@ -5,15 +5,24 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-static bool is_signed(HTypeKind k) { return k >= HT_I8 && k <= HT_I64; }
-static bool is_wide(HTypeKind k) { return k == HT_I64 || k == HT_U64; }
-static bool is_float(HTypeKind k) { return k == HT_F32 || k == HT_F64; }
+static bool is_signed(HTypeKind k)
+{
+    return k >= HT_I8 && k <= HT_I64;
+}
+static bool is_wide(HTypeKind k)
+{
+    return k == HT_I64 || k == HT_U64;
+}
+static bool is_float(HTypeKind k)
+{
+    return k == HT_F32 || k == HT_F64;
+}
 
 static uint32_t width(HTypeKind k)
 {
     static const uint8_t bits[HT_COUNT] = {
-        [HT_BOOL] = 1, [HT_CHAR] = 32, [HT_I8] = 8, [HT_U8] = 8, [HT_I16] = 16, [HT_U16] = 16,
-        [HT_I32] = 32, [HT_U32] = 32, [HT_F32] = 32, [HT_I64] = 64, [HT_U64] = 64, [HT_F64] = 64};
+        [HT_BOOL] = 1, [HT_CHAR] = 32, [HT_I8] = 8,   [HT_U8] = 8,   [HT_I16] = 16, [HT_U16] = 16,
+        [HT_I32] = 32, [HT_U32] = 32,  [HT_F32] = 32, [HT_I64] = 64, [HT_U64] = 64, [HT_F64] = 64};
     return bits[k];
 }
 
@@ -22,22 +31,51 @@ static WExpr op2(WFunc *f, BinaryenOp op, WExpr a, WExpr b)
     return B(f)->Binary(M(f), op, a, b);
 }
 
-static WExpr op1(WFunc *f, BinaryenOp op, WExpr a) { return B(f)->Unary(M(f), op, a); }
+static WExpr op1(WFunc *f, BinaryenOp op, WExpr a)
+{
+    return B(f)->Unary(M(f), op, a);
+}
 
 /* ---- operators for 32 and 64 bits ---- */
 
-typedef enum Op { ADD, SUB, MUL, DIVS, DIVU, REMS, REMU, AND, OR, XOR, SHL, SHRS, SHRU, EQ, NE, LTS,
-                  LTU, LES, LEU, GTS, GTU, GES, GEU } Op;
+typedef enum Op {
+    ADD,
+    SUB,
+    MUL,
+    DIVS,
+    DIVU,
+    REMS,
+    REMU,
+    AND,
+    OR,
+    XOR,
+    SHL,
+    SHRS,
+    SHRU,
+    EQ,
+    NE,
+    LTS,
+    LTU,
+    LES,
+    LEU,
+    GTS,
+    GTU,
+    GES,
+    GEU
+} Op;
 
 static BinaryenOp int_op(WFunc *f, Op op, bool wide)
 {
     const Binaryen *b = B(f);
-#define ROW(name, n) case name: return wide ? b->n##Int64() : b->n##Int32();
+#define ROW(name, n) \
+    case name: return wide ? b->n##Int64() : b->n##Int32();
     switch (op) {
-    ROW(ADD, Add) ROW(SUB, Sub) ROW(MUL, Mul) ROW(DIVS, DivS) ROW(DIVU, DivU) ROW(REMS, RemS)
-    ROW(REMU, RemU) ROW(AND, And) ROW(OR, Or) ROW(XOR, Xor) ROW(SHL, Shl) ROW(SHRS, ShrS)
-    ROW(SHRU, ShrU) ROW(EQ, Eq) ROW(NE, Ne) ROW(LTS, LtS) ROW(LTU, LtU) ROW(LES, LeS)
-    ROW(LEU, LeU) ROW(GTS, GtS) ROW(GTU, GtU) ROW(GES, GeS) ROW(GEU, GeU)
+        ROW(ADD, Add)
+        ROW(SUB, Sub)
+        ROW(MUL, Mul) ROW(DIVS, DivS) ROW(DIVU, DivU) ROW(REMS, RemS) ROW(REMU, RemU) ROW(AND, And)
+            ROW(OR, Or) ROW(XOR, Xor) ROW(SHL, Shl) ROW(SHRS, ShrS) ROW(SHRU, ShrU) ROW(EQ, Eq)
+                ROW(NE, Ne) ROW(LTS, LtS) ROW(LTU, LtU) ROW(LES, LeS) ROW(LEU, LeU) ROW(GTS, GtS)
+                    ROW(GTU, GtU) ROW(GES, GeS) ROW(GEU, GeU)
     }
 #undef ROW
     return b->AddInt32();
@@ -180,11 +218,9 @@ static WExpr wide_mul(WFunc *f, HExpr *e)
     if (s) {
         WExpr x = op1(f, B(f)->ExtendSInt32(), op1(f, B(f)->WrapInt64(), use(f, a)));
         WExpr y = op1(f, B(f)->ExtendSInt32(), op1(f, B(f)->WrapInt64(), use(f, b)));
-        small = iop(f, AND, false, iop(f, EQ, true, x, use(f, a)),
-                    iop(f, EQ, true, y, use(f, b)));
+        small = iop(f, AND, false, iop(f, EQ, true, x, use(f, a)), iop(f, EQ, true, y, use(f, b)));
     } else {
-        WExpr high = iop(f, SHRU, true, iop(f, OR, true, use(f, a), use(f, b)),
-                         wasm_i64(f->g, 32));
+        WExpr high = iop(f, SHRU, true, iop(f, OR, true, use(f, a), use(f, b)), wasm_i64(f->g, 32));
         small = op1(f, B(f)->EqZInt64(), high);
     }
     WExpr slow = RT(f->g, s ? "wdol_mul_i64" : "wdol_mul_u64", i64, use(f, a), use(f, b),
@@ -205,8 +241,8 @@ WExpr wasm_mul_div(WFunc *f, HExpr *e)
     WExpr small = op1(f, B(f)->EqZInt64(), high);
     if (!c.constant || !c.constant->bits)
         small = iop(f, AND, false, small, iop(f, NE, true, use(f, c), wasm_i64(f->g, 0)));
-    WExpr slow = RT(f->g, "dol_mul_div", i64, use(f, a), use(f, b), use(f, c),
-                    wasm_site(f->g, e->span));
+    WExpr slow =
+        RT(f->g, "dol_mul_div", i64, use(f, a), use(f, b), use(f, c), wasm_site(f->g, e->span));
     WExpr fast = iop(f, DIVU, true, iop(f, MUL, true, use(f, a), use(f, b)), use(f, c));
     return finish(f, &seq, B(f)->If(M(f), small, fast, slow), i64);
 }
@@ -249,11 +285,14 @@ static WExpr float_remainder(WFunc *f, bool wide, WExpr a, WExpr b)
 static WExpr float_binary(WFunc *f, HBinary op, bool wide, WExpr a, WExpr b)
 {
     const Binaryen *n = B(f);
-#define ROW(name, fn) case name: return op2(f, wide ? n->fn##Float64() : n->fn##Float32(), a, b);
+#define ROW(name, fn) \
+    case name: return op2(f, wide ? n->fn##Float64() : n->fn##Float32(), a, b);
     switch (op) {
-    ROW(HB_ADD, Add) ROW(HB_SUB, Sub) ROW(HB_MUL, Mul) ROW(HB_DIV, Div) ROW(HB_EQ, Eq)
-    ROW(HB_NE, Ne) ROW(HB_LT, Lt) ROW(HB_LE, Le) ROW(HB_GT, Gt) ROW(HB_GE, Ge)
-    case HB_REM: return float_remainder(f, wide, a, b);
+        ROW(HB_ADD, Add)
+        ROW(HB_SUB, Sub)
+        ROW(HB_MUL, Mul) ROW(HB_DIV, Div) ROW(HB_EQ, Eq) ROW(HB_NE, Ne) ROW(HB_LT, Lt)
+            ROW(HB_LE, Le) ROW(HB_GT, Gt) ROW(HB_GE, Ge) case HB_REM
+            : return float_remainder(f, wide, a, b);
     case HB_POW: break; /* the checker allows no powers of floats */
     }
 #undef ROW
@@ -262,7 +301,7 @@ static WExpr float_binary(WFunc *f, HBinary op, bool wide, WExpr a, WExpr b)
 
 WExpr wasm_compare_numbers(WFunc *f, HBinary op, HTypeKind k, WExpr a, WExpr b)
 {
-    static const Op table[][2] = {[HB_EQ - HB_EQ] = {EQ, EQ}, [HB_NE - HB_EQ] = {NE, NE},
+    static const Op table[][2] = {[HB_EQ - HB_EQ] = {EQ, EQ},   [HB_NE - HB_EQ] = {NE, NE},
                                   [HB_LT - HB_EQ] = {LTU, LTS}, [HB_LE - HB_EQ] = {LEU, LES},
                                   [HB_GT - HB_EQ] = {GTU, GTS}, [HB_GE - HB_EQ] = {GEU, GES}};
     if (is_float(k))
@@ -284,8 +323,9 @@ static WExpr compare_in_memory(WFunc *f, HExpr *e)
         args[n++] = wasm_desc(g, t);
     args[n++] = text ? wasm_copied(f, e->binary.left) : wasm_address(f, e->binary.left, false);
     args[n++] = text ? wasm_copied(f, e->binary.right) : wasm_address(f, e->binary.right, false);
-    const char *name = text ? (equal ? "wdol_string_equal" : "dol_string_compare")
-                            : equal ? "dol_equal" : "dol_compare";
+    const char *name = text    ? (equal ? "wdol_string_equal" : "dol_string_compare")
+                       : equal ? "dol_equal"
+                               : "dol_compare";
     WExpr order = g->b->Call(g->module, name, args, n, i32);
     if (e->binary.op == HB_EQ)
         return order;
@@ -328,7 +368,12 @@ WExpr wasm_binary(WFunc *f, HExpr *e)
     case HB_DIV: return int_div(f, e, false);
     case HB_REM: return int_div(f, e, true);
     case HB_POW: return power(f, e);
-    case HB_EQ: case HB_NE: case HB_LT: case HB_LE: case HB_GT: case HB_GE: break;
+    case HB_EQ:
+    case HB_NE:
+    case HB_LT:
+    case HB_LE:
+    case HB_GT:
+    case HB_GE: break;
     }
     return B(f)->Unreachable(M(f));
 }
@@ -373,9 +418,10 @@ static WExpr int_to_int(WFunc *f, HExpr *e, HTypeKind from, HTypeKind to)
     Kept r = keep(f, &seq, widen(f, from, wasm_value(f, e->convert.operand)), B(f)->TypeInt64());
     WExpr negative = iop(f, LTS, true, use(f, r), wasm_i64(f->g, 0));
     if (to == HT_CHAR)
-        return finish(f, &seq, RT(f->g, s ? "wdol_i64_to_char" : "wdol_u64_to_char",
-                                  B(f)->TypeInt32(), use(f, r),
-                                  wasm_site(f->g, e->span)), B(f)->TypeInt32());
+        return finish(f, &seq,
+                      RT(f->g, s ? "wdol_i64_to_char" : "wdol_u64_to_char", B(f)->TypeInt32(),
+                         use(f, r), wasm_site(f->g, e->span)),
+                      B(f)->TypeInt32());
     if (!is_wide(to)) {
         /* an unsigned 64-bit source above 2^63 must not look negative */
         if (is_wide(from) && !s && is_signed(to))
@@ -395,10 +441,12 @@ static WExpr int_to_float(WFunc *f, HTypeKind from, HTypeKind to, WExpr v)
     BinaryenOp op;
     if (to == HT_F64)
         op = wide ? (s ? b->ConvertSInt64ToFloat64() : b->ConvertUInt64ToFloat64())
-                  : s ? b->ConvertSInt32ToFloat64() : b->ConvertUInt32ToFloat64();
+             : s  ? b->ConvertSInt32ToFloat64()
+                  : b->ConvertUInt32ToFloat64();
     else
         op = wide ? (s ? b->ConvertSInt64ToFloat32() : b->ConvertUInt64ToFloat32())
-                  : s ? b->ConvertSInt32ToFloat32() : b->ConvertUInt32ToFloat32();
+             : s  ? b->ConvertSInt32ToFloat32()
+                  : b->ConvertUInt32ToFloat32();
     return op1(f, op, v);
 }
 
@@ -460,11 +508,11 @@ WExpr wasm_min_max(WFunc *f, HExpr *e, bool max)
     Kept y = keep_operand(f, &seq, e->prim.args.data[1]);
     BinaryenType t = wasm_type(f->g, e->type);
     if (k == HT_F64) /* these instructions give NaN if either operand is NaN */
-        return finish(f, &seq, op2(f, max ? n->MaxFloat64() : n->MinFloat64(), use(f, x),
-                                   use(f, y)), t);
+        return finish(f, &seq,
+                      op2(f, max ? n->MaxFloat64() : n->MinFloat64(), use(f, x), use(f, y)), t);
     if (k == HT_F32)
-        return finish(f, &seq, op2(f, max ? n->MaxFloat32() : n->MinFloat32(), use(f, x),
-                                   use(f, y)), t);
+        return finish(f, &seq,
+                      op2(f, max ? n->MaxFloat32() : n->MinFloat32(), use(f, x), use(f, y)), t);
     WExpr cond = wasm_compare_numbers(f, max ? HB_GE : HB_LE, k, use(f, x), use(f, y));
     return finish(f, &seq, n->Select(M(f), cond, use(f, x), use(f, y), t), t);
 }

@@ -18,8 +18,8 @@ static const LoadFunction functions[] = {
 bool binaryen_load(Binaryen *b, const char **why)
 {
     memset(b, 0, sizeof *b);
-    b->handle = load_library(library_names, functions, sizeof functions / sizeof *functions, b,
-                             false, why);
+    b->handle =
+        load_library(library_names, functions, sizeof functions / sizeof *functions, b, false, why);
     return b->handle;
 }
 

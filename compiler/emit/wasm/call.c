@@ -68,8 +68,7 @@ static WExpr call(WFunc *f, HExpr *e, const WDest *to)
         vec_push(g->arena, &args, wasm_dest(f, *to));
     arguments(f, e->call.args.data, n, refs_of(f, callee, n), &steps, &args);
     BinaryenType result = to ? B(f)->TypeNone() : wasm_type(g, callee->result);
-    vec_push(g->arena, &steps,
-             B(f)->Call(M(f), wasm_name(g, callee), args.data, args.len, result));
+    vec_push(g->arena, &steps, B(f)->Call(M(f), wasm_name(g, callee), args.data, args.len, result));
     return wasm_seq(f, &steps, result);
 }
 
@@ -105,8 +104,8 @@ static WExpr apply(WFunc *f, HExpr *e, const WDest *to)
     WExpr code = wasm_load32(g, wasm_load32(g, wasm_get32(f, fun), 0), 0);
     BinaryenType result = to ? g->b->TypeNone() : wasm_type(g, t->result);
     vec_push(g->arena, &steps,
-             g->b->CallIndirect(g->module, g->table, code, args.data, args.len,
-                                fun_signature(g, t), result));
+             g->b->CallIndirect(g->module, g->table, code, args.data, args.len, fun_signature(g, t),
+                                result));
     return wasm_seq(f, &steps, result);
 }
 
@@ -120,8 +119,8 @@ static WExpr call_host(WFunc *f, HExpr *e, const WDest *to)
         vec_push(g->arena, &args, wasm_dest(f, *to));
     arguments(f, e->host.args.data, n, refs, &steps, &args);
     BinaryenType result = to ? g->b->TypeNone() : wasm_type(g, e->host.host->result);
-    vec_push(g->arena, &steps, g->b->Call(g->module, wasm_host(g, e->host.host), args.data,
-                                          args.len, result));
+    vec_push(g->arena, &steps,
+             g->b->Call(g->module, wasm_host(g, e->host.host), args.data, args.len, result));
     return wasm_seq(f, &steps, result);
 }
 
@@ -168,15 +167,14 @@ void wasm_closure(WFunc *f, WDest to, HExpr *e, WSeq *seq)
     WExpr env = wasm_i32(g, 0);
     if (fn->ncaptures) {
         uint32_t size, local = wasm_temp(f, g->b->TypeInt32());
-        const uint32_t *offsets = layout_locals(&g->layouts, fn->locals.data, fn->ncaptures,
-                                            &size);
+        const uint32_t *offsets = layout_locals(&g->layouts, fn->locals.data, fn->ncaptures, &size);
         wasm_set(f, seq, local, RT(g, "wdol_alloc", g->b->TypeInt32(), wasm_i32(g, size)));
         for (uint32_t i = 0; i < fn->ncaptures; i++)
             vec_push(g->arena, seq,
                      wasm_store(f, (WDest){local, offsets[i]}, e->closure.captures.data[i]));
         env = wasm_get32(f, local);
     }
-    vec_push(g->arena, seq, wasm_store32(g, wasm_get32(f, to.local), to.offset,
-                                         wasm_i32(g, wasm_code(g, fn))));
+    vec_push(g->arena, seq,
+             wasm_store32(g, wasm_get32(f, to.local), to.offset, wasm_i32(g, wasm_code(g, fn))));
     vec_push(g->arena, seq, wasm_store32(g, wasm_get32(f, to.local), to.offset + 4, env));
 }

@@ -7,7 +7,10 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-static bool has_function(const HType *t) { return t->kind == HT_RECORD; }
+static bool has_function(const HType *t)
+{
+    return t->kind == HT_RECORD;
+}
 
 static const char *check_function(WGen *g, HType *t);
 
@@ -61,8 +64,8 @@ static const char *check_function(WGen *g, HType *t)
     WExpr all = NULL;
     for (uint32_t i = 0; i < t->fields.len; i++)
         if (t->fields.data[i].type->validated)
-            and_then(g, &all, valid_at(&f, t->fields.data[i].type, wasm_layout(g, t)->offsets[i],
-                                       number));
+            and_then(g, &all,
+                     valid_at(&f, t->fields.data[i].type, wasm_layout(g, t)->offsets[i], number));
     for (uint32_t i = 0; i < t->constraints.len; i++)
         constraint_of(&f, t, &t->constraints.data[i], &all);
     WSeq seq = {0};
@@ -88,8 +91,8 @@ enum { CONSTRAINT_SIZE = 16, CONJUNCT_SIZE = 20, SHOWN_SIZE = 16 };
 
 uint32_t wasm_untyped_slot(WGen *g, const HFunc *fn, bool to_memory)
 {
-    const char *name = arena_printf(g->arena, "%s#%s", wasm_name(g, fn),
-                                    to_memory ? "get" : "test");
+    const char *name =
+        arena_printf(g->arena, "%s#%s", wasm_name(g, fn), to_memory ? "get" : "test");
     BinaryenType i32 = g->b->TypeInt32(), types[] = {i32, i32, i32};
     if (g->b->GetFunction(g->module, name))
         return wasm_slot(g, name);

@@ -27,8 +27,14 @@ static void put(WGen *g, uint32_t address, uint64_t v, unsigned bytes)
         p[i] = (char)(v >> (8 * i));
 }
 
-void wasm_put32(WGen *g, uint32_t address, uint32_t v) { put(g, address, v, 4); }
-void wasm_put64(WGen *g, uint32_t address, uint64_t v) { put(g, address, v, 8); }
+void wasm_put32(WGen *g, uint32_t address, uint32_t v)
+{
+    put(g, address, v, 4);
+}
+void wasm_put64(WGen *g, uint32_t address, uint64_t v)
+{
+    put(g, address, v, 8);
+}
 
 static const char *interned(WGen *g, const char *s, size_t n)
 {
@@ -71,7 +77,10 @@ uint32_t wasm_site_address(WGen *g, Span at)
     return (uint32_t)known;
 }
 
-WExpr wasm_site(WGen *g, Span at) { return wasm_i32(g, wasm_site_address(g, at)); }
+WExpr wasm_site(WGen *g, Span at)
+{
+    return wasm_i32(g, wasm_site_address(g, at));
+}
 
 void wasm_add_table(WGen *g)
 {

@@ -10,13 +10,15 @@
 static bool is_reserved(const char *s, size_t n)
 {
     static const char *const words[] = {
-        "break", "case", "catch", "class", "const", "continue", "debugger", "default", "delete",
-        "do", "else", "enum", "export", "extends", "false", "finally", "for", "function", "if",
-        "import", "in", "instanceof", "new", "null", "return", "super", "switch", "this", "throw",
-        "true", "try", "typeof", "var", "void", "while", "with", "await", "yield", "let",
-        "static", "implements", "interface", "package", "private", "protected", "public",
-        "arguments", "eval", "any", "boolean", "never",
-        "number", "object", "string", "symbol", "undefined", "unknown", "bigint"};
+        "break",      "case",    "catch",     "class",    "const",     "continue",   "debugger",
+        "default",    "delete",  "do",        "else",     "enum",      "export",     "extends",
+        "false",      "finally", "for",       "function", "if",        "import",     "in",
+        "instanceof", "new",     "null",      "return",   "super",     "switch",     "this",
+        "throw",      "true",    "try",       "typeof",   "var",       "void",       "while",
+        "with",       "await",   "yield",     "let",      "static",    "implements", "interface",
+        "package",    "private", "protected", "public",   "arguments", "eval",       "any",
+        "boolean",    "never",   "number",    "object",   "string",    "symbol",     "undefined",
+        "unknown",    "bigint"};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         if (strlen(words[i]) == n && strncmp(words[i], s, n) == 0)
             return true;
@@ -139,12 +141,18 @@ static void type(WGen *g, Out *o, const HType *t)
     switch (t->kind) {
     case HT_UNIT: out_str(o, "undefined"); return;
     case HT_BOOL: out_str(o, "boolean"); return;
-    case HT_CHAR: case HT_STRING: out_str(o, "string"); return;
-    case HT_I64: case HT_U64: out_str(o, "bigint"); return;
-    case HT_I8: case HT_I16: case HT_I32: case HT_U8: case HT_U16: case HT_U32: case HT_F32:
-    case HT_F64:
-        out_str(o, "number");
-        return;
+    case HT_CHAR:
+    case HT_STRING: out_str(o, "string"); return;
+    case HT_I64:
+    case HT_U64: out_str(o, "bigint"); return;
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_F32:
+    case HT_F64: out_str(o, "number"); return;
     case HT_LIST:
         out_str(o, "Array<");
         type(g, o, t->elem);
@@ -169,7 +177,8 @@ static void type(WGen *g, Out *o, const HType *t)
             type_name(o, t);
         return;
     case HT_VARIANT: variant(g, o, t); return;
-    case HT_FUN: case HT_COUNT: break;
+    case HT_FUN:
+    case HT_COUNT: break;
     }
     out_str(o, "never"); /* functions cannot leave the module */
 }

@@ -68,9 +68,15 @@ WExpr wasm_dest(WFunc *f, WDest to)
 static uint32_t number_size(HTypeKind k)
 {
     switch ((int)k) {
-    case HT_I16: case HT_U16: return 2;
-    case HT_CHAR: case HT_I32: case HT_U32: case HT_F32: return 4;
-    case HT_I64: case HT_U64: case HT_F64: return 8;
+    case HT_I16:
+    case HT_U16: return 2;
+    case HT_CHAR:
+    case HT_I32:
+    case HT_U32:
+    case HT_F32: return 4;
+    case HT_I64:
+    case HT_U64:
+    case HT_F64: return 8;
     default: return 1;
     }
 }
@@ -119,7 +125,8 @@ static WExpr constant(WFunc *f, HExpr *e)
     const Binaryen *b = B(f);
     switch ((int)e->type->kind) {
     case HT_UNIT: return b->Nop(M(f));
-    case HT_I64: case HT_U64: return wasm_i64(f->g, e->bits);
+    case HT_I64:
+    case HT_U64: return wasm_i64(f->g, e->bits);
     case HT_F64: return b->Const(M(f), b->LiteralFloat64Bits((int64_t)e->bits));
     case HT_F32: {
         double d;
@@ -205,15 +212,21 @@ static WExpr value(WFunc *f, HExpr *e)
 {
     switch (e->kind) {
     case HX_CONST: return constant(f, e);
-    case HX_LOCAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM: case HX_SLOT:
-        return load_value(f, e);
+    case HX_LOCAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT: return load_value(f, e);
     case HX_GLOBAL: return global_value(f, e);
     case HX_UNARY: return wasm_unary(f, e);
     case HX_BINARY: return wasm_binary(f, e);
     case HX_CONVERT: return wasm_convert(f, e);
-    case HX_AND: case HX_OR: return logic(f, e);
+    case HX_AND:
+    case HX_OR: return logic(f, e);
     case HX_SELECT: return select_value(f, e);
-    case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: return wasm_call(f, e, NULL);
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST: return wasm_call(f, e, NULL);
     case HX_PRIM:
         if (e->prim.op == HP_MAP_KEY_AT || e->prim.op == HP_SET_AT)
             return load_value(f, e);
@@ -222,7 +235,11 @@ static WExpr value(WFunc *f, HExpr *e)
     case HX_COPY: return wasm_value(f, e->copy.operand);
     case HX_RECORD: return single_value(f, e);
     case HX_VARIANT: return wasm_i32(f->g, e->make.case_);
-    case HX_STRING: case HX_LIST: case HX_MAP: case HX_CLOSURE: case HX_COUNT: break;
+    case HX_STRING:
+    case HX_LIST:
+    case HX_MAP:
+    case HX_CLOSURE:
+    case HX_COUNT: break;
     }
     return B(f)->Unreachable(M(f)); /* the others are in memory */
 }
@@ -269,8 +286,9 @@ static void store_head(WFunc *f, WDest to, WExpr data, uint32_t len, WSeq *seq)
     uint32_t words[] = {len, room_for(len)};
     vec_push(g->arena, seq, wasm_store32(g, wasm_get32(f, to.local), to.offset, data));
     for (uint32_t i = 0; i < 2; i++)
-        vec_push(g->arena, seq, wasm_store32(g, wasm_get32(f, to.local), to.offset + 4 + 4 * i,
-                                             wasm_i32(g, words[i])));
+        vec_push(
+            g->arena, seq,
+            wasm_store32(g, wasm_get32(f, to.local), to.offset + 4 + 4 * i, wasm_i32(g, words[i])));
 }
 
 static void store_constant_list(WFunc *f, WDest to, HExpr *e, WSeq *seq)
@@ -299,8 +317,8 @@ static void store_list(WFunc *f, WDest to, HExpr *e, WSeq *seq)
         return;
     }
     uint32_t data = wasm_temp(f, g->b->TypeInt32());
-    wasm_set(f, seq, data, RT(g, "dol_block", g->b->TypeInt32(), wasm_i64(g, room_for(n)),
-                              wasm_i32(g, size)));
+    wasm_set(f, seq, data,
+             RT(g, "dol_block", g->b->TypeInt32(), wasm_i64(g, room_for(n)), wasm_i32(g, size)));
     for (uint32_t i = 0; i < n; i++) {
         WTemps temps = wasm_temps(f);
         vec_push(g->arena, seq, wasm_store(f, (WDest){data, i * size}, e->make.args.data[i]));
@@ -378,13 +396,18 @@ WExpr wasm_store(WFunc *f, WDest to, HExpr *e)
     if (wasm_kind(f->g, e->type) == HT_UNIT)
         return wasm_value(f, e);
     if (wasm_is_number(f->g, e->type))
-        return wasm_store_number(f, e->type, wasm_get32(f, to.local), to.offset,
-                                 wasm_value(f, e));
+        return wasm_store_number(f, e->type, wasm_get32(f, to.local), to.offset, wasm_value(f, e));
     switch (e->kind) {
-    case HX_LOCAL: case HX_FIELD: case HX_PAYLOAD: case HX_ELEM: case HX_SLOT: case HX_STRING:
-        return store_place(f, to, e);
+    case HX_LOCAL:
+    case HX_FIELD:
+    case HX_PAYLOAD:
+    case HX_ELEM:
+    case HX_SLOT:
+    case HX_STRING: return store_place(f, to, e);
     case HX_GLOBAL: return store_global(f, to, e);
-    case HX_CALL: case HX_CALL_VALUE: case HX_CALL_HOST: return wasm_call(f, e, &to);
+    case HX_CALL:
+    case HX_CALL_VALUE:
+    case HX_CALL_HOST: return wasm_call(f, e, &to);
     case HX_SELECT: return select_store(f, to, e);
     case HX_COPY: return copy(f, to, e);
     case HX_PRIM:
@@ -401,8 +424,14 @@ WExpr wasm_store(WFunc *f, WDest to, HExpr *e)
         break;
     case HX_MAP: store_map(f, to, e, &seq); break;
     case HX_CLOSURE: wasm_closure(f, to, e, &seq); break;
-    case HX_CONST: case HX_UNARY: case HX_BINARY: case HX_CONVERT: case HX_AND: case HX_OR:
-    case HX_IS_CASE: case HX_COUNT: break; /* these are numbers */
+    case HX_CONST:
+    case HX_UNARY:
+    case HX_BINARY:
+    case HX_CONVERT:
+    case HX_AND:
+    case HX_OR:
+    case HX_IS_CASE:
+    case HX_COUNT: break; /* these are numbers */
     }
     return wasm_seq(f, &seq, B(f)->TypeNone());
 }

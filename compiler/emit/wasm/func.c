@@ -35,7 +35,10 @@ uint32_t wasm_frame_slot(WFunc *f, uint32_t size, uint32_t align)
     return at;
 }
 
-const char *wasm_name(const WGen *g, const HFunc *fn) { return g->names[fn->id]; }
+const char *wasm_name(const WGen *g, const HFunc *fn)
+{
+    return g->names[fn->id];
+}
 
 static bool returns_in_memory(const WGen *g, const HFunc *fn)
 {
@@ -44,7 +47,10 @@ static bool returns_in_memory(const WGen *g, const HFunc *fn)
 
 /* Returns the number of leading parameters that are captures. A closure gets them as the address of
    their record. */
-static uint32_t first_param(const HFunc *fn) { return fn->kind == HF_CLOSURE ? fn->ncaptures : 0; }
+static uint32_t first_param(const HFunc *fn)
+{
+    return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
+}
 
 BinaryenType wasm_signature(WGen *g, const HFunc *fn, BinaryenType *result)
 {
@@ -204,16 +210,15 @@ void wasm_func_close(WFunc *f, const char *name, BinaryenType params, BinaryenTy
     uint32_t size = (f->most + 15) & ~15u;
     if (size) {
         WExpr fp = b->Binary(M(f), b->SubInt32(), stack_pointer(f), wasm_i32(f->g, size));
-        vec_push(f->g->arena, &whole,
-                 b->GlobalSet(M(f), "__stack_pointer", b->LocalTee(M(f), f->fp, fp,
-                                                                   b->TypeInt32())));
+        vec_push(
+            f->g->arena, &whole,
+            b->GlobalSet(M(f), "__stack_pointer", b->LocalTee(M(f), f->fp, fp, b->TypeInt32())));
     }
     for (uint32_t i = 0; i < seq->len; i++)
         vec_push(f->g->arena, &whole, seq->data[i]);
     if (size)
         vec_push(f->g->arena, &whole,
-                 b->GlobalSet(M(f), "__stack_pointer",
-                              wasm_add(f->g, wasm_get32(f, f->fp), size)));
+                 b->GlobalSet(M(f), "__stack_pointer", wasm_add(f->g, wasm_get32(f, f->fp), size)));
     if (result != b->TypeNone())
         vec_push(f->g->arena, &whole, wasm_get(f, f->result, result));
     if (!whole.len)

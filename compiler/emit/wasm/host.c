@@ -47,8 +47,9 @@ static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool
     if (wasm_kind(g, t) == HT_UNIT)
         return;
     if (wasm_is_number(g, t)) {
-        vec_push(g->arena, args, in_memory ? wasm_load(f, t, wasm_get32(f, local), offset)
-                                           : wasm_get(f, local, wasm_type(g, t)));
+        vec_push(g->arena, args,
+                 in_memory ? wasm_load(f, t, wasm_get32(f, local), offset)
+                           : wasm_get(f, local, wasm_type(g, t)));
         return;
     }
     if (t->kind != HT_STRING) {
@@ -86,8 +87,8 @@ static void take_result(WFunc *f, HHost *h, WDest at, WSeq *seq)
                  g->b->If(g->module, g->b->Unary(g->module, g->b->EqZInt32(), valid), bad, NULL));
     }
     if (wasm_layout(g, t)->points)
-        vec_push(g->arena, seq, RT(g, "dol_copy", none, wasm_desc(g, t), wasm_dest(f, at),
-                                   wasm_dest(f, at)));
+        vec_push(g->arena, seq,
+                 RT(g, "dol_copy", none, wasm_desc(g, t), wasm_dest(f, at), wasm_dest(f, at)));
 }
 
 static void call_now(WFunc *f, HHost *h, WSeq *seq)
@@ -119,8 +120,8 @@ static void call_now(WFunc *f, HHost *h, WSeq *seq)
     wasm_set(f, seq, f->result, call);
     if (h->result->validated) {
         WExpr v = wasm_get(f, f->result, result);
-        vec_push(g->arena, seq, wasm_store_number(f, h->result, wasm_get32(f, f->fp), slot.offset,
-                                                  v));
+        vec_push(g->arena, seq,
+                 wasm_store_number(f, h->result, wasm_get32(f, f->fp), slot.offset, v));
         take_result(f, h, slot, seq);
     }
 }
@@ -166,11 +167,12 @@ static void queue(WFunc *f, HHost *h, WSeq *seq)
         if (wasm_kind(g, t) == HT_UNIT)
             continue;
         if (wasm_is_number(g, t))
-            vec_push(g->arena, seq, wasm_store_number(f, t, wasm_get32(f, f->fp), at.offset,
-                                                      wasm_get(f, local, wasm_type(g, t))));
+            vec_push(g->arena, seq,
+                     wasm_store_number(f, t, wasm_get32(f, f->fp), at.offset,
+                                       wasm_get(f, local, wasm_type(g, t))));
         else
-            vec_push(g->arena, seq, wasm_copy(f, wasm_dest(f, at), wasm_get32(f, local),
-                                              wasm_layout(g, t)->size));
+            vec_push(g->arena, seq,
+                     wasm_copy(f, wasm_dest(f, at), wasm_get32(f, local), wasm_layout(g, t)->size));
         local++;
     }
     vec_push(g->arena, seq,

@@ -10,8 +10,8 @@ enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 16 };
 
 bool wasm_is_shown(const HFunc *f)
 {
-    bool kind = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM ||
-                f->kind == HF_MIGRATE;
+    bool kind =
+        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_MIGRATE;
     return kind && f->is_pub && !strchr(f->name, '<');
 }
 
@@ -105,8 +105,7 @@ static void take_params(WFunc *f, const HFunc *fn, uint32_t first, uint32_t args
         } else {
             at = wasm_get32(f, local--);
         }
-        vec_push(g->arena, seq,
-                 wasm_store32(g, wasm_get32(f, f->fp), args + 4 * (i - first), at));
+        vec_push(g->arena, seq, wasm_store32(g, wasm_get32(f, f->fp), args + 4 * (i - first), at));
     }
 }
 
@@ -240,14 +239,22 @@ static bool has_effects(const HProgram *p)
 
 void wasm_exports(WGen *g)
 {
-    static const struct { const char *name, *function; } own[] = {
-        {"dol_alloc", "dol_wasm_alloc"}, {"dol_reset", "dol_wasm_reset"},
-        {"dol_error", "dol_wasm_error"}, {"dol_error_kind", "dol_wasm_error_kind"},
-        {"dol_error_at", "dol_wasm_error_at"}, {"dol_abandon", "dol_wasm_abandon"},
-        {"dol_host_missing", "dol_wasm_host_missing"}, {"dol_invoke", "dol_wasm_invoke"},
-        {"dol_new", "dol_wasm_new"}, {"dol_free", "dol_system_free"},
-        {"dol_collect", "dol_wasm_collect"}, {"dol_flat", "dol_wasm_flat"},
-        {"dol_snapshot", "dol_wasm_snapshot"}, {"dol_restore", "dol_wasm_restore"}};
+    static const struct {
+        const char *name, *function;
+    } own[] = {{"dol_alloc", "dol_wasm_alloc"},
+               {"dol_reset", "dol_wasm_reset"},
+               {"dol_error", "dol_wasm_error"},
+               {"dol_error_kind", "dol_wasm_error_kind"},
+               {"dol_error_at", "dol_wasm_error_at"},
+               {"dol_abandon", "dol_wasm_abandon"},
+               {"dol_host_missing", "dol_wasm_host_missing"},
+               {"dol_invoke", "dol_wasm_invoke"},
+               {"dol_new", "dol_wasm_new"},
+               {"dol_free", "dol_system_free"},
+               {"dol_collect", "dol_wasm_collect"},
+               {"dol_flat", "dol_wasm_flat"},
+               {"dol_snapshot", "dol_wasm_snapshot"},
+               {"dol_restore", "dol_wasm_restore"}};
     enum { ALWAYS = sizeof own / sizeof *own - 2 }; /* the last two are for systems */
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)

@@ -22,8 +22,7 @@ static uint32_t caller(WGen *g, const HFunc *fn)
             vec_push(g->arena, &args, wasm_is_number(g, t) ? wasm_load(&f, t, at, 0) : at);
     }
     f.result = wasm_local(&f, i32);
-    wasm_set(&f, &seq, f.result,
-             g->b->Call(g->module, wasm_name(g, fn), args.data, args.len, i32));
+    wasm_set(&f, &seq, f.result, g->b->Call(g->module, wasm_name(g, fn), args.data, args.len, i32));
     wasm_func_close(&f, name, g->b->TypeCreate(types, 2), i32, &seq);
     return wasm_slot(g, name);
 }
@@ -113,8 +112,8 @@ void wasm_laws_begin(WFunc *f, WLaws *laws, WSeq *seq)
     laws->frame = wasm_frame_slot(f, FRAME_SIZE, 4);
     WExpr state = state_of(f, laws->system, seq);
     vec_push(g->arena, seq,
-             RT(g, "dol_laws_begin", g->b->TypeNone(),
-                wasm_dest(f, (WDest){f->fp, laws->frame}), table(g, laws->system), state));
+             RT(g, "dol_laws_begin", g->b->TypeNone(), wasm_dest(f, (WDest){f->fp, laws->frame}),
+                table(g, laws->system), state));
 }
 
 void wasm_laws_end(WFunc *f, const WLaws *laws, WSeq *seq)
@@ -125,8 +124,8 @@ void wasm_laws_end(WFunc *f, const WLaws *laws, WSeq *seq)
     WExpr state = state_of(f, laws->system, seq);
     if (f->fn->kind == HF_SYSTEM)
         vec_push(g->arena, seq,
-                 RT(g, "dol_laws_end", g->b->TypeNone(),
-                    wasm_dest(f, (WDest){f->fp, laws->frame}), state));
+                 RT(g, "dol_laws_end", g->b->TypeNone(), wasm_dest(f, (WDest){f->fp, laws->frame}),
+                    state));
     else
         vec_push(g->arena, seq,
                  RT(g, "dol_laws_made", g->b->TypeNone(), table(g, laws->system), state));

@@ -4,7 +4,10 @@
 
 #include <string.h>
 
-static void text(Out *o, const char *s) { out_json_string(o, s, strlen(s)); }
+static void text(Out *o, const char *s)
+{
+    out_json_string(o, s, strlen(s));
+}
 
 static void fields(Out *o, const HField *f, const uint32_t *offsets, uint32_t n)
 {
@@ -37,7 +40,8 @@ static const char *passing(const WGen *g, const HType *t)
 {
     switch ((int)wasm_kind(g, t)) {
     case HT_UNIT: return "nothing";
-    case HT_I64: case HT_U64: return "i64";
+    case HT_I64:
+    case HT_U64: return "i64";
     case HT_F32: return "f32";
     case HT_F64: return "f64";
     default: return wasm_is_number(g, t) ? "i32" : "address";
@@ -83,13 +87,16 @@ static void function(WGen *g, Out *o, const HFunc *f)
         out_str(o, ", \"type\": ");
         text(o, l->type->name);
         out_printf(o, ", \"passed_as\": \"%s\"}",
-                   handle ? "handle" : ref ? "address" : passing(g, l->type));
+                   handle ? "handle"
+                   : ref  ? "address"
+                          : passing(g, l->type));
     }
     out_str(o, "], \"result\": ");
     text(o, f->result->name);
     out_printf(o, ", \"passed_as\": \"%s\"}",
-               makes ? "handle" : wasm_in_memory(g, f->result) ? "address, the first argument"
-                                                               : passing(g, f->result));
+               makes                          ? "handle"
+               : wasm_in_memory(g, f->result) ? "address, the first argument"
+                                              : passing(g, f->result));
 }
 
 void wasm_layout_json(WGen *g, const char *name, EmitFiles *files)

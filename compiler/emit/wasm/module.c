@@ -48,8 +48,8 @@ static void add_start(WGen *g)
             continue;
         before = h->module;
         uint32_t key = wasm_text(g, h->module, strlen(h->module));
-        WExpr given = RT(g, "dol_context_set_host", b->TypeInt32(), wasm_i32(g, key),
-                         wasm_i32(g, key));
+        WExpr given =
+            RT(g, "dol_context_set_host", b->TypeInt32(), wasm_i32(g, key), wasm_i32(g, key));
         vec_push(g->arena, &seq, b->Drop(g->module, given));
     }
     if (!seq.len)
@@ -59,7 +59,10 @@ static void add_start(WGen *g)
     b->SetStart(g->module, b->GetFunction(g->module, "dol.start"));
 }
 
-static const char *base_name(const WGen *g) { return emit_name(g->options, "module"); }
+static const char *base_name(const WGen *g)
+{
+    return emit_name(g->options, "module");
+}
 
 static bool write_module(WGen *g, EmitFiles *files)
 {

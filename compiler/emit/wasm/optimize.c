@@ -8,22 +8,46 @@
 /* The first pass removes unused functions of libdol, so that no other pass spends time on them. */
 #define REMOVE "remove-unused-module-elements"
 static const char *const inlining[] = {REMOVE, "inlining", REMOVE};
-static const char *const one_round[] = {
-    "dce", "remove-unused-brs", "remove-unused-names", "optimize-instructions", "precompute",
-    "simplify-locals", "vacuum", "coalesce-locals", "local-cse", "simplify-locals",
-    "coalesce-locals", "reorder-locals", "merge-blocks", "remove-unused-brs",
-    "remove-unused-names", "optimize-instructions", "vacuum", "duplicate-function-elimination"};
+static const char *const one_round[] = {"dce",
+                                        "remove-unused-brs",
+                                        "remove-unused-names",
+                                        "optimize-instructions",
+                                        "precompute",
+                                        "simplify-locals",
+                                        "vacuum",
+                                        "coalesce-locals",
+                                        "local-cse",
+                                        "simplify-locals",
+                                        "coalesce-locals",
+                                        "reorder-locals",
+                                        "merge-blocks",
+                                        "remove-unused-brs",
+                                        "remove-unused-names",
+                                        "optimize-instructions",
+                                        "vacuum",
+                                        "duplicate-function-elimination"};
 /* The passes for large functions. Their time does not grow with the square of a function's size,
    but for most of them it grows with the square of its nesting depth. */
-static const char *const large[] = {
-    REMOVE, "dce", "remove-unused-brs", "remove-unused-names", "optimize-instructions",
-    "precompute", "simplify-locals", "vacuum", "reorder-locals", "duplicate-function-elimination"};
+static const char *const large[] = {REMOVE,
+                                    "dce",
+                                    "remove-unused-brs",
+                                    "remove-unused-names",
+                                    "optimize-instructions",
+                                    "precompute",
+                                    "simplify-locals",
+                                    "vacuum",
+                                    "reorder-locals",
+                                    "duplicate-function-elimination"};
 
 enum { LARGE = 4000, DEEP = 1500 }; /* nodes in a function; its nesting depth */
-enum { INLINE_SIZE = 70, ROUGH_INLINE_SIZE = 140, ALWAYS_SIZE = 8 }; /* sizes in nodes of
-                                                                        Binaryen */
+enum {
+    INLINE_SIZE = 70,
+    ROUGH_INLINE_SIZE = 140,
+    ALWAYS_SIZE = 8
+}; /* sizes in nodes of
+      Binaryen */
 
-#define RUN(g, passes)                                                                          \
+#define RUN(g, passes) \
     (g)->b->ModuleRunPasses((g)->module, (const char **)(passes), sizeof(passes) / sizeof *(passes))
 
 typedef struct Size {

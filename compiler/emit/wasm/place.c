@@ -159,8 +159,7 @@ WExpr wasm_address(WFunc *f, HExpr *e, bool change)
         if (e->global->value)
             return wasm_i32(f->g, wasm_global(f->g, e->global));
         break;
-    case HX_STRING:
-        return wasm_i32(f->g, wasm_literal(f->g, e));
+    case HX_STRING: return wasm_i32(f->g, wasm_literal(f->g, e));
     case HX_PRIM:
         if (e->prim.op == HP_MAP_KEY_AT || e->prim.op == HP_SET_AT)
             return keyed_at(f, e);
@@ -179,7 +178,8 @@ static bool is_own(const WFunc *f, const HExpr *e)
     case HX_LOCAL:
         return f->homes[e->local->index].kind != HOME_POINTER &&
                f->homes[e->local->index].kind != HOME_STORED;
-    case HX_ELEM: case HX_SLOT: return false;
+    case HX_ELEM:
+    case HX_SLOT: return false;
     case HX_PRIM: return e->prim.op != HP_MAP_KEY_AT && e->prim.op != HP_SET_AT;
     default: return true;
     }

@@ -9,10 +9,19 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-static HExpr *arg(const HExpr *e, uint32_t i) { return e->prim.args.data[i]; }
+static HExpr *arg(const HExpr *e, uint32_t i)
+{
+    return e->prim.args.data[i];
+}
 
-static BinaryenType none(const WFunc *f) { return B(f)->TypeNone(); }
-static BinaryenType i32(const WFunc *f) { return B(f)->TypeInt32(); }
+static BinaryenType none(const WFunc *f)
+{
+    return B(f)->TypeNone();
+}
+static BinaryenType i32(const WFunc *f)
+{
+    return B(f)->TypeInt32();
+}
 
 /* Returns an argument for functions of libdol that take it by value. For a string this is the
    address of a copy, because C functions may change their arguments. */
@@ -21,7 +30,10 @@ static WExpr plain(WFunc *f, HExpr *e)
     return wasm_in_memory(f->g, e->type) ? wasm_copied(f, e) : wasm_value(f, e);
 }
 
-static void add(WFunc *f, WSeq *args, WExpr v) { vec_push(f->g->arena, args, v); }
+static void add(WFunc *f, WSeq *args, WExpr v)
+{
+    vec_push(f->g->arena, args, v);
+}
 
 /* Calls name([to], [ctx], args…, [place]) with arguments made by `plain`. */
 static WExpr plain_call(WFunc *f, HExpr *e, const char *name, int how, const WDest *to)
@@ -36,8 +48,7 @@ static WExpr plain_call(WFunc *f, HExpr *e, const char *name, int how, const WDe
         add(f, &args, plain(f, arg(e, i)));
     if (how & CALL_PLACE)
         add(f, &args, wasm_site(g, e->span));
-    return g->b->Call(g->module, name, args.data, args.len,
-                      to ? none(f) : wasm_type(g, e->type));
+    return g->b->Call(g->module, name, args.data, args.len, to ? none(f) : wasm_type(g, e->type));
 }
 
 static WExpr number_call(WFunc *f, HExpr *e, const char *name, int how)
@@ -70,10 +81,13 @@ static WExpr round_float(WFunc *f, HExpr *e)
     bool wide = e->type->kind == HT_F64;
     BinaryenOp op = 0;
     switch ((int)e->prim.op) {
-#define ROW(name, fn) case HP_##name: op = wide ? b->fn##Float64() : b->fn##Float32(); break;
-    ROW(SQRT, Sqrt) ROW(FLOOR, Floor) ROW(CEIL, Ceil) ROW(ROUND, Nearest)
+#define ROW(name, fn) \
+    case HP_##name: op = wide ? b->fn##Float64() : b->fn##Float32(); break;
+        ROW(SQRT, Sqrt)
+        ROW(FLOOR, Floor)
+        ROW(CEIL, Ceil) ROW(ROUND, Nearest)
 #undef ROW
-    default: break;
+            default : break;
     }
     return b->Unary(M(f), op, wasm_value(f, arg(e, 0)));
 }
@@ -88,11 +102,11 @@ static WExpr float_class(WFunc *f, HExpr *e)
     WExpr first = b->LocalTee(M(f), v, wasm_value(f, arg(e, 0)), t);
     if (nan)
         return b->Binary(M(f), wide ? b->NeFloat64() : b->NeFloat32(), first, wasm_get(f, v, t));
-    WExpr diff = b->Binary(M(f), wide ? b->SubFloat64() : b->SubFloat32(), first,
-                           wasm_get(f, v, t));
+    WExpr diff =
+        b->Binary(M(f), wide ? b->SubFloat64() : b->SubFloat32(), first, wasm_get(f, v, t));
     uint32_t d = wasm_temp(f, t);
-    return b->Binary(M(f), wide ? b->EqFloat64() : b->EqFloat32(),
-                     b->LocalTee(M(f), d, diff, t), wasm_get(f, d, t));
+    return b->Binary(M(f), wide ? b->EqFloat64() : b->EqFloat32(), b->LocalTee(M(f), d, diff, t),
+                     wasm_get(f, d, t));
 }
 
 static WExpr float_difference(WFunc *f, HExpr *e)
@@ -133,8 +147,9 @@ static WExpr checked(WFunc *f, HExpr *e, const char *name, WDest to)
     args[0] = wasm_value(f, arg(e, 0));
     args[1] = wasm_value(f, arg(e, 1));
     args[2] = payload_of(f, e, to);
-    return option(f, to, g->b->Call(g->module, arena_printf(g->arena, "wdol_chk_%s_%s", name, k),
-                                    args, 3, i32(f)));
+    return option(
+        f, to,
+        g->b->Call(g->module, arena_printf(g->arena, "wdol_chk_%s_%s", name, k), args, 3, i32(f)));
 }
 
 static WExpr parse(WFunc *f, HExpr *e, WDest to)
@@ -189,11 +204,12 @@ static WExpr push(WFunc *f, HExpr *e)
     WExpr list = container(f, e);
     wasm_set(f, &seq, slot, RT(g, "wdol_list_add", i32(f), list, size_of(f, item->type)));
     if (k > HT_F64)
-        add(f, &seq, wasm_copy(f, wasm_get32(f, slot), wasm_get32(f, kept),
-                               wasm_layout(g, item->type)->size));
+        add(f, &seq,
+            wasm_copy(f, wasm_get32(f, slot), wasm_get32(f, kept),
+                      wasm_layout(g, item->type)->size));
     else if (k != HT_UNIT)
-        add(f, &seq, wasm_store_number(f, item->type, wasm_get32(f, slot), 0,
-                                       wasm_get(f, kept, t)));
+        add(f, &seq,
+            wasm_store_number(f, item->type, wasm_get32(f, slot), 0, wasm_get(f, kept, t)));
     return wasm_seq(f, &seq, none(f));
 }
 
@@ -201,8 +217,9 @@ static WExpr pop(WFunc *f, HExpr *e, WDest to)
 {
     WGen *g = f->g;
     WExpr list = container(f, e);
-    return option(f, to, RT(g, "dol_list_pop", i32(f), list, payload_of(f, e, to),
-                            size_of(f, arg(e, 0)->type->elem)));
+    return option(f, to,
+                  RT(g, "dol_list_pop", i32(f), list, payload_of(f, e, to),
+                     size_of(f, arg(e, 0)->type->elem)));
 }
 
 static WExpr insert(WFunc *f, HExpr *e)
@@ -244,8 +261,8 @@ static WExpr slice(WFunc *f, HExpr *e, WDest to)
 {
     WExpr list = container(f, e), from = wasm_value(f, arg(e, 1));
     WExpr end = wasm_value(f, arg(e, 2));
-    return RT(f->g, "dol_list_slice", none(f), list, from, end,
-              size_of(f, arg(e, 0)->type->elem), wasm_dest(f, to));
+    return RT(f->g, "dol_list_slice", none(f), list, from, end, size_of(f, arg(e, 0)->type->elem),
+              wasm_dest(f, to));
 }
 
 static WExpr concat(WFunc *f, HExpr *e, WDest to)
@@ -274,8 +291,7 @@ static WExpr sort_keys(WFunc *f, HExpr *e, WDest to)
 static WExpr by_element(WFunc *f, HExpr *e, const char *name, WDest to)
 {
     WExpr list = container(f, e);
-    return RT(f->g, name, none(f), wasm_desc(f->g, arg(e, 0)->type->elem), list,
-              wasm_dest(f, to));
+    return RT(f->g, name, none(f), wasm_desc(f->g, arg(e, 0)->type->elem), list, wasm_dest(f, to));
 }
 
 /* ---- operations on any container, with its descriptor: name([ctx], &type, addresses…) ---- */
@@ -290,8 +306,7 @@ static WExpr generic(WFunc *f, HExpr *e, const char *name, int how, HType *type)
     bool mutates = hir_prim(e->prim.op)->mutates;
     add(f, &args, container(f, e));
     for (uint32_t i = 1; i < e->prim.args.len; i++)
-        add(f, &args, mutates ? wasm_own_address(f, arg(e, i))
-                              : wasm_address(f, arg(e, i), false));
+        add(f, &args, mutates ? wasm_own_address(f, arg(e, i)) : wasm_address(f, arg(e, i), false));
     bool wide = e->type->kind == HT_I64;
     return g->b->Call(g->module, name, args.data, args.len, wide ? g->b->TypeInt64() : i32(f));
 }
@@ -328,8 +343,12 @@ static WExpr prim_number(WFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
     switch ((int)e->prim.op) { /* int permits missing cases: see prim_memory */
-    case HP_SQRT: case HP_FLOOR: case HP_CEIL: case HP_ROUND: return round_float(f, e);
-    case HP_IS_NAN: case HP_IS_FINITE: return float_class(f, e);
+    case HP_SQRT:
+    case HP_FLOOR:
+    case HP_CEIL:
+    case HP_ROUND: return round_float(f, e);
+    case HP_IS_NAN:
+    case HP_IS_FINITE: return float_class(f, e);
     case HP_ABS: return wasm_abs(f, e);
     case HP_MIN: return wasm_min_max(f, e, false);
     case HP_MAX: return wasm_min_max(f, e, true);
@@ -343,13 +362,20 @@ static WExpr prim_number(WFunc *f, HExpr *e)
     case HP_MUL_DIV: return wasm_mul_div(f, e);
     case HP_SHL: return number_call(f, e, "shl", CALL_CONTEXT | CALL_PLACE);
     case HP_SHR: return number_call(f, e, "shr", CALL_CONTEXT | CALL_PLACE);
-    case HP_BIT_AND: case HP_BIT_OR: case HP_BIT_XOR: return wasm_bits(f, e, e->prim.op);
+    case HP_BIT_AND:
+    case HP_BIT_OR:
+    case HP_BIT_XOR: return wasm_bits(f, e, e->prim.op);
     case HP_CHAR_CODE: return wasm_value(f, arg(e, 0));
-    case HP_STR_LEN: case HP_LIST_LEN: case HP_MAP_LEN: case HP_SET_LEN: return length(f, e);
+    case HP_STR_LEN:
+    case HP_LIST_LEN:
+    case HP_MAP_LEN:
+    case HP_SET_LEN: return length(f, e);
     case HP_LIST_RESERVE: return reserve(f, e);
     case HP_LIST_PUSH: return push(f, e);
     case HP_LIST_INSERT: return insert(f, e);
-    case HP_LIST_CLEAR: case HP_MAP_CLEAR: case HP_SET_CLEAR: return clear(f, e);
+    case HP_LIST_CLEAR:
+    case HP_MAP_CLEAR:
+    case HP_SET_CLEAR: return clear(f, e);
     case HP_LIST_EXTEND: return extend(f, e);
     case HP_LIST_INDEX_OF: return generic(f, e, "dol_list_index_of", 0, t->elem);
     default: return NULL;

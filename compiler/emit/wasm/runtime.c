@@ -22,8 +22,7 @@ static void take_exports(WGen *g)
             continue;
         WExpr init = b->GlobalGetInitExpr(b->GetGlobal(g->module, b->ExportGetValue(e)));
         uintptr_t address = (uint32_t)b->ConstGetValueI32(init);
-        map_put(g->arena, &g->objects, map_key(intern_z(g->session->names, name)),
-                (void *)address);
+        map_put(g->arena, &g->objects, map_key(intern_z(g->session->names, name)), (void *)address);
     }
     for (uint32_t i = 0; i < n; i++)
         if (strcmp(names[i], "memory") != 0)
@@ -34,8 +33,8 @@ void wasm_runtime_read(WGen *g)
 {
     const Binaryen *b = g->b;
     /* Binaryen takes the bytes as char *, but does not change them. */
-    char *bytes = (char *)arena_strndup(g->arena, (const char *)wasm_runtime_bytes,
-                                        wasm_runtime_size);
+    char *bytes =
+        (char *)arena_strndup(g->arena, (const char *)wasm_runtime_bytes, wasm_runtime_size);
     g->module = b->ModuleRead(bytes, wasm_runtime_size);
     BinaryenTableRef table = b->GetTableByIndex(g->module, 0);
     const char *name = b->TableGetName(table);
@@ -48,11 +47,13 @@ void wasm_runtime_read(WGen *g)
 
 uint32_t wasm_runtime_address(WGen *g, const char *object)
 {
-    return (uint32_t)(uintptr_t)map_get(&g->objects,
-                                        map_key(intern_z(g->session->names, object)));
+    return (uint32_t)(uintptr_t)map_get(&g->objects, map_key(intern_z(g->session->names, object)));
 }
 
-WExpr wasm_context(const WGen *g) { return wasm_i32(g, g->context); }
+WExpr wasm_context(const WGen *g)
+{
+    return wasm_i32(g, g->context);
+}
 
 WExpr wasm_rt(WGen *g, const char *name, BinaryenType result, const WExpr *args, uint32_t n)
 {

@@ -132,8 +132,9 @@ static Reuse reuse(WFunc *f, const HStmt *s)
         vec_push(g->arena, &seq,
                  wasm_store32(g, wasm_get32(f, f->fp), row + 4, wasm_desc(g, e->type)));
     }
-    vec_push(g->arena, &seq, RT(g, "wdol_loop", g->b->TypeNone(), wasm_dest(f, loop),
-                                wasm_dest(f, live), wasm_i32(g, n)));
+    vec_push(g->arena, &seq,
+             RT(g, "wdol_loop", g->b->TypeNone(), wasm_dest(f, loop), wasm_dest(f, live),
+                wasm_i32(g, n)));
     return (Reuse){wasm_seq(f, &seq, g->b->TypeNone()),
                    RT(g, "wdol_again", g->b->TypeNone(), wasm_dest(f, loop))};
 }
@@ -145,8 +146,8 @@ static WExpr loop_stmt(WFunc *f, HStmt *s)
     Reuse r = reuse(f, s);
     WExpr steps[] = {r.again, wasm_block(f, NULL, &s->loop.body),
                      B(f)->Break(M(f), again, NULL, NULL)};
-    WExpr loop[] = {r.begin, B(f)->Loop(M(f), again,
-                                        B(f)->Block(M(f), NULL, steps, 3, B(f)->TypeAuto()))};
+    WExpr loop[] = {r.begin,
+                    B(f)->Loop(M(f), again, B(f)->Block(M(f), NULL, steps, 3, B(f)->TypeAuto()))};
     return B(f)->Block(M(f), out, loop, 2, B(f)->TypeNone());
 }
 
@@ -164,34 +165,32 @@ static WExpr range_stmt(WFunc *f, HStmt *s)
     uint32_t i = wasm_temp(f, wt), hi = wasm_temp(f, wt);
     WHome home = f->homes[s->range.local->index];
     WExpr value = wasm_get(f, i, wt);
-    WExpr bind = home.kind == HOME_LOCAL
-                     ? b->LocalSet(M(f), home.index, value)
-                     : wasm_store_number(f, s->range.lo->type, wasm_get32(f, f->fp), home.index,
-                                         value);
+    WExpr bind =
+        home.kind == HOME_LOCAL
+            ? b->LocalSet(M(f), home.index, value)
+            : wasm_store_number(f, s->range.lo->type, wasm_get32(f, f->fp), home.index, value);
     WExpr lo = wasm_value(f, s->range.lo), end = wasm_value(f, s->range.hi);
     Reuse r = reuse(f, s);
     WExpr body = wasm_block(f, next, &s->range.body);
-    WExpr past = wasm_compare_numbers(f, s->range.inclusive ? HB_GT : HB_GE, k,
-                                      wasm_get(f, i, wt), wasm_get(f, hi, wt));
+    WExpr past = wasm_compare_numbers(f, s->range.inclusive ? HB_GT : HB_GE, k, wasm_get(f, i, wt),
+                                      wasm_get(f, hi, wt));
     WExpr more = wasm_compare_numbers(f, HB_LT, k, wasm_get(f, i, wt), wasm_get(f, hi, wt));
     WExpr one = wide ? wasm_i64(f->g, 1) : wasm_i32(f->g, 1);
     WExpr step = b->Binary(M(f), wide ? b->AddInt64() : b->AddInt32(), wasm_get(f, i, wt), one);
     WExpr inner_open[] = {bind, body, r.again, b->LocalSet(M(f), i, step),
                           b->Break(M(f), again, more, NULL)};
-    WExpr inner_closed[] = {bind, body, r.again,
-                            b->Break(M(f), out,
-                                     wasm_compare_numbers(f, HB_EQ, k, wasm_get(f, i, wt),
-                                                          wasm_get(f, hi, wt)),
-                                     NULL),
-                            b->LocalSet(M(f), i, b->Binary(M(f), wide ? b->AddInt64()
-                                                                      : b->AddInt32(),
-                                                           wasm_get(f, i, wt),
-                                                           wide ? wasm_i64(f->g, 1)
-                                                                : wasm_i32(f->g, 1))),
-                            b->Break(M(f), again, NULL, NULL)};
-    WExpr loop = s->range.inclusive
-                     ? b->Block(M(f), NULL, inner_closed, 6, b->TypeAuto())
-                     : b->Block(M(f), NULL, inner_open, 5, b->TypeNone());
+    WExpr inner_closed[] = {
+        bind,
+        body,
+        r.again,
+        b->Break(M(f), out,
+                 wasm_compare_numbers(f, HB_EQ, k, wasm_get(f, i, wt), wasm_get(f, hi, wt)), NULL),
+        b->LocalSet(M(f), i,
+                    b->Binary(M(f), wide ? b->AddInt64() : b->AddInt32(), wasm_get(f, i, wt),
+                              wide ? wasm_i64(f->g, 1) : wasm_i32(f->g, 1))),
+        b->Break(M(f), again, NULL, NULL)};
+    WExpr loop = s->range.inclusive ? b->Block(M(f), NULL, inner_closed, 6, b->TypeAuto())
+                                    : b->Block(M(f), NULL, inner_open, 5, b->TypeNone());
     WExpr outer[] = {b->LocalSet(M(f), i, lo), b->LocalSet(M(f), hi, end),
                      b->Break(M(f), out, past, NULL), r.begin, b->Loop(M(f), again, loop)};
     return b->Block(M(f), out, outer, 5, b->TypeNone());
@@ -217,8 +216,8 @@ static WExpr case_test(WFunc *f, const HSwitchCase *c, uint32_t subject, Binarye
 static WExpr switch_chain(WFunc *f, HStmt *s, uint32_t subject, BinaryenType wt)
 {
     const Binaryen *b = B(f);
-    WExpr chain = s->switch_.has_default ? wasm_block(f, NULL, &s->switch_.default_)
-                                         : b->Unreachable(M(f));
+    WExpr chain =
+        s->switch_.has_default ? wasm_block(f, NULL, &s->switch_.default_) : b->Unreachable(M(f));
     for (uint32_t c = s->switch_.cases.len; c-- > 0;) {
         HSwitchCase *sc = &s->switch_.cases.data[c];
         WExpr block = wasm_block(f, NULL, &sc->body);
@@ -268,8 +267,8 @@ static WExpr switch_table(WFunc *f, HStmt *s, uint32_t subject, Dense d)
         for (uint32_t i = 0; i < s->switch_.cases.data[c].values.len; i++)
             labels[s->switch_.cases.data[c].values.data[i] - d.low] =
                 arena_printf(f->g->arena, "case.%u.%u", id, c);
-    WExpr index = b->Binary(M(f), b->SubInt32(), wasm_get32(f, subject),
-                            wasm_i32(f->g, (uint32_t)d.low));
+    WExpr index =
+        b->Binary(M(f), b->SubInt32(), wasm_get32(f, subject), wasm_i32(f->g, (uint32_t)d.low));
     WExpr inner = b->Switch(M(f), labels, d.span, rest, index, NULL);
     for (uint32_t c = 0; c < n; c++) {
         const char *label = arena_printf(f->g->arena, "case.%u.%u", id, c);
@@ -278,8 +277,8 @@ static WExpr switch_table(WFunc *f, HStmt *s, uint32_t subject, Dense d)
                          b->Break(M(f), out, NULL, NULL)};
         inner = b->Block(M(f), NULL, steps, 3, b->TypeAuto());
     }
-    WExpr last = s->switch_.has_default ? wasm_block(f, NULL, &s->switch_.default_)
-                                        : b->Unreachable(M(f));
+    WExpr last =
+        s->switch_.has_default ? wasm_block(f, NULL, &s->switch_.default_) : b->Unreachable(M(f));
     WExpr steps[] = {b->Block(M(f), rest, &inner, 1, b->TypeNone()), last};
     return b->Block(M(f), out, steps, 2, b->TypeNone());
 }
@@ -329,10 +328,9 @@ static WExpr branch(const Tree *t, uint32_t lo, uint32_t hi)
         return B(f)->If(M(f), less, low, branch(t, mid, hi));
     }
     const Leaf *leaf = &t->leaves[lo];
-    WExpr steps[] = {
-        B(f)->Break(M(f), t->rest, subject_is(t, HB_NE, leaf->value), NULL),
-        wasm_block(f, NULL, &t->s->switch_.cases.data[leaf->case_].body),
-        B(f)->Break(M(f), t->out, NULL, NULL)};
+    WExpr steps[] = {B(f)->Break(M(f), t->rest, subject_is(t, HB_NE, leaf->value), NULL),
+                     wasm_block(f, NULL, &t->s->switch_.cases.data[leaf->case_].body),
+                     B(f)->Break(M(f), t->out, NULL, NULL)};
     return B(f)->Block(M(f), NULL, steps, 3, B(f)->TypeAuto());
 }
 
@@ -346,8 +344,13 @@ static WExpr switch_tree(WFunc *f, HStmt *s, uint32_t subject, HTypeKind k)
         leaves[c] = (Leaf){s->switch_.cases.data[c].values.data[0], c};
     qsort(leaves, n, sizeof *leaves, k >= HT_I8 && k <= HT_I64 ? by_signed_value : by_value);
     uint32_t id = f->next_label++;
-    Tree t = {f, s, subject, k, arena_printf(f->g->arena, "switch.%u", id),
-              arena_printf(f->g->arena, "default.%u", id), leaves};
+    Tree t = {f,
+              s,
+              subject,
+              k,
+              arena_printf(f->g->arena, "switch.%u", id),
+              arena_printf(f->g->arena, "default.%u", id),
+              leaves};
     WExpr tree = branch(&t, 0, n);
     WExpr last = s->switch_.has_default ? wasm_block(f, NULL, &s->switch_.default_)
                                         : B(f)->Unreachable(M(f));
@@ -391,8 +394,8 @@ static WExpr return_stmt(WFunc *f, HExpr *value)
 {
     const Binaryen *b = B(f);
     WSeq seq = {0};
-    bool there = value && value->kind == HX_LOCAL &&
-                 f->homes[value->local->index].kind == HOME_RESULT;
+    bool there =
+        value && value->kind == HX_LOCAL && f->homes[value->local->index].kind == HOME_RESULT;
     if (there)
         ;
     else if (value && f->sret)
@@ -414,8 +417,8 @@ static WExpr trap_stmt(WFunc *f, HStmt *s)
         steps[0] = RT(g, "dol_trap_text", g->b->TypeNone(), wasm_i32(g, s->trap.kind),
                       wasm_site(g, s->span), text);
     } else {
-        steps[0] = RT(g, "dol_trap", g->b->TypeNone(), wasm_i32(g, s->trap.kind),
-                      wasm_site(g, s->span));
+        steps[0] =
+            RT(g, "dol_trap", g->b->TypeNone(), wasm_i32(g, s->trap.kind), wasm_site(g, s->span));
     }
     return g->b->Block(g->module, NULL, steps, 2, g->b->TypeUnreachable());
 }
@@ -461,7 +464,8 @@ static WExpr stmt(WFunc *f, HStmt *s)
 {
     const Binaryen *b = B(f);
     switch (s->kind) {
-    case HS_LET: case HS_ALIAS: return let_stmt(f, s);
+    case HS_LET:
+    case HS_ALIAS: return let_stmt(f, s);
     case HS_SET: return set_stmt(f, s);
     case HS_EXPR: return expr_stmt(f, s->expr);
     case HS_IF: return if_stmt(f, s);

@@ -8,9 +8,20 @@
 
 enum { TYPE_SIZE = 56, FIELD_SIZE = 20, CASE_SIZE = 32 };
 enum { /* offsets in dol_Type */
-    T_NAME = 0, T_KIND = 4, T_BYTES = 8, T_FLAGS = 12, T_ENTRY = 16, T_OFFSET = 20, T_COUNT = 24,
-    T_ELEM = 28, T_KEY = 32, T_FIELDS = 36, T_CASES = 40, T_CONSTRAINTS = 44, T_CONSTRAINED = 48,
-    T_LAWS = 52
+       T_NAME = 0,
+       T_KIND = 4,
+       T_BYTES = 8,
+       T_FLAGS = 12,
+       T_ENTRY = 16,
+       T_OFFSET = 20,
+       T_COUNT = 24,
+       T_ELEM = 28,
+       T_KEY = 32,
+       T_FIELDS = 36,
+       T_CASES = 40,
+       T_CONSTRAINTS = 44,
+       T_CONSTRAINED = 48,
+       T_LAWS = 52
 };
 
 uint32_t wasm_fields(WGen *g, const HField *fields, const uint32_t *offsets, uint32_t n)
@@ -126,4 +137,7 @@ uint32_t wasm_descriptor(WGen *g, HType *t)
     return at;
 }
 
-WExpr wasm_desc(WGen *g, HType *t) { return wasm_i32(g, wasm_descriptor(g, t)); }
+WExpr wasm_desc(WGen *g, HType *t)
+{
+    return wasm_i32(g, wasm_descriptor(g, t));
+}

@@ -29,10 +29,10 @@ typedef struct WGen {
     Session *session;
     Arena *arena;
     const EmitOptions *options;
-    Layouts layouts;         /* with pointers of four bytes */
-    const char **names;      /* by HFunc.id */
-    bool *recursive;         /* by HFunc.id */
-    Out data;                /* static data, from data_base */
+    Layouts layouts;    /* with pointers of four bytes */
+    const char **names; /* by HFunc.id */
+    bool *recursive;    /* by HFunc.id */
+    Out data;           /* static data, from data_base */
     uint32_t data_base, context;
     const char *table;
     uint32_t table_base;     /* the functions of libdol come first */
@@ -54,17 +54,20 @@ typedef struct WGen {
 enum { WASM_PAGE = 65536 };
 
 typedef enum WHomeKind {
-    HOME_NONE, HOME_LOCAL, HOME_FRAME, HOME_POINTER,
+    HOME_NONE,
+    HOME_LOCAL,
+    HOME_FRAME,
+    HOME_POINTER,
     HOME_STORED, /* in memory whose address is in the frame */
     HOME_RESULT  /* in the memory for the result: its address is wasm local 0 */
 } WHomeKind;
-typedef struct WHome {      /* where a variable lives */
+typedef struct WHome { /* where a variable lives */
     WHomeKind kind;
-    uint32_t index;         /* LOCAL, POINTER: wasm local; FRAME, STORED: offset in the frame */
+    uint32_t index; /* LOCAL, POINTER: wasm local; FRAME, STORED: offset in the frame */
 } WHome;
 
 enum { WASM_NUMBER_TYPES = 4 };
-typedef struct WTemps {     /* the parts of the frame and the reusable locals that are in use */
+typedef struct WTemps { /* the parts of the frame and the reusable locals that are in use */
     uint32_t frame, used[WASM_NUMBER_TYPES];
 } WTemps;
 
@@ -83,14 +86,14 @@ typedef struct WFunc {
     HExpr **alias_of;       /* by HLocal.index */
     uint32_t fp;            /* wasm local with the address of the frame */
     WTemps temps;
-    uint32_t most;          /* greatest number of bytes of the frame in use */
+    uint32_t most;                         /* greatest number of bytes of the frame in use */
     VEC(uint32_t) pool[WASM_NUMBER_TYPES]; /* locals for temporaries, by type */
     uint32_t next_label;
-    uint32_t result;        /* wasm local of the result if that is a number */
-    VEC(WMark) marks;       /* -g: places of expressions */
+    uint32_t result;  /* wasm local of the result if that is a number */
+    VEC(WMark) marks; /* -g: places of expressions */
 } WFunc;
 
-typedef struct WDest {      /* memory at local + offset */
+typedef struct WDest { /* memory at local + offset */
     uint32_t local, offset;
 } WDest;
 
@@ -99,7 +102,10 @@ static inline const Layout *wasm_layout(const WGen *g, const HType *t)
 {
     return layout_of(&g->layouts, t);
 }
-static inline HTypeKind wasm_kind(const WGen *g, const HType *t) { return wasm_layout(g, t)->kind; }
+static inline HTypeKind wasm_kind(const WGen *g, const HType *t)
+{
+    return wasm_layout(g, t)->kind;
+}
 static inline bool wasm_is_number(const WGen *g, const HType *t)
 {
     return wasm_kind(g, t) >= HT_BOOL && wasm_kind(g, t) <= HT_F64;
@@ -115,7 +121,7 @@ BinaryenType wasm_type(const WGen *g, const HType *t); /* type of a parameter, o
 void wasm_runtime_read(WGen *g); /* reads it into g->module */
 /* Calls a function of libdol. `args` does not have the context. */
 WExpr wasm_rt(WGen *g, const char *name, BinaryenType result, const WExpr *args, uint32_t n);
-#define RT(g, name, result, ...)                                                                \
+#define RT(g, name, result, ...) \
     wasm_rt(g, name, result, (WExpr[]){__VA_ARGS__}, sizeof(WExpr[]){__VA_ARGS__} / sizeof(WExpr))
 WExpr wasm_context(const WGen *g);
 uint32_t wasm_runtime_address(WGen *g, const char *object); /* address of static data of libdol */
@@ -141,7 +147,7 @@ uint32_t wasm_record_descriptor(WGen *g, const char *name, uint32_t size, bool p
 uint32_t wasm_fields(WGen *g, const HField *fields, const uint32_t *offsets, uint32_t n);
 
 /* ---- consts.c ---- */
-uint32_t wasm_global(WGen *g, HConst *c); /* returns the address of the value */
+uint32_t wasm_global(WGen *g, HConst *c);       /* returns the address of the value */
 uint32_t wasm_literal(WGen *g, const HExpr *e); /* returns the address of the head of a string */
 void wasm_put_constant(WGen *g, uint32_t address, const HExpr *e);
 
@@ -155,8 +161,14 @@ uint32_t wasm_local(WFunc *f, BinaryenType t); /* a local that is not reused */
 /* Returns a local for an intermediate value. Such locals, and room in the frame, are reused after
    wasm_temps_end. */
 uint32_t wasm_temp(WFunc *f, BinaryenType t);
-static inline WTemps wasm_temps(const WFunc *f) { return f->temps; }
-static inline void wasm_temps_end(WFunc *f, WTemps before) { f->temps = before; }
+static inline WTemps wasm_temps(const WFunc *f)
+{
+    return f->temps;
+}
+static inline void wasm_temps_end(WFunc *f, WTemps before)
+{
+    f->temps = before;
+}
 uint32_t wasm_frame_slot(WFunc *f, uint32_t size, uint32_t align);
 const char *wasm_name(const WGen *g, const HFunc *fn);
 BinaryenType wasm_signature(WGen *g, const HFunc *fn, BinaryenType *result);
@@ -165,7 +177,7 @@ BinaryenType wasm_signature(WGen *g, const HFunc *fn, BinaryenType *result);
 void wasm_place_results(WFunc *f); /* puts returned variables directly into the result's memory */
 
 /* ---- sections.c: places for debuggers, custom sections ---- */
-void wasm_mark(WFunc *f, WExpr e, Span at);          /* with -g */
+void wasm_mark(WFunc *f, WExpr e, Span at); /* with -g */
 void wasm_apply_marks(WFunc *f, BinaryenFunctionRef fn);
 void wasm_sections(WGen *g);
 
@@ -179,7 +191,7 @@ WExpr wasm_load(WFunc *f, const HType *t, WExpr address, uint32_t offset);
 WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset, WExpr value);
 /* Copies `size` bytes from one address to another. Each address is evaluated once. */
 WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size);
-WExpr wasm_tag(WFunc *f, HExpr *e);             /* index of the case of a variant */
+WExpr wasm_tag(WFunc *f, HExpr *e); /* index of the case of a variant */
 WExpr wasm_dest(WFunc *f, WDest to);
 
 /* ---- place.c ---- */
@@ -217,8 +229,8 @@ WExpr wasm_prim(WFunc *f, HExpr *e, const WDest *to); /* `to` receives a result 
 /* Adds a function of one value to the function table, in the form in which libdol calls it: with
    the context, the address of the value and, with `to_memory`, the address of the result. */
 uint32_t wasm_untyped_slot(WGen *g, const HFunc *fn, bool to_memory);
-WExpr wasm_valid(WFunc *f, HExpr *e);                /* i32: whether e is valid */
-uint32_t wasm_constraints(WGen *g, HType *t);        /* returns the table for the descriptor of t */
+WExpr wasm_valid(WFunc *f, HExpr *e);         /* i32: whether e is valid */
+uint32_t wasm_constraints(WGen *g, HType *t); /* returns the table for the descriptor of t */
 
 /* ---- laws.c: code around methods that change or make a system with laws ---- */
 typedef struct WLaws {
@@ -232,8 +244,8 @@ void wasm_laws_end(WFunc *f, const WLaws *laws, WSeq *seq);
 /* ---- host.c, invoke.c: imported and exported functions ---- */
 const char *wasm_host(WGen *g, HHost *h);
 void wasm_exports(WGen *g);
-bool wasm_is_shown(const HFunc *f);                         /* the host can call it */
-bool wasm_is_state(const HProgram *p, const HType *t);      /* it is the state of a system */
+bool wasm_is_shown(const HFunc *f);                    /* the host can call it */
+bool wasm_is_state(const HProgram *p, const HType *t); /* it is the state of a system */
 
 /* ---- package.c, dts.c, wit.c, layout_json.c: files beside the module (EmitOptions.beside) ---- */
 void wasm_package(WGen *g, const char *name, EmitFiles *files); /* loader, package.json */

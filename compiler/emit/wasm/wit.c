@@ -12,9 +12,18 @@ typedef struct Wit {
     const char **names; /* names of records, variants and systems, by HType.id */
 } Wit;
 
-static bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-static bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-static bool is_digit(char c) { return c >= '0' && c <= '9'; }
+static bool is_lower(char c)
+{
+    return c >= 'a' && c <= 'z';
+}
+static bool is_upper(char c)
+{
+    return c >= 'A' && c <= 'Z';
+}
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
 
 /* Writes "enr.core.ResourceType" as "enr-core-resource-type". Every word must begin with a
    letter. */
@@ -103,12 +112,14 @@ static void tuple(Wit *w, const HField *f, uint32_t n)
 static void type(Wit *w, const HType *t)
 {
     static const char *const numbers[] = {
-        [HT_BOOL] = "bool", [HT_CHAR] = "char", [HT_I8] = "s8", [HT_I16] = "s16",
-        [HT_I32] = "s32", [HT_I64] = "s64", [HT_U8] = "u8", [HT_U16] = "u16", [HT_U32] = "u32",
-        [HT_U64] = "u64", [HT_F32] = "f32", [HT_F64] = "f64", [HT_STRING] = "string"};
+        [HT_BOOL] = "bool",    [HT_CHAR] = "char", [HT_I8] = "s8",   [HT_I16] = "s16",
+        [HT_I32] = "s32",      [HT_I64] = "s64",   [HT_U8] = "u8",   [HT_U16] = "u16",
+        [HT_U32] = "u32",      [HT_U64] = "u64",   [HT_F32] = "f32", [HT_F64] = "f64",
+        [HT_STRING] = "string"};
     switch ((int)t->kind) {
     case HT_UNIT: out_str(w->o, "tuple<bool>"); return; /* WIT has no type without values */
-    case HT_LIST: case HT_SET: list(w, "list<", t->elem, NULL, ">"); return;
+    case HT_LIST:
+    case HT_SET: list(w, "list<", t->elem, NULL, ">"); return;
     case HT_MAP: list(w, "list<tuple<", t->key, t->elem, ">>"); return;
     case HT_RECORD:
         if (t->origin == HR_TUPLE)

@@ -66,7 +66,8 @@ static void answer(int client, int status, const char *json)
     char head[128];
     int size = snprintf(head, sizeof head,
                         "HTTP/1.1 %d \r\nContent-Type: application/json\r\n"
-                        "Content-Length: %zu\r\nConnection: close\r\n\r\n", status, n);
+                        "Content-Length: %zu\r\nConnection: close\r\n\r\n",
+                        status, n);
     if (write(client, head, (size_t)size) == size)
         while (n) {
             ssize_t sent = write(client, json, n);
@@ -94,7 +95,8 @@ static void serve(int client, DolcValidator *v)
 
 static int open_port(const char *port)
 {
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_port = htons((uint16_t)atoi(port)),
+    struct sockaddr_in at = {.sin_family = AF_INET,
+                             .sin_port = htons((uint16_t)atoi(port)),
                              .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t size = sizeof at;
     int fd = socket(AF_INET, SOCK_STREAM, 0), yes = 1;

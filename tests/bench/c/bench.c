@@ -42,8 +42,7 @@ static void make_inputs(dol_Context *ctx, void *data)
         bench_measured_Measured *m = &b->measured[i];
         m->network = (enr_types_NetworkEntropyInput){(uint32_t)(load * 30), load * 300,
                                                      fraction(&seed) * load, fraction(&seed)};
-        m->compute = (enr_types_ComputeEntropyInput){(uint64_t)(load * 2e7),
-                                                     (uint64_t)(load * 1e8),
+        m->compute = (enr_types_ComputeEntropyInput){(uint64_t)(load * 2e7), (uint64_t)(load * 1e8),
                                                      (uint32_t)(load * 500), fraction(&seed)};
         m->storage = (enr_types_StorageEntropyInput){(uint64_t)(load * 1e9), fraction(&seed),
                                                      fraction(&seed), load};
@@ -52,9 +51,9 @@ static void make_inputs(dol_Context *ctx, void *data)
     }
     for (int i = 0; i < REPORTS; i++) {
         b->reports[i].weight = fraction(&seed) * 10;
-        b->reports[i].gradient = (enr_core_ResourceGradient){
-            fraction(&seed), fraction(&seed), fraction(&seed),
-            fraction(&seed), fraction(&seed), fraction(&seed)};
+        b->reports[i].gradient =
+            (enr_core_ResourceGradient){fraction(&seed), fraction(&seed), fraction(&seed),
+                                        fraction(&seed), fraction(&seed), fraction(&seed)};
     }
 }
 

@@ -45,8 +45,7 @@ static double temporal(const enr_types_TemporalEntropyInput *in,
                        const enr_entropy_EntropyFactors *f)
 {
     return at_most(in->staleness_seconds * f->staleness + in->clock_drift_ms * f->drift +
-                       in->ordering_uncertainty * f->ordering +
-                       in->version_divergence * f->version,
+                       in->ordering_uncertainty * f->ordering + in->version_divergence * f->version,
                    10.0);
 }
 
@@ -100,8 +99,8 @@ int by_hand_gradient(const enr_nexus_LeafGradientReport *reports, size_t count,
         credits += g->credit_balance * w;
     }
     enr_core_ResourceGradient mean = {
-        at_most(cpu / weight, 1.0),  at_most(memory / weight, 1.0),
-        at_most(gpu / weight, 1.0),  at_most(disk / weight, 1.0),
+        at_most(cpu / weight, 1.0),       at_most(memory / weight, 1.0),
+        at_most(gpu / weight, 1.0),       at_most(disk / weight, 1.0),
         at_most(bandwidth / weight, 1.0), at_most(credits / weight, 1.0),
     };
     *out = mean;
@@ -115,7 +114,7 @@ int by_hand_gradient(const enr_nexus_LeafGradientReport *reports, size_t count,
 bool by_hand_order_valid(const bench_order_Order *o)
 {
     return o->id > 0 && o->customer.len >= 1 && o->customer.len <= 64 && o->email.len >= 3 &&
-           o->email.len <= 254 && o->currency.len == 3 && o->quantity >= 1 &&
-           o->quantity <= 1000 && within(o->price, 0.0, 1e6) && within(o->discount, 0.0, 1.0) &&
-           o->priority <= 5 && o->country.len == 2 && (!o->express || o->priority >= 3);
+           o->email.len <= 254 && o->currency.len == 3 && o->quantity >= 1 && o->quantity <= 1000 &&
+           within(o->price, 0.0, 1e6) && within(o->discount, 0.0, 1.0) && o->priority <= 5 &&
+           o->country.len == 2 && (!o->express || o->priority >= 3);
 }

@@ -10,9 +10,20 @@
 typedef struct Entry {
     uint64_t key, value;
 } Entry;
-static const dol_Type map_type = {
-    "Map<u64, u64>", DOL_KIND_MAP, sizeof(dol_List), DOL_POINTS, sizeof(Entry),
-    offsetof(Entry, value), 0, &dol_UInt64_type, &dol_UInt64_type, NULL, NULL, NULL, 0, NULL};
+static const dol_Type map_type = {"Map<u64, u64>",
+                                  DOL_KIND_MAP,
+                                  sizeof(dol_List),
+                                  DOL_POINTS,
+                                  sizeof(Entry),
+                                  offsetof(Entry, value),
+                                  0,
+                                  &dol_UInt64_type,
+                                  &dol_UInt64_type,
+                                  NULL,
+                                  NULL,
+                                  NULL,
+                                  0,
+                                  NULL};
 
 typedef struct Run {
     uint32_t count;
@@ -49,8 +60,7 @@ static double seconds(void)
     return (double)t.tv_sec + (double)t.tv_nsec * 1e-9;
 }
 
-static void measure(dol_Context *ctx, const char *name, Run *r,
-                    void (*body)(dol_Context *, void *))
+static void measure(dol_Context *ctx, const char *name, Run *r, void (*body)(dol_Context *, void *))
 {
     double best = 1e9, spent = 0;
     for (int round = 0; round < 5 && spent < 2; round++) {

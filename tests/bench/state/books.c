@@ -29,8 +29,11 @@ static void open_books(dol_Context *ctx, void *data)
 static void *books_new(uint32_t accounts, uint32_t reservations, bool open)
 {
     Books *b = calloc(1, sizeof *b);
-    *b = (Books){.ctx = dol_context_new(NULL), .accounts = accounts, .reservations = reservations,
-                 .open = open, .names = calloc(accounts, sizeof *b->names)};
+    *b = (Books){.ctx = dol_context_new(NULL),
+                 .accounts = accounts,
+                 .reservations = reservations,
+                 .open = open,
+                 .names = calloc(accounts, sizeof *b->names)};
     for (uint32_t i = 0; i < accounts; i++)
         snprintf(b->names[i], sizeof b->names[i], "n%u", 10000000 + i);
     if (dol_call(b->ctx, NULL, open_books, b))
@@ -77,8 +80,8 @@ static bool pay(void *books, uint64_t i)
     Parties p = parties_of(i, b->accounts);
     enr_types_ReservationId id = {b->reservations + i};
     b->entry.command.tag = enr_accounts_LedgerCommand_Reserve;
-    b->entry.command.as.Reserve = (enr_accounts_ReservationRequest){
-        id, node(b, p.from), node(b, p.to), {10}, {1}};
+    b->entry.command.as.Reserve =
+        (enr_accounts_ReservationRequest){id, node(b, p.from), node(b, p.to), {10}, {1}};
     if (!give(b, p.from))
         return false;
     b->entry.command.tag = enr_accounts_LedgerCommand_Consume;
@@ -99,8 +102,8 @@ static bool transfer(void *books, uint64_t i)
     Books *b = books;
     Parties p = parties_of(i, b->accounts);
     b->entry.command.tag = enr_accounts_LedgerCommand_Transfer;
-    b->entry.command.as.Transfer = (enr_core_CreditTransfer){
-        {i}, wallet(b, p.from), wallet(b, p.to), {10}, {1}, {1000}};
+    b->entry.command.as.Transfer =
+        (enr_core_CreditTransfer){{i}, wallet(b, p.from), wallet(b, p.to), {10}, {1}, {1000}};
     return give(b, p.from);
 }
 

@@ -216,10 +216,10 @@ static bool sorted_at(void *self, const Args *args)
     return true;
 }
 
-const ByHand hand_elements = {elements_new, {elements_count}},
-             hand_sums = {sums_new, {sums_count}}, hand_lengths = {lengths_new, {lengths_set}},
+const ByHand hand_elements = {elements_new, {elements_count}}, hand_sums = {sums_new, {sums_count}},
+             hand_lengths = {lengths_new, {lengths_set}},
              hand_members = {members_new, {members_count}},
              hand_numbers = {members_new, {numbers_turn}}, hand_texts = {texts_new, {texts_turn}},
              hand_ends = {ends_new, {ends_push, ends_pop}},
-             hand_middle = {middle_new, {middle_turn}},
-             hand_copied = {copied_new, {copied_change}}, hand_at = {sorted_new, {sorted_at}};
+             hand_middle = {middle_new, {middle_turn}}, hand_copied = {copied_new, {copied_change}},
+             hand_at = {sorted_new, {sorted_at}};

@@ -136,8 +136,14 @@ static bool reserve(Books *b, const Command *c)
     Account *from = account_of(b, c->from), *to = account_of(b, c->to);
     uint64_t price = c->amount + c->surcharge;
     uint64_t tax = scaled(price, TAX_RATE, MILLION) + (price * TAX_RATE % MILLION != 0);
-    Reservation r = {c->id, (uint32_t)(from - b->account), (uint32_t)(to - b->account), c->amount,
-                     c->surcharge, tax, c->at, true};
+    Reservation r = {c->id,
+                     (uint32_t)(from - b->account),
+                     (uint32_t)(to - b->account),
+                     c->amount,
+                     c->surcharge,
+                     tax,
+                     c->at,
+                     true};
     if (!from || !to || from->balance - from->reserved < held(&r) + LEAST)
         return false;
     from->reserved += held(&r);
@@ -164,8 +170,7 @@ static bool settle(Books *b, Account *from, Account *to, uint64_t amount, uint64
         to->balance += amount;
         b->pool.balance += cost;
         uint64_t after = from->balance + to->balance + cost;
-        if (sound(from) && sound(to) && old_from.balance + old_to.balance == after &&
-            laws_hold(b))
+        if (sound(from) && sound(to) && old_from.balance + old_to.balance == after && laws_hold(b))
             return true;
     }
     *from = old_from;

@@ -18,7 +18,19 @@ static const char settings[] =
     "PRAGMA temp_store = MEMORY; PRAGMA cache_size = -262144;";
 
 typedef enum Sql {
-    BEGIN, COMMIT, ROLLBACK, ISOLATED, HOLD, KEEP, RESERVED, CLOSE, PAYER, PAY, RECEIVE, NEXT, LAWS,
+    BEGIN,
+    COMMIT,
+    ROLLBACK,
+    ISOLATED,
+    HOLD,
+    KEEP,
+    RESERVED,
+    CLOSE,
+    PAYER,
+    PAY,
+    RECEIVE,
+    NEXT,
+    LAWS,
     SQLS
 } Sql;
 
@@ -29,31 +41,31 @@ typedef struct Version {
     bool text_keys;
 } Version;
 
-#define RESERVATIONS(key)                                                                       \
-    "CREATE TABLE reservations (id INTEGER PRIMARY KEY, holder " key " NOT NULL,"               \
-    "    payee " key " NOT NULL, amount INT NOT NULL, surcharge INT NOT NULL,"                  \
+#define RESERVATIONS(key)                                                         \
+    "CREATE TABLE reservations (id INTEGER PRIMARY KEY, holder " key " NOT NULL," \
+    "    payee " key " NOT NULL, amount INT NOT NULL, surcharge INT NOT NULL,"    \
     "    tax INT NOT NULL, at INT NOT NULL, CHECK (amount > 0 AND holder <> payee));"
-#define COMMANDS                                                                                \
-    [BEGIN] = "BEGIN", [COMMIT] = "COMMIT", [ROLLBACK] = "ROLLBACK",                            \
-    [ISOLATED] = "SELECT 1 FROM isolated WHERE node IN (?1, ?2)",                               \
-    [KEEP] = "INSERT INTO reservations VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",                    \
-    [RESERVED] = "SELECT holder, payee, amount, surcharge, tax, at FROM reservations "          \
-                 "WHERE id = ?1",                                                               \
-    [CLOSE] = "DELETE FROM reservations WHERE id = ?1",                                         \
-    [PAYER] = "SELECT carry FROM accounts WHERE id = ?1",                                       \
-    [HOLD] = "UPDATE accounts SET reserved = reserved + ?2 "                                    \
-             "WHERE id = ?1 AND balance - reserved >= ?3",                                      \
+#define COMMANDS                                                                       \
+    [BEGIN] = "BEGIN", [COMMIT] = "COMMIT", [ROLLBACK] = "ROLLBACK",                   \
+    [ISOLATED] = "SELECT 1 FROM isolated WHERE node IN (?1, ?2)",                      \
+    [KEEP] = "INSERT INTO reservations VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",           \
+    [RESERVED] = "SELECT holder, payee, amount, surcharge, tax, at FROM reservations " \
+                 "WHERE id = ?1",                                                      \
+    [CLOSE] = "DELETE FROM reservations WHERE id = ?1",                                \
+    [PAYER] = "SELECT carry FROM accounts WHERE id = ?1",                              \
+    [HOLD] = "UPDATE accounts SET reserved = reserved + ?2 "                           \
+             "WHERE id = ?1 AND balance - reserved >= ?3",                             \
     [RECEIVE] = "UPDATE accounts SET balance = balance + ?2 WHERE id = ?1"
 
 static const Version numbers = {
-    .schema = "CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INT NOT NULL,"
-              "    reserved INT NOT NULL, carry INT NOT NULL,"
-              "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000));"
-              RESERVATIONS("INT")
-              "CREATE TABLE isolated (node INTEGER PRIMARY KEY);"
-              "CREATE TABLE books (sequence INT NOT NULL, supply INT NOT NULL, total INT NOT NULL,"
-              "    reserved INT NOT NULL, held INT NOT NULL,"
-              "    CHECK (supply = total AND reserved = held));",
+    .schema =
+        "CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INT NOT NULL,"
+        "    reserved INT NOT NULL, carry INT NOT NULL,"
+        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000));" RESERVATIONS(
+            "INT") "CREATE TABLE isolated (node INTEGER PRIMARY KEY);"
+                   "CREATE TABLE books (sequence INT NOT NULL, supply INT NOT NULL, total INT NOT NULL,"
+                   "    reserved INT NOT NULL, held INT NOT NULL,"
+                   "    CHECK (supply = total AND reserved = held));",
     .fill = "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < ?1 - 1)"
             "    INSERT INTO accounts"
             "    SELECT i, 1000000000, ?3 * 12 * (?2 / ?1 + (i < ?2 % ?1)), 0 FROM n;"
@@ -63,39 +75,40 @@ static const Version numbers = {
             "    WHERE ?3;"
             "INSERT INTO books SELECT 0, sum(balance), sum(balance), sum(reserved), sum(reserved)"
             "    FROM accounts;",
-    .sql = {
-        COMMANDS,
-        [PAY] = "UPDATE accounts SET balance = balance - ?2, reserved = reserved - ?3, carry = ?4 "
+    .sql =
+        {
+            COMMANDS,
+            [PAY] =
+                "UPDATE accounts SET balance = balance - ?2, reserved = reserved - ?3, carry = ?4 "
                 "WHERE id = ?1",
-        [NEXT] = "UPDATE books SET sequence = sequence + 1, reserved = reserved + ?2, "
-                 "held = held + ?2 WHERE sequence = ?1",
-        [LAWS] = NULL,
-    },
+            [NEXT] = "UPDATE books SET sequence = sequence + 1, reserved = reserved + ?2, "
+                     "held = held + ?2 WHERE sequence = ?1",
+            [LAWS] = NULL,
+        },
 };
 
 static const Version triggers = {
     .schema =
         "CREATE TABLE accounts (id TEXT PRIMARY KEY, balance INT NOT NULL, reserved INT NOT NULL,"
         "    carry INT NOT NULL, contributed INT NOT NULL DEFAULT 0,"
-        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000)) WITHOUT ROWID;"
-        RESERVATIONS("TEXT")
-        "CREATE TABLE isolated (node TEXT PRIMARY KEY) WITHOUT ROWID;"
-        "CREATE TABLE books (sequence INT NOT NULL, latest INT NOT NULL, supply INT NOT NULL,"
-        "    total INT NOT NULL, reserved INT NOT NULL, held INT NOT NULL);"
-        "INSERT INTO books VALUES (0, 0, 0, 0, 0, 0);"
-        "CREATE TRIGGER opened AFTER INSERT ON accounts BEGIN"
-        "    UPDATE books SET total = total + new.balance, reserved = reserved + new.reserved; END;"
-        "CREATE TRIGGER moved AFTER UPDATE OF balance, reserved ON accounts BEGIN"
-        "    UPDATE books SET total = total + new.balance - old.balance,"
-        "        reserved = reserved + new.reserved - old.reserved; END;"
-        "CREATE TRIGGER frozen AFTER UPDATE OF balance, reserved ON accounts"
-        "    WHEN new.balance > new.reserved AND EXISTS"
-        "        (SELECT 1 FROM isolated WHERE node = new.id)"
-        "    BEGIN SELECT RAISE(ABORT, 'gate_safety'); END;"
-        "CREATE TRIGGER promised AFTER INSERT ON reservations BEGIN"
-        "    UPDATE books SET held = held + new.amount + new.surcharge + new.tax; END;"
-        "CREATE TRIGGER ended AFTER DELETE ON reservations BEGIN"
-        "    UPDATE books SET held = held - old.amount - old.surcharge - old.tax; END;",
+        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000)) WITHOUT ROWID;" RESERVATIONS(
+            "TEXT") "CREATE TABLE isolated (node TEXT PRIMARY KEY) WITHOUT ROWID;"
+                    "CREATE TABLE books (sequence INT NOT NULL, latest INT NOT NULL, supply INT NOT NULL,"
+                    "    total INT NOT NULL, reserved INT NOT NULL, held INT NOT NULL);"
+                    "INSERT INTO books VALUES (0, 0, 0, 0, 0, 0);"
+                    "CREATE TRIGGER opened AFTER INSERT ON accounts BEGIN"
+                    "    UPDATE books SET total = total + new.balance, reserved = reserved + new.reserved; END;"
+                    "CREATE TRIGGER moved AFTER UPDATE OF balance, reserved ON accounts BEGIN"
+                    "    UPDATE books SET total = total + new.balance - old.balance,"
+                    "        reserved = reserved + new.reserved - old.reserved; END;"
+                    "CREATE TRIGGER frozen AFTER UPDATE OF balance, reserved ON accounts"
+                    "    WHEN new.balance > new.reserved AND EXISTS"
+                    "        (SELECT 1 FROM isolated WHERE node = new.id)"
+                    "    BEGIN SELECT RAISE(ABORT, 'gate_safety'); END;"
+                    "CREATE TRIGGER promised AFTER INSERT ON reservations BEGIN"
+                    "    UPDATE books SET held = held + new.amount + new.surcharge + new.tax; END;"
+                    "CREATE TRIGGER ended AFTER DELETE ON reservations BEGIN"
+                    "    UPDATE books SET held = held - old.amount - old.surcharge - old.tax; END;",
     .fill = "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < ?1 - 1)"
             "    INSERT INTO accounts (id, balance, reserved, carry)"
             "    SELECT 'n' || (10000000 + i), 1000000000,"
@@ -105,14 +118,16 @@ static const Version triggers = {
             "    INSERT INTO reservations SELECT i, 'n' || (10000000 + i % ?1),"
             "    'n' || (10000000 + (i + 1) % ?1), 10, 1, 1, 1000 FROM n WHERE ?3;"
             "UPDATE books SET supply = total;",
-    .sql = {
-        COMMANDS,
-        [PAY] = "UPDATE accounts SET balance = balance - ?2, reserved = reserved - ?3, carry = ?4, "
+    .sql =
+        {
+            COMMANDS,
+            [PAY] =
+                "UPDATE accounts SET balance = balance - ?2, reserved = reserved - ?3, carry = ?4, "
                 "contributed = contributed + ?5 WHERE id = ?1",
-        [NEXT] = "UPDATE books SET sequence = sequence + 1, latest = ?3 "
-                 "WHERE sequence = ?1 AND latest <= ?3",
-        [LAWS] = "SELECT 1 FROM books WHERE total = supply AND reserved = held",
-    },
+            [NEXT] = "UPDATE books SET sequence = sequence + 1, latest = ?3 "
+                     "WHERE sequence = ?1 AND latest <= ?3",
+            [LAWS] = "SELECT 1 FROM books WHERE total = supply AND reserved = held",
+        },
     .text_keys = true,
 };
 
@@ -177,7 +192,7 @@ static bool run(const Books *b, Sql which, int count, const int64_t *args)
     sqlite3_reset(s);
     return status == SQLITE_DONE && !sqlite3_stmt_readonly(s) && sqlite3_changes(b->db) == 1;
 }
-#define RUN(b, which, ...)                                                                      \
+#define RUN(b, which, ...) \
     run(b, which, sizeof(int64_t[]){__VA_ARGS__} / sizeof(int64_t), (int64_t[]){__VA_ARGS__})
 
 static int64_t column(const Books *b, Sql which, int i)

@@ -25,8 +25,8 @@ enum { ACCOUNTS = 1000, LAG = 16 };
 
 typedef enum Keys {
     AN_INDEX,
-    A_KEY,       /* the key of an element that has always been there */
-    A_NEW_KEY,   /* a new key, or the one that was new LAG calls ago */
+    A_KEY,     /* the key of an element that has always been there */
+    A_NEW_KEY, /* a new key, or the one that was new LAG calls ago */
     A_NEW_TEXT,
     TWO_INDEXES,
 } Keys;
@@ -101,8 +101,8 @@ static void make(Subject *s)
     if (s->row->payment) {
         s->ledger = s->by_hand ? &hand_ledger : &shipped_ledger;
         bool pays = s->row->payment == PAY;
-        s->self = s->ledger->make(pays ? ACCOUNTS : (uint32_t)s->size,
-                                  pays ? (uint32_t)s->size : 0, false);
+        s->self = s->ledger->make(pays ? ACCOUNTS : (uint32_t)s->size, pays ? (uint32_t)s->size : 0,
+                                  false);
     } else if (s->by_hand) {
         s->self = s->row->by_hand->make(s->size);
     } else {

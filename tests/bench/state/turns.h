@@ -15,8 +15,8 @@ enum { MOST_TURNS = 1000 };
 typedef struct Runner {
     void (*call)(void *data, uint64_t number); /* the numbers count from 0 */
     void *data;
-    uint64_t calls; /* how many were made */
-    double best;    /* the mean processor time of a call in the best turn, in seconds */
+    uint64_t calls;           /* how many were made */
+    double best;              /* the mean processor time of a call in the best turn, in seconds */
     double times[MOST_TURNS]; /* the same for each turn */
     size_t turns;
 } Runner;
