@@ -1,9 +1,8 @@
 # The parts of the documentation that are in the tarball. The pages of docs/diagnostics/ are listed
 # in driver/local.mk.
 dist_man1_MANS += docs/man/dolc.1 docs/man/enr.1
-EXTRA_DIST += docs/architecture.md docs/builtins.md docs/c.md docs/ci.md docs/doc.md docs/editors.md \
-    docs/enr.md docs/errata.md docs/gateway.md docs/language.md docs/library.md docs/native.md docs/operations \
-    docs/operations.md docs/project.md docs/proving.md docs/testing.md docs/wasm.md
+EXTRA_DIST += docs/dol
+EXTRA_DIST += docs/enr.md docs/errata.md docs/gateway.md docs/operations docs/operations.md
 
 bashcompletiondir = $(datadir)/bash-completion/completions
 zshcompletiondir = $(datadir)/zsh/site-functions

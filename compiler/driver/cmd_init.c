@@ -48,7 +48,7 @@ static const char *project_name(Driver *d, const char *dir)
 static const char *settings(Driver *d, const char *name)
 {
     return arena_printf(d->arena,
-                        "# The project file of dolc; docs/project.md describes every key.\n"
+                        "# Project file for dolc. See docs/dol/reference/project.md for all keys.\n"
                         "[project]\n"
                         "name = \"%s\"\n"
                         "version = \"0.1.0\"\n"

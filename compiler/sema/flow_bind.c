@@ -1,5 +1,5 @@
 /* Decides whether a name is an alias, a copy or a value of its own: see flow_bind.h and
-   docs/language.md, places. */
+   docs/dol/reference/language.md, places. */
 #include "sema/flow_bind.h"
 
 static bool is_plain_local(const Def *local)

@@ -1,5 +1,5 @@
-/* Places: the variables, fields and elements that an expression can assign to (docs/language.md,
-   places). */
+/* Places: the variables, fields and elements that an expression can assign to
+   (docs/dol/reference/language.md, places). */
 #ifndef DOLC_SEMA_FLOW_PLACE_H
 #define DOLC_SEMA_FLOW_PLACE_H
 

@@ -1,5 +1,5 @@
-/* Checks what may be changed, and whether a change has an effect. See docs/language.md, "Values,
-   places, mutation". */
+/* Checks what may be changed, and whether a change has an effect. See
+   docs/dol/reference/language.md, "Values, places, mutation". */
 #include "sema/flow_bind.h"
 #include "sema/flow_graph.h"
 #include "sema/flow_live.h"

@@ -526,7 +526,7 @@ void push_decl_doc(Parser *p, const Token *t)
 }
 
 /* Attaches a text between declarations to the module, the previous or the next declaration. The
-   rules are in docs/language.md, files and modules. */
+   rules are in docs/dol/reference/language.md, files and modules. */
 static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i, Doc *module)
 {
     Doc doc = mk_doc(p, items[i].doc);

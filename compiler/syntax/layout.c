@@ -1,6 +1,6 @@
 /* Prepares the tokens for the grammar: it decides where a newline ends an item, what each '{'
-   opens, and which words are keywords. The rules are those of docs/language.md. It needs one pass,
-   with a stack of open brackets ("frames"). */
+   opens, and which words are keywords. The rules are those of docs/dol/reference/language.md. It
+   needs one pass, with a stack of open brackets ("frames"). */
 #include "syntax/brackets.h"
 #include "syntax/layout.h"
 

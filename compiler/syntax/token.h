@@ -103,8 +103,9 @@ void lex(Session *s, SourceFile *f, bool dedent_ends_text, Tokens *out);
    drops it. */
 void brackets(Session *s, Tokens *t);
 
-/* --- layout.c: applies the rules of docs/language.md about newlines, determines the kind of each
-   '{', and recognises contextual keywords. It sets pkind and flags. Brackets must match. */
+/* --- layout.c: applies the rules of docs/dol/reference/language.md about newlines, determines the
+   kind of each '{', and recognises contextual keywords. It sets pkind and flags. Brackets must
+   match. */
 void layout(Session *s, Tokens *t, bool expression);
 
 bool layout_is_type_name(const Token *t); /* whether the word can only be a type: `UInt64`, `u64` */

@@ -14,7 +14,8 @@
 #ifndef DOL_DOL_H
 #define DOL_DOL_H
 
-/* Generated files state which interface they were made for; see docs/c.md, "Versions". */
+/* Generated files state which interface they were made for; see docs/dol/reference/c.md,
+   "Versions". */
 #define DOL_INTERFACE 1        /* the interface of this header */
 #define DOL_INTERFACE_OLDEST 1 /* the oldest one that it still supports */
 

@@ -1,8 +1,8 @@
 /* Serialises values to bytes. The format is smaller and faster than JSON. It is canonical: equal
-   values have equal bytes, so a signature of the bytes is a signature of the value. docs/c.md
-   describes it in "Values as bytes". The bytes to be read are not trusted: every length is compared
-   with the number of remaining bytes before memory is allocated, and each value has only one valid
-   encoding. */
+   values have equal bytes, so a signature of the bytes is a signature of the value.
+   docs/dol/reference/c.md describes it in "Values as bytes". The bytes to be read are not trusted:
+   every length is compared with the number of remaining bytes before memory is allocated, and each
+   value has only one valid encoding. */
 #include "dol_inner.h"
 
 enum {

@@ -1,7 +1,7 @@
 # RUN
 # SLOW
 # NEEDS: git python3
-# Runs the hooks of .pre-commit-hooks.yaml with pre-commit. It uses the configuration of docs/ci.md
+# Runs the hooks of .pre-commit-hooks.yaml with pre-commit. It uses the configuration of docs/dol/how-to/ci.md
 # in a new repository, and makes commits that must be accepted or refused.
 set -u
 packages=${DOLC_PRE_COMMIT:-$scratch/packages}
@@ -27,8 +27,8 @@ git add -A && git commit -qm hooks && git tag v0.1.0
 cd "$scratch/work" || exit 2
 git init -q
 awk '/^## pre-commit/ { here = 1 } here && /^```$/ { exit } here && on { print } here && /^```yaml/ { on = 1 }' \
-    "$srcdir/docs/ci.md" | sed "s|https://example.com/dolc.*|$scratch/hooks|" >.pre-commit-config.yaml
-grep -q 'dolc-check' .pre-commit-config.yaml || echo "not ok the configuration is in docs/ci.md"
+    "$srcdir/docs/dol/how-to/ci.md" | sed "s|https://example.com/dolc.*|$scratch/hooks|" >.pre-commit-config.yaml
+grep -q 'dolc-check' .pre-commit-config.yaml || echo "not ok the configuration is in docs/dol/how-to/ci.md"
 if python3 -m pre_commit validate-manifest "$srcdir/.pre-commit-hooks.yaml" &&
     python3 -m pre_commit validate-config && python3 -m pre_commit install >out 2>&1; then
     echo "ok definition and configuration are valid"

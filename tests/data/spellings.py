@@ -1,5 +1,5 @@
 """Makes valid and invalid spellings of JSON numbers, and computes their value in each type. The
-rules are those of RFC 8259 and docs/language.md: an integer has no fraction or exponent, and a
+rules are those of RFC 8259 and docs/dol/reference/language.md: an integer has no fraction or exponent, and a
 float is the nearest value of its type."""
 import random
 import re

@@ -73,7 +73,7 @@ else
     echo "drawings: skipped, no dot"
 fi
 
-# The example of docs/doc.md must compile, including the examples inside it.
-awk '/^```dol$/ { on = 1; next } /^```$/ { on = 0 } on' "$srcdir/docs/doc.md" >shelves.dol
-grep -q 'dol,fail' shelves.dol && dolc doc --check --deny warnings shelves.dol && echo "ok the example of docs/doc.md" ||
-    echo "not ok the example of docs/doc.md"
+# The example of docs/dol/how-to/doc.md must compile, including the examples inside it.
+awk '/^```dol$/ { on = 1; next } /^```$/ { on = 0 } on' "$srcdir/docs/dol/how-to/doc.md" >shelves.dol
+grep -q 'dol,fail' shelves.dol && dolc doc --check --deny warnings shelves.dol && echo "ok the example of docs/dol/how-to/doc.md" ||
+    echo "not ok the example of docs/dol/how-to/doc.md"

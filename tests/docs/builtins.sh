@@ -1,14 +1,14 @@
 # RUN
-# docs/builtins.md must be the output of `dolc explain builtins`, which is made from the table of
+# docs/dol/reference/builtins.md must be the output of `dolc explain builtins`, which is made from the table of
 # built-in methods. So no method can be missing. --bless writes the file again.
 set -u
-page=$srcdir/docs/builtins.md
+page=$srcdir/docs/dol/reference/builtins.md
 dolc explain builtins >"$scratch/page" || exit 1
 [ "${DOLC_TEST_BLESS:-no}" = yes ] && cp "$scratch/page" "$page"
 if diff "$page" "$scratch/page"; then
-    echo "ok docs/builtins.md is up to date"
+    echo "ok docs/dol/reference/builtins.md is up to date"
 else
-    echo "not ok docs/builtins.md is up to date: make check TESTS=docs/builtins.sh BLESS=1"
+    echo "not ok docs/dol/reference/builtins.md is up to date: make check TESTS=docs/builtins.sh BLESS=1"
 fi
 
 # Every row of the table must be on the page, whatever section it belongs to.

@@ -1,8 +1,8 @@
 # RUN
 # NEEDS: python3
-# Tests docs/ci.md: its files, and the commands in its console examples with their output.
+# Tests docs/dol/how-to/ci.md: its files, and the commands in its console examples with their output.
 cd "$scratch" || exit 2
-python3 - "$srcdir/docs/ci.md" <<'PY' || echo "not ok the commands: ended early"
+python3 - "$srcdir/docs/dol/how-to/ci.md" <<'PY' || echo "not ok the commands: ended early"
 import re, subprocess, sys
 text = open(sys.argv[1], encoding="utf-8").read()
 for name, body in re.findall(r"```\w+\n// file: (\S+)\n(.*?)```", text, re.S):

@@ -1,6 +1,6 @@
 # RUN
 # NEEDS: git python3
-# Runs the shell examples of docs/ci.md, and its comparison with the target branch, in a repository
+# Runs the shell examples of docs/dol/how-to/ci.md, and its comparison with the target branch, in a repository
 # like the one that the page describes. They must succeed, and each must fail when the mistake that
 # it looks for occurs.
 set -u
@@ -14,12 +14,12 @@ git config --global init.defaultBranch main
 awk -v dir="$scratch/blocks" '
     /^```$/ && on { on = 0; close(name); next }
     /^```sh$/ { on = 1; name = dir "/" ++n ".sh"; next }
-    on { print >name }' "$srcdir/docs/ci.md"
-sed -n 's/^`\(git worktree .*\)`\.$/\1/p' "$srcdir/docs/ci.md" >"$scratch/blocks/compare.sh"
+    on { print >name }' "$srcdir/docs/dol/how-to/ci.md"
+sed -n 's/^`\(git worktree .*\)`\.$/\1/p' "$srcdir/docs/dol/how-to/ci.md" >"$scratch/blocks/compare.sh"
 
 cd "$scratch/tree" || exit 2
 cp -r "$srcdir/specs/enr" specs
-awk '/^\/\/ file: shop.dol/ { on = 1; next } /^```/ { on = 0 } on { print }' "$srcdir/docs/ci.md" >specs/shop.dol
+awk '/^\/\/ file: shop.dol/ { on = 1; next } /^```/ { on = 0 } on { print }' "$srcdir/docs/dol/how-to/ci.md" >specs/shop.dol
 echo '{"id": 1, "price": 30, "paid": 10}' >data/orders.jsonl
 dolc eval specs -e 'config_for(Leaf, "node.key", RegionId { value: 1 })' >config.json
 python3 - <<'PY'

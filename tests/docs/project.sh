@@ -1,9 +1,9 @@
 # RUN
-# docs/project.md must describe every key of dol.toml and no others, and its example must be
+# docs/dol/reference/project.md must describe every key of dol.toml and no others, and its example must be
 # accepted. The files that `dolc init` writes must be formatted and free of errors, and they must do
 # what their comments say.
 set -u
-page=$srcdir/docs/project.md
+page=$srcdir/docs/dol/reference/project.md
 {
     sed -n '/^static void set_project/,/^}/s/.*known\[\] = {\(.*\)};/\1/p' "$srcdir/compiler/driver/project.c" |
         tr -d '" ' | tr ',' '\n'

@@ -1,8 +1,8 @@
 # RUN
-# docs/testing.md: the first counterexample is as the page shows it, and the other examples behave as told.
+# docs/dol/how-to/testing.md: the first counterexample is as the page shows it, and the other examples behave as told.
 set -u
 cd "$scratch" || exit 2
-page=$srcdir/docs/testing.md
+page=$srcdir/docs/dol/how-to/testing.md
 awk '/^```/ { if (on) { on = 0; close(name) } else { on = 1; name = "block" ++n } next }
     on { print >name }' "$page"
 

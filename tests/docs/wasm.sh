@@ -1,6 +1,6 @@
 # RUN
 # NEEDS: node python3
-# Tests docs/wasm.md. Its files are saved under the names that the text gives them, its commands are
+# Tests docs/dol/how-to/wasm.md. Its files are saved under the names that the text gives them, its commands are
 # run in order, and their output must be the one on the page.
 set -u
 . "$srcdir/tests/wasm.sh"
@@ -21,7 +21,7 @@ awk '
     on && kind == "text" { print > "expected"; next }
     on { print > name; next }
     match($0, /`[A-Za-z\/]+\.(dol|mjs|html)`/) { name = substr($0, RSTART + 1, RLENGTH - 2) }
-' "$srcdir/docs/wasm.md"
+' "$srcdir/docs/dol/how-to/wasm.md"
 
 : >output
 for command in commands.*; do

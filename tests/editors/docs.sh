@@ -1,7 +1,7 @@
 # RUN
 # SLOW
 # NEEDS: nvim node npm clang wasm-ld
-# Runs the commands of docs/editors.md in order, as a new user would, on a copy of the source tree.
+# Runs the commands of docs/dol/how-to/editors.md in order, as a new user would, on a copy of the source tree.
 set -u
 [ -f /usr/include/wasm32-wasi/string.h ] || { echo "no wasi-libc"; exit 77; }
 export HOME="$scratch/user"
@@ -17,7 +17,7 @@ awk -v dir="$scratch/blocks" '
     /^```/ && inside { inside = 0; close(name); next }
     /^```sh$/ || /^```lua$/ || /^```vim$/ {
         inside = 1; name = sprintf("%s/%02d.%s", dir, ++n, substr($0, 4)); next }
-    inside { print >name }' "$srcdir/docs/editors.md"
+    inside { print >name }' "$srcdir/docs/dol/how-to/editors.md"
 [ "$(ls "$scratch/blocks" | wc -l)" -ge 6 ] || echo "not ok the blocks are found"
 
 for block in "$scratch"/blocks/*; do

@@ -36,7 +36,7 @@ mkdir -p "$scratch/blocks"
 awk -v dir="$scratch/blocks" '
     /^```dol/ { inside = 1; name = sprintf("%s/%04d.dol", dir, ++n); printf "" >name; next }
     /^```/ { if (inside) close(name); inside = 0; next }
-    inside { print >>name }' docs/*.md docs/diagnostics/*.md
+    inside { print >>name }' $(find docs -name '*.md' | LC_ALL=C sort)
 for block in "$scratch"/blocks/*.dol; do
     dolc dump --stage ast "$block" >/dev/null 2>&1 && "$grammar" check "$block"
 done | verdict "examples of the documentation"

@@ -1,5 +1,5 @@
 # RUN
-# Tests promises of docs/c.md: functions marked DOL_NO_ALLOC allocate no memory, the stack size of
+# Tests promises of docs/dol/reference/c.md: functions marked DOL_NO_ALLOC allocate no memory, the stack size of
 # each function is known at compile time, and contexts of several threads share nothing.
 set -u
 . "$srcdir/tests/targets.sh"

@@ -1,6 +1,6 @@
 // node hostile.mjs LOADER.js COUNT SEED: passes random values, valid and invalid ones, through the
 // loader of tests/data/readers.dol, whose functions return their argument. The expected results are
-// computed here from the table "Values in JavaScript" of docs/wasm.md. Prints "ok" lines.
+// computed here from the table "Values in JavaScript" of docs/dol/how-to/wasm.md. Prints "ok" lines.
 import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
 import { pathToFileURL } from 'node:url'
@@ -161,4 +161,4 @@ for (let i = 0; i < Number(count); i++) {
   if (i % 50 === 0) for (const [f, v] of Object.entries(right)) assert.deepEqual(readers[f](v), v)
 }
 assert(Object.values(found).every((n) => n > count / 20), inspect(found))
-console.log('ok every value is taken as docs/wasm.md says')
+console.log('ok every value is taken as docs/dol/how-to/wasm.md says')

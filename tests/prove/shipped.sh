@@ -6,7 +6,8 @@
 cd "$srcdir" || exit 2
 dolc prove --all -I specs specs/enr specs/routing specs/mesh/picture.dol stdlib/prelude.dol \
     docs/examples/shop >"$scratch/answer" 2>/dev/null
-for page in docs/*.md; do # their examples that are whole modules with constraints
+# The examples of the documentation that are whole modules with constraints.
+for page in $(find docs -name '*.md' ! -path 'docs/diagnostics/*' | LC_ALL=C sort); do
     awk -v to="$scratch/$(basename "$page" .md)" '/^```dol$/ { n++; on = 1; next } /^```/ { on = 0 }
         on { print >(to "_" n ".dol") }' "$page"
 done

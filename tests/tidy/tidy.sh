@@ -54,8 +54,27 @@ for file in $(find compiler -name '*.[chy]' -o -name '*.re' -o -name '*.def' |
     grep -qwF "$file" Makefile.am $(find compiler -name local.mk) || echo "$file"
 done | verdict "every source is listed in a local.mk"
 
+{ ls ./*.md; find docs -name '*.md'; } | LC_ALL=C sort >"$scratch/pages"
+
 # Words in capitals are placeholders for names.
-grep -ohE '`(tests|docs|compiler|runtime|specs|stdlib|editors|include|\.ci)/[^` ]*`' ./*.md docs/*.md |
+xargs grep -ohE '`(tests|docs|compiler|runtime|specs|stdlib|editors|include|\.ci)/[^` ]*`' <"$scratch/pages" |
     tr -d '`' | sort -u | grep -v '[A-Z]' | while read -r path; do
     [ -e "$path" ] || echo "$path"
 done | verdict "every path that a page names exists"
+
+# Code blocks and code spans are skipped: they may show the syntax of links.
+xargs awk '
+    FNR == 1 { in_code = 0; directory = FILENAME; sub(/[^\/]*$/, "", directory) }
+    /^ *```/ { in_code = !in_code; next }
+    in_code { next }
+    {
+        gsub(/`[^`]*`/, "")
+        while (match($0, /\]\([^) ]+\)/)) {
+            target = substr($0, RSTART + 2, RLENGTH - 3)
+            $0 = substr($0, RSTART + RLENGTH)
+            sub(/#.*/, "", target)
+            if (target != "" && target !~ /^[a-z]+:/) print FILENAME ":" FNR, directory target
+        }
+    }' <"$scratch/pages" | while read -r place target; do
+    [ -e "$target" ] || echo "$place: $target"
+done | verdict "every relative link has a target"

@@ -1,5 +1,5 @@
 /* Tests the bytes of packed values. The expected bytes were computed by hand from the table in
-   docs/c.md. */
+   docs/dol/reference/c.md. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
