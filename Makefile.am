@@ -38,6 +38,7 @@ include compiler/doc/local.mk
 include compiler/emit/c/local.mk
 include compiler/emit/wasm/local.mk
 include compiler/emit/llvm/local.mk
+include compiler/emit/schema/local.mk
 include compiler/jit/local.mk
 include compiler/data/local.mk
 include compiler/driver/local.mk

@@ -202,7 +202,7 @@ int cmd_COMPILE(Driver *d)
         return driver_error(d, "%s",
                             name && emit_missing(name)
                                 ? emit_missing(name)
-                                : "compile needs --target c, wasm or native");
+                                : "compile needs --target c, wasm, native or json-schema");
     if (!optimize_level(d, &options.optimize) || !beside(d, target, &options.beside))
         return EXIT_USAGE;
     bool native = strcmp(target->name, "native") == 0;

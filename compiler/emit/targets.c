@@ -14,6 +14,7 @@ const EmitTarget emit_targets[] = {
 #ifdef HAVE_LLVM
     {"native", emit_native},
 #endif
+    {"json-schema", emit_json_schema},
     {NULL, NULL},
 };
 

@@ -88,5 +88,7 @@ bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits the file that `file` names, and headers if `beside` selects them. Only exists if configure
    found the headers of LLVM. */
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
+/* Emits NAME.schema.json, which describes the public types of the requested modules. */
+bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files);
 
 #endif

@@ -3,7 +3,7 @@
    payload. If the laws held for an earlier state, only values in which the new state differs from
    it are needed, so parts that both states share are skipped. */
 #include "eval/interp.h"
-#include "eval/json_type.h"
+#include "hir/json_type.h"
 
 typedef struct Gathering {
     Eval *ev;

@@ -1,7 +1,7 @@
 /* JSON text to values, with every error at its place. */
 #include "eval/interp.h"
 #include "eval/json.h"
-#include "eval/json_type.h"
+#include "hir/json_type.h"
 
 #include "util/num.h"
 #include "util/utf8.h"

@@ -1,6 +1,6 @@
 /* Values as JSON text. */
 #include "eval/json.h"
-#include "eval/json_type.h"
+#include "hir/json_type.h"
 
 #include "util/utf8.h"
 

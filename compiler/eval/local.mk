@@ -8,7 +8,7 @@ libdolc_sources += \
     compiler/eval/domain.c compiler/eval/eval.c compiler/eval/eval.h \
     compiler/eval/fast.c compiler/eval/fast.h \
     compiler/eval/interp.c compiler/eval/interp.h compiler/eval/reuse.c \
-    compiler/eval/json.h compiler/eval/json_place.c compiler/eval/json_read.c compiler/eval/json_type.h \
+    compiler/eval/json.h compiler/eval/json_place.c compiler/eval/json_read.c \
     compiler/eval/json_write.c \
     compiler/eval/laws.c \
     compiler/eval/lost.c \

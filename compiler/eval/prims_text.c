@@ -3,7 +3,7 @@
 #include "util/utf8.h"
 #include "eval/interp.h"
 #include "eval/json.h"
-#include "eval/json_type.h"
+#include "hir/json_type.h"
 
 #include <math.h>
 

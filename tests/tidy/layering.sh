@@ -7,7 +7,7 @@ base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
 hir="$sema hir"; emit="$hir emit"
 all="$emit eval jit data solver breaking prove testing fmt doc lsp driver"
 for folder in solver source syntax sema hir fmt doc eval breaking prove testing emit/c emit/wasm \
-    emit/llvm jit data driver lsp; do
+    emit/llvm emit/schema jit data driver lsp; do
     [ -d "$folder" ] || continue
     case $folder in
     source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;

@@ -1,6 +1,6 @@
 /* What the JSON mapping needs to know about types. */
-#ifndef DOLC_EVAL_JSON_TYPE_H
-#define DOLC_EVAL_JSON_TYPE_H
+#ifndef DOLC_HIR_JSON_TYPE_H
+#define DOLC_HIR_JSON_TYPE_H
 
 #include "hir/hir.h"
 
