@@ -22,28 +22,28 @@ DOLC_API const char *dolc_version(void);
 
 /* ---- sources -------------------------------------------------------------------------------- */
 
-/* A set of sources and settings, with the results of the latest check. */
+/* A set of sources and settings, with the results of the most recent check. */
 typedef struct Dolc Dolc;
 
-DOLC_API Dolc *dolc_new(void); /* returns NULL if there is no memory */
+DOLC_API Dolc *dolc_new(void); /* returns NULL if out of memory */
 DOLC_API void dolc_free(Dolc *d);
 
-/* The following functions copy the strings that they receive. */
+/* The following functions copy their string arguments. */
 
-/* Adds a file or a folder. A folder stands for every .dol file below it, or for the files that its
-   dol.toml names. */
+/* Adds a file or a directory. A directory adds every .dol file below it, or the files that its
+   dol.toml lists. */
 DOLC_API void dolc_add_source(Dolc *d, const char *path);
-/* Adds a directory in which imported modules are looked for. Directories are searched in the order
-   in which they were added, and the standard library last. */
+/* Adds a directory to the search path for imported modules. Directories are searched in the order
+   in which they were added; the standard library is searched last. */
 DOLC_API void dolc_add_search(Dolc *d, const char *directory);
-/* Sets the directory of the standard library. NULL, the default, stands for the environment
-   variable DOLC_STDLIB, or if that is not set, for the one that was installed with this library. */
+/* Sets the directory of the standard library. NULL, the default, selects the environment variable
+   DOLC_STDLIB or, if that is not set, the standard library installed with libdolc. */
 DOLC_API void dolc_set_stdlib(Dolc *d, const char *directory);
-/* Sets unsaved text that is read instead of the file at this path, which need not exist. With NULL,
-   the file itself is read again. Paths are compared as they are given. */
+/* Supplies in-memory contents (such as an unsaved editor buffer) for `path`, which need not exist
+   on disk. If `text` is NULL, the file on disk is used again. Paths are compared literally. */
 DOLC_API void dolc_set_text(Dolc *d, const char *path, const char *text, size_t length);
-/* Switches a warning on ("name") or off ("no-name"), or makes it an error ("error=name"; "error"
-   does so for all). Returns 0, or -1 if there is no warning of this name. */
+/* Enables a warning ("name"), disables it ("no-name"), or makes it an error ("error=name"; "error"
+   makes all warnings errors). Returns 0, or -1 if the warning name is unknown. */
 DOLC_API int dolc_set_warning(Dolc *d, const char *flag);
 
 /* ---- checking ------------------------------------------------------------------------------- */
@@ -58,17 +58,17 @@ typedef enum DolcStatus {
 /* Reads and checks all sources again. This invalidates everything that earlier calls have returned
    for this handle. */
 DOLC_API DolcStatus dolc_check(Dolc *d);
-/* Cancels the running check, or if there is none, the next one. It may be called at any time, from
-   other threads and from signal handlers. */
+/* Cancels the running check, or the next check if none is running. Thread-safe and
+   async-signal-safe. */
 DOLC_API void dolc_cancel(Dolc *d);
 
 typedef struct DolcPosition {
-    uint32_t line, column; /* counted from 1; columns are code points */
-    uint32_t offset;       /* counted from 0, in bytes of the file */
+    uint32_t line, column; /* 1-based; columns count code points */
+    uint32_t offset;       /* 0-based byte offset in the file */
 } DolcPosition;
 
 typedef struct DolcPlace {
-    const char *path; /* NULL if there is no place */
+    const char *path; /* NULL if there is no source location */
     DolcPosition start, end;
 } DolcPlace;
 
@@ -77,52 +77,52 @@ typedef enum DolcSeverity { DOLC_NOTE, DOLC_WARNING, DOLC_ERROR } DolcSeverity;
 /* The strings are valid until the next dolc_check or dolc_free. */
 typedef struct DolcDiagnostic {
     const char *code;  /* "E0301" */
-    const char *group; /* the name of a warning for dolc_set_warning, else "" */
+    const char *group; /* the warning's name for dolc_set_warning, or "" */
     const char *message;
     DolcSeverity severity;
     DolcPlace place;
 } DolcDiagnostic;
 
-/* Return the number of diagnostics of the latest check, and the one at `index`. They are in the
-   order of files and places. */
+/* Return the number of diagnostics from the last check, and the diagnostic at `index`. Diagnostics
+   are sorted by file and position. */
 DOLC_API size_t dolc_diagnostic_count(const Dolc *d);
 DOLC_API DolcDiagnostic dolc_diagnostic(const Dolc *d, size_t index);
 /* Returns all diagnostics with labels, notes and fixes. The format is "text", "json", "sarif" or
-   "github". The caller frees the text with dolc_string_free. Returns NULL if the format is unknown
-   or nothing has been checked yet. */
+   "github". The caller frees the string with dolc_string_free. Returns NULL if the format is
+   unknown or nothing has been checked yet. */
 DOLC_API char *dolc_diagnostics_text(Dolc *d, const char *format);
 
 /* ---- checking data -------------------------------------------------------------------------- */
 
-/* Checks JSON texts against a type of the sources. It belongs to the Dolc that it was made with:
-   the next dolc_check or dolc_free frees it, and only one thread at a time may use either of
-   them. */
+/* Validates JSON documents against a DOL type. A validator is owned by the Dolc handle that created
+   it: the next dolc_check or dolc_free frees it, and the two must not be used from different
+   threads at the same time. */
 typedef struct DolcValidator DolcValidator;
 
-/* Makes a validator for "shop.Order", for "Order" if only one module has a gene of this name, or
-   for a type made of genes, such as "List<shop.Order>". dolc_check must have returned DOLC_OK.
-   Returns NULL if there is no such type or no memory, or if the sources have an error that
-   dolc_check does not look for; then there is a diagnostic of severity error. Where LLVM is
-   installed, the rules of the type are compiled, which takes some hundredths of a second. */
+/* Creates a validator for a type: "shop.Order", "Order" if only one module declares that gene, or a
+   compound type such as "List<shop.Order>". dolc_check must have returned DOLC_OK. Returns NULL,
+   with an error diagnostic, if the type does not exist, memory runs out, or the sources have an
+   error that dolc_check does not detect. If LLVM is installed, the type's constraints are compiled
+   to native code, which takes tens of milliseconds. */
 DOLC_API DolcValidator *dolc_validator(Dolc *d, const char *type);
-/* Returns DOLC_OK if the text is a value of the type and meets all its constraints, else
-   DOLC_ERRORS or DOLC_NO_MEMORY. The text needs no NUL at its end and is not used after the
+/* Returns DOLC_OK if `json` is a value of the type and satisfies all its constraints, otherwise
+   DOLC_ERRORS or DOLC_NO_MEMORY. `json` need not be NUL-terminated and is not used after the
    call. */
 DOLC_API DolcStatus dolc_validate(DolcValidator *v, const char *json, size_t length);
-/* Return the diagnostics of the latest text, as for sources. The path of their places is "<data>".
-   They are valid until the next text is checked. */
+/* Return the diagnostics of the last validated document, whose path is reported as "<data>". They
+   are valid until the next call of dolc_validate. */
 DOLC_API size_t dolc_validator_diagnostic_count(const DolcValidator *v);
 DOLC_API DolcDiagnostic dolc_validator_diagnostic(DolcValidator *v, size_t index);
-/* Does the same as dolc_diagnostics_text. Returns NULL also if the latest text was valid. */
+/* Like dolc_diagnostics_text, for the last validated document. Also returns NULL if that document
+   was valid. */
 DOLC_API char *dolc_validator_text(DolcValidator *v, const char *format);
 
 /* ---- names ---------------------------------------------------------------------------------- */
 
-/* Finds the declaration to which the name at this byte of the file refers. Returns 0 if there is
-   none. */
+/* Finds the declaration of the name at byte `offset` of the file. Returns 0 if there is none. */
 DOLC_API int dolc_definition(Dolc *d, const char *path, uint32_t offset, DolcPlace *place);
-/* Finds all places where that declaration is used, beginning with the declaration itself. Writes at
-   most `capacity` places and returns the number of all. */
+/* Finds all references to the declaration of the name at byte `offset`, starting with the
+   declaration itself. Writes at most `capacity` locations and returns the total number. */
 DOLC_API size_t dolc_references(Dolc *d, const char *path, uint32_t offset, DolcPlace *places,
                                 size_t capacity);
 

@@ -26,8 +26,8 @@ struct DiagBag {
     const SourceMap *sources; /* may be NULL */
     VEC(Diag *) list;
     VEC(Allow) allows;
-    VEC(Span) syntax; /* places of the first lexical and syntax errors */
-    Map seen;         /* the diagnostics in the list by (place, code) */
+    VEC(Span) syntax; /* locations of the first lexical and syntax errors */
+    Map seen;         /* stored diagnostics, keyed by (location, code) */
     uint32_t limit, errors, warnings, dropped, serial;
     bool deny;
     uint8_t off[DIAG_COUNT];    /* 1: disabled, by default or with -Wno-… */
@@ -152,7 +152,7 @@ static bool is_word_byte(char c)
     return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/* Whether the text contains the word as a whole, and not after a dot. */
+/* Whether `text` contains `word` as a whole word that does not follow a dot. */
 static bool has_word(const char *text, uint32_t len, const char *word)
 {
     uint32_t n = (uint32_t)strlen(word);
@@ -179,8 +179,8 @@ bool diag_lost_name(const DiagBag *b, Span at, const char *name)
     return false;
 }
 
-/* Whether the diagnostic probably follows from a syntax error on the same line: errors about names
-   and types there mean little. It also records the places of syntax errors. */
+/* Whether the diagnostic is probably a cascading error caused by a syntax error on the same line.
+   As a side effect, records the locations of syntax errors. */
 static bool is_echo(DiagBag *b, DiagCode c, Span at)
 {
     char block = infos[c].code[2];
@@ -194,8 +194,8 @@ static bool is_echo(DiagBag *b, DiagCode c, Span at)
            diag_near_syntax_error(b, (Span){at.lo, at.lo});
 }
 
-/* Whether the same diagnostic was already reported. Without a place, and in data files, the message
-   must be the same, too. */
+/* Whether the same diagnostic was already reported. For diagnostics without a location or in data
+   files, the message must match too. */
 static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
 {
     const Diag *before = map_get(&b->seen, place_key(c, at));
@@ -203,7 +203,7 @@ static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
     return before && (!by_text || strcmp(before->message, message) == 0);
 }
 
-/* Returns NULL if the diagnostic is a repetition or the consequence of a syntax error. */
+/* Returns NULL if the diagnostic is a duplicate or a cascade from a syntax error. */
 static Diag *add(DiagBag *b, DiagCode c, Span at, const char *message)
 {
     if (is_repeat(b, c, at, message) || is_echo(b, c, at))
@@ -369,7 +369,7 @@ uint32_t diags_dropped(const DiagBag *b)
     return b->dropped;
 }
 
-/* Offsets grow in the order of the files, so comparing them also compares the files. */
+/* Offsets increase in file order, so comparing offsets also orders the files. */
 static int by_place(const void *x, const void *y)
 {
     const Diag *a = *(Diag *const *)x, *b = *(Diag *const *)y;
@@ -491,7 +491,7 @@ void diags_apply_allows(DiagBag *b)
 
 enum { MEAN_MAX = 64 };
 
-/* Returns the optimal string alignment distance, or `most` + 1 if it is larger. */
+/* Returns the optimal string alignment distance, or `most` + 1 if the distance exceeds `most`. */
 static uint32_t distance(const char *a, uint32_t n, const char *b, uint32_t m, uint32_t most)
 {
     uint32_t rows[3][MEAN_MAX + 1];
@@ -543,11 +543,11 @@ const char *did_you_mean(const char *name, const char *const *names, uint32_t n)
         if (same_but_case(name, names[i]))
             return names[i];
         uint32_t d = distance(name, (uint32_t)len, names[i], (uint32_t)m, most);
-        /* A name that shares no letter with the other is not a good suggestion. */
+        /* Do not suggest a candidate that has no letter in common with the name. */
         if (d > most || d >= len)
             continue;
         best = names[i];
-        most = d - 1; /* among equally similar names, the first one wins */
+        most = d - 1; /* on a tie, the first candidate wins */
         if (most == 0)
             break;
     }

@@ -1,29 +1,31 @@
-/* The table elsewhere.def: constructs of other languages that people write by mistake. */
+/* Access to elsewhere.def, the table of constructs from other languages that users write in DOL by
+   mistake. */
 #ifndef DOLC_SOURCE_ELSEWHERE_H
 #define DOLC_SOURCE_ELSEWHERE_H
 
-typedef enum ElsewherePlace { /* brackets around a syntax error, then kinds of unknown words */
-                              ELSEWHERE_FILE = 1,
-                              ELSEWHERE_BODY = 2,
-                              ELSEWHERE_BLOCK = 4,
-                              ELSEWHERE_ARMS = 8,
-                              ELSEWHERE_PARAMS = 16,
-                              ELSEWHERE_CALL = 32,
-                              ELSEWHERE_ROUND = 64,
-                              ELSEWHERE_SQUARE = 128,
-                              ELSEWHERE_RECORD = 256,
-                              ELSEWHERE_ANY = 511,
-                              ELSEWHERE_DECLARATION = 512,
-                              ELSEWHERE_MEMBER = 1024,
-                              ELSEWHERE_CHARACTER = 2048,
-                              ELSEWHERE_TYPE = 4096,
-                              ELSEWHERE_FUNCTION = 8192,
-                              ELSEWHERE_METHOD = 16384,
-                              ELSEWHERE_NAME = 32768,
-                              ELSEWHERE_MACRO = 65536,
-                              ELSEWHERE_STATIC = 131072,
-                              ELSEWHERE_ATTRIBUTE = 262144,
-                              ELSEWHERE_MODULE = 524288
+/* the enclosing bracket of a syntax error, or the kind of an unknown word */
+typedef enum ElsewherePlace {
+    ELSEWHERE_FILE = 1,
+    ELSEWHERE_BODY = 2,
+    ELSEWHERE_BLOCK = 4,
+    ELSEWHERE_ARMS = 8,
+    ELSEWHERE_PARAMS = 16,
+    ELSEWHERE_CALL = 32,
+    ELSEWHERE_ROUND = 64,
+    ELSEWHERE_SQUARE = 128,
+    ELSEWHERE_RECORD = 256,
+    ELSEWHERE_ANY = 511,
+    ELSEWHERE_DECLARATION = 512,
+    ELSEWHERE_MEMBER = 1024,
+    ELSEWHERE_CHARACTER = 2048,
+    ELSEWHERE_TYPE = 4096,
+    ELSEWHERE_FUNCTION = 8192,
+    ELSEWHERE_METHOD = 16384,
+    ELSEWHERE_NAME = 32768,
+    ELSEWHERE_MACRO = 65536,
+    ELSEWHERE_STATIC = 131072,
+    ELSEWHERE_ATTRIBUTE = 262144,
+    ELSEWHERE_MODULE = 524288
 } ElsewherePlace;
 
 typedef struct Elsewhere {
@@ -36,7 +38,7 @@ typedef struct Elsewhere {
 /* Iterates over the table: returns the row after `row`, or the first one for NULL. Returns NULL
    after the last. */
 const Elsewhere *elsewhere_next(const Elsewhere *row);
-/* Returns the next row after `row` for that word, or NULL. */
+/* Returns the next row after `row` that matches `where` and `word`, or NULL. */
 const Elsewhere *elsewhere_word(const Elsewhere *row, ElsewherePlace where, const char *word);
 
 #endif

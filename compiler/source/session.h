@@ -1,4 +1,4 @@
-/* The session is the first parameter of every stage. It holds memory, names, sources and
+/* The session is the first parameter of every stage. It owns the memory, names, sources and
    diagnostics, so that no stage needs global variables. */
 #ifndef DOLC_SOURCE_SESSION_H
 #define DOLC_SOURCE_SESSION_H
@@ -10,7 +10,7 @@
 
 typedef struct Limits {
     uint32_t nesting;    /* nesting of expressions, types and blocks, default 5000 */
-    uint32_t errors;     /* number of diagnostics that are kept */
+    uint32_t errors;     /* maximum number of stored diagnostics */
     uint64_t eval_steps; /* evaluation steps, default 100000000 */
     uint32_t eval_depth; /* nested calls during evaluation, default 1000 */
     uint32_t file_size;  /* bytes in one source file, default 512 MiB */
@@ -18,9 +18,10 @@ typedef struct Limits {
     uint32_t type_size;  /* fields of a by-value type, including nested ones; default 1 << 20 */
 } Limits;
 
-/* The unsaved text of a file, which is read instead of the file on disk. */
+/* In-memory contents of a file (such as an unsaved editor buffer), used instead of the file on
+   disk. */
 typedef struct Overlay {
-    const char *path; /* must be spelt exactly as the path that is loaded */
+    const char *path; /* must match the loaded path exactly */
     const char *text;
     size_t len;
 } Overlay;
@@ -36,24 +37,24 @@ typedef struct Session {
     const volatile int *cancel; /* if non-zero, work stops at the next declaration; may be NULL */
     void (*on_stage)(void *user, const char *stage); /* see session_stage; may be NULL */
     void *stage_user;
-    bool allow_unfinished; /* `...` in a program is not an error, but traps */
+    bool allow_unfinished; /* `...` compiles to a trap instead of an error */
     bool verify;           /* run hir_verify after each pass */
 } Session;
 
 Session *session_new(void);
-/* Makes a session in an arena that the caller has made, with its own limit and out-of-memory
-   handler. The session takes ownership of the arena. */
+/* Creates a session in a caller-supplied arena, which has its own limit and out-of-memory handler.
+   The session takes ownership of the arena. */
 Session *session_new_in(Arena *a);
 void session_free(Session *s);
-/* Sets the text that is read from now on instead of the file at `path`. The text is copied. */
+/* Installs an overlay: later loads of `path` read `text` instead of the file. `text` is copied. */
 void session_overlay(Session *s, const char *path, const char *text, size_t len);
 bool session_file_exists(const Session *s, const char *path); /* also true for overlays */
-/* Reads a file (or its overlay; "-" is stdin) and adds it to the sources. All source files are read
-   with this function, and each is read only once. Returns NULL after it has reported an error at
-   `from`, which is the import of the file, or no place. */
+/* Reads a file (or its overlay; "-" is stdin) and adds it to the source map. All source files are
+   loaded through this function, each only once. On failure, reports an error at `from` (the import
+   statement, or an empty span) and returns NULL. */
 SourceFile *session_load(Session *s, const char *path, Span from);
-/* Announces that the stage called `stage` begins. --time-passes counts the time until the next call
-   as the time of this stage. */
+/* Marks the start of a compiler stage. --time-passes attributes the time until the next call to
+   this stage. */
 static inline void session_stage(Session *s, const char *stage)
 {
     if (s->on_stage)

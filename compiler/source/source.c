@@ -11,7 +11,8 @@ void sources_init(SourceMap *m, Arena *a)
 
 SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t len)
 {
-    /* One offset past the end belongs to the file too: errors at its end have a place. */
+    /* The offset just past the end also belongs to the file, so that errors at end of file have a
+       location. */
     if (len >= UINT32_MAX - m->next_base)
         return NULL;
     SourceFile *f = ARENA_NEW(m->arena, SourceFile);

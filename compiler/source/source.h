@@ -1,5 +1,5 @@
-/* Source texts and places in them. All files of a session share one 32-bit offset space, so a Span
-   is just two numbers. Path, line and column are computed when something is printed. */
+/* Source files and source locations. All files of a session share one 32-bit offset space, so a
+   Span is just two integers. Path, line and column are computed only for output. */
 #ifndef DOLC_SOURCE_SOURCE_H
 #define DOLC_SOURCE_SOURCE_H
 
@@ -7,7 +7,7 @@
 #include "util/vec.h"
 
 typedef struct Span {
-    uint32_t lo, hi; /* [lo, hi) in the session's offset space; {0,0} means "no place" */
+    uint32_t lo, hi; /* [lo, hi) in the session's offset space; {0,0} means no location */
 } Span;
 
 typedef struct SourceFile {
@@ -16,14 +16,14 @@ typedef struct SourceFile {
     uint32_t len;
     uint32_t base; /* offset of text[0]; at least 1 */
     uint32_t id;
-    bool is_std;     /* part of the installed library: lints do not apply */
+    bool is_std;     /* in the standard library: lints do not apply */
     uint32_t *lines; /* offset of each line, computed on demand */
     uint32_t line_count;
-    uint32_t lines_before; /* number of lines before the text if it is only a part of a file */
-    uint64_t bytes_before; /* number of bytes before the text */
+    uint32_t lines_before; /* lines that precede `text` if it is a fragment of a file */
+    uint64_t bytes_before; /* bytes that precede `text` in that case */
     Arena *arena;          /* memory for lines[] */
-    uint32_t memo_byte, memo_column; /* last result of source_linecol, which makes repeated queries
-                                        on long lines cheap */
+    /* cached result of source_linecol; speeds up repeated queries on long lines */
+    uint32_t memo_byte, memo_column;
 } SourceFile;
 
 typedef struct SourceMap {
@@ -33,17 +33,18 @@ typedef struct SourceMap {
 } SourceMap;
 
 void sources_init(SourceMap *m, Arena *a);
-/* Adds a file; the text is not copied. Returns NULL if the offset space (4 GiB) is used up. */
+/* Adds a file; the text is not copied. Returns NULL if the offset space (4 GiB) is exhausted. */
 SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t len);
-SourceFile *sources_find(const SourceMap *m, uint32_t offset); /* returns NULL for no place */
+/* NULL if the offset is in no file */
+SourceFile *sources_find(const SourceMap *m, uint32_t offset);
 
 typedef struct LineCol {
-    uint32_t line;   /* counted from 1 */
-    uint32_t column; /* counted from 1, in code points */
+    uint32_t line;   /* 1-based */
+    uint32_t column; /* 1-based, in code points */
     uint32_t byte;   /* offset in the line, in bytes */
 } LineCol;
 LineCol source_linecol(SourceFile *f, uint32_t offset);
-/* Returns the text of a line, without its newline. Lines are counted from 1. */
+/* Returns the text of a line, without its newline. Line numbers are 1-based. */
 const char *source_line(SourceFile *f, uint32_t line, uint32_t *len);
 
 static inline Span span_join(Span a, Span b)

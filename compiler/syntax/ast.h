@@ -1,13 +1,13 @@
 /* The syntax tree. The parser builds it, sema annotates it (fields marked "sema:"), and all later
    stages and tools read it. Nodes live in the session's arena. A tree with syntax errors is still
-   well formed: broken parts are *_ERROR nodes, on which every later stage stays silent. */
+   well formed: broken parts are *_ERROR nodes, for which later stages report no diagnostics. */
 #ifndef DOLC_SYNTAX_AST_H
 #define DOLC_SYNTAX_AST_H
 
 #include "source/session.h"
 
 typedef struct Type Type; /* sema/types.h */
-typedef struct Def Def;   /* sema/sema.h: whatever a name can stand for */
+typedef struct Def Def;   /* sema/sema.h: any entity that a name can refer to */
 typedef struct Expr Expr;
 typedef struct TypeExpr TypeExpr;
 typedef struct Pat Pat;
@@ -26,7 +26,7 @@ typedef struct Name {
     Span span;
 } Name;
 
-/* `a.b::C::<T>`: segments in order. */
+/* One segment of a path such as `a.b::C::<T>`. */
 typedef struct PathSeg {
     Name name;
     SLICE(TypeExpr *) args; /* written `<…>` in types, `::<…>` in expressions */
@@ -37,9 +37,9 @@ typedef struct Path {
     bool dotted; /* at least one '.' between segments */
 } Path;
 
-/* Documentation: raw text of exegesis/docs, or of /// lines. */
+/* A documentation comment: the raw text of an exegesis or docs block, or of /// lines. */
 typedef struct Doc {
-    const char *text; /* NULL when there is none; the common indentation is removed */
+    const char *text; /* with common indentation removed; NULL if absent */
     uint32_t len;
     Span span;
 } Doc;
@@ -49,7 +49,7 @@ typedef struct Version {
     Span span; /* lo is 0 if there is no version */
 } Version;
 
-/* `@crdt(lww, k = e)`, `#[allow(x, "why")]`, `@personal` */
+/* An argument of an attribute, as in `@crdt(lww, k = e)` or `#[allow(x, "why")]`. */
 typedef struct AttrArg {
     Name name;   /* sym is NULL if there is only a value */
     Expr *value; /* NULL if there is only a name */
@@ -67,9 +67,9 @@ typedef enum TypeExprKind {
     TE_ERROR,
     TE_PATH,  /* UInt64, Option<T>, SeptalGate.state, enr.core.Credits, Self */
     TE_TUPLE, /* (A, B); () is Void; Tuple<A, B> stays a TE_PATH */
-    TE_FUN,   /* fun(A, B) -> R; if result is NULL, it is Void */
+    TE_FUN,   /* fun(A, B) -> R; a NULL result means Void */
     TE_LIST,  /* [T], and [T; N] with count */
-    TE_REF,   /* &T, &mut T: read as T */
+    TE_REF,   /* &T, &mut T: treated as T */
     TE_ENUM,  /* enum { A, B(T), C { x: T } } */
     TE_NEVER  /* ! */
 } TypeExprKind;
@@ -91,9 +91,9 @@ typedef struct EnumBody {
 
 struct TypeExpr {
     TypeExprKind kind : 8;
-    uint32_t depth : 16; /* as in Expr */
+    uint32_t depth : 16; /* subtree height; see Expr.depth */
     Span span;
-    Type *type; /* sema: the type that it denotes */
+    Type *type; /* sema: the resolved type */
     union {
         Path path;
         struct {
@@ -117,7 +117,7 @@ struct TypeExpr {
 typedef enum PatKind {
     PAT_ERROR,
     PAT_WILD,    /* _ */
-    PAT_NAME,    /* x or Variant: sema decides; `mut x` */
+    PAT_NAME,    /* x, `mut x` or Variant; sema resolves which */
     PAT_LITERAL, /* 1, -1, 1.5, "a", 'c', true, false; value is a literal Expr */
     PAT_RANGE,   /* 1..5, 1..=5 */
     PAT_PATH,    /* A::B, A.b::C without payload */
@@ -137,11 +137,12 @@ struct Pat {
     PatKind kind : 8;
     bool is_mut : 1;     /* PAT_NAME */
     bool rest : 1;       /* PAT_STRUCT with `..` */
-    uint32_t depth : 16; /* as in Expr */
+    uint32_t depth : 16; /* subtree height; see Expr.depth */
     Span span;
     Type *type; /* sema: type of the matched value */
-    Def *def;   /* sema: for PAT_NAME the DEF_LOCAL that it binds or the DEF_VARIANT that it
-                   names; for PAT_PATH, PAT_CALL and PAT_STRUCT the DEF_VARIANT or DEF_GENE */
+    /* sema: for PAT_NAME, the DEF_LOCAL that it binds or the DEF_VARIANT that it names; for
+       PAT_PATH, PAT_CALL and PAT_STRUCT, the DEF_VARIANT or DEF_GENE */
+    Def *def;
     union {
         Name name;
         Expr *literal;
@@ -209,22 +210,22 @@ typedef struct MapItem {
 typedef struct Param {
     Name name;
     TypeExpr *type; /* NULL if it is inferred (closures) */
-    Expr *value;    /* default, or NULL */
-    Pat *pat;       /* closures `|(a, b)|`: a pattern instead of the name; else NULL */
+    Expr *value;    /* default value, or NULL */
+    Pat *pat;       /* destructuring pattern of a closure parameter, `|(a, b)|`, or NULL */
     bool is_mut;
     Def *def; /* sema: DEF_LOCAL */
 } Param;
 typedef struct Arm {
     Pat *pat;
-    Expr *guard; /* or NULL */
+    Expr *guard; /* NULL if the arm has no guard */
     Expr *body;
     Span span;
 } Arm;
 typedef struct Binder { /* forall x in e, forall (k, v) in e, forall x: T */
     Name name;
-    Pat *pat;       /* a pattern instead of the name, or NULL */
-    TypeExpr *type; /* or NULL */
-    Expr *seq;      /* or NULL */
+    Pat *pat;       /* destructuring pattern used instead of the name, or NULL */
+    TypeExpr *type; /* NULL if there is no type annotation */
+    Expr *seq;      /* the collection after `in`, or NULL */
     Def *def;       /* sema: DEF_LOCAL */
 } Binder;
 
@@ -239,16 +240,17 @@ typedef enum CallKind {
     CALL_DERIVED, /* T::default(), T::zero() derived by the compiler: target->builtin */
     CALL_TRAIT    /* method of a trait on a type parameter: resolved on instantiation */
 } CallKind;
-typedef struct CallTarget { /* sema: the function that a call or an overloaded operator calls */
+typedef struct CallTarget { /* sema: the callee of a call or an overloaded operator */
     CallKind kind;
     uint16_t builtin; /* a Builtin (sema/sema.h) */
     Def *def;
-    SLICE(Type *) targs; /* type arguments of def, its owner's first; TY_PARAM in generics */
+    /* type arguments of `def`, those of its owner first; may contain TY_PARAM in generic code */
+    SLICE(Type *) targs;
 } CallTarget;
 
-/* A literal rounded to each floating-point type. Both are rounded from the text, because rounding
-   the double to a float may not give the nearest float. A number too large for the type is
-   infinite. */
+/* A literal rounded to each floating-point type. Both are rounded directly from the source text,
+   because rounding the double to a float may not give the nearest float. A number too large for the
+   type is infinite. */
 typedef struct Real {
     double f64;
     float f32;
@@ -257,13 +259,13 @@ typedef struct Real {
 struct Expr {
     ExprKind kind : 8;
     bool parens : 1;     /* written in parentheses */
-    bool is_place : 1;   /* sema: denotes a place that may be changed (language.md, places) */
-    bool has_semi : 1;   /* a ';' ends the statement: the value of its block is then () */
-    bool incomplete : 1; /* made by error recovery */
+    bool is_place : 1;   /* sema: denotes a mutable place (language.md, places) */
+    bool has_semi : 1;   /* ends with ';', so the value of the enclosing block is () */
+    bool incomplete : 1; /* created by error recovery */
     bool changes_known : 1, changes : 1; /* sema: the cached result of flow_changes */
     uint32_t depth : 16; /* height of the subtree, this node included; at most limits.nesting */
     Span span;
-    Type *type; /* sema */
+    Type *type; /* sema: the inferred type */
     union {
         struct {
             uint64_t value;
@@ -283,17 +285,15 @@ struct Expr {
             Def *def;
             Type **targs;
         } name;
-        /* path is NULL for `a` alone; in `a::B` and `a::<T>`, name is
-           its first segment. sema: targs has a type for each type
-           parameter of the function def, or is NULL */
+        /* `path` is NULL for a bare name `a`; in `a::B` and `a::<T>`, `name` is the first segment.
+           sema: `targs` has one type for each type parameter of the function `def`, or is NULL. */
         struct {
             Expr *base;
             Name name;
             uint32_t index;
             Def *def;
         } field;
-        /* a.b; sema: index of the field, or def if it is a member of
-           the module a */
+        /* a.b. sema sets `index` for a field, or `def` if b is a member of module a. */
         struct {
             Expr *base;
             uint32_t index;
@@ -341,9 +341,8 @@ struct Expr {
             Expr *base;
             Def *def;
         } record;
-        /* T { … }; checked: it is `try T { … }`, which gives a Result;
-           base has the other fields in `T { ...base, … }`, or is
-           NULL */
+        /* T { … }. `checked` marks `try T { … }`, which evaluates to a Result. `base` is the spread
+           operand in `T { ...base, … }`, or NULL. */
         struct {
             SLICE(Expr *) items;
         } list; /* EX_LIST, EX_TUPLE (0 items: unit), EX_SET_ */
@@ -356,13 +355,13 @@ struct Expr {
             Expr *body;
             void *info;
         } closure;
-        /* sema: info points to its ClosureInfo */
+        /* sema: `info` points to the ClosureInfo */
         struct {
             Expr *cond, *then, *else_;
             Pat *pat;
         } if_;
-        /* else_ is a block, an EX_IF or NULL; pat is the p of
-           `if let p = cond`, or NULL */
+        /* `else_` is a block, an EX_IF or NULL; `pat` is the pattern of `if let p = cond`, or
+           NULL */
         struct {
             Expr *subject;
             SLICE(Arm) arms;
@@ -404,9 +403,8 @@ struct Expr {
             Def *declares;
             CallTarget *target;
         } assign;
-        /* x = e, a.b += e; sema: declares is the local that it
-           declares, or NULL; target is the operator that a compound
-           one calls if a gene declares it */
+        /* x = e, a.b += e. sema: `declares` is the local that the assignment implicitly declares,
+           or NULL; `target` is the overloaded operator that a compound assignment calls, if any. */
         struct {
             Pat *pat;
             bool is_mut;
@@ -436,14 +434,14 @@ static inline const Real *literal_real(const Expr *e)
     return e->kind == EX_INT ? &e->integer.real : &e->real;
 }
 
-/* Whether `e` is a name without a path: `a`, `a::<T>`. Its symbol is NULL if error recovery made
-   it. */
+/* Whether `e` is an unqualified name: `a`, `a::<T>`. Its symbol is NULL if error recovery created
+   the node. */
 static inline bool expr_is_bare(const Expr *e)
 {
     return e->kind == EX_NAME && (!e->name.path || e->name.path->segs.len == 1);
 }
-/* Returns the path of an EX_NAME. For a name without a path it is built in *one, which must outlive
-   the result. */
+/* Returns the path of an EX_NAME. For an unqualified name, the single segment is stored in *one,
+   which must outlive the result. */
 static inline Path expr_path(const Expr *e, PathSeg *one)
 {
     if (e->name.path)
@@ -451,8 +449,8 @@ static inline Path expr_path(const Expr *e, PathSeg *one)
     *one = (PathSeg){.name = e->name.name};
     return (Path){.segs = {one, 1}, .span = e->name.name.span};
 }
-/* Turns *e into a copy of *from. It copies only the union member in use, because a node may be
-   allocated smaller than an Expr. */
+/* Overwrites *e with a copy of *from. Copies only the active union member, because nodes may be
+   allocated smaller than sizeof(Expr). */
 void expr_become(Expr *e, const Expr *from);
 
 /* ---- declarations ----------------------------------------------------------------------- */
@@ -460,7 +458,7 @@ void expr_become(Expr *e, const Expr *from);
 typedef struct TypeParam {
     Name name;
     SLICE(TypeExpr *) bounds; /* T: Trait + Trait */
-    TypeExpr *value;          /* T = Int64, or NULL */
+    TypeExpr *value;          /* the default in `T = Int64`, or NULL */
     Def *def;
 } TypeParam;
 typedef SLICE(TypeParam) TypeParams;
@@ -473,7 +471,7 @@ typedef enum FunFlag {
     FUN_IS = 16,        /* trait signature or its implementation */
     FUN_SEX = 32,       /* sex fun: declared side effects */
     FUN_OPERATOR = 64,  /* fun operator -(other: T) -> U; name is "operator -" */
-    FUN_MUT_SELF = 128, /* sema: changes `this` */
+    FUN_MUT_SELF = 128, /* sema: mutates `this` */
     FUN_BROKEN = 256,   /* the signature has a syntax error: calls are not checked */
     FUN_TEST = 512      /* test "…" { … } */
 } FunFlag;
@@ -491,14 +489,14 @@ struct FunDecl {
     Doc doc;
     Attrs attrs;
     Span span; /* the whole function */
-    Span head; /* the part up to the result type */
-    Def *def;  /* sema */
+    Span head; /* the signature, up to the result type */
+    Def *def;  /* sema: the function's definition */
 };
 
 struct FieldDecl {
     Name name;
     TypeExpr *type; /* NULL for `has x` without a type (sentences only) */
-    Expr *value;    /* default */
+    Expr *value;    /* default value */
     Expr *where;
     Name subject; /* `container has id: T` */
     bool is_state, is_pub, is_private;
@@ -515,7 +513,7 @@ typedef struct Law {
     Doc doc;
     Span span;
     Def *def;
-    const char *cost; /* how long a check takes, as text; NULL before hir_note_law_costs */
+    const char *cost; /* cost of checking the law, for display; NULL before hir_note_law_costs */
 } Law;
 
 /* `container has identity`, `all events is logged`, `requires x.y >= 0.0.1`, `emits e`, … */
@@ -544,9 +542,8 @@ typedef struct ConstraintDecl {
     Name name;
     TypeParams tparams;             /* top level only */
     SLICE(struct Member *) members; /* top level: laws, sentences, and `each G { … }` */
-    Name each;                      /* the G of `each G { … }`; otherwise its symbol is NULL */
-    Expr *body; /* for a gene: the condition, which may be a `match` or a block with a
-                   value */
+    Name each;  /* the G of `each G { … }`; sym is NULL for other constraints */
+    Expr *body; /* in a gene: the condition, which may be a `match` or a block with a value */
     Doc doc;
     Attrs attrs;
     bool is_pub;
@@ -604,9 +601,9 @@ typedef struct TypeDecl { /* gene, trait, system */
 
 typedef struct ConstDecl {
     Name name;
-    TypeExpr *type; /* or NULL */
+    TypeExpr *type; /* NULL if there is no type annotation */
     Expr *value;
-    bool is_var; /* sex var: a variable of the module */
+    bool is_var; /* `sex var`: a mutable module-level variable */
     Doc doc;
     Attrs attrs;
     bool is_pub, is_private;
@@ -628,7 +625,7 @@ typedef struct EvolvesDecl {
                          own older version */
     Version to, from; /* new > old; sema sets `from` if there is a source */
     SLICE(EvolveItem) items;
-    const char *because; /* or NULL */
+    const char *because; /* the stated reason, or NULL */
     uint32_t because_len;
     Expr *migrate; /* EX_BLOCK or NULL */
     Path migrates; /* A of `migrate from A`, else no segments */
@@ -645,7 +642,7 @@ typedef struct UseDecl {
     bool all;             /* .* */
     bool is_pub;
     bool foreign; /* @org/x, @git:, @https: */
-    bool is_mod;  /* `mod x`: the module x below this one */
+    bool is_mod;  /* `mod x`: declares the submodule x */
     Span span;
 } UseDecl;
 
@@ -671,7 +668,7 @@ struct Decl {
     Name name;
     Doc doc;
     Attrs attrs;
-    Def *def; /* sema */
+    Def *def; /* sema: the declaration's definition */
     union {
         TypeDecl *type;
         ConstraintDecl *constraint;
@@ -685,7 +682,7 @@ struct Decl {
     };
 };
 
-struct SourceUnit { /* one file */
+struct SourceUnit { /* the syntax tree of one source file */
     SourceFile *file;
     Path module; /* no segments if the module is named after its file */
     Version version;
@@ -696,7 +693,7 @@ struct SourceUnit { /* one file */
     uint32_t syntax_errors;
 };
 
-/* Parses a whole file. It never fails: diagnostics go to s->diags. */
+/* Parses a whole file. Always returns a tree; syntax errors are reported to s->diags. */
 SourceUnit *parse_file(Session *s, SourceFile *f);
 /* Parses the text of `f` as a single expression (dolc eval -e). Returns NULL after an error. */
 Expr *parse_expression(Session *s, SourceFile *f);

@@ -1,5 +1,5 @@
-/* Prints the tree as indented text, one node per line. Spans are left out, so that texts with the
-   same meaning give the same output. */
+/* Prints the tree as indented text, one node per line. Spans are omitted, so that equivalent
+   sources produce the same output. */
 #include "syntax/ast.h"
 
 #include <string.h>
@@ -58,7 +58,7 @@ static void version(Dump *d, Version v)
         out_printf(d->o, " @%u.%u.%u", v.major, v.minor, v.patch);
 }
 
-/* Prints a child with a label, if there is one. */
+/* Prints a labelled child node, if it is present. */
 #define CHILD(d, label, call)   \
     do {                        \
         (d)->depth++;           \

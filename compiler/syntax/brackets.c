@@ -1,4 +1,4 @@
-/* Finds the partner of each bracket, and has brackets that do not match repaired. */
+/* Matches brackets, and calls mend.c to repair unbalanced ones. */
 #include "syntax/brackets.h"
 
 #include <stdlib.h>
@@ -30,8 +30,8 @@ static bool opens_submodule(const Tokens *t, uint32_t open)
     return false;
 }
 
-/* Whether `gene G {` at the left margin is inside of brackets other than a submodule's. Then a
-   missing bracket before it is hidden by a surplus one after it. */
+/* Whether `k` starts an unindented type declaration inside brackets other than a submodule's. If
+   so, a missing bracket before it is masked by an extra bracket after it. */
 static bool is_misplaced(const Tokens *t, const Stack *st, const Token *k)
 {
     const char *text = token_at(t, k);
@@ -43,7 +43,7 @@ static bool is_misplaced(const Tokens *t, const Stack *st, const Token *k)
     return false;
 }
 
-/* Pairs all brackets. Returns false if one has no partner or probably a wrong one. */
+/* Matches all brackets. Returns false if a bracket is unmatched or probably mismatched. */
 static bool pair(Tokens *t, Stack *st, bool mended)
 {
     st->len = 0;
@@ -73,8 +73,7 @@ static void drop(Token *k)
     k->flags |= TF_SKIP;
 }
 
-/* Drops the brackets that mend() left without a partner, so that later stages never meet one. There
-   should be none. */
+/* Safety net: drops any brackets that mend() left unmatched, so that later stages never see one. */
 static void drop_unpaired(Tokens *t, Stack *st)
 {
     st->len = 0;

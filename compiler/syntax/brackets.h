@@ -35,10 +35,10 @@ static inline uint32_t token_keyword(const Token *k) /* returns T_K_…, or 0 */
     return k->kind == T_NAME || (token_class[k->kind] & TC_WORD) ? k->sym->keyword : 0;
 }
 
-/* Whether the line declares a type, like `gene G … {`. */
+/* Whether the line starting at `k` declares a type, as in `gene G … {`. */
 bool begins_type(const Token *k);
-/* Repairs brackets that do not match: reports missing and surplus ones, and changes the tokens so
-   that every bracket has a partner. */
+/* Repairs unbalanced brackets: reports missing and extra brackets, and edits the token stream so
+   that every bracket is matched. */
 void mend(Session *s, Tokens *t);
 
 #endif

@@ -1,4 +1,4 @@
-/* Builds declarations, functions and the unit of a file. */
+/* Builds declarations, functions and the SourceUnit of a file. */
 #include "syntax/parse.h"
 
 #include <string.h>
@@ -103,7 +103,7 @@ void fun_signature(Parser *p, FunDecl *f, TypeParams *tparams, uint32_t params, 
 }
 
 typedef struct Clause {
-    Expr *e; /* NULL if it is a `where` */
+    Expr *e; /* NULL for a `where` clause */
     uint64_t ensures;
     TypeParam where; /* a type parameter and its bounds */
 } Clause;
@@ -194,7 +194,8 @@ static Decl *mk_decl(Parser *p, DeclKind k, Name name, Span at)
     return d;
 }
 
-/* Functions, constants and the like have their own copy of the documentation. */
+/* Sets a declaration's documentation, including the separate copy in its function, constant or
+   similar node. */
 static void set_doc(Decl *d, Doc doc)
 {
     if (d->doc.text)
@@ -260,7 +261,7 @@ Decl *decl_of_member(Parser *p, Member *m)
         d->kind = DECL_IMPL;
         d->impl = m->impl;
         d->name.span = m->impl->head;
-        if (!d->impl->target) { /* `impl X { }` outside of X: X is the target */
+        if (!d->impl->target) { /* top-level `impl X { }`: X is the target */
             d->impl->target = d->impl->trait;
             d->impl->trait = NULL;
         }
@@ -525,8 +526,8 @@ void push_decl_doc(Parser *p, const Token *t)
     SCRATCH_PUSH(p, it);
 }
 
-/* Attaches a text between declarations to the module, the previous or the next declaration. The
-   rules are in docs/dol/reference/language.md, files and modules. */
+/* Attaches a documentation block between declarations to the module, the previous declaration or
+   the next one. See "Files and modules" in docs/dol/reference/language.md. */
 static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i, Doc *module)
 {
     Doc doc = mk_doc(p, items[i].doc);
@@ -538,7 +539,7 @@ static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i
     Decl *prev = before > 0 ? items[before - 1].decl : NULL;
     Decl *next = after < len ? items[after].decl : NULL;
     bool is_docs = *token_at(&p->tokens, items[i].doc) == 'd';
-    if (!prev) { /* it follows the module and use lines, or is first in the file */
+    if (!prev) { /* first in the file, or right after the module and use lines */
         if (module && !module->text)
             *module = doc;
         else if (next)
@@ -550,8 +551,8 @@ static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i
     }
 }
 
-/* Adds a declaration to the list, and the declarations inside of it that belong to the same level:
-   those of `adds gene G { … }` and of a `mod { … }` without a name. */
+/* Appends a declaration to the list, along with nested declarations that belong to the same scope:
+   those in `adds gene G { … }` and in an anonymous `mod { … }`. */
 static void take_decl(Parser *p, const Decl *d)
 {
     if (d->kind == DECL_SUBMOD && !d->name.sym) {
@@ -562,7 +563,7 @@ static void take_decl(Parser *p, const Decl *d)
     for (uint32_t i = 0; d->kind == DECL_EVOLVES && i < d->evolves->items.len; i++)
         if (d->evolves->items.data[i].decl)
             SCRATCH_PUSH(p, d->evolves->items.data[i].decl);
-    SCRATCH_PUSH(p, d); /* must be last, because the module ends where it ends */
+    SCRATCH_PUSH(p, d); /* must be last: its end is the end of the module */
 }
 
 static Decl **take_decls(Parser *p, uint32_t mark, uint32_t *len, Doc *module)

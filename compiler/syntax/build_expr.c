@@ -10,8 +10,9 @@ Name mk_name(const Token *t)
     return (Name){t->sym, token_span(t)};
 }
 
-/* The size of a node in bytes. Only the union member of its kind needs room, but later stages turn
-   some kinds into others in place, so these nodes get room for those members, too. */
+/* Returns the allocation size of a node in bytes. A node needs only the union member of its kind,
+   except that later stages rewrite some kinds in place, so those nodes also reserve space for the
+   target kind. */
 static size_t expr_size(ExprKind k)
 {
     enum { OTHER = offsetof(Expr, call) + sizeof(((Expr *)NULL)->call) };
@@ -230,7 +231,8 @@ Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at)
     return mk_done(p, e, max_u32(base->depth, e->index.index->depth));
 }
 
-/* Whether mend.c repaired the line of the bracket that was just closed, or that of its partner. */
+/* Whether mend.c repaired the line of the bracket just closed, or the line of its opening
+   bracket. */
 static bool bracket_was_mended(const Parser *p)
 {
     const Token *close = &p->tokens.data[p->current];
@@ -365,8 +367,8 @@ void push_field(Parser *p, const Token *name, Expr *value)
     SCRATCH_PUSH(p, f);
 }
 
-/* Adds `...`, a field without name and value. `...e` and unreadable fields have a value but no
-   name. */
+/* Pushes `...`, represented as a field with no name and no value. `...e` and malformed fields have
+   a value but no name. */
 void push_dots(Parser *p, Span at)
 {
     FieldInit f = {.name = {NULL, at}};
@@ -385,8 +387,8 @@ void push_broken(Parser *p, Span at)
     SCRATCH_PUSH(p, f);
 }
 
-/* Sets the base of a record. In both forms, `G { ...old, x: 1 }` and `G { x: 1, ..old }`, the
-   listed fields override the base, and the position of the base must suggest this to readers. */
+/* Sets the base of a record literal. The listed fields always override the base, so only the
+   positions that suggest this are accepted: `G { ...old, x: 1 }` and `G { x: 1, ..old }`. */
 static void record_base(Parser *p, Expr *e, const FieldInit *f, bool first, bool last)
 {
     bool three = f->name.span.hi - f->name.span.lo == 3;
@@ -462,7 +464,7 @@ Expr *mk_list(Parser *p, ExprKind k, uint32_t items, Span at)
     return mk_done(p, e, expr_depths(e->list.items.data, e->list.items.len));
 }
 
-/* Whether a ',' precedes the ')' that was read last: it makes a tuple with one element. */
+/* Whether the ')' just read follows a ',', which denotes a one-element tuple. */
 static bool after_comma(const Parser *p)
 {
     return p->current > 0 && p->tokens.data[p->current - 1].kind == T_COMMA;

@@ -25,9 +25,8 @@ static unsigned digit_of(char c)
     return c <= '9' ? (unsigned)(c - '0') : (unsigned)((c | 32) - 'a' + 10);
 }
 
-/* Converts digits of `width` bits each to floating point. At least 61 bits are kept exactly. The
-   last bit also records whether any of the remaining bits is set, which is sufficient for correct
-   rounding. */
+/* Converts digits of `width` bits each to floating point. At least 61 bits are kept exactly, and
+   the lowest bit is a sticky bit for the rest, which suffices for correct rounding. */
 static Real binary(const char *s, uint32_t len, unsigned width)
 {
     enum { BEYOND_ANY_FLOAT = 2000 };
@@ -138,7 +137,7 @@ static bool is_line_end(const char *s)
     return *s == '\n' || (*s == '\r' && s[1] == '\n');
 }
 
-/* Writes the value of the string text [s, end) to `out`. Returns its length in bytes. */
+/* Unescapes the string contents [s, end) into `out`. Returns the length in bytes. */
 static uint32_t unescape(Parser *p, const Token *t, const char *s, const char *end, char *out)
 {
     uint32_t len = 0;

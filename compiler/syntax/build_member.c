@@ -26,8 +26,8 @@ static const char *line_stop(const char *s, const char *end)
     return stop ? stop : end;
 }
 
-/* Returns the indentation that all lines share. The first line is ignored if it is the rest of a
-   longer line. */
+/* Returns the indentation that all lines share. The first line is ignored unless `first_counts` is
+   set, because it may start mid-line. */
 static uint32_t shared_indent(const char *s, const char *end, bool first_counts)
 {
     uint32_t shared = UINT32_MAX;
@@ -41,8 +41,8 @@ static uint32_t shared_indent(const char *s, const char *end, bool first_counts)
     return shared;
 }
 
-/* Returns the text without the common indentation and without blank lines at both ends.
-   whole_lines: the text begins at the start of a line. */
+/* Returns the text without its common indentation and without leading and trailing blank lines.
+   `whole_lines` says that the text begins at the start of a line. */
 static Doc unindented(Parser *p, const char *s, const char *end, bool whole_lines, Span at)
 {
     while (whole_lines && line_stop(s, end) < end && is_blank(s, line_stop(s, end)))
@@ -264,7 +264,8 @@ Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, ui
 
 Member *mk_each(Parser *p, Sym gene, Span gene_at, uint32_t items, Span at)
 {
-    Member *m = mk_constraint(p, NULL, gene_at, NULL, items, at); /* it has the name of the rule */
+    /* named after the enclosing rule */
+    Member *m = mk_constraint(p, NULL, gene_at, NULL, items, at);
     m->constraint->each = (Name){gene, gene_at};
     return m;
 }
@@ -401,7 +402,7 @@ typedef struct Words {
     uint32_t at, last; /* token indices */
 } Words;
 
-/* Reads the word at w->at and interns its text. A dotted name is one word. */
+/* Reads and interns the word at w->at. A dotted name counts as one word. */
 static Name next_word(Words *w)
 {
     const Token *data = w->p->tokens.data;

@@ -8,8 +8,8 @@ static uint32_t max_u32(uint32_t a, uint32_t b)
     return a > b ? a : b;
 }
 
-/* Whether a node above children of this depth would exceed the nesting limit. If so, it reports an
-   error. */
+/* Reports an error and returns true if a node with a child of depth `deepest_child` would exceed
+   the nesting limit. */
 static bool too_deep(Parser *p, uint32_t deepest_child, Span at)
 {
     if (deepest_child < p->s->limits.nesting && deepest_child < 0xFFFE)
@@ -87,7 +87,7 @@ TypeExpr *mk_tuple_type(Parser *p, uint32_t items, Span at)
 {
     TypeExpr *t = mk_type(p, TE_TUPLE, at);
     TAKE(p, items, t->tuple.items);
-    if (t->tuple.items.len == 1) { /* it is a type in parentheses */
+    if (t->tuple.items.len == 1) { /* a parenthesized type, not a tuple */
         TypeExpr *only = t->tuple.items.data[0];
         only->span = at;
         return only;
@@ -154,7 +154,8 @@ void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields,
     v->number = number;
     v->span = at;
     v->doc = doc_before(p, at.lo);
-    if (fields != p->scratch.len) { /* one of the lists is empty and starts where the stack ends */
+    /* the unused list is empty: it starts at the top of the stack */
+    if (fields != p->scratch.len) {
         TAKE(p, fields, v->fields);
     } else {
         TAKE(p, tuple, v->tuple);

@@ -1,13 +1,13 @@
-/* Prepares the tokens for the grammar: it decides where a newline ends an item, what each '{'
-   opens, and which words are keywords. The rules are those of docs/dol/reference/language.md. It
-   needs one pass, with a stack of open brackets ("frames"). */
+/* Prepares the tokens for the grammar: decides where a newline ends an item, what each '{' opens,
+   and which words are keywords, following docs/dol/reference/language.md. Runs in one pass with a
+   stack of open brackets ("frames"). */
 #include "syntax/brackets.h"
 #include "syntax/layout.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- looking around --------------------------------------------------------------------- */
+/* ---- lookahead ------------------------------------------------------------------------- */
 
 uint32_t layout_keyword(const Layout *l, uint32_t i)
 {
@@ -109,8 +109,8 @@ static void start_item(Layout *l, Frame *f)
 
 /* ---- newlines --------------------------------------------------------------------------- */
 
-/* Whether a line with `requires` or `ensures` is a clause of the signature above it. A line
-   `requires a.b >= 1.0.0` below a method of a trait is a sentence. */
+/* Whether a line starting with `requires` or `ensures` is a clause of the preceding signature.
+   `requires a.b >= 1.0.0` after a trait method is a sentence instead. */
 static bool starts_clause(const Layout *l, uint32_t i, const Frame *f)
 {
     const Token *t = l->tok;
@@ -136,7 +136,7 @@ static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
     case T_MINUS:
     case T_STAR:
     case T_AMP: return (t[1].flags & TF_BLANK) != 0;
-    case T_BAR: /* arms, variants and closures can begin with it, too */
+    case T_BAR: /* can also begin an arm, a variant or a closure */
         return f->kind == FRAME_ARMS ? f->pattern
                                      : f->kind != FRAME_ENUM && (t[1].flags & TF_BLANK) != 0;
     case T_NAME:
@@ -163,7 +163,8 @@ static bool ends_at_newline(Layout *l, uint32_t i, const Frame *f)
     return !starts_continuation(l, i, f);
 }
 
-/* Whether the token can start a statement after `if … { … }` and the like on the same line. */
+/* Whether the token can start a new statement on the same line as the '}' of a block expression
+   such as `if … { … }`. */
 static bool starts_statement(const Token *t)
 {
     switch (t->kind) {
@@ -184,7 +185,8 @@ static bool goes_without_comma(const Layout *l, const Token *t, const Frame *f)
     return f->kind == FRAME_ENUM || (f->kind == FRAME_ARMS && !f->pattern);
 }
 
-/* Whether the ',' belongs to `where T: A, U: B`, or is the one before the body. */
+/* Whether the ',' at `i` is part of a `where` clause (`where T: A, U: B`), including a trailing
+   comma before the body. */
 static bool in_where(const Layout *l, uint32_t i, const Frame *f)
 {
     const Token *t = &l->tok[i + 1];
@@ -192,7 +194,7 @@ static bool in_where(const Layout *l, uint32_t i, const Frame *f)
            (t->kind == T_LBRACE || (is_word(t) && t[1].kind == T_COLON));
 }
 
-/* Whether a ',' at this level ends an item. Between type arguments or binders it does not. */
+/* Whether a ',' in this frame ends an item. Commas between type arguments or binders do not. */
 static bool comma_ends_item(Layout *l, const Frame *f)
 {
     switch (f->kind) {
@@ -225,7 +227,7 @@ static bool item_ends(Layout *l, uint32_t i, Frame *f, bool soft_end)
     return soft_end && starts_statement(t);
 }
 
-/* ---- the kind of each '{' --------------------------------------------------------------- */
+/* ---- classifying '{' ------------------------------------------------------------------- */
 
 static const uint8_t brace_kind[] = {
     [FRAME_DECLS] = T_LB_BODY,      [FRAME_MEMBERS] = T_LB_BODY, [FRAME_EVOLVES] = T_LB_BODY,
@@ -235,7 +237,7 @@ static const uint8_t brace_kind[] = {
 };
 
 /* Whether the braces contain a map `{ k: v …`. The key can be any expression, so this looks for a
-   ':' before the possible end of the first item. */
+   ':' before the first item could end. */
 static bool opens_map(const Layout *l, uint32_t open)
 {
     const Token *t = l->tok;
@@ -502,7 +504,8 @@ static void soft_word(Layout *l, uint32_t i)
 
 /* ---- operators -------------------------------------------------------------------------- */
 
-/* Whether the ':' ends the binders of a quantifier. One between a binder and its type does not. */
+/* Whether the ':' ends the binders of a quantifier, as opposed to separating a binder from its
+   type. */
 static bool is_quantifier_colon(Layout *l, uint32_t i)
 {
     if (!has_pending(l) || !l->pending[l->pending_len - 1].quantifier)
@@ -515,8 +518,8 @@ static bool is_quantifier_colon(Layout *l, uint32_t i)
     return !binder;
 }
 
-/* Determines the meaning of `|` and `&`: between operands they are operators, and `&` before an
-   operand is a reference. */
+/* Disambiguates `|` and `&`: between operands they are binary operators; a prefix `&` is a
+   reference. */
 static void between(Layout *l, uint32_t i)
 {
     Token *t = &l->tok[i];
@@ -564,7 +567,7 @@ static void bar(Layout *l, uint32_t i)
     }
 }
 
-/* Whether it is `x ** 2`, the power operator of other languages. */
+/* Whether the tokens at `i` form the `**` of `x ** 2`, the power operator of other languages. */
 static bool is_double_star(const Layout *l, uint32_t i)
 {
     return l->tok[l->prev].kind == T_STAR && !(l->tok[i].flags & TF_BLANK);
@@ -579,7 +582,7 @@ static void minus(Layout *l, uint32_t i)
     t->pkind = literal ? T_NEG_LITERAL : T_NEGATE;
 }
 
-/* Whether a ',' inserts a value into a quoted expression: `'{ a + ,b }`. */
+/* Whether a ',' is the unquote operator inside a quoted expression: `'{ a + ,b }`. */
 static bool unquotes(const Layout *l, uint32_t i)
 {
     const Token *t = &l->tok[i];
@@ -653,7 +656,7 @@ static void operator_token(Layout *l, uint32_t i)
         if (f->kind == FRAME_RECORD && t[1].kind != T_COMMA && t[1].kind != T_RBRACE)
             t->pkind = T_SPREAD;
         break;
-    case T_DOTDOT: /* in a pattern it stands for the remaining fields */
+    case T_DOTDOT: /* in a pattern, matches the remaining fields */
         if (f->kind == FRAME_RECORD && !f->pattern &&
             (l->tok[l->prev].kind == T_COMMA || l->tok[l->prev].kind == T_LBRACE))
             t->pkind = T_SPREAD;
@@ -697,8 +700,7 @@ static void one_token(Layout *l, uint32_t i)
     }
 }
 
-/* Puts some T_EOF tokens behind the last token, because the rules look ahead without checking for
-   the end of the file. */
+/* Pads the token array with T_EOF sentinels, because the rules look ahead without bounds checks. */
 static void pad(Tokens *t)
 {
     enum { LOOKAHEAD = 8 };
@@ -745,7 +747,8 @@ void layout(Session *s, Tokens *tokens, bool expression)
             close_bracket(&l, i);
         else
             one_token(&l, i);
-        bool separates = t->kind == T_SEMI || t->pkind == T_COMMA; /* then f is still the top */
+        /* if so, f is still the top frame */
+        bool separates = t->kind == T_SEMI || t->pkind == T_COMMA;
         if (separates && has_items(f) && (t->kind == T_SEMI || comma_ends_item(&l, f)))
             start_item(&l, f);
         l.operand = (token_class[t->pkind] & TC_OPERAND) != 0;

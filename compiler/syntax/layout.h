@@ -12,17 +12,17 @@ typedef enum FrameKind {
     FRAME_BLOCK,
     FRAME_ARMS,
     FRAME_ENUM,
-    FRAME_LAST_WITH_ITEMS = FRAME_ENUM, /* in the frames below, a newline ends nothing */
+    FRAME_LAST_WITH_ITEMS = FRAME_ENUM, /* newlines are not terminators in the kinds below */
     FRAME_USE,
     FRAME_RECORD, /* struct literal or pattern */
     FRAME_MAP,
     FRAME_PAREN /* ( [ [| */
 } FrameKind;
 
-/* The effect of the '}' that closes a body on the item that the body belongs to. */
+/* How the closing '}' of a body affects the enclosing item. */
 typedef enum AfterBody {
     AFTER_NOTHING,
-    AFTER_SOFT, /* a block in an expression: a word after it starts the next statement */
+    AFTER_SOFT, /* expression block: a following word starts a new statement */
     AFTER_ITEM  /* the item ends */
 } AfterBody;
 
@@ -40,21 +40,21 @@ typedef enum ItemKind {
 
 typedef struct Frame {
     uint8_t kind, after, item;
-    bool at_start;   /* the next token begins an item */
-    bool begun;      /* attributes or `pub` of that item have been read */
-    bool ended;      /* the body of the item is closed, so the next token begins a new item */
-    bool clauses;    /* `requires`, `ensures` or `where` of a function was read: its '{' may be on a
-                        line of its own */
-    bool value;      /* the value of a member has begun, where `<` is a comparison */
-    uint16_t angles; /* number of open `<` around type arguments in a member */
-    bool pattern;    /* a pattern is being read, up to `=`, `in`, `=>` or a closing bar */
-    uint32_t bar_end; /* index of the bar that closes closure parameters, or 0 */
+    bool at_start; /* the next token begins an item */
+    bool begun;    /* the item's attributes or `pub` have been read */
+    bool ended;    /* the body of the item is closed, so the next token begins a new item */
+    /* a function's `requires`, `ensures` or `where` was read, so its '{' may be on its own line */
+    bool clauses;
+    bool value;       /* inside a member's value, where `<` is a comparison */
+    uint16_t angles;  /* number of open `<` around type arguments in a member */
+    bool pattern;     /* a pattern is being read, up to `=`, `in`, `=>` or a closing bar */
+    uint32_t bar_end; /* index of the `|` that closes closure parameters, or 0 */
     uint32_t pending; /* length of the pending stack when the frame was opened */
 } Frame;
 
-typedef struct Pending { /* a body that a '{' of this frame will open */
+typedef struct Pending { /* a body that a later '{' in the current frame will open */
     uint8_t frame, after;
-    bool quantifier; /* `,` and `:` before it belong to a quantifier or a closure's result */
+    bool quantifier; /* until then, `,` and `:` belong to a quantifier or closure result */
 } Pending;
 
 typedef struct Layout {
@@ -66,7 +66,7 @@ typedef struct Layout {
     uint32_t depth, frame_cap;
     uint32_t pending_len, pending_cap;
     uint32_t assumed_at; /* index of a misspelt keyword */
-    uint16_t assumed;    /* the keyword that it was taken for */
+    uint16_t assumed;    /* the keyword that it was corrected to */
     uint32_t prev;       /* index of the previous token */
     bool operand;        /* the previous token can end an operand */
     bool soft_end;
@@ -82,13 +82,13 @@ uint32_t layout_keyword(const Layout *l, uint32_t i); /* keyword of the word at 
 uint32_t layout_dotted_end(const Layout *l, uint32_t i);
 uint32_t layout_skip_angles(const Layout *l, uint32_t i);
 void layout_mark(Layout *l, uint32_t i, TokenKind k);
-/* Makes token i represent all tokens up to `last`. */
+/* Collapses tokens `i` to `last` into a single token of kind `k`. */
 void layout_cover(Layout *l, uint32_t i, TokenKind k, uint32_t last);
 void layout_expect_body(Layout *l, FrameKind kind, AfterBody after, bool quantifier);
 
-/* --- layout_typos.c: report a misspelt keyword where nothing else makes sense. They treat it as
-   the keyword, so that the construct is still parsed, and return whether there was one. If the
-   keyword is a reserved word, the kind of the token changes, too. */
+/* --- layout_typos.c: these functions detect a misspelt keyword where no other reading is valid.
+   They report it, treat the token as the keyword so that the construct still parses, and return
+   whether they found one. For a reserved word, they also change the token's kind. */
 bool layout_typo_of_declaration(Layout *l, uint32_t i);
 bool layout_typo_of_member(Layout *l, uint32_t i);
 bool layout_typo_of_statement(Layout *l, uint32_t i);
@@ -96,10 +96,11 @@ bool layout_typo_of_operand(Layout *l, uint32_t i);
 bool layout_typo_of_else(Layout *l, uint32_t i);
 
 #define LAYOUT_NONE UINT32_MAX
-/* --- layout_items.c: recognises the item of frame f that begins at token i, and marks its
-   keywords. Returns the index of the last token that needs no further treatment, or LAYOUT_NONE. */
+/* --- layout_items.c: recognises the item of frame `f` that begins at token `i` and marks its
+   keywords. Returns the index of the last token that it has fully processed, or LAYOUT_NONE. */
 uint32_t layout_item(Layout *l, uint32_t i, Frame *f);
-/* Whether a keyword at i begins a declaration, member or statement, and not an expression. */
+/* Whether the keyword at `i` begins a declaration, member or statement rather than an
+   expression. */
 bool layout_starts_item(const Layout *l, uint32_t i, const Frame *f);
 /* Whether a member begins at i. Members that begin with a keyword may share a line. */
 bool layout_member_on_same_line(Layout *l, uint32_t i, const Frame *f);

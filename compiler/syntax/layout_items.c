@@ -1,5 +1,5 @@
-/* Recognises the items of a body by their first words: declarations, members, statements. A word is
-   a keyword only if the tokens after it fit. */
+/* Recognises the items of a body (declarations, members, statements) by their first words. A
+   contextual keyword is a keyword only if the following tokens match its construct. */
 #include "syntax/layout.h"
 
 #include <string.h>
@@ -35,7 +35,7 @@ static uint32_t begin_with_body(Layout *l, Frame *f, uint32_t i, TokenKind keywo
     return begin(l, f, i, keyword, item);
 }
 
-/* Turns a keyword in the position of a name into a name. */
+/* Reclassifies a keyword in name position as a name. */
 static void mark_name(Layout *l, uint32_t i)
 {
     uint32_t end = layout_dotted_end(l, i);
@@ -66,7 +66,7 @@ static bool is_quantifier(uint32_t keyword)
 }
 
 /* Returns the index of the last token of a sentence, or LAYOUT_NONE if the line is not a sentence.
-   A sentence has words, dotted names, numbers and versions. Also counts the words and
+   A sentence consists of words, dotted names, numbers and versions. Also counts the words and
    predicates. */
 static uint32_t sentence_end(const Layout *l, uint32_t i, unsigned *words, unsigned *predicates)
 {
@@ -157,15 +157,15 @@ static uint32_t sentence(Layout *l, Frame *f, uint32_t i)
         for (uint32_t j = i; j <= last; j++)
             if (is_builtin_type(at(l, j)) ||
                 (j > second && !is_word(at(l, j)) && at(l, j)->kind != T_DOT))
-                return LAYOUT_NONE; /* it is a field in the style of other languages:
-                                       `String name` */
+                return LAYOUT_NONE; /* a C-style field declaration: `String name` */
     }
     return take_sentence(l, f, i, last);
 }
 
 /* ---- attributes and text ---------------------------------------------------------------- */
 
-/* Reads `@name`, `#[` or `#name` with its arguments. The item that it belongs to follows. */
+/* Reads an attribute (`@name`, `#[` or `#name`) and its arguments. The attribute applies to the
+   next item. */
 static uint32_t attribute(Layout *l, uint32_t i)
 {
     const Token *t = at(l, i);
@@ -199,7 +199,8 @@ static uint32_t text(Layout *l, Frame *f, uint32_t i)
     return i;
 }
 
-/* Covers `spirit X { … }` and `test x { … }`, which are kept as text. */
+/* Collapses `spirit X { … }` or `test x { … }` into one RAW token; these blocks are kept as
+   text. */
 static uint32_t raw_block(Layout *l, Frame *f, uint32_t i)
 {
     uint32_t j = i + 1;
@@ -231,7 +232,8 @@ static bool private_applies(const Layout *l, uint32_t i)
            k != T_K_MATCHES && k != T_K_DERIVES && k != T_K_REQUIRES && k != T_K_USES;
 }
 
-/* Marks pub, private, sex, extern, effect and atomic from i on. Returns the index after them. */
+/* Marks the modifiers pub, private, sex, extern, effect and atomic starting at `i`. Returns the
+   index after the last one. */
 static uint32_t modifiers(Layout *l, uint32_t i)
 {
     for (;; i++) {
@@ -323,7 +325,7 @@ static uint32_t has_member(Layout *l, Frame *f, uint32_t i)
     return begin(l, f, i, T_K_HAS, ITEM_FIELD);
 }
 
-/* `x: T`, `x has y: T` */
+/* Recognises a field that does not start with a keyword: `x: T`, `x has y: T`. */
 static uint32_t plain_field(Layout *l, Frame *f, uint32_t i)
 {
     uint32_t j = layout_dotted_end(l, i);
@@ -355,7 +357,8 @@ static bool implementation_follows(const Layout *l, uint32_t i)
     return word_at(l, i + 1) || kind_at(l, i + 1, T_LT);
 }
 
-/* Whether a keyword at i begins a member. (Fields without `has` and sentences have none.) */
+/* Whether the token at `i` is a keyword that begins a member. Sentences and fields without `has`
+   have no such keyword. */
 static bool member_keyword(const Layout *l, uint32_t i, const Frame *f)
 {
     switch (layout_keyword(l, i)) {
@@ -395,7 +398,8 @@ bool layout_member_on_same_line(Layout *l, uint32_t i, const Frame *f)
     const Token *t = at(l, i);
     if (!is_word(t) || !(l->operand || at(l, l->prev)->kind == T_GT))
         return false;
-    if (t->kind == T_NAME && t->pkind != T_NAME) /* it is a keyword of the current member */
+    /* already marked as a keyword of the current member */
+    if (t->kind == T_NAME && t->pkind != T_NAME)
         return false;
     if (f->item == ITEM_IMPL || f->item == ITEM_TYPE)
         return false;
@@ -467,7 +471,7 @@ static uint32_t member(Layout *l, Frame *f, uint32_t i)
 static uint32_t declaration(Layout *l, Frame *f, uint32_t i);
 
 /* Whether `adds` is followed by the declaration of a type, as in `adds gene G { … }`. `type: T` and
-   the like are fields. */
+   similar forms are fields. */
 static bool type_follows(const Layout *l, uint32_t i)
 {
     switch (layout_keyword(l, i)) {

@@ -1,5 +1,5 @@
 /* Recognises misspelt keywords, but only where the word cannot be a name: before another word, or
-   where the following tokens fit the construct of the keyword. */
+   where the following tokens match the keyword's construct. */
 #include "source/elsewhere.h"
 #include "syntax/layout.h"
 
@@ -37,7 +37,7 @@ static bool same_line_operand(const Layout *l, uint32_t i)
     }
 }
 
-/* Treats token i as the keyword from now on. */
+/* Reclassifies token `i` as `keyword`. */
 static void assume(Layout *l, uint32_t i, const char *keyword)
 {
     Token *t = &l->tok[i];
@@ -58,8 +58,8 @@ static bool take(Layout *l, uint32_t i, const char *keyword, const char *expecte
     return true;
 }
 
-/* Treats a keyword of another language, and the name behind it where the row has one, as the
-   equivalent of DOL. */
+/* Reports a keyword from another language and treats it as its DOL equivalent. If the row's
+   replacement includes a member name, the diagnostic also covers the following name. */
 static bool take_elsewhere(Layout *l, uint32_t i, const Elsewhere *row)
 {
     size_t keyword = strcspn(row->instead, " ");
@@ -72,7 +72,8 @@ static bool take_elsewhere(Layout *l, uint32_t i, const Elsewhere *row)
     return true;
 }
 
-/* `fn new` declares another kind of member than `fn` before other names. */
+/* Looks up a foreign member keyword. A row that also matches the member name takes precedence:
+   `fn new` maps to a different kind of member than plain `fn`. */
 static const Elsewhere *member_elsewhere(const Layout *l, uint32_t i)
 {
     const char *word = at(l, i)->sym->text;
@@ -102,7 +103,8 @@ bool layout_typo_of_declaration(Layout *l, uint32_t i)
     return near && take(l, i, near, "a declaration");
 }
 
-/* Whether the tokens after the word fit the member: `name:`, `name {` or `name(`. */
+/* Whether the tokens after the word match a member with this keyword: `name:`, `name {` or
+   `name(`. */
 static bool fits_member(const Layout *l, uint32_t i, const char *keyword)
 {
     uint8_t next = at(l, layout_dotted_end(l, i + 1))->kind;

@@ -1,4 +1,4 @@
-/* Splits a text into tokens. Comments are kept in a separate list. */
+/* The lexer: splits source text into tokens. Comments are kept in a separate list. */
 #include "source/elsewhere.h"
 #include "syntax/token.h"
 
@@ -15,10 +15,10 @@ typedef struct Lexer {
     uint32_t flags;     /* flags of the next token */
     Sym use;
     bool full;
-    bool dedent_ends_text; /* a line indented no more than its head ends an exegesis */
+    bool dedent_ends_text; /* a dedent to the level of its opening line ends an exegesis */
 } Lexer;
 
-/* ---- the array -------------------------------------------------------------------------- */
+/* ---- the token array -------------------------------------------------------------------- */
 
 static void *grown(void *data, uint32_t *cap, size_t size)
 {
@@ -45,7 +45,7 @@ static void make_room(Lexer *lx, const char *start)
         diag_add(lx->s->diags, DIAG_TOO_MANY_TOKENS,
                  (Span){place(lx, start), place(lx, lx->cursor)}, (unsigned)MAX_TOKENS);
     lx->full = true;
-    out->len--; /* tokens beyond the limit overwrite the last one until the file ends */
+    out->len--; /* past the limit, each new token overwrites the last one */
 }
 
 static inline Token *emit(Lexer *lx, TokenKind kind, const char *start)
@@ -119,7 +119,8 @@ static void block_comment(Lexer *lx, const char *start)
         lx->flags |= TF_NEWLINE;
 }
 
-/* Warns about a comment that may be meant as an operator of another language: `a --b`, `a // 2`. */
+/* Warns about a comment marker that may have been meant as another language's operator: `a --b`,
+   `a // 2`. */
 static void doubt_comment(Lexer *lx, const char *start, const char *meant, const char *label)
 {
     const Token *prev = previous(lx);
@@ -152,7 +153,8 @@ static void slash_comment(Lexer *lx, const char *start)
     add_comment(lx, start, doc ? COMMENT_DOC : COMMENT_LINE);
 }
 
-/* Whether a line of code starts here. Used to find the end of a text whose '}' is missing. */
+/* Whether a line of code starts at `p`. Used to find the end of an unterminated documentation
+   block. */
 static bool looks_like_code(Lexer *lx, const char *p)
 {
     const char *word = p;
@@ -187,9 +189,9 @@ static uint32_t indentation(const char *line)
     return n;
 }
 
-/* Returns the end of a text whose '}' is missing. If the text is indented, it ends before the first
-   line that is indented no more than the head; otherwise before the first line that looks like
-   code. */
+/* Returns the end of a documentation block whose '}' is missing. An indented block ends before the
+   first line that is not indented deeper than `head`; an unindented block ends before the first
+   line that looks like code. */
 static const char *end_of_lost_text(Lexer *lx, const char *head, const char *p, const char *limit)
 {
     const char *line = head;
@@ -226,7 +228,8 @@ static void text_not_closed(Lexer *lx, const char *start, const char *open, cons
                                    "ones");
 }
 
-/* Returns the position of the '}' that ends the text at p, or the end of the file. */
+/* Returns the position of the '}' that closes the documentation block at `p`, or the end of the
+   file. */
 static const char *end_of_text(const Lexer *lx, const char *p)
 {
     static const bool matters[256] = {['\\'] = true, ['{'] = true, ['}'] = true, ['\0'] = true};
@@ -245,8 +248,7 @@ static const char *end_of_text(const Lexer *lx, const char *p)
     }
 }
 
-/* Reads the text after `exegesis` or `docs`; the cursor is at its '{'. The result is a single
-   token. */
+/* Lexes the block after `exegesis` or `docs` as a single token. The cursor is at its '{'. */
 static void raw_text(Lexer *lx, const char *start)
 {
     const char *open = lx->cursor, *p = end_of_text(lx, open + 1);
@@ -263,8 +265,8 @@ static void raw_text(Lexer *lx, const char *start)
     }
 }
 
-/* Reads an `exegesis` without a '{': it is alone on its line, and the next lines are indented
-   more. */
+/* Lexes an `exegesis` whose '{' is missing: the keyword is alone on its line, and the following
+   lines are indented deeper. */
 static bool raw_text_without_brace(Lexer *lx, const char *start)
 {
     const char *p = lx->cursor;
@@ -380,8 +382,8 @@ static void string(Lexer *lx, const char *start)
         t->flags |= TF_ESCAPES;
 }
 
-/* Reads the foreign module after `use @`. It ends before a blank, `::`, `.{` or `.*` outside of
-   quotes. */
+/* Lexes the foreign module name after `use @`. The name ends before unquoted whitespace, `::`, `.{`
+   or `.*`. */
 static bool foreign_module(Lexer *lx, const char *start)
 {
     const Token *prev = previous(lx);
@@ -410,7 +412,7 @@ static void bad(Lexer *lx, const char *start)
         while ((unsigned char)*p >= 0x80)
             p++;
     const char *end = *start == '`' ? p + strcspn(p, "`\n") : p;
-    lx->cursor = p = *end == '`' ? end + 1 : p; /* a text in back quotes is reported as one error */
+    lx->cursor = p = *end == '`' ? end + 1 : p; /* a backquoted string is one error */
     int len = (int)(p - start);
     Diag *d;
     if ((unsigned char)*start < 0x20 || *start == 0x7f)
@@ -627,7 +629,7 @@ next:
     */
 }
 
-/* ---- bytes that are no text ------------------------------------------------------------- */
+/* ---- invalid bytes ---------------------------------------------------------------------- */
 
 /* Returns the length of the character at p, or 0 if it is malformed. `limit` is the end of the
    text. */
@@ -658,7 +660,7 @@ static const unsigned char *first_bad_byte(const unsigned char *p, const unsigne
         uint64_t block;
         if (limit - p >= 8) {
             memcpy(&block, p, 8);
-            /* whether a byte has its high bit set or is zero */
+            /* Fast path: none of the eight bytes is zero or has its high bit set. */
             if (!(((block - 0x0101010101010101u) | block) & 0x8080808080808080u)) {
                 p += 8;
                 continue;
@@ -672,7 +674,7 @@ static const unsigned char *first_bad_byte(const unsigned char *p, const unsigne
     return NULL;
 }
 
-/* Returns the text of the file, or a copy in which malformed bytes are replaced by blanks. */
+/* Returns the text of the file, or a copy in which malformed bytes are replaced by spaces. */
 static const char *checked_text(Session *s, const SourceFile *f)
 {
     const unsigned char *text = (const unsigned char *)f->text, *limit = text + f->len;
@@ -694,7 +696,8 @@ static const char *checked_text(Session *s, const SourceFile *f)
     return copy;
 }
 
-/* The initial capacity suffices for most files. Unused parts of the array use no memory. */
+/* The initial capacity suffices for most files. Untouched pages of the array use no physical
+   memory. */
 static uint32_t first_capacity(const SourceFile *f)
 {
     enum { LEAST = 256, MOST = 1 << 16, BYTES_OF_A_TOKEN = 5 };

@@ -1,24 +1,24 @@
-/* Repairs files whose brackets do not match. Indentation shows which bracket is missing or surplus;
-   in a file without indentation, the keywords that begin declarations do. Each guess is reported,
-   and the bracket is inserted as a virtual token or dropped. Its line is marked, so that the parser
+/* Repairs files with unbalanced brackets. Indentation shows which bracket is missing or extra; in
+   an unindented file, declaration keywords are used instead. Each repair is reported, and the
+   bracket is either inserted as a virtual token or dropped. The line is marked so that the parser
    does not report the same mistake again. */
 #include "syntax/brackets.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAX_LOOK = 100 }; /* number of open brackets searched for the partner of another */
+enum { MAX_LOOK = 100 }; /* maximum number of open brackets searched for a match */
 
 typedef struct Open {
     uint32_t token;
     uint32_t line;   /* index of the first token on its line */
     uint32_t indent; /* column of that token */
-    uint32_t inner;  /* column of the first line inside that is indented more, or 0 */
+    uint32_t inner;  /* column of the first deeper-indented line inside, or 0 */
     bool last_on_line;
 } Open;
 
 typedef struct Insert {
-    uint32_t before; /* index of the token that will follow */
+    uint32_t before; /* index of the token to insert before */
     uint32_t serial;
     uint8_t kind;
 } Insert;
@@ -32,7 +32,7 @@ typedef struct Mend {
     uint32_t insert_len, insert_cap;
     uint32_t line;   /* index of the first token of the current line */
     uint32_t column; /* column of that token */
-    uint32_t start;  /* column of the line with which the statement of this line begins */
+    uint32_t start;  /* column of the first line of the current statement */
     bool indented;   /* whether the file is indented */
 } Mend;
 
@@ -84,7 +84,7 @@ bool begins_type(const Token *k)
     }
 }
 
-/* ---- mending ---------------------------------------------------------------------------- */
+/* ---- repairs ---------------------------------------------------------------------------- */
 
 static void insert(Mend *m, uint32_t before, TokenKind kind)
 {
@@ -143,10 +143,10 @@ static void drop(Mend *m, uint32_t i)
         mark(m, i - 1);
 }
 
-/* ---- errors that the indentation shows -------------------------------------------------- */
+/* ---- errors inferred from indentation --------------------------------------------------- */
 
-/* Whether the bracket must end before the line of token i, according to the indentation of that
-   line. */
+/* Whether the indentation of the line of token `i` implies that bracket `o` should have been closed
+   before that line. */
 static bool ended_above(const Mend *m, const Open *o, uint32_t i)
 {
     const Token *k = &m->t->data[i];
@@ -155,15 +155,15 @@ static bool ended_above(const Mend *m, const Open *o, uint32_t i)
         return true;
     bool clause = token_keyword(k) == T_K_REQUIRES || token_keyword(k) == T_K_ENSURES;
     if (clause && m->t->data[o->token].kind == T_LPAREN && m->t->data[o->line].kind == T_FUN)
-        return true; /* the parameters end before the conditions of the function */
+        return true; /* the parameter list ends before `requires` or `ensures` */
     if (m->column > o->indent)
         return false;
     bool continues = (token_class[k->kind] & TC_BEFORE) && k->kind != T_ELSE;
     return o->inner || !continues;
 }
 
-/* Called for the first token of a line: closes the blocks that end before it, according to its
-   indentation. */
+/* Closes the blocks that the indentation of the current line ends. Called for the first token of
+   each line. */
 static void dedent(Mend *m, uint32_t i)
 {
     if (is_closer(&m->t->data[i]))
@@ -214,8 +214,8 @@ static void parens_before_body(Mend *m, uint32_t i)
         close_before(m, i, true);
 }
 
-/* Handles a closing bracket at the start of a line whose opening bracket is missing: inserts one at
-   the end of the last line with the same indentation. */
+/* Handles a closing bracket at the start of a line that has no opening bracket: inserts one at the
+   end of the most recent line with the same indentation. */
 static bool lost_opener(Mend *m, uint32_t i)
 {
     Token *data = m->t->data;
@@ -251,9 +251,9 @@ static bool lost_opener(Mend *m, uint32_t i)
     return false;
 }
 
-/* Whether the partner of this closing bracket is open and can be closed here. A ')' can close a '{'
-   on the way only if both were opened on the same line, and the ')' is on that line or has its
-   indentation. */
+/* Whether the closing bracket at `i` matches an open bracket that may be closed here. A ')' may
+   implicitly close an intervening '{' only if the '(' and the '{' are on the same line, and the ')'
+   is on that line or aligned with it. */
 static bool some_open(const Mend *m, uint32_t i)
 {
     const Token *data = m->t->data;
@@ -283,7 +283,7 @@ static bool brace_open_at(const Mend *m, uint32_t indent)
     return false;
 }
 
-/* Whether a '}' in the middle of a line is surplus, because the innermost body spans several
+/* Whether a '}' in the middle of a line is spurious, because the innermost body spans several
    lines. */
 static bool is_stray_brace(const Mend *m)
 {
@@ -296,8 +296,8 @@ static bool is_stray_brace(const Mend *m)
     return false;
 }
 
-/* Handles a closing bracket at the start of a line in an indented file. Returns true if nothing
-   else must be done for it. */
+/* Handles a closing bracket at the start of a line in an indented file. Returns true if the bracket
+   needs no further handling. */
 static bool close_at_line_start(Mend *m, uint32_t i)
 {
     TokenKind kind = (TokenKind)m->t->data[i].kind;
@@ -341,7 +341,8 @@ static void open_token(Mend *m, uint32_t i)
         if (!m->open)
             abort();
     }
-    /* The lines of a body are indented from the first line of a long condition. */
+    /* After a multi-line condition, the body's indentation is relative to the statement's first
+       line. */
     bool body = m->t->data[i].kind == T_LBRACE && last_on_line(m->t, i);
     m->open[m->len++] = (Open){i, m->line, body ? m->start : m->column, 0, last_on_line(m->t, i)};
 }
@@ -368,14 +369,14 @@ static void find(Mend *m)
             close_token(m, i);
     }
     bool report = true;
-    while (m->len) { /* without indentation, one missing bracket leaves all outer ones open, so only
-                        one is reported */
+    /* report only one: without indentation, one missing bracket leaves all outer ones open */
+    while (m->len) {
         close_before(m, t->len - 1, report);
         report = m->indented;
     }
 }
 
-/* ---- the new array ---------------------------------------------------------------------- */
+/* ---- rebuilding the token array --------------------------------------------------------- */
 
 static int insert_cmp(const void *a, const void *b)
 {

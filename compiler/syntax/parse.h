@@ -5,8 +5,7 @@
 #include "syntax/ast.h"
 #include "syntax/token.h"
 
-/* A stack of bytes that holds the lists under construction. The grammar refers to a list by the
-   offset where it starts. */
+/* A byte stack for lists under construction. The grammar identifies a list by its start offset. */
 typedef struct Scratch {
     char *data;
     uint32_t len, cap;
@@ -21,33 +20,33 @@ typedef struct Parser {
     Expr *expression; /* result of parse_expression */
     Scratch scratch;
 
-    uint32_t next;    /* index of the next token for Bison */
-    uint32_t current; /* index of the last token that Bison got */
-    uint8_t start;    /* START_FILE or START_EXPR until Bison got it, then 0 */
-    bool term_done;   /* Bison got the NL before `next` */
+    uint32_t next;    /* index of the next token to pass to Bison */
+    uint32_t current; /* index of the last token passed to Bison */
+    uint8_t start;    /* START_FILE or START_EXPR; 0 once passed to Bison */
+    bool term_done;   /* the NL before `next` has been passed to Bison */
     uint8_t *open;    /* pkind of each open bracket */
     uint32_t open_len, open_cap;
 
-    bool recovering;    /* after an error: Bison only gets tokens where it can resume */
+    bool recovering;    /* error recovery: tokens are skipped until Bison can resume */
     int *lookahead;     /* Bison's lookahead token */
     int *errstatus;     /* Bison's yyerrstatus: 3 while it discards tokens, less after a shift */
     uint32_t module_at; /* offset of the module line, or 0 */
     bool too_deep;      /* excessive nesting was reported */
-    bool has_self;      /* the current function has a parameter `self`, which then means `this` */
+    bool has_self;      /* the current function has a `self` parameter, an alias for `this` */
     uint32_t errors;
-    uint32_t elsewhere; /* index of the last error that was recognised as syntax of another
-                           language, or 0 */
+    /* token index of the last error recognised as another language's syntax, or 0 */
+    uint32_t elsewhere;
 
-    const Expr *doc_block;  /* the last block that begins with an exegesis */
+    const Expr *doc_block;  /* the most recent block that begins with an exegesis */
     const Token *doc_token; /* the exegesis of doc_block */
 } Parser;
 
-typedef struct DeclItem { /* an item in a list of declarations; all NULL: a module or use line */
+typedef struct DeclItem { /* an item in a declaration list; all NULL for a module or use line */
     Decl *decl;
     const Token *doc;
 } DeclItem;
 
-typedef struct ConstraintItem { /* an item in the body of a constraint; one of the two is NULL */
+typedef struct ConstraintItem { /* an item in a constraint body; exactly one field is set */
     Expr *expr;
     Member *member;
 } ConstraintItem;
@@ -66,52 +65,52 @@ typedef struct Modifiers {
     const Token *doc; /* the documentation in `#[a] docs { … } gen X`, or NULL */
 } Modifiers;
 
-/* --- parse_tokens.c: provides the tokens for Bison and reports syntax errors */
+/* --- parse_tokens.c: feeds tokens to Bison and reports syntax errors */
 int parse_next(Parser *p, Span *at, const Token **value);
 void parse_report(Parser *p, TokenKind found, Span at, const int *expected, int count);
-/* Whether an error on the line of this token was repaired. Further errors there may only be
-   consequences. */
+/* Whether an error on the line of `token` was repaired. Further errors on that line may be
+   cascading errors. */
 bool parse_line_was_repaired(const Parser *p, uint32_t token);
-/* patterns.c: recognises errors that are the syntax of another language, and reports them as such.
-   Returns true also if the error follows from such an error on the same line. */
+/* patterns.c: reports a syntax error that matches the syntax of another language. Returns true if
+   it did, or if the error cascades from such an error on the same line. */
 bool parse_report_elsewhere(Parser *p, TokenKind found);
 void parse_exhausted(Parser *p, Span at);
-void parse_block_doc(Parser *p, const Token *doc);   /* a block begins with an exegesis */
+void parse_block_doc(Parser *p, const Token *doc);   /* records a block's leading exegesis */
 void parse_angles(Parser *p, Span open, Span close); /* for fmt: marks `<` and `>` around types */
 void parse_type_name(Parser *p, Span name);          /* for fmt: marks a name that denotes a type */
 
-/* --- the stack of lists */
+/* --- the scratch stack for lists */
 void scratch_push(Parser *p, const void *item, uint32_t size);
 #define SCRATCH_PUSH(p, x) scratch_push((p), &(x), (uint32_t)sizeof(x))
-/* Moves everything above `mark` into the arena. Returns NULL if there is nothing. */
+/* Pops everything above `mark` and copies it into the arena. Returns NULL if the list is empty. */
 void *scratch_take(Parser *p, uint32_t mark, uint32_t size, uint32_t *len);
 /* Fills a SLICE with the list that starts at `mark`. */
 #define TAKE(p, mark, slice) \
     ((slice).data = scratch_take((p), (mark), (uint32_t)sizeof *(slice).data, &(slice).len))
 
-/* Reports a function with more parameters than the limit. */
+/* Reports an error if a function's parameter count `n` exceeds the limit. */
 void check_param_count(Parser *p, uint32_t n, Span at);
 
-/* --- build_expr.c: builds tree nodes; a node that would be too deep becomes *_ERROR */
+/* --- build_expr.c: builds tree nodes; a node that exceeds the nesting limit becomes *_ERROR */
 Name mk_name(const Token *t);
 Expr *mk_expr(Parser *p, ExprKind k, Span at);
 Expr *mk_error(Parser *p, Span at);
-/* Sets the depth of a node whose children are complete. Turns it into EX_ERROR if it is too
-   deep. */
+/* Sets the depth of a node whose children are complete. Converts the node to EX_ERROR if it exceeds
+   the nesting limit. */
 Expr *mk_done(Parser *p, Expr *e, uint32_t deepest_child);
-/* Reads the digits of an integer into e->integer. */
+/* Parses the digits of an integer literal into e->integer. */
 void mk_integer(Parser *p, Expr *e, const char *digits, uint32_t len);
 Expr *mk_literal(Parser *p, const Token *t, Span at);
 Expr *mk_negative(Parser *p, const Token *t, Span at);
 Expr *mk_name_expr(Parser *p, const Token *t);
-bool names_null(Sym s); /* whether it is the word `null`, which means None */
+bool names_null(Sym s); /* whether `s` is `null`, an alias for None */
 Expr *mk_path_append(Parser *p, Expr *base, const Token *name, uint32_t targs, Span at);
 Expr *mk_field(Parser *p, Expr *base, const Token *name, Span at);
 Expr *mk_tuple_index(Parser *p, Expr *base, const Token *index, Span at);
 Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at);
 Expr *mk_call(Parser *p, Expr *callee, uint32_t args, Span at);
 Expr *mk_macro(Parser *p, const Token *name, uint32_t args, Span at);
-Expr *mk_condition(Parser *p, Expr *e); /* `then e`, which means the same as `assert(e)` */
+Expr *mk_condition(Parser *p, Expr *e); /* `then e`, equivalent to `assert(e)` */
 Expr *mk_unary(Parser *p, UnaryOp op, Expr *e, Span at);
 Expr *mk_binary(Parser *p, BinaryOp op, Expr *l, Expr *r, Span op_at, Span at);
 Expr *mk_cast(Parser *p, Expr *e, TypeExpr *to, Span at);
@@ -137,7 +136,7 @@ Expr *mk_range(Parser *p, Expr *lo, Expr *hi, bool inclusive, Span at);
 Expr *mk_old(Parser *p, const Token *word, uint32_t items, Span at);
 Expr *mk_eventually(Parser *p, Expr *e, Expr *within, Span at);
 Expr *mk_let(Parser *p, int word, Pat *pat, TypeExpr *type, Expr *init, Span at);
-Expr *mk_assign(Parser *p, Expr *place, int op, Expr *value, Span at); /* -1 for `=` */
+Expr *mk_assign(Parser *p, Expr *place, int op, Expr *value, Span at); /* `op` is -1 for `=` */
 Expr *mk_for(Parser *p, Pat *pat, Expr *seq, Expr *body, Span at);
 Expr *mk_while(Parser *p, Expr *cond, Expr *body, Span at); /* cond is NULL for `loop` */
 Expr *mk_return(Parser *p, ExprKind k, Expr *value, Span at);
@@ -167,8 +166,8 @@ Pat *mk_pat_or(Parser *p, uint32_t alts, Span at);
 void push_pat_field(Parser *p, const Token *name, Pat *pat);
 Pat *pat_from_expr(Parser *p, const Expr *e); /* converts the left side of `(a, b) = …`; returns
                                                  NULL if it is not a pattern */
-/* Reports `A()`. Its payload counts as one value of an unknown type, so that the uses of A
-   elsewhere are no errors. */
+/* Reports a variant with an empty payload, `A()`. The payload is treated as one value of unknown
+   type, so that uses of A cause no cascading errors. */
 void need_payload(Parser *p, uint32_t types, Span closer);
 void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields, Expr *number,
                   Span at);
@@ -209,18 +208,18 @@ void push_evolution_because(Parser *p, const Token *text);
 void push_evolution_migrate(Parser *p, uint32_t from, Span from_at, Expr *block);
 void push_evolution_doc(Parser *p, const Token *doc);
 Decl *mk_submodule(Parser *p, const Token *name, uint32_t decls, Span at);
-/* Makes the function that runs a test. Its name is the text `test "…"`, which no other declaration
-   can have. */
+/* Creates the function that runs a test. Its name is the string `test "…"`, which cannot collide
+   with another declaration. */
 Decl *mk_test(Parser *p, const Token *name, Expr *body, Span at);
 Decl *mk_other(Parser *p, const Token *t, Span at);
-/* Whether a line `mod x` declares a submodule in a file of its own. Otherwise it names the
+/* Whether a `mod x` line declares a submodule in a separate file, rather than naming the current
    module. */
 bool names_submodule(const Parser *p, const Token *word, Modifiers mods);
 void set_module(Parser *p, uint32_t path, Span path_at, const Token *version, uint32_t attrs,
                 Span at);
 UseDecl *add_use(Parser *p, Modifiers mods, uint32_t path, Span path_at, const Token *alias,
                  Span at);
-/* `use a.b.{ X } as c` imports the module, too, if there is an alias. */
+/* Also imports the module itself if a selective import has an alias: `use a.b.{ X } as c`. */
 void use_module_too(Parser *p, const UseDecl *u, const Token *alias);
 void use_items(Parser *p, Modifiers mods, uint32_t path, Span path_at, uint32_t items,
                const Token *alias, Span at);
@@ -252,8 +251,8 @@ Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *secon
 Member *mk_sentence(Parser *p, const Token *t, Span at);
 Member *mk_doc_member(Parser *p, const Token *t, Span at);
 Member *member_with(Parser *p, Member *m, uint32_t attrs, Modifiers mods, Span at);
-/* Takes the members from the stack. The first or last exegesis becomes the owner's documentation,
-   the others belong to the members after them. */
+/* Pops a member list from the scratch stack. A leading or trailing exegesis documents the owner;
+   any other exegesis documents the member that follows it. */
 void take_members(Parser *p, uint32_t mark, Member ***data, uint32_t *len, Doc *owner);
 
 #endif

@@ -1,5 +1,5 @@
-/* Connects the tokens to Bison: provides them one by one, resumes after errors and writes the
-   messages. It also contains the entry points of the parser. */
+/* The interface to Bison: feeds it tokens, recovers from syntax errors and composes their messages.
+   Also contains the parser's entry points. */
 #include "syntax/brackets.h"
 #include "syntax/parse.h"
 
@@ -39,7 +39,7 @@ void *scratch_take(Parser *p, uint32_t mark, uint32_t size, uint32_t *len)
     return out;
 }
 
-/* ---- brackets that are open ------------------------------------------------------------- */
+/* ---- open brackets ---------------------------------------------------------------------- */
 
 static void push_open(Parser *p, uint8_t pkind)
 {
@@ -52,7 +52,7 @@ static void push_open(Parser *p, uint8_t pkind)
     p->open[p->open_len++] = pkind;
 }
 
-/* Whether the ',' at that index separates items, and not type arguments of a member. */
+/* Whether the ',' at `i` separates items rather than the type arguments of a member. */
 static bool comma_separates(const Parser *p, uint32_t i)
 {
     const Token *next = &p->tokens.data[i + 1];
@@ -79,7 +79,7 @@ static bool can_go_on(const Parser *p, uint32_t i)
     return t->kind == T_COMMA && comma_separates(p, i);
 }
 
-/* ---- resuming after an error ------------------------------------------------------------ */
+/* ---- error recovery --------------------------------------------------------------------- */
 
 /* Whether Bison is still discarding tokens. Its error status is 3 until it shifts a token. */
 static bool still_lost(Parser *p)
@@ -91,8 +91,8 @@ static bool still_lost(Parser *p)
     return false;
 }
 
-/* Moves to the end of the item, argument or bracket that contains the error, or to the body that
-   follows a broken head. Nested brackets are skipped. */
+/* Skips to the end of the item, argument or bracket that contains the error, or to the body that
+   follows a malformed header. Nested brackets are skipped. */
 static void skip_to_end_of_item(Parser *p)
 {
     const Token *data = p->tokens.data;
@@ -175,7 +175,7 @@ static bool expects(Expected e, TokenKind k)
     return false;
 }
 
-/* Returns the keyword whose head contains the error: `if`, `match`, `for`, … before their '{',
+/* Returns the keyword whose header contains the error: `if`, `match`, `for`, … before their '{', or
    `let` before its '='. Returns T_EOF if there is none. */
 static TokenKind head_word(const Parser *p)
 {
@@ -205,11 +205,11 @@ static TokenKind head_word(const Parser *p)
     return T_EOF;
 }
 
-/* Returns what can follow in the innermost open bracket. The parser tables cannot tell, because
-   they merge the states of different brackets. */
+/* Describes the tokens that may follow in the innermost open bracket. The parser tables are too
+   imprecise for this, because they merge the states of different brackets. */
 static const char *in_bracket(const Parser *p, Expected e)
 {
-    bool comma = e.found != T_COMMA; /* otherwise this bracket takes no further item */
+    bool comma = e.found != T_COMMA; /* never list ',' as expected if it was rejected */
     switch (p->open_len ? p->open[p->open_len - 1] : 0) {
     case T_LPAREN: return comma ? "',' or ')'" : "')'";
     case T_LBRACKET: return comma ? "',' or ']'" : "']'";
@@ -250,8 +250,8 @@ static const char *after_pattern(const Parser *p, Expected e)
     }
 }
 
-/* Describes what can stand here, as in "an expression". Returns NULL if the message should list the
-   tokens. */
+/* Describes the expected construct, such as "an expression". Returns NULL if the message should
+   list individual tokens instead. */
 static const char *expected_thing(const Parser *p, Expected e)
 {
     if (expects(e, T_PLUS) && expects(e, T_STAR))
@@ -275,8 +275,8 @@ static const char *expected_thing(const Parser *p, Expected e)
     return NULL;
 }
 
-/* Merges kinds of tokens that look the same in a message: all kinds of '{', and all ends of an
-   item. */
+/* Maps token kinds that look the same in a message to one kind: all kinds of '{', and all item
+   terminators. */
 static TokenKind shown_kind(TokenKind k)
 {
     switch (k) {
@@ -296,7 +296,7 @@ static TokenKind shown_kind(TokenKind k)
     }
 }
 
-/* Whether an item begins here, so that the end of a line has no meaning. */
+/* Whether the parser is at the start of an item, where a newline is insignificant. */
 static bool at_start_of_item(const Parser *p)
 {
     const Token *t = &p->tokens.data[p->current];
@@ -394,8 +394,7 @@ static const char *near_keyword(const char *word, uint8_t body)
     return near && strcmp(near, word) != 0 ? near : NULL;
 }
 
-/* Suggests a keyword if the item that contains the error begins with a word that is similar to
-   one. */
+/* Suggests a keyword if the item that contains the error starts with a word that resembles one. */
 static void suggest_keyword(Parser *p, Diag *d, uint32_t error)
 {
     const Token *data = p->tokens.data;
@@ -524,7 +523,7 @@ void parse_block_doc(Parser *p, const Token *doc)
     p->doc_token = doc;
 }
 
-/* Returns the index of the token that begins at this place. */
+/* Returns the index of the token that begins at offset `place`. */
 static uint32_t index_of(const Tokens *t, uint32_t place)
 {
     uint32_t lo = 0, hi = t->len;

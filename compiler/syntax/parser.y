@@ -1,6 +1,6 @@
-/* The grammar, over the tokens that layout.c has prepared. Its actions only build nodes
-   (build_*.c). The list rules contain `error`, so that one run reports every independent error.
-   After an error, parse_next only returns tokens at which such a list can resume. */
+/* The DOL grammar, over the tokens that layout.c has prepared. The actions only build nodes
+   (build_*.c). The list rules have `error` productions, so that one run reports every independent
+   error. After an error, parse_next skips to a token at which such a list can resume. */
 %define api.pure full
 %define api.prefix {dolc_yy}
 %define api.token.prefix {TOK_}
@@ -43,7 +43,7 @@ static void dolc_yyerror(Span *at, Parser *p, const char *text)
     parse_exhausted(p, *at);
 }
 
-/* The location of a rule reaches from its first part that is not empty to its last part. */
+/* A rule's location extends from its first non-empty component to its last component. */
 #define YYLLOC_DEFAULT(cur, rhs, n)                                   \
     do {                                                              \
         if ((n) == 1) {                                               \
@@ -60,11 +60,12 @@ static void dolc_yyerror(Span *at, Parser *p, const char *text)
         }                                                             \
     } while (0)
 
-/* Far more than a tree within the nesting limit needs. It bounds the memory for deeper input. */
+/* Bounds the parser stack for excessively nested input; far more than a tree within the nesting
+   limit needs. */
 #define YYMAXDEPTH ((ptrdiff_t)p->s->limits.nesting * 16 + 1000)
 #define PUSH(x) SCRATCH_PUSH(p, x)
 #define MARK p->scratch.len
-#define FIRST(T) (p->scratch.len - (uint32_t)sizeof(T)) /* list of the last pushed element */
+#define FIRST(T) (p->scratch.len - (uint32_t)sizeof(T)) /* mark of the last pushed element */
 }
 
 %token <tok> NL NAME INT FLOAT VERSION STRING CHAR DOC
@@ -112,7 +113,7 @@ static void dolc_yyerror(Span *at, Parser *p, const char *text)
 %right CARET
 %precedence NEGATE
 %precedence AS
-%precedence LB_BLOCK LB_ARMS /* after a broken head, the body is shifted */
+%precedence LB_BLOCK LB_ARMS /* after a malformed header, shift the body */
 
 %type <mark> decls attrs attr_list attr_args attr_arg_list bracket_attr attr_arg
 %type <mark> mpath use_list use_items use_item members citems eitems
@@ -565,7 +566,7 @@ operator:
   | GE                                  { $$ = OP_GE; }
   ;
 
-param_parens: /* separate, so that an error after the ')' does not resume inside */
+param_parens: /* a separate rule, so that recovery after the ')' does not resume inside */
     LPAREN params RPAREN                { $$ = $params; }
   ;
 
@@ -699,7 +700,7 @@ type_item:
           PUSH(t); $$ = FIRST(TypeExpr *); }
   ;
 
-tpath: /* a type path with more than a name */
+tpath: /* a type path that is more than a single name */
     targs
   | thead NAME
         { push_seg(p, $NAME, 0, false); parse_type_name(p, @NAME); $$ = $1; }
@@ -988,7 +989,7 @@ cparam:
   | pat1 COLON type                     { push_closure_param(p, $1, $type); $$ = FIRST(Param); }
   ;
 
-/* The atoms are listed here and again below: reducing each through two more rules takes time. */
+/* The atoms are duplicated here and below for speed: it saves two reductions per atom. */
 postfix:
     primary
   | INT                                 { $$ = mk_literal(p, $1, @$); }

@@ -14,14 +14,14 @@ enum {
 typedef struct Piece { /* one element of a pattern */
     const char *text;
     size_t len;
-    bool here;  /* marked with '^' */
-    Span found; /* the tokens that match it; lo is 0 if there are none */
+    bool here;  /* marked with '^' as the rejected token */
+    Span found; /* the matched tokens; lo is 0 if there are none */
 } Piece;
 
 typedef struct Pattern {
     Piece pieces[MAX_PIECES];
     uint32_t len, here;
-    bool anchored; /* a piece is marked with '^'; otherwise the pattern starts with the item */
+    bool anchored; /* has a '^' piece; otherwise matching starts at the item's start */
 } Pattern;
 
 static Pattern split(const char *text)
@@ -49,14 +49,14 @@ static bool says(const Piece *piece, const char *text)
     return piece->len == strlen(text) && memcmp(piece->text, text, piece->len) == 0;
 }
 
-/* ---- one piece ----------------------------------------------------------------------------- */
+/* ---- matching one piece -------------------------------------------------------------------- */
 
 static bool is_group(const Piece *piece)
 {
     return says(piece, "(…)") || says(piece, "[…]");
 }
 
-/* Whether `$1` and so on can refer to the text of this piece. */
+/* Whether the piece is a capture that `$1`, `$2`, … can refer to. */
 static bool is_captured(const Piece *piece)
 {
     return says(piece, "NAME") || says(piece, "TYPE") || says(piece, "VALUE") ||
@@ -93,7 +93,7 @@ static bool fits_token(const Parser *p, const Piece *piece, const Token *t)
            memcmp(token_at(&p->tokens, t), piece->text, piece->len) == 0;
 }
 
-/* Matches the piece with the tokens from *i on, and moves *i behind them. */
+/* Matches the piece against the tokens starting at *i, and advances *i past them. */
 static bool forwards(const Parser *p, Piece *piece, uint32_t *i)
 {
     const Token *t = &p->tokens.data[*i];
@@ -115,7 +115,7 @@ static bool forwards(const Parser *p, Piece *piece, uint32_t *i)
     return fits_token(p, piece, t);
 }
 
-/* Matches the piece with the tokens before *i, and moves *i to the first of them. */
+/* Matches the piece against the tokens before *i, and moves *i back to the first of them. */
 static bool backwards(const Parser *p, Piece *piece, uint32_t *i)
 {
     if (says(piece, "START"))
@@ -134,7 +134,7 @@ static bool backwards(const Parser *p, Piece *piece, uint32_t *i)
     return fits_token(p, piece, t);
 }
 
-/* ---- the whole ----------------------------------------------------------------------------- */
+/* ---- matching a pattern -------------------------------------------------------------------- */
 
 static uint32_t start_of_item(const Parser *p, TokenKind found)
 {
@@ -145,8 +145,8 @@ static uint32_t start_of_item(const Parser *p, TokenKind found)
     return i;
 }
 
-/* If the parser found the end of a line, the current token is already the first one of the next
-   line. */
+/* Whether the pattern matches the tokens around the error. If the unexpected token is a newline,
+   p->current is already the first token of the next line. */
 static bool fits(const Parser *p, Pattern *pattern, TokenKind found)
 {
     uint32_t i = pattern->anchored ? p->current : start_of_item(p, found);
@@ -196,7 +196,8 @@ static Span covered(const Pattern *pattern, bool groups)
     return all;
 }
 
-/* Types of other languages get their names in DOL. Those with a capital may be the program's. */
+/* Writes a type, translating the type names of other languages to DOL. Capitalized names are left
+   alone, because the program may declare them. */
 static void put_type(const Parser *p, Out *o, const char *text, size_t len)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789";
@@ -215,7 +216,7 @@ static void put_type(const Parser *p, Out *o, const char *text, size_t len)
     }
 }
 
-/* Returns `instead` with the captured texts in place of `$1` and so on. */
+/* Returns `instead` with `$1`, `$2`, … replaced by the captured text. */
 static const char *filled_in(const Parser *p, const Pattern *pattern, const char *instead)
 {
     Span captured[MAX_PIECES + 1] = {{0, 0}};

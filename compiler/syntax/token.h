@@ -1,4 +1,5 @@
-/* Tokens. The lexer produces them, layout.c adds what the grammar needs, and fmt prints them. */
+/* Tokens. The lexer produces them, layout.c annotates them for the grammar, and the formatter
+   prints them. */
 #ifndef DOLC_SYNTAX_TOKEN_H
 #define DOLC_SYNTAX_TOKEN_H
 
@@ -30,19 +31,19 @@ const char *token_name(TokenKind k); /* the identifier: "LPAREN" */
 
 enum TokenFlag {
     TF_NEWLINE = 1,        /* first on its line */
-    TF_BLANK = 2,          /* it follows a blank, comment or newline */
-    TF_COMMENT = 4,        /* it follows a comment, whose `next` is its index */
-    TF_DOC_COMMENT = 8,    /* one of these comments is a `///` */
-    TF_TERM = 16,          /* layout: a statement or member ends before it */
-    TF_VIRTUAL = 32,       /* brackets: inserted where a bracket is missing, so it has no text */
+    TF_BLANK = 2,          /* preceded by whitespace, a comment or a newline */
+    TF_COMMENT = 4,        /* preceded by a comment whose `next` is this token's index */
+    TF_DOC_COMMENT = 8,    /* one of the preceding comments is a `///` */
+    TF_TERM = 16,          /* layout: a statement or member ends before this token */
+    TF_VIRTUAL = 32,       /* brackets: synthesized for a missing bracket; has no text */
     TF_SKIP = 64,          /* ignored by the parser */
     TF_ANGLE = 128,        /* parser: a `<` or `>` around type arguments */
-    TF_REPAIRED = 256,     /* brackets: its line was repaired; the parser reports no errors there */
+    TF_REPAIRED = 256,     /* brackets: on a repaired line, where parse errors are suppressed */
     TF_ESCAPES = 512,      /* string or character literal with a backslash */
     TF_TRIPLE = 1024,      /* string in triple quotes */
-    TF_ITEM = 2048,        /* layout: first of a declaration, member, arm, variant or statement */
+    TF_ITEM = 2048,        /* layout: starts a declaration, member, arm, variant or statement */
     TF_CLOSURE_BAR = 4096, /* layout: the `|` before or after closure parameters */
-    TF_LAST_BAR = 8192,    /* layout: the closing one of these bars */
+    TF_LAST_BAR = 8192,    /* layout: the `|` after closure parameters */
     TF_TYPE = 16384        /* parser: a name that denotes a type */
 };
 
@@ -50,10 +51,10 @@ typedef struct Token {
     uint32_t lo, hi; /* in the session's offset space */
     union {
         Sym sym;        /* only for words */
-        uint32_t match; /* brackets: index of the partner */
+        uint32_t match; /* brackets: index of the matching bracket */
         uint32_t last;  /* SENTENCE, RAW: index of the last token it covers */
     };
-    uint8_t kind;  /* the token kind that the lexer found */
+    uint8_t kind;  /* the token kind assigned by the lexer */
     uint8_t pkind; /* the token kind that the parser sees; set by layout */
     uint16_t flags;
 } Token;
@@ -61,15 +62,15 @@ typedef struct Token {
 typedef enum CommentKind { COMMENT_LINE, COMMENT_DOC, COMMENT_DASH, COMMENT_BLOCK } CommentKind;
 typedef struct Comment {
     uint32_t lo, hi;
-    uint32_t next; /* index of the token after it */
+    uint32_t next; /* index of the token after the comment */
     uint8_t kind;
-    bool own_line; /* only blanks precede it on its line */
+    bool own_line; /* preceded only by whitespace on its line */
 } Comment;
 
-/* The tokens of one file; the last one is T_EOF. They are on the heap and freed by tokens_free. */
+/* The tokens of one file, ending with T_EOF. Heap-allocated; free with tokens_free. */
 typedef struct Tokens {
     SourceFile *file;
-    const char *text; /* the text of the file, with malformed bytes replaced by blanks */
+    const char *text; /* the text of the file, with malformed bytes replaced by spaces */
     Token *data;
     Comment *comments;
     uint32_t len, cap;
@@ -92,27 +93,27 @@ static inline Span token_span(const Token *k)
 /* --- tokens.c: registers the words of tokens.def as keywords in the interner of the session. */
 void syntax_keywords(Session *s);
 
-/* --- lexer.re: splits the file into tokens and comments. Words become NAME or reserved words. Text
-   that is not a token is reported, and the lexer continues after it. dedent_ends_text is set for a
-   file whose brackets do not match: an exegesis then ends, with an error, before the first line
-   that is indented no more than its head. */
+/* --- lexer.re: splits the file into tokens and comments. Words become NAME or reserved words.
+   Invalid input is reported and skipped. Set `dedent_ends_text` for a file with unbalanced
+   brackets: an exegesis then ends, with an error, before the first line that is not indented deeper
+   than its opening line. */
 void lex(Session *s, SourceFile *f, bool dedent_ends_text, Tokens *out);
 
-/* --- brackets.c: finds the partner of each bracket (Token.match). If brackets do not match, it
-   guesses from indentation and keywords which one is missing or surplus, reports it, and inserts or
-   drops it. */
+/* --- brackets.c: matches the brackets (Token.match). If they are unbalanced, infers from
+   indentation and keywords which bracket is missing or extra, reports it, and inserts or drops
+   it. */
 void brackets(Session *s, Tokens *t);
 
-/* --- layout.c: applies the rules of docs/dol/reference/language.md about newlines, determines the
-   kind of each '{', and recognises contextual keywords. It sets pkind and flags. Brackets must
-   match. */
+/* --- layout.c: applies the newline rules of docs/dol/reference/language.md, classifies each '{',
+   and recognises contextual keywords. Sets Token.pkind and Token.flags. Brackets must be
+   balanced. */
 void layout(Session *s, Tokens *t, bool expression);
 
 bool layout_is_type_name(const Token *t); /* whether the word can only be a type: `UInt64`, `u64` */
 
 struct SourceUnit;
-/* --- parse_tokens.c: parses a file as parse_file does, sets TF_ANGLE and TF_TYPE, and returns the
-   tokens, too (for fmt). */
+/* --- parse_tokens.c: like parse_file, but also sets TF_ANGLE and TF_TYPE and returns the tokens in
+ *out, for the formatter. */
 struct SourceUnit *parse_tokens(Session *s, SourceFile *f, Tokens *out);
 
 #endif

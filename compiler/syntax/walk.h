@@ -1,4 +1,4 @@
-/* Generic traversal of the syntax tree, for tools that look for the node at a place. */
+/* Generic traversal of the syntax tree, for tools that look up the node at a source position. */
 #ifndef DOLC_SYNTAX_WALK_H
 #define DOLC_SYNTAX_WALK_H
 
@@ -23,7 +23,7 @@ typedef enum NodeKind {
 
 typedef struct Node {
     NodeKind kind;
-    Span span; /* place of its text; lo is 0 if it has none */
+    Span span; /* lo is 0 if the node has no source text */
     union {
         const void *any;
         const SourceUnit *unit;
@@ -47,12 +47,12 @@ Node node_unit(const SourceUnit *u);
 Node node_expr(Expr *e);
 
 typedef void NodeFn(void *user, Node child);
-/* Calls f for each child, mostly in source order. It does not descend further. */
+/* Calls `f` for each direct child, usually in source order. Does not recurse. */
 void node_children(Node n, NodeFn *f, void *user);
 
 typedef VEC(Node) NodePath;
 /* Returns the path from the unit to the smallest node that contains the offset or ends there. If
-   two nodes touch at the offset, the later one is taken. */
+   two nodes touch at the offset, the later node wins. */
 void node_path(Arena *a, const SourceUnit *u, uint32_t offset, NodePath *path);
 
 #endif

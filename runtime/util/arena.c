@@ -15,7 +15,7 @@
 #endif
 #endif
 
-/* With AddressSanitizer, the gap after each block is poisoned, so that it detects overruns. */
+/* Under AddressSanitizer, a poisoned red zone follows each block so that overruns are detected. */
 #ifdef ARENA_ASAN
 #include <sanitizer/asan_interface.h>
 #define POISON(p, n) ASAN_POISON_MEMORY_REGION((p), (n))
@@ -34,7 +34,7 @@ enum { FIRST_CHUNK = 32 * 1024, SMALL_STEP = 8, LAST_CHUNK = 8 * PAGES_UNIT };
 typedef struct Chunk {
     struct Chunk *prev;
     size_t size;   /* size of the whole chunk, for unpoisoning */
-    size_t mapped; /* size of its own mapping, or 0 if calloc allocated it */
+    size_t mapped; /* size of the chunk's mapping, or 0 if it came from calloc */
     /* the blocks start at the next multiple of 16 */
 } Chunk;
 
@@ -184,8 +184,8 @@ char *arena_strndup(Arena *a, const char *s, size_t n)
     return p;
 }
 
-/* Formats short texts with only simple conversions, such as %s and %u; these are the most frequent.
-   Returns -1 if the C library must do it. */
+/* Fast path for short strings whose format has only simple conversions such as %s and %u. Returns
+   -1 if the caller must fall back to the C library. */
 static int print_short(char *to, size_t cap, const char *fmt, va_list ap)
 {
     size_t n = 0;

@@ -14,7 +14,8 @@
 
 static const size_t span_reach = 0xFFFFFFFFu - 15;
 
-/* read(2) until n bytes or the end. Returns the bytes read or a negative errno. */
+/* Calls read(2) until it has `n` bytes or reaches end of file. Returns the number of bytes read or
+   a negative errno. */
 static ssize_t read_full(int fd, char *to, size_t n)
 {
     size_t got = 0;
@@ -98,7 +99,7 @@ int fs_read(Arena *a, const char *path, size_t limit, char **text, size_t *len)
     return err;
 }
 
-/* Compares the file piece by piece, up to the first difference. */
+/* Whether the file's contents equal `text`. Reads in chunks and stops at the first difference. */
 static bool same_content(const char *path, const char *text, size_t len)
 {
     char piece[32 * 1024];
@@ -262,7 +263,7 @@ static bool ends_in(const char *name, const char *suffix)
     return n > m && strcmp(name + n - m, suffix) == 0;
 }
 
-/* Symbolic links to folders are not followed, because they can form cycles. */
+/* Symbolic links to directories are not followed, because they can form cycles. */
 static int visit(Arena *a, const char *path, const char *name, const char *suffix, Paths *found,
                  Paths *todo)
 {

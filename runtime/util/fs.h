@@ -11,18 +11,18 @@ int fs_read(Arena *a, const char *path, size_t limit, char **text, size_t *len);
 /* Replaces the file atomically: writes a temporary file, syncs and renames it. A file that already
    has this content is left untouched (*changed = false). */
 int fs_write_atomic(const char *path, const char *text, size_t len, bool *changed);
-/* Does the same without the sync, for files that can be generated again. Readers still see either
-   the old or the new text, but after a crash of the system the new text may be lost. */
+/* Like fs_write_atomic but without fsync, for files that can be regenerated. Readers still see
+   either the old or the new contents, but a system crash may lose the new contents. */
 int fs_write_output(const char *path, const char *text, size_t len);
 int fs_mkdirs(const char *path);
-/* Returns the user's folder for files that dolc can make again (XDG Base Directory Specification),
-   or NULL if there is none. It may not exist yet. */
+/* Returns the user's cache directory for dolc (XDG Base Directory Specification), or NULL if there
+   is none. The directory may not exist yet. */
 const char *fs_cache(Arena *a);
 const char *fs_name(const char *path); /* the part after the last slash */
 bool fs_is_dir(const char *path);
 bool fs_exists(const char *path);
-/* Finds all files below `dir` whose names end in `suffix`, in bytewise order. Hidden folders are
-   skipped. */
+/* Finds all files below `dir` whose names end in `suffix`, in bytewise order. Hidden directories
+   are skipped. */
 int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32_t *count);
 
 #endif

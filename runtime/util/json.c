@@ -242,7 +242,7 @@ static void value(Parser *j, JsonValue *v)
 
 JsonValue *json_parse(Arena *a, const char *text, size_t len, uint32_t nesting, JsonError *error)
 {
-    text = len ? text : ""; /* an empty text may have no address */
+    text = len ? text : ""; /* empty input may be a null pointer */
     Parser j = {.arena = a,
                 .start = text,
                 .p = text,

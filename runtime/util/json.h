@@ -1,5 +1,5 @@
 /* Parses JSON to a tree with source offsets. It is strict (RFC 8259): comments and trailing commas
-   are errors. Duplicate keys are kept, and numbers keep their text, so that the caller can judge
+   are errors. Duplicate keys are kept, and numbers keep their text, so that the caller can validate
    them. */
 #ifndef UTIL_JSON_H
 #define UTIL_JSON_H
@@ -18,7 +18,7 @@ typedef enum JsonKind {
 
 typedef struct JsonValue {
     JsonKind kind;
-    uint32_t offset;         /* offset of its first byte */
+    uint32_t offset;         /* byte offset where the value starts */
     const char *text;        /* NUMBER: as written; STRING: decoded UTF-8; NUL-terminated */
     uint32_t len;            /* length of text, or number of elements or members */
     struct JsonValue *items; /* ARRAY: elements; OBJECT: key, value, key, value … (2 × len) */
@@ -29,10 +29,11 @@ typedef struct JsonError {
     const char *message;
 } JsonError;
 
-/* Parses a text that consists of a single value. Returns NULL and sets *error if it is malformed,
-   larger than 4 GiB or nested deeper than `nesting`. A byte order mark at the start is skipped. */
+/* Parses a document that consists of a single JSON value. Returns NULL and sets *error if the
+   document is malformed, larger than 4 GiB or nested deeper than `nesting`. A leading byte order
+   mark is skipped. */
 JsonValue *json_parse(Arena *a, const char *text, size_t len, uint32_t nesting, JsonError *error);
-/* Returns the first member of that name, or NULL if there is none or v is not an object. */
+/* Returns the first member named `key`, or NULL if there is none or `v` is not an object. */
 const JsonValue *json_get(const JsonValue *v, const char *key);
 const JsonValue *json_member(const JsonValue *v, const char *key, size_t len);
 

@@ -1,4 +1,4 @@
-/* Libraries that are loaded when they are needed. Their functions are in a structure of
+/* Loads shared libraries on demand (dlopen) and resolves their functions into a struct of function
    pointers. */
 #ifndef DOLC_BASE_LOAD_H
 #define DOLC_BASE_LOAD_H
@@ -8,15 +8,16 @@
 
 typedef struct LoadFunction {
     const char *symbol;
-    size_t offset; /* of the pointer in the structure */
+    size_t offset; /* offset of the function pointer in the struct */
 } LoadFunction;
 
-/* Returns the handle (of dlopen) of the first library in `names`, which ends with NULL, and fills
-   in `table`. If there is none, or a function is missing, returns NULL and sets *why to a static
-   text or one of dlerror. With `stay`, dlclose does not unload the library. */
+/* Opens the first available library in the NULL-terminated list `names`, fills in `table`, and
+   returns the dlopen handle. If no library is found or a function is missing, returns NULL and sets
+   *why to a static string or the dlerror message. If `stay` is set, dlclose does not unload the
+   library. */
 void *load_library(const char *const *names, const LoadFunction *functions, size_t count,
                    void *table, bool stay, const char **why);
-/* Returns the function of this name, or NULL. */
+/* Returns the function named `symbol`, or NULL. */
 void (*load_function(void *handle, const char *symbol))(void);
 
 #endif

@@ -8,7 +8,7 @@ static uint32_t slot_of(const Map *m, uint64_t key)
     return (uint32_t)(h >> 32) & m->mask;
 }
 
-/* Returns the slot that holds the key, or the empty slot where it belongs. */
+/* Returns the slot that contains the key, or the empty slot where it would be inserted. */
 static uint32_t find(const Map *m, uint64_t key)
 {
     uint32_t at = slot_of(m, key);

@@ -11,7 +11,8 @@ static size_t digits(const char *s, size_t n, size_t at)
     return at;
 }
 
-/* Checks that the text is a number. *point is the position of the decimal point, or n. */
+/* Validates the syntax of a number. Sets *point to the position of the decimal point, or to `n` if
+   there is none. */
 static bool is_float(const char *s, size_t n, size_t *point)
 {
     size_t at = n > 0 && s[0] == '-';

@@ -10,14 +10,14 @@
    double, ties to even. A number that is too large becomes infinite. Returns false if the text has
    another form. */
 bool num_f64(const char *s, size_t n, double *out);
-/* Does the same for float. The text is rounded only once, not first to double. */
+/* Like num_f64, for float. Rounds directly to float, which avoids double rounding. */
 bool num_f32(const char *s, size_t n, float *out);
 /* Parses all of s[0, n) as decimal digits. Returns false if it has other characters or the value
    does not fit. */
 bool num_u64(const char *s, size_t n, uint64_t *out);
 
-enum { NUM_DIGITS = 20 }; /* maximum for a uint64_t */
-/* Writes the decimal digits of v, without a NUL. Returns their number. */
+enum { NUM_DIGITS = 20 }; /* maximum number of decimal digits in a uint64_t */
+/* Writes the decimal digits of `v`, without a NUL. Returns the number of digits. */
 size_t num_put_u64(char to[static NUM_DIGITS], uint64_t v);
 
 #endif

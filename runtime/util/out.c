@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Texts of this size get their own pages, with room to grow. Pages that are not written use no
-   memory. */
+/* Buffers of at least this size get their own mapping, with spare capacity. Untouched pages use no
+   physical memory. */
 enum { LARGE = 256 * 1024, LARGE_ROOM = 16 * 1024 * 1024 };
 
 static void release(char *data, size_t cap)
@@ -68,7 +68,7 @@ void out_repeat(Out *o, char c, size_t n)
     o->data[o->len] = '\0';
 }
 
-/* Formats what needs the C library: widths, precisions and other types. */
+/* Slow path of out_printf: uses the C library for widths, precisions and other conversions. */
 static void print_rest(Out *o, const char *fmt, va_list ap)
 {
     va_list again;
@@ -84,7 +84,7 @@ static void print_rest(Out *o, const char *fmt, va_list ap)
     va_end(again);
 }
 
-/* Megabytes of text are printed with %s and %u, so these do not go through the C library. */
+/* The compiler prints megabytes with %s and %u, so those conversions bypass the C library. */
 void out_printf(Out *o, const char *fmt, ...)
 {
     va_list ap;
@@ -126,7 +126,8 @@ typedef struct Decimal {
     int n, exponent;
 } Decimal;
 
-/* Uses the C library in the same locale as snprintf, so that the decimal point is the same. */
+/* Whether `d` round-trips to `v`. Parses in the same locale as snprintf, so that the decimal point
+   matches. */
 static bool reads_back(const Decimal *d, double v, bool single)
 {
     char buf[40];
@@ -145,8 +146,8 @@ static void to_digits(Decimal *d, double v, int n)
     d->exponent = atoi(p + 1);
 }
 
-/* Returns the next larger decimal. Near a power of two, the nearest decimal of n digits may not
-   read back while the next one does. */
+/* Increments the last digit of `d`. Near a power of two, the nearest n-digit decimal may fail to
+   round-trip although the next larger one succeeds. */
 static bool step_up(Decimal *d)
 {
     for (int i = d->n - 1; i >= 0; i--) {
@@ -159,7 +160,8 @@ static bool step_up(Decimal *d)
     return false;
 }
 
-/* The shortest form of a whole number of at most 15 digits (6 for a float) is its digits. */
+/* Whether `v` is an integer of at most 15 digits (6 for a float), whose shortest representation is
+   simply its digits. */
 static bool is_short_whole(double v, bool single)
 {
     return v < (single ? 1e6 : 1e15) && v >= 1 && (double)(uint64_t)v == v;
@@ -184,8 +186,8 @@ static void shortest(Decimal *d, double v, bool single)
         whole_digits(d, (uint64_t)v);
         return;
     }
-    /* Decimals of 15 digits (6 for a float) survive the conversion to a normal double and back, so
-       shorter ones need not be tried. */
+    /* Any decimal of 15 digits (6 for a float) round-trips through a normal double, so there is no
+       need to try fewer digits. */
     int sure = single ? 6 : 15, most = single ? 9 : 17;
     int first = v < (single ? 1.17549435e-38 : 2.2250738585072014e-308) ? 1 : sure;
     for (int n = first; n <= most; n++) {

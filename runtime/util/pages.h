@@ -1,5 +1,5 @@
-/* Allocates large blocks of memory, on huge pages if the system has them: page faults for 4 KiB at
-   a time take a large part of a short compilation. */
+/* Allocates large blocks of memory, on huge pages where available: with 4 KiB pages, page faults
+   account for much of the time of a short compilation. */
 #ifndef DOLC_BASE_PAGES_H
 #define DOLC_BASE_PAGES_H
 
@@ -7,9 +7,8 @@
 
 enum { PAGES_UNIT = 2 * 1024 * 1024 };
 
-/* Returns zeroed memory of at least *size bytes and sets *size to its actual size, or returns NULL
-   if there is none. Physical memory is used only for the parts that are written, a unit at a
-   time. */
+/* Returns zeroed memory of at least *size bytes and sets *size to the actual size, or returns NULL
+   if out of memory. Physical memory is committed only when a page is first written. */
 void *pages_map(size_t *size);
 void pages_unmap(void *p, size_t size);
 

@@ -27,9 +27,9 @@ static int start(char *const argv[], const int in[2], const int out[2], pid_t *c
     return err;
 }
 
-/* Writes `text` to the pipe *to and reads the answer from the pipe `from`. It alternates, because
-   the program stops when either pipe is full. Once `text` is written, *to is closed and set to
-   -1. */
+/* Writes `text` to the pipe *to and reads the output from the pipe `from`. Reads and writes are
+   interleaved, because the child blocks when either pipe is full. Once `text` is written, *to is
+   closed and set to -1. */
 static ProcessEnd exchange(int *to, int from, const Out *text, Out *answer, int patience)
 {
     size_t written = 0;
@@ -84,7 +84,7 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int pat
         close(in[1]);
         return PROCESS_MISSING;
     }
-    /* The program may end before it has read everything. Then write must fail instead of raising
+    /* The child may exit before it has read all input. write must then fail instead of raising
        SIGPIPE. */
     struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
     sigaction(SIGPIPE, &ignore, &before);

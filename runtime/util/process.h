@@ -1,4 +1,4 @@
-/* Runs other programs. */
+/* Runs child processes. */
 #ifndef UTIL_PROCESS_H
 #define UTIL_PROCESS_H
 
@@ -6,14 +6,14 @@
 
 typedef enum ProcessEnd {
     PROCESS_FINE,
-    PROCESS_MISSING, /* it could not be started */
-    PROCESS_FAILED,  /* it ended with another exit code than 0, or by a signal */
-    PROCESS_SILENT   /* it wrote nothing and read nothing for too long, and was ended */
+    PROCESS_MISSING, /* the program could not be started */
+    PROCESS_FAILED,  /* nonzero exit status, or killed by a signal */
+    PROCESS_SILENT   /* killed after the idle timeout expired */
 } ProcessEnd;
 
-/* Runs argv[0], found through PATH, with `text` as its standard input, and appends its output to
-   *answer. Its standard error is dropped. `patience` is how many milliseconds it may be silent; -1:
-   for ever. */
+/* Runs argv[0], searched in PATH, with `text` as its standard input, and appends its standard
+   output to *answer. Standard error is discarded. The process is killed if it neither reads nor
+   writes for `idle_timeout_ms`; -1 means no timeout. */
 ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int patience);
 
 #endif

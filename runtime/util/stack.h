@@ -5,10 +5,11 @@
 
 #include <stdbool.h>
 
-/* Calls run(user) on a stack that is large enough for the default limits, and returns after it. It
-   uses the caller's stack if that is large already, or if no other can be allocated. */
+/* Calls run(user) on a stack that is large enough for the default limits, and waits for it to
+   return. Uses the caller's stack if that is already large, or if a new stack cannot be
+   allocated. */
 void on_large_stack(void (*run)(void *user), void *user);
-/* Whether the caller runs on such a stack. */
+/* Whether the calling thread is running on a large stack. */
 bool stack_is_large(void);
 
 #endif

@@ -8,12 +8,12 @@
 
 #include <string.h>
 
-/* The way a table was created. It determines what may add keys to it. */
+/* How a table was created, which determines how it may be extended. */
 typedef enum Origin {
     ORIGIN_PASSED, /* implied by the header of a nested table; its own header may still follow */
     ORIGIN_HEADER,
-    ORIGIN_KEY,   /* created by a dotted key; others under the same header may add to it */
-    ORIGIN_INLINE /* an inline table; nothing may add to it */
+    ORIGIN_KEY,   /* created by a dotted key; extensible under the same header */
+    ORIGIN_INLINE /* an inline table; cannot be extended */
 } Origin;
 
 typedef struct Node Node;
@@ -25,7 +25,7 @@ typedef struct Entry {
 
 struct Node {
     JsonValue value;      /* complete for scalars; other values are completed at the end */
-    bool is_tables;       /* an array made by [[headers]] */
+    bool is_tables;       /* an array of tables, created by [[header]] */
     Origin origin;        /* only for tables */
     uint32_t header;      /* number of the header under which a dotted key created it */
     VEC(Entry *) entries; /* only for tables */
@@ -42,7 +42,7 @@ typedef VEC(JsonValue) Keys;
 
 static bool value(Parser *q, Node *node);
 
-/* ---- blanks ---- */
+/* ---- whitespace ---- */
 
 static void skip_blanks(TomlText *t)
 {
@@ -65,7 +65,7 @@ static bool comment(TomlText *t)
     return true;
 }
 
-/* Skips blanks, a comment and the end of the line. */
+/* Skips whitespace, an optional comment and the newline. */
 static bool line_end(TomlText *t)
 {
     skip_blanks(t);
@@ -80,7 +80,7 @@ static bool line_end(TomlText *t)
     return true;
 }
 
-/* Skips everything that may stand between the elements of an array. */
+/* Skips whitespace, comments and newlines between array elements. */
 static bool skip_lines(TomlText *t)
 {
     for (;;) {
@@ -175,8 +175,8 @@ static Node *wrong_key(Parser *q, const JsonValue *key, const char *message)
     return NULL;
 }
 
-/* Returns the table for an inner part of a header's key. If that is an array of tables, it is the
-   last one. */
+/* Returns the table for a non-final component of a header's key. For an array of tables, returns
+   the last element. */
 static Node *pass(Parser *q, Node *table, const JsonValue *key)
 {
     Node *inner = find(table, key);
@@ -275,7 +275,7 @@ static bool setting(Parser *q, Node *table)
     return good;
 }
 
-/* ---- values with parts ---- */
+/* ---- arrays and inline tables ---- */
 
 static bool array(Parser *q, Node *node)
 {
@@ -311,7 +311,7 @@ static bool inline_table(Parser *q, Node *node)
         return true;
     }
     uint32_t before = q->headers;
-    q->headers = UINT32_MAX - q->depth; /* dotted keys may add to tables of the same braces */
+    q->headers = UINT32_MAX - q->depth; /* dotted keys may extend tables within these braces */
     bool more = true;
     while (more && setting(q, node)) {
         skip_blanks(t);

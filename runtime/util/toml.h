@@ -1,12 +1,12 @@
 /* Parses TOML 1.0 to the same tree as JSON. Tables become objects. Infinities, NaN and times become
-   strings: "Infinity", "2026-01-31T12:00:00Z". Integers become decimal text of any length. */
+   strings: "Infinity", "2026-01-31T12:00:00Z". Integers become decimal strings of any length. */
 #ifndef UTIL_TOML_H
 #define UTIL_TOML_H
 
 #include "util/json.h"
 
-/* Parses a whole document. Returns NULL and sets *error if it is malformed. Size and nesting limits
-   and the byte order mark are treated as by json_parse. */
+/* Parses a whole document. Returns NULL and sets *error if it is malformed. Size limit, nesting
+   limit and byte order mark are handled as in json_parse. */
 JsonValue *toml_parse(Arena *a, const char *text, size_t len, uint32_t nesting, JsonError *error);
 
 #endif

@@ -42,7 +42,7 @@ static bool code_point(TomlText *t, size_t digits, Out *text)
     return true;
 }
 
-/* After a backslash at the end of a line, white space up to the next character is skipped. */
+/* Skips the whitespace and newlines after a line-ending backslash. */
 static bool skip_line_end(TomlText *t)
 {
     const char *p = t->p;
@@ -90,8 +90,8 @@ static bool character(TomlText *t, const Quotes *q, Out *text)
     return true;
 }
 
-/* Counts the quotes at this place, at most 5: the three that end a long string may follow two that
-   belong to it. */
+/* Counts consecutive quotes at the current position, at most 5: a multi-line string may end with
+   two literal quotes followed by the three closing quotes. */
 static size_t quotes_here(const TomlText *t, char mark)
 {
     size_t n = 0;
@@ -155,8 +155,8 @@ static bool is_digit(char c, unsigned base)
     return d < base;
 }
 
-/* Reads digits from s[at] on, with single underscores between them. Returns the position after
-   them, or 0. */
+/* Reads digits starting at s[at], allowing single underscores between them. Returns the position
+   after the last digit, or 0 on error. */
 static size_t take_digits(const char *s, size_t n, size_t at, unsigned base, Out *text)
 {
     size_t from = at;
@@ -229,7 +229,7 @@ static bool special(TomlText *t, const char *s, size_t n, JsonValue *v)
 
 /* ---- times ---- */
 
-/* Whether s begins with the pattern, in which 0 is any digit. */
+/* Whether `s` starts with `pattern`, in which '0' matches any digit. */
 static bool looks_like(const char *s, size_t n, const char *pattern)
 {
     size_t i = 0;
@@ -280,7 +280,7 @@ static bool is_offset(const char *s, size_t n)
            (n == 6 && (*s == '+' || *s == '-') && looks_like(s + 1, 5, "00:00") && is_clock(s + 1));
 }
 
-/* Whether the text is a date, a time, or both; if both, an offset may follow. */
+/* Whether `s` is a date, a time, or a date-time with an optional UTC offset. */
 static bool is_moment(const char *s, size_t n)
 {
     bool date = looks_like(s, n, "0000-00-00");
@@ -292,7 +292,7 @@ static bool is_moment(const char *s, size_t n)
     return length && (end == n || (date && is_offset(s + end, n - end)));
 }
 
-/* Stores a time with T and Z, as in ISO 8601. */
+/* Stores a date-time, normalized to the T and Z of ISO 8601. */
 static bool moment(TomlText *t, const char *s, size_t n, JsonValue *v)
 {
     if (!is_moment(s, n))
@@ -315,7 +315,7 @@ static size_t word_length(const TomlText *t)
     size_t n = 0;
     while (toml_peek(t, n) && !strchr(" \t\r\n,]}#=", toml_peek(t, n)))
         n++;
-    /* The separator between a date and a time may be a blank. */
+    /* A space may separate the date from the time. */
     if (n == 10 && looks_like(t->p, n, "0000-00-00") && toml_peek(t, n) == ' ' &&
         looks_like(t->p + 11, (size_t)(t->end - t->p - 11), "00:"))
         for (n++; toml_peek(t, n) && !strchr(" \t\r\n,]}#=", toml_peek(t, n));)

@@ -1,4 +1,4 @@
-/* The part of the TOML parser that reads scalars, and the state that both its files share. */
+/* The scalar part of the TOML parser, and the state shared by toml.c and toml_value.c. */
 #ifndef UTIL_TOML_VALUE_H
 #define UTIL_TOML_VALUE_H
 
@@ -18,7 +18,7 @@ static inline char toml_peek(const TomlText *t, size_t ahead)
     return (size_t)(t->end - t->p) > ahead ? t->p[ahead] : '\0';
 }
 
-/* Parses the string at t->p, with one or three quotes of either kind. */
+/* Parses the basic, literal or multi-line string at t->p. */
 bool toml_string(TomlText *t, JsonValue *v);
 /* Parses the Boolean, number or time at t->p. */
 bool toml_scalar(TomlText *t, JsonValue *v);

@@ -54,8 +54,8 @@ typedef struct Range {
     uint32_t lo, hi;
 } Range;
 
-/* Unicode 15: general categories Mn and Me, and the joiners. Neighbouring ranges are merged if no
-   other assigned characters are between them. */
+/* Unicode 15: general categories Mn and Me, and the joiners. Adjacent ranges are merged if no other
+   assigned characters are between them. */
 static const Range zero_width[] = {
     {0x0300, 0x036F}, {0x0483, 0x0489},   {0x0591, 0x05BD}, {0x05BF, 0x05BF}, {0x05C1, 0x05C2},
     {0x0610, 0x061A}, {0x064B, 0x065F},   {0x0670, 0x0670}, {0x06D6, 0x06DC}, {0x06DF, 0x06E4},

@@ -11,8 +11,8 @@
         uint32_t cap; \
     }
 
-/* Makes room for one more element of `size` bytes. An old block that is too small stays in the
-   arena. */
+/* Grows the array to fit one more element of `size` bytes. The old block, if replaced, stays
+   allocated in the arena. */
 void vec_grow(Arena *a, void **data, uint32_t *cap, uint32_t len, size_t size);
 
 #define vec_push(a, v, x)                                                      \
