@@ -1,11 +1,11 @@
-/* Checks attributes, and marks deprecated declarations. Attributes without a meaning for the
-   compiler are kept for tools. */
+/* Checks attributes and marks deprecated declarations. Attributes that the compiler does not
+   interpret are kept for tools. */
 #include "sema/check.h"
 #include "sema/tools.h"
 
 #include <string.h>
 
-/* Attributes with a meaning for the compiler or its tools. Any other name is probably misspelt. */
+/* Attributes that the compiler or its tools interpret. Any other name is probably misspelt. */
 static const char *const known[] = {
     "allow",  "crdt",     "personal",    "deprecated", "derive", "doc",   "test",
     "inline", "must_use", "wasm_export", "export",     "cfg",    "fails",
@@ -145,7 +145,7 @@ void check_attributes(Sema *sm, Module *m)
     }
 }
 
-/* Reports the use of a deprecated declaration, except inside of that declaration. */
+/* Reports a use of a deprecated declaration, unless the use is inside that declaration. */
 void report_deprecated(Sema *sm, const Def *d, Span at)
 {
     const Body *b = sm->work.body;

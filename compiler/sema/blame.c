@@ -1,16 +1,16 @@
-/* Finds the declaration that causes several type errors. If a declaration has a wrong type, every
-   use of it is an error. When values of the declared type fit almost nowhere, the declaration gets
-   a single error, and the other places become its peers. Only errors in the file of the declaration
-   count, because errors of its users do not make a correct module wrong. */
+/* Attributes several type errors to one declaration. If a declaration has the wrong type, every use
+   of it is an error. When almost every use mismatches, a single error is reported at the
+   declaration, with the uses as its peers. Only errors in the declaration's own file count, because
+   mistakes in importing modules are no evidence against a correct module. */
 #include "sema/check.h"
 #include "sema/flow.h"
 
 #include <stdlib.h>
 
 enum {
-    ORIGINS = 6, /* declarations considered for one expression */
+    ORIGINS = 6, /* maximum declarations considered per expression */
     ORIGIN_DEPTH = 16,
-    SETTLE_LIMIT = 2000, /* if there are more errors than this, no causes are searched for */
+    SETTLE_LIMIT = 2000, /* with more errors than this, the search for causes is skipped */
     PEERS = 8
 };
 
@@ -112,7 +112,7 @@ static void show_origin(Sema *sm, const Complaint *c, const Def *d)
 void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because)
 {
     Complaint c = {.diag = d, .because = because};
-    if (!*d->message) /* a repeated diagnostic, which is not kept */
+    if (!*d->message) /* a duplicate diagnostic, which was dropped */
         return;
     origins(sm, &c, a, ORIGIN_DEPTH);
     origins(sm, &c, b, ORIGIN_DEPTH);
@@ -126,9 +126,9 @@ void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because)
 typedef struct Suspect {
     Def *def;
     const SourceFile *file; /* file of the declaration */
-    uint32_t out_bad;       /* errors about values that come from it */
-    uint32_t in_bad;        /* errors about values that are passed to it */
-    uint32_t uses;          /* number of uses of its values */
+    uint32_t out_bad;       /* errors about values read from the declaration */
+    uint32_t in_bad;        /* errors about values passed to the declaration */
+    uint32_t uses;          /* number of uses of the declaration's value */
 } Suspect;
 
 typedef struct Trial {
@@ -224,7 +224,8 @@ static void count_complaints(Trial *t)
     }
 }
 
-/* Whether values of the declared type fit almost nowhere, or nothing fits the declared type. */
+/* Whether the declaration is the likely cause of at least two errors: most of its uses mismatch,
+   several arguments passed to it mismatch, or there are mismatches in both directions. */
 static bool is_guilty(const Suspect *s)
 {
     if (s->out_bad + s->in_bad < 2)

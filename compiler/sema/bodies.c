@@ -1,5 +1,5 @@
-/* Checks the bodies of functions, constants, constraints, laws and defaults. Each body has its own
-   type inference. */
+/* Checks the bodies of functions, constants, constraints, laws and defaults. Types are inferred
+   separately for each body. */
 #include "sema/check.h"
 
 #include <string.h>
@@ -135,8 +135,8 @@ typedef struct Suspended {
     Def **locals; /* the locals that the names in work.undo were bound to */
 } Suspended;
 
-/* Interrupts the check of a body to check a constant that it needs. The names of the body are
-   hidden meanwhile. */
+/* Suspends checking of the current body in order to check a constant that it depends on. The body's
+   locals are out of scope in the meantime. */
 static Suspended suspend(Sema *sm)
 {
     Suspended s = {sm->scope, sm->work, ARENA_ARRAY(sm->a, Def *, sm->work.undo.len)};
@@ -267,7 +267,8 @@ static void check_law(Sema *sm, LawInfo *l)
     body_end(sm, &b);
 }
 
-/* `name: String = 1` numbers the field, as protobuf does; `n: UInt64 = 2` beside it is valid. */
+/* Whether the field's default looks like a protobuf field number: `name: String = 1`.
+   `n: UInt64 = 2` is a valid default and does not count. */
 static bool is_numbered(const FieldInfo *f)
 {
     if (!f->type || f->decl->value->kind != EX_INT)

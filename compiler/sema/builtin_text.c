@@ -1,5 +1,5 @@
-/* The reference of built-in functions and methods, generated from builtin.def. It is used by
-   docs/dol/reference/builtins.md, `dolc explain` and editors. */
+/* The reference documentation of built-in functions and methods, generated from builtin.def. Used
+   by docs/dol/reference/builtins.md, `dolc explain` and editors. */
 #include "sema/tools.h"
 
 #include <string.h>

@@ -71,7 +71,7 @@ struct BuiltinSig {
     SigType *params[MAX_ARGS];
     uint32_t n;
     SigType *result;
-    bool changes; /* it changes its receiver */
+    bool changes; /* mutates its receiver */
     char need[12];
     bool on_key; /* the requirement applies to U */
 };
@@ -168,7 +168,7 @@ static SigType *parse_sig(SigParser *p)
             parse_sig_list(p, t, ">");
             return t;
         }
-    return sig_new(p, SIG_ANY, TY_ERROR); /* a mistake in builtin.def, which the unit test finds */
+    return sig_new(p, SIG_ANY, TY_ERROR); /* an error in builtin.def; caught by the unit test */
 }
 
 static const BuiltinSig *signature(Sema *sm, uint16_t b)
@@ -210,7 +210,7 @@ typedef struct Env {
     Type *arg0, *arg1; /* type arguments of the receiver */
     Type *u, *w;
     Span at;
-    bool pairs; /* the receiver is a map, seen as the list of its entries */
+    bool pairs; /* the receiver is a map, viewed as a list of entries */
 } Env;
 
 static Type *env_var(Env *env, Type **slot)
@@ -262,8 +262,8 @@ static void add_need(Env *env, Type *t, uint32_t need, const char *what)
         require(env->sm, t, need, env->at, what);
 }
 
-/* Unifies T with a String or a pair. These requirements determine the type, so they cannot be
-   recorded for a type parameter. */
+/* Applies the requirements "strings" and "pairs" by unifying T with String or with a pair. They
+   determine the type, so unlike other requirements they cannot be deferred to a type parameter. */
 static void apply_shape(Env *env, const BuiltinSig *s, uint16_t b)
 {
     Sema *sm = env->sm;
@@ -349,7 +349,7 @@ static Type *finish_call(Env *env, Expr *e, const BuiltinSig *s, uint16_t b, Typ
     CallTarget *target = e->call.target;
     if (!target)
         target = e->call.target = new_target(sm, CALL_BUILTIN, NULL, (Builtin)b);
-    if (env->u || env->w) { /* for lowering, which then need not infer them again */
+    if (env->u || env->w) { /* saved so that lowering need not infer them again */
         uint32_t n = env->w ? 2 : 1;
         target->targs.data = ARENA_ARRAY(sm->a, Type *, n);
         target->targs.len = n;
@@ -385,8 +385,7 @@ Type *check_builtin_free(Sema *sm, Expr *e, uint16_t first, Type *hint, bool *fo
 }
 
 /* `balance_before(a)` means `old(this.balance(a))` and `balance_after(a)` means `this.balance(a)`.
-   They are only allowed in a law of the ledger, not in a gene (language.md, constraints and
-   laws). */
+   Both are allowed only in a law of a ledger, not in a gene (language.md, constraints and laws). */
 static Type *balance_of_contract(Sema *sm, Expr *e, uint16_t b)
 {
     Def *owner = sm->work.body->owner;
@@ -622,7 +621,8 @@ const char *sema_builtin_signature(Program *p, Builtin b, Type *t)
     return text;
 }
 
-/* Whether the elements have the type that the method needs: text to join, pairs for a map. */
+/* Whether the elements have the type that the method requires: strings for joining, pairs for
+   building a map. */
 static bool shape_fits(Sema *sm, uint16_t b, const Type *t)
 {
     const char *need = signature(sm, b)->need;

@@ -1,4 +1,4 @@
-/* Private to sema/: the state of the checker, and the functions that its files share. */
+/* Internal to sema/: the checker's state and the functions shared between its files. */
 #ifndef DOLC_SEMA_CHECK_H
 #define DOLC_SEMA_CHECK_H
 
@@ -9,20 +9,20 @@
 typedef struct Import {
     Sym name;     /* NULL for `use from.*` */
     Def *def;     /* a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if unresolved */
-    Module *from; /* NULL if it was not found */
+    Module *from; /* NULL if the module was not found */
     UseDecl *use;
     Name item;      /* the imported declaration; sym is NULL if it is the module itself */
-    Span span;      /* place that introduces the name */
+    Span span;      /* where the name is introduced */
     uint32_t index; /* index of the item in the `use` */
     bool is_pub, used, resolving;
 } Import;
 
-/* The current meanings of a name. Slots are indexed by Sym.id, so that a lookup needs no hashing
-   and no allocation. */
+/* The current bindings of a name. Slots are indexed by Sym.id, so a lookup needs no hashing and no
+   allocation. */
 typedef struct Slot {
     Def *local;  /* innermost visible local, field in a constraint, or type parameter */
-    Def *global; /* meaning in the module being checked; valid if the epoch matches */
-    Def *dead;   /* a local of this body that is out of scope */
+    Def *global; /* module-level binding; valid only if global_epoch is current */
+    Def *dead;   /* a local of the current body whose scope has ended */
     uint32_t global_epoch, dead_epoch;
     uint16_t builtin;   /* first built-in with this name; Sema.next_builtin links the others */
     uint16_t type_code; /* 1 + index in the table of built-in type names (typexpr.c) */
@@ -36,27 +36,27 @@ typedef struct Undo {
 /* ---- expected types ------------------------------------------------------------------------ */
 
 typedef enum ExpectKind {
-    WANT_ANY,    /* any type; a given type is only a hint */
+    WANT_ANY,    /* any type; the given type, if any, is only a hint */
     WANT_TYPE,   /* exactly the given type */
-    WANT_NOTHING /* none: it is a statement, whose value is dropped */
+    WANT_NOTHING /* statement position: the value is discarded */
 } ExpectKind;
 typedef struct Expect {
     ExpectKind kind;
     Type *type;
-    Span because;    /* place that requires the type, shown with the error; lo may be 0 */
-    const char *why; /* the label of that place */
-    bool tail;       /* end of a function body: the flow pass reports a missing value */
+    Span because;    /* what imposes the type, shown in the error; lo may be 0 */
+    const char *why; /* the label for `because` */
+    bool tail;       /* tail of a function body; the flow pass reports a missing value */
 } Expect;
 
 /* ---- bodies -------------------------------------------------------------------------------- */
 
-typedef struct Frame { /* a function, or a closure in it */
+typedef struct Frame { /* a function or a nested closure */
     struct Frame *outer;
     Type *result;
     Span result_span;     /* where the result type is declared; lo is 0 for closures */
     ClosureInfo *closure; /* NULL for the function itself */
     uint32_t level;
-    uint32_t loops; /* number of loops around the current statement */
+    uint32_t loops; /* loop nesting depth of the current statement */
     bool broke;     /* the innermost loop contains a `break` */
 } Frame;
 
@@ -73,33 +73,34 @@ typedef enum BodyKind {
 typedef struct Body {
     BodyKind kind;
     FunInfo *fun;
-    Def *owner; /* the type that it is a member of, which is Self */
+    Def *owner; /* the enclosing type, which Self refers to */
     Type *self; /* type of `this`, or NULL */
     Frame *frame;
     bool in_ensures;          /* `result` and `old` are allowed */
-    bool temporal, two_state; /* the body contains `eventually`, `old` */
+    bool temporal, two_state; /* the body contains `eventually` (temporal), `old` (two_state) */
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
 
-/* A requirement on a type parameter, or on a type that is not known yet. */
+/* A requirement (such as being ordered) on a type parameter, or on a type that has not been
+   inferred yet. */
 typedef struct Need {
     Type *type;
     uint32_t need; /* a NEED_* */
     Span at;
-    const char *what; /* the operation that has the requirement: "'<'", "sum()" */
+    const char *what; /* the operation that imposes the requirement: "'<'", "sum()" */
 } Need;
 
 /* A use of a generic declaration. Its requirements are verified after all bodies are checked. */
 typedef struct GenericUse {
     Def *def; /* DEF_FUN, DEF_GENE, DEF_TRAIT */
     Def *const *params;
-    Type **args; /* without type variables once all bodies are checked */
+    Type **args; /* free of type variables once all bodies are checked */
     uint32_t n;
     Span at;
     const FunInfo *in; /* the body that contains the use, or NULL */
 } GenericUse;
 
-/* A function that is called but not declared. There is one error for all calls; it suggests the
+/* A function that is called but not declared. All its calls share one error, which suggests the
    signature that they imply. */
 typedef struct Undeclared {
     Sym name;
@@ -115,20 +116,20 @@ typedef struct Undeclared {
 typedef struct Complaint {
     Diag *diag;
     VEC(Def *) about; /* declarations that determine the types in the error */
-    Span because;     /* the declaration that requires another type; lo is 0 if there is none */
+    Span because;     /* the declaration that expects a different type; lo is 0 if none */
     bool done;
 } Complaint;
 
 typedef struct BuiltinSig BuiltinSig; /* builtins.c */
 
-/* Where names are looked up. */
+/* The module-level context for name lookup. */
 typedef struct ModuleScope {
     Module *module;
-    Def *owner; /* the type that Self means, also outside of bodies */
+    Def *owner; /* the type that Self refers to, even outside bodies */
 } ModuleScope;
 
-/* The state of checking one body. If the body needs a constant, that constant is checked in between
-   with a state of its own: see bodies.c. */
+/* The state for checking one body. A constant that the body depends on is checked on demand with a
+   separate BodyState; see bodies.c. */
 typedef struct BodyState {
     Body *body;
     VEC(Undo) undo;       /* bindings to restore when scopes end */
@@ -137,15 +138,15 @@ typedef struct BodyState {
     VEC(Expr *) literals; /* literals whose range is checked once their type is known */
     VEC(Need) needs;
     VEC(Undeclared *) undeclared;
-    VEC(Expr *) blocks;                   /* EX_BLOCKs around the current statement */
+    VEC(Expr *) blocks;                   /* EX_BLOCKs that enclose the current statement */
     uint32_t pat_mark;                    /* undo.len at the beginning of the current pattern */
     uint32_t alt_mark, alt_end, alt_seen; /* bindings of the first alternative in `a | b`, as
                                              positions in undo */
     uint32_t unify_steps;
-    Map unified; /* pairs of types that were unified before, see infer.c */
+    Map unified; /* type pairs that were already unified; see infer.c */
 } BodyState;
 
-/* The checker: the state of the whole run, and the states of the current module and body. */
+/* The checker: global state, plus the state for the current module and body. */
 typedef struct Sema {
     Session *s;
     Arena *a;
@@ -156,8 +157,8 @@ typedef struct Sema {
     BodyState work;
     Slot *slots;
     uint32_t slot_cap;
-    uint32_t module_epoch, body_epoch; /* counters that validate the entries of a Slot */
-    uint32_t depth;                    /* nesting depth, including that of outer bodies */
+    uint32_t module_epoch, body_epoch; /* incremented to invalidate cached Slot entries */
+    uint32_t depth;                    /* nesting depth, including suspended outer bodies */
     Module *prelude;
     VEC(Need) key_checks; /* Map and Set types whose keys are checked later */
     VEC(GenericUse) uses;
@@ -171,42 +172,43 @@ typedef struct Sema {
     Sym sym_self, sym_result, sym_default, sym_zero, sym_value, sym_some, sym_none, sym_ok, sym_err,
         sym_error, sym_balance, sym_underscore, sym_old;
     Type *type_error;
-    uint32_t suggestions; /* number of suggestions so far; limited, since they are slow */
+    uint32_t suggestions; /* suggestions computed so far; capped because they are slow */
 } Sema;
 
 /* ---- scope.c: visible names ---------------------------------------------------------------- */
 Slot *slot_of(Sema *sm, Sym name);
 Def *def_new(Sema *sm, DefKind kind, Name name);
-/* Makes a DEF_LOCAL of the current body. After scope_bind, it is visible until scope_leave is
-   called with a mark from before. */
+/* Creates a DEF_LOCAL in the current body. After scope_bind, the local is visible until scope_leave
+   is called with an earlier mark. */
 Def *local_new(Sema *sm, Name name, Type *type, bool is_param, bool is_mut);
 uint32_t scope_enter(Sema *sm);
 void scope_bind(Sema *sm, Sym name, Def *d);
 void scope_leave(Sema *sm, uint32_t mark);
 void enter_module(Sema *sm, Module *m);
-/* Looks up a top-level name of the current module: its own, an imported one, or one of the prelude.
-   Marks the import as used. */
+/* Looks up a top-level name in the current module's declarations, its imports and the prelude.
+   Marks a matching import as used. */
 Def *lookup_global(Sema *sm, Sym name);
 void add_ref(Sema *sm, Span at, Def *d);
 void sort_refs(Program *p);
-bool may_suggest(const Sema *sm); /* false after many suggestions, because they are slow */
+bool may_suggest(const Sema *sm); /* false once the cap on suggestions is reached */
 /* Returns the most similar visible name for "did you mean", or NULL. */
 const char *suggest_value(Sema *sm, Sym name);
 const char *suggest_type(Sema *sm, Sym name);
 const char *suggest_among(Sema *sm, Sym name, const Map *members);
 const char *suggest_variant(Sema *sm, Sym name, const EnumInfo *e);
-const char *suggest_member(Sema *sm, Sym name, const Def *type); /* a member of a gene or system */
+/* suggests a member of a gene or system */
+const char *suggest_member(Sema *sm, Sym name, const Def *type);
 Sym intern_path(Sema *sm, const Path *p, uint32_t n);
 
 /* ---- modules.c ----------------------------------------------------------------------------- */
 void load_modules(Sema *sm, SourceUnit *const *units, uint32_t n);
-/* Returns a type of the standard library that the construct at `at` needs. Reports an error and
-   returns the type error if it is missing. */
+/* Returns the standard library type `name`, which the construct at `at` depends on. If it is
+   missing, reports an error and returns the error type. */
 Type *prelude_type(Sema *sm, const char *name, Span at);
 void order_modules(Sema *sm);
 void resolve_imports(Sema *sm, Module *m);
 void report_unused_imports(Sema *sm, Module *m);
-/* The declaration that m exports as `name`, or NULL. */
+/* Returns the declaration that `m` exports as `name`, or NULL. */
 Def *module_export(Sema *sm, Module *m, Sym name);
 Module *module_find(Sema *sm, Sym name);
 /* Adds the fix-it "use m.{ name }" if exactly one known module exports the name. */
@@ -218,42 +220,41 @@ const char *builtin_type_name(uint32_t i); /* the i-th canonical name, or NULL p
 Type *resolve_type(Sema *sm, TypeExpr *te);
 Type *make_option(Sema *sm, Type *t);
 Type *make_list(Sema *sm, Type *t);
-/* Returns the built-in type of this name, with fresh variables for missing arguments (`List::new`),
-   or NULL. */
+/* Returns the built-in type called `name`, or NULL. Omitted type arguments (`List::new`) become
+   fresh type variables. */
 Type *builtin_type(Sema *sm, Sym name, Type *const *args, uint32_t n, Span at);
 void check_keys(Sema *sm);
 
 /* ---- check_idiom.c ------------------------------------------------------------------------- */
-/* Replaces `[| f a b |]` by the calls that it stands for. Returns false after reporting an
+/* Desugars the idiom brackets `[| f a b |]` into method calls. Returns false after reporting an
    error. */
 bool expand_idiom(Sema *sm, Expr *e);
 
 /* ---- resolve.c: paths in expressions and patterns ------------------------------------------ */
 typedef struct Target {
     Def *def;   /* module, type, variant, function, const; NULL for a built-in type */
-    Type *type; /* for a type: with its arguments, or fresh variables if none are written */
+    Type *type; /* for a type: with its written arguments, or fresh type variables */
 } Target;
-/* Resolves the first n segments to a module or type. If there is none, returns false without
-   reporting an error. */
+/* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
+   an error. */
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out);
 /* Resolves the whole path. If it names a member of a built-in type or type parameter, *out is only
    that type, and the caller must resolve the member. Returns false after reporting an error. */
 bool resolve_path(Sema *sm, const Path *p, Target *out);
-/* A dotted path may name a declaration with dots in its name, a declaration in a module, or a
-   member of a gene. If it has more than one of these meanings, reports an error and returns
-   true. */
+/* Reports an error and returns true if a dotted path is ambiguous. Such a path may name a
+   declaration with dots in its name, a declaration in a module, or a member of a gene. */
 bool report_two_meanings(Sema *sm, const Path *p);
-/* Does the same as resolve_path when *out already is the prefix. */
+/* Like resolve_path, but *out already contains the resolved prefix. */
 bool resolve_last(Sema *sm, const Path *p, Target *out);
-/* For a path that is the name of one declaration with dots in its name: a segment with the whole
-   name, and otherwise like the last segment. */
+/* For a path that names one declaration with dots in its name: returns a copy of the last segment
+   whose span covers the whole path. */
 PathSeg whole_name(const Path *p);
-/* Returns the variant `name` of a gene: of its own enumeration, or of the only one among those of
-   its fields. */
+/* Looks up the variant `name` in the gene's own enumeration, or else in the enumerations of its
+   fields, where it must be unique. */
 VariantInfo *gene_variant(Def *gene, Sym name, bool *ambiguous);
 /* Converts the expression `a.b.c` to a path. Returns false if `a` is a value or unknown. */
 bool chain_path(Sema *sm, const Expr *e, Path *out);
-/* Returns the type that a definition declares, with fresh variables as arguments. */
+/* Returns the type that `type_def` declares, with fresh type variables as its arguments. */
 Type *instantiate(Sema *sm, Def *type_def, Span at);
 
 /* ---- decls.c, signatures.c, traits.c, cycles.c, generics.c --------------------------------- */
@@ -278,7 +279,7 @@ void check_cycles(Sema *sm);
 void check_growth(Sema *sm); /* called after all bodies are checked */
 void check_const_cycles(Sema *sm);
 void verify_generics(Sema *sm);
-/* Verifies that t meets `need`, or records the requirement if t is not known yet. */
+/* Checks that `t` satisfies `need`, or defers the check if `t` has not been inferred yet. */
 void require(Sema *sm, Type *t, uint32_t need, Span at, const char *what);
 bool type_meets(Sema *sm, Type *t, uint32_t need);
 
@@ -292,7 +293,7 @@ Type *const_type(Sema *sm, Def *d, Span use);
 /* ---- infer.c ------------------------------------------------------------------------------- */
 Type *new_var(Sema *sm, VarClass c, Span at);
 bool unify(Sema *sm, Type *a, Type *b);
-/* Registers *slot, a type from which all variables must be removed at the end of the body. */
+/* Registers *slot so that its type variables are resolved at the end of the body. */
 void pend(Sema *sm, Type **slot);
 void set_type(Sema *sm, Expr *e, Type *t);
 void finish_inference(Sema *sm);
@@ -305,12 +306,13 @@ static inline bool is_error(const Type *t)
 {
     return t->kind == TY_ERROR;
 }
-/* Reports an error if the type does not fit the expected one. Returns the resulting type. */
+/* Checks the type `t` of `e` against the expectation `x` and reports a mismatch. Returns the
+   resulting type. */
 Type *coerce(Sema *sm, Expr *e, Type *t, const Expect *x);
 /* Adds fixes that convert `e` from the type `found` to the type `want`. */
 void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want);
 /* If `e` divides integers where a float is expected, adds a fix that converts the operands.
-   Converting the result would lose the remainder. Returns false if `e` is no such division. */
+   Converting the result would lose the remainder. Returns false if `e` is not such a division. */
 bool suggest_float_division(Sema *sm, Diag *d, const Expr *e, Type *want);
 
 /* ---- check_*.c: expressions ---------------------------------------------------------------- */
@@ -333,12 +335,13 @@ Type *check_statement(Sema *sm, Expr *e);
 void check_pattern(Sema *sm, Pat *p, Type *t);
 Type *sequence_elem(Sema *sm, Type *t);    /* element type; NULL if t is not a sequence */
 void report_sequence(Sema *sm, Expr *seq); /* reports that seq is not a sequence */
-/* Whether `?` on a value of type t, an Option or a Result, can leave the function being checked. */
+/* Whether `?` on an Option or Result of type `t` can propagate from the current function. */
 bool can_try(Sema *sm, const Type *t);
-/* Returns the end of a note: what takes the value out of a `t` here. */
+/* Returns the text that lists, for a note, the ways to unwrap a value of type `t` in the current
+   function. */
 const char *ways_out(Sema *sm, const Type *t);
 CallTarget *new_target(Sema *sm, CallKind k, Def *d, Builtin b);
-/* Checks arguments against parameters. An error about their number also shows the declaration. */
+/* Checks arguments against parameters. An arity error also points to the declaration. */
 void check_args(Sema *sm, Expr *call, Type *const *params, uint32_t n, const FunInfo *fun,
                 const char *name);
 Type *check_builtin_free(Sema *sm, Expr *e, uint16_t first, Type *hint, bool *found);
@@ -348,12 +351,12 @@ void check_literal_range(Sema *sm, Expr *e);
 Type *check_builtin_static(Sema *sm, Expr *e, Type *t, Name name, bool *found);
 void builtins_init(Sema *sm);
 const char *builtin_name(Builtin b);
-/* Checks a call of the trait method m, which is found through a bound of a type parameter or
-   inherited by `self` as a default body. */
+/* Checks a call of the trait method `m`, which comes from the bound of a type parameter or is a
+   default method that `self` inherits. */
 Type *call_trait(Sema *sm, Expr *e, Def *m, Type *self);
 const char *suggest_builtin_method(Sema *sm, Sym name, const Type *t);
 
-/* ---- undeclared.c: reported once in a file, at the first use ------------------------------- */
+/* ---- undeclared.c: reported once per file, at the first use -------------------------------- */
 Type *undeclared_call(Sema *sm, Expr *e, Name name, Type *hint);
 void report_undeclared(Sema *sm);
 /* Whether the type is the result of an undeclared function, which has already been reported. */
@@ -361,25 +364,27 @@ bool is_undeclared_result(Sema *sm, Type *var);
 Type *unknown_name(Sema *sm, Expr *e, Name name);
 void report_open(Sema *sm, Expr *base, Type *var, Name member);
 Def *import_anyway(Sema *sm, Name name);
-/* Adds a note on how to write in DOL what other languages call `name`. Returns false if none is
-   known. */
+/* Adds a note with the DOL equivalent of `name` from another language. Returns false if there is
+   none. */
 bool explain_elsewhere(Sema *sm, Diag *d, ElsewherePlace where, Sym name, Span at);
 /* Reports that the built-in type or type parameter in `T::name` has no member of this name. */
 void report_no_static(Sema *sm, Type *t, Name name);
-/* Returns the row of the method of `t` that other languages call `name`, or NULL. */
+/* Returns the elsewhere.def row for the method of `t` that other languages call `name`, or NULL. */
 const Elsewhere *method_elsewhere(Sema *sm, Sym name, Type *t);
 bool reported_before(Sema *sm, Name name);
 void note_reported(Sema *sm, Sym name, Diag *d);
-/* Whether the type has lost members to a syntax error. Then missing members are not reported. */
+/* Whether a syntax error may have dropped members of the type, in which case missing members are
+   not reported. */
 bool is_broken(const Def *type);
 bool reported_member(Sema *sm, const Def *owner, Name name);
 void note_member(Sema *sm, const Def *owner, Name name, Diag *d);
 
 /* ---- blame.c ------------------------------------------------------------------------------- */
-/* Records that the error `d` is about the types of `a` and `b` (which may be NULL), and about the
+/* Records that the error `d` involves the types of `a` and `b` (which may be NULL) and the
    declaration at `because`. */
 void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because);
-/* Replaces type errors that a single declaration explains by one error about that declaration. */
+/* Replaces type errors that all stem from one declaration with a single error at that
+   declaration. */
 void settle_complaints(Sema *sm);
 
 void check_attributes(Sema *sm, Module *m); /* attributes.c */

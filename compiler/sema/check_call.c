@@ -44,9 +44,9 @@ void check_args(Sema *sm, Expr *call, Type *const *params, uint32_t n, const Fun
 {
     uint32_t given = call->call.args.len;
     if (!enough(fun, given, n)) {
-        if (!call->incomplete) /* otherwise arguments are missing because of a syntax error */
+        if (!call->incomplete) /* otherwise a syntax error explains the missing arguments */
             report_count(sm, call, n, fun, name);
-        n = 0; /* it is not known which argument is missing, so none is compared */
+        n = 0; /* the missing argument is unknown, so check none of them */
     }
     for (uint32_t i = 0; i < given; i++) {
         Expr *arg = call->call.args.data[i];
@@ -68,8 +68,8 @@ static void record(Sema *sm, Expr *e, CallTarget *t)
 
 /* ---- functions ----------------------------------------------------------------------------- */
 
-/* Returns the type arguments of a call: those of the owner, then those of the function, which are
-   written or inferred. */
+/* Returns the type arguments of a call: those of the owner, then those of the function, explicit or
+   inferred. */
 static Type **type_args(Sema *sm, Expr *e, FunInfo *f, Type *owner, const PathSeg *seg)
 {
     uint32_t n = f->tparams.len, from_owner = owner ? owner->args.len : 0;
@@ -259,7 +259,8 @@ static Type *call_def(Sema *sm, Expr *e, Def *d, Type *hint)
     }
 }
 
-/* Finds a method that is called without `this.`, to suggest that. */
+/* Finds a method of the enclosing type that was called without `this.`, so that the error can
+   suggest adding it. */
 static Def *method_of_owner(Sema *sm, Sym name)
 {
     Def *o = sm->work.body->owner;
@@ -322,8 +323,8 @@ static Type *call_name(Sema *sm, Expr *e, Type *hint)
     return call_missing(sm, e, name, hint);
 }
 
-/* Checks T::default() and T::zero() of types that do not declare them, and T::min_value() and the
-   like. */
+/* Checks built-in static calls: T::default() and T::zero() for types that do not declare them,
+   T::min_value(), and so on. */
 static Type *call_static(Sema *sm, Expr *e, Type *t, Name name, bool *found)
 {
     *found = false;
@@ -355,7 +356,7 @@ static bool declares(const Type *t, Sym name)
            (map_get(&info->statics, map_key(name)) || map_get(&info->members, map_key(name)));
 }
 
-/* Reports `text.parse::<i64>()`, which the parser takes for a path, because `a.b::C` can be one. */
+/* Reports `text.parse::<i64>()`, which parses as a path because `a.b::C` can be one. */
 static Type *typed_method(Sema *sm, Expr *e, const Path *p, const PathSeg *last)
 {
     Span arguments = {last->name.span.hi, e->call.callee->span.hi};
@@ -410,8 +411,8 @@ static Type *call_path(Sema *sm, Expr *e, Type *hint)
 
 /* ---- methods ------------------------------------------------------------------------------- */
 
-/* Checks a call of a trait method that is known from the bound of a type parameter, or that the
-   type inherits as a default body. */
+/* Checks a call of a trait method that comes from the bound of a type parameter, or that the type
+   inherits as a default method. */
 Type *call_trait(Sema *sm, Expr *e, Def *m, Type *self)
 {
     CallKind kind = self->kind == TY_PARAM ? CALL_TRAIT : CALL_METHOD;
@@ -476,7 +477,7 @@ static Type *own_method(Sema *sm, Expr *e, Def *m, Type *t, Name name, Type *hin
 {
     add_ref(sm, name.span, m);
     m->used = true;
-    if (m->kind == DEF_FIELD) { /* the field contains a function */
+    if (m->kind == DEF_FIELD) { /* a field of function type */
         Expr *callee = e->call.callee;
         callee->field.index = m->field->index;
         callee->field.def = m;

@@ -79,7 +79,7 @@ static Type *closure_body(Sema *sm, Expr *e, Type *result)
     return result;
 }
 
-/* Returns the set of parameters that name a place of the caller, according to the expected type or
+/* Returns the bit mask of the closure's `mut` parameters, as declared by the expected type or by
    the closure itself. */
 static uint32_t mut_params(const Expr *e, const Type *want)
 {
@@ -99,7 +99,7 @@ Type *check_closure(Sema *sm, Expr *e, Type *hint)
     if (want && want->kind == TY_FUN && want->args.len != n)
         report_params(sm, e, want);
     ClosureInfo *info = ARENA_NEW(sm->a, ClosureInfo);
-    info->escapes = true; /* built-ins that do not keep the closure reset this */
+    info->escapes = true; /* reset by built-ins that do not retain the closure */
     e->closure.info = info;
     Frame *outer = sm->work.body->frame;
     Frame f = {.outer = outer, .closure = info, .level = outer->level + 1};

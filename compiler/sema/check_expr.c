@@ -118,7 +118,7 @@ static void check_duplicate_keys(Sema *sm, Expr *e)
     for (uint32_t i = 1; i < e->map.items.len; i++) {
         Expr *k = e->map.items.data[i].key;
         if (i > 256 && k->kind != EX_STRING)
-            return; /* in very long maps, the evaluator finds the rest */
+            return; /* avoid quadratic time; remaining duplicates are detected at run time */
         for (uint32_t j = 0; j < i; j++) {
             if (!same_literal(k, e->map.items.data[j].key))
                 continue;
@@ -129,7 +129,7 @@ static void check_duplicate_keys(Sema *sm, Expr *e)
     }
 }
 
-/* Whether it is `{ name: "a" }` in place of a gene, as in other languages. */
+/* Whether `e` is a JavaScript-style object literal, `{ name: "a" }`, where a gene is expected. */
 static bool is_nameless_record(Sema *sm, Expr *e, Type *hint)
 {
     if (!hint || hint->kind != TY_GENE || !e->map.items.len)
@@ -247,8 +247,8 @@ static const char *kind_word(const Def *d)
     }
 }
 
-/* Returns the type of a function that is used as a value. The type arguments of a generic one are
-   fresh variables. */
+/* Returns the type of a function used as a value. A generic function gets fresh type variables as
+   its type arguments. */
 static Type *fun_value(Sema *sm, Expr *e, Def *d)
 {
     FunInfo *f = d->fun;
@@ -287,8 +287,8 @@ static Type *def_value(Sema *sm, Expr *e, Def *d)
     }
 }
 
-/* Returns the type of a variant that is used as a value. With a payload, it is a function of the
-   payload. */
+/* Returns the type of a variant used as a value. A variant with a payload has the type of its
+   constructor function. */
 static Type *variant_value(Sema *sm, Expr *e, VariantInfo *v, Type *t)
 {
     if (v->fields.len) {
@@ -484,7 +484,7 @@ static Type *check_tuple_index(Sema *sm, Expr *e)
     return e->type;
 }
 
-/* Reports `xs[-1]`, which is the last element in Python. */
+/* Reports the Python-style negative index `xs[-1]`. */
 static void check_negative_index(Sema *sm, const Expr *list, const Expr *index)
 {
     bool negative = index->kind == EX_UNARY && index->unary.op == OP_NEG &&
@@ -505,7 +505,7 @@ static void check_negative_index(Sema *sm, const Expr *list, const Expr *index)
               "last element as an Option");
 }
 
-/* Whether it is `xs[0..2]`, which is a part of a list in Rust and Go. */
+/* Whether `e` is a Rust-style slice, `xs[0..2]`. */
 static bool is_slice(Sema *sm, Expr *e, Type *t)
 {
     if (e->index.index->kind != EX_RANGE || (t->kind != TY_LIST && t->kind != TY_STRING))
@@ -582,15 +582,15 @@ static Type *check_cast(Sema *sm, Expr *e)
     return to;
 }
 
-/* Whether it is the standard Error. In a function that returns Result<_, Error>, `None?` returns
-   Err(Error::NotFound("…")) (language.md). */
+/* Whether `t` is the standard library's Error.  In a function that returns Result<_, Error>,
+   `None?` returns Err(Error::NotFound("…")) (language.md). */
 static bool is_std_error(Sema *sm, const Type *t)
 {
     Def *d = sm->prelude ? map_get(&sm->prelude->names, map_key(sm->sym_error)) : NULL;
     return d && t->def == d;
 }
 
-/* Whether a function with that result can be left where an Option has no value. */
+/* Whether `?` can propagate None from a function with this result type. */
 static bool carries_none(Sema *sm, const Type *result)
 {
     if (result->kind != TY_RESULT)

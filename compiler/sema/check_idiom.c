@@ -1,6 +1,6 @@
-/* `[| f a b |]` applies f to the contents of the Options or Results a and b. If one of them has
-   none, the result is the first such value. The expression is replaced by
-   `a.and_then(|x| b.map(|y| f(x, y)))` and checked as that. */
+/* Idiom brackets. `[| f a b |]` applies f to the contents of the Options or Results a and b; if one
+   is None or Err, the first such value is the result. The expression is desugared to
+   `a.and_then(|x| b.map(|y| f(x, y)))`, which is then checked. */
 #include "sema/check.h"
 
 enum { MOST_ARGUMENTS = 16 };

@@ -44,7 +44,7 @@ static Expr *concat(Sema *sm, Span at, Expr *left, Expr *right)
 /* ---- format! ------------------------------------------------------------------------------- */
 
 /* The expansion of a format string: `format!("a {} b {e}", x)` becomes "a " + x.to_string() + " b "
-   + e.to_string(). `{{` and `}}` stand for single braces. */
+   + e.to_string(). `{{` and `}}` are literal braces. */
 typedef struct Format {
     Expr *call, *text;
     Expr *sum;        /* the expansion so far, or NULL */
@@ -63,7 +63,8 @@ static void add_value(Sema *sm, Format *f, Expr *value)
     f->sum = concat(sm, f->call->span, f->sum, to_text(sm, value));
 }
 
-/* Returns the position of the text between braces in the file, or NULL if it contains escapes. */
+/* Locates the placeholder text `s` in the source file. Returns NULL if it is not found verbatim,
+   because it contains escapes. */
 static const char *in_source(const SourceFile *file, Format *f, const char *s, size_t n)
 {
     const char *end = file->text + (f->text->span.hi - file->base);
@@ -75,7 +76,7 @@ static const char *in_source(const SourceFile *file, Format *f, const char *s, s
     return NULL;
 }
 
-/* Parses the expression in `{e}`, with its place in the file. */
+/* Parses the expression in `{e}`, preserving its source location. */
 static Expr *written_value(Sema *sm, Format *f, const char *s, size_t n)
 {
     const SourceFile *file = sources_find(&sm->s->sources, f->text->span.lo);
@@ -146,7 +147,7 @@ static Type *format(Sema *sm, Expr *e)
     return t;
 }
 
-/* ---- by name ------------------------------------------------------------------------------- */
+/* ---- dispatch by name ---------------------------------------------------------------------- */
 
 Type *check_macro(Sema *sm, Expr *e, Type *hint)
 {

@@ -1,5 +1,5 @@
-/* Checks patterns: the names that they bind, the variants that they name, and whether they fit the
-   type of the matched value. */
+/* Checks patterns: binds their names, resolves their variants, and checks them against the type of
+   the matched value. */
 #include "sema/check.h"
 
 static bool starts_upper(Sym s)
@@ -9,7 +9,8 @@ static bool starts_upper(Sym s)
 
 /* ---- bindings ------------------------------------------------------------------------------ */
 
-/* Returns the local of this name that the current pattern, or its first alternative, has bound. */
+/* Returns the local called `name` that the current pattern, or its first alternative, has already
+   bound. */
 static Def *bound_since(Sema *sm, Sym name, uint32_t from, uint32_t to)
 {
     for (uint32_t i = from; i < to && i < sm->work.undo.len; i++)
@@ -258,8 +259,8 @@ static VariantInfo *wrapper_variant(Sema *sm, Sym name, Type *t, Type **made, Sp
     return d->variant;
 }
 
-/* Returns the variant or gene that a constructor pattern names. *own is the type that it belongs
-   to. */
+/* Returns the variant or gene that a constructor pattern names. Sets *own to the type that it
+   constructs. */
 static Def *constructor(Sema *sm, Pat *p, Type *t, Type **own)
 {
     Path *path = &p->ctor.path;
@@ -342,8 +343,8 @@ static void ctor_pattern(Sema *sm, Pat *p, Type *t)
         variant_args(sm, p, v, own);
 }
 
-/* Checks a plain name: it is a variant if the matched type has one of this name, else a new
-   local. */
+/* Checks a plain name pattern: a variant if the matched type has one with that name, otherwise a
+   new local. */
 static void name_pattern(Sema *sm, Pat *p, Type *t)
 {
     Name name = p->name;

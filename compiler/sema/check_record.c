@@ -1,5 +1,5 @@
-/* Checks record literals of genes, of variants with named payload, and of a system in its own
-   `provides`. */
+/* Checks record literals: of genes, of variants with named fields, and of a system inside its own
+   `provides` functions. */
 #include "sema/check.h"
 
 typedef struct Made {
@@ -40,13 +40,13 @@ static bool may_build_system(const Sema *sm, const Def *system)
 {
     const Body *b = sm->work.body;
     if (b->fun->decl && (b->fun->decl->flags & FUN_TEST))
-        return true; /* a test can begin in any state */
+        return true; /* a test may construct any system state */
     return b->owner == system && b->fun->decl && (b->fun->decl->flags & FUN_PROVIDES);
 }
 
-/* If a type name has no arguments, it means the expected instance. This is also true inside the
-   gene itself, where the name would otherwise mean the gene with its own type parameters. Binds all
-   type variables of `written`. */
+/* Returns the type of a record literal, unifying `written` with the expected type `wanted`. A type
+   name without arguments denotes the expected instantiation, even inside the gene itself, where it
+   would otherwise denote the gene with its own type parameters. */
 static Type *wanted_instance(Sema *sm, const Path *path, Type *written, Type *wanted)
 {
     bool same = unify(sm, wanted, written);
@@ -112,7 +112,7 @@ static bool resolve_made(Sema *sm, Expr *e, Made *m, Type *hint)
     }
     TypeExpr probe = {.kind = TE_PATH, .span = p->span};
     probe.path = *p;
-    Type *r = resolve_type(sm, &probe); /* either reports the type or treats it as imported */
+    Type *r = resolve_type(sm, &probe); /* reports the unknown type or imports it implicitly */
     return r->kind == TY_GENE && made_of_def(sm, e, m, r->def, r, hint);
 }
 
@@ -156,7 +156,7 @@ static Expr *shorthand(Sema *sm, Name name)
 static uint32_t find_field(const Made *m, Sym name, uint32_t guess)
 {
     if (guess < m->n && m->fields[guess].name == name)
-        return guess; /* most literals have the order of the declaration */
+        return guess; /* most literals list the fields in declaration order */
     for (uint32_t i = 0; i < m->n; i++)
         if (m->fields[i].name == name)
             return i;
@@ -195,8 +195,8 @@ static bool check_inits(Sema *sm, Expr *e, const Made *m, bool *seen)
 
 /* ---- T { ...base } ------------------------------------------------------------------------- */
 
-/* The base must have the same type or one that it extends. In `migrate`, it can be the old
-   version. */
+/* Whether a value of type `t` can be the base of the literal: it must have the literal's type or a
+   type that the literal's type extends. In `migrate`, it may be the old version. */
 static bool may_be_base(const Sema *sm, const Made *m, const Type *t)
 {
     if (m->variant || t->kind != TY_GENE || m->def->kind != DEF_GENE)

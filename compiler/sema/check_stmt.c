@@ -28,8 +28,8 @@ static bool is_plain_statement(const Expr *e)
     }
 }
 
-/* A change does not read the variable that it changes. Otherwise nobody would notice that the
-   variable is not used for anything else. */
+/* Does not count an in-place mutation as a read of the mutated variable, so that a variable that is
+   only ever mutated is still reported as unused. */
 static void forget_read_by_change(const Expr *s)
 {
     const Expr *place =
@@ -135,7 +135,8 @@ static Type *check_condition(Sema *sm, Expr *cond)
     return check_want(sm, cond, type_basic(sm->tt, TY_BOOL), (Span){0, 0}, NULL);
 }
 
-/* `if let v = x` looks for a value in Swift. Here a name matches an empty Option, too. */
+/* Reports the Swift-style `if let v = x` on an Option or Result. In DOL, a plain name also matches
+   None and Err. */
 static void check_if_pattern(Sema *sm, const Pat *pat, const Type *t)
 {
     bool all = pat->kind == PAT_NAME && pat->def && pat->def->kind == DEF_LOCAL;
@@ -196,7 +197,7 @@ Type *check_match(Sema *sm, Expr *e, const Expect *x)
 
 /* ---- let and assignment -------------------------------------------------------------------- */
 
-/* Reports a variable whose initial value is a call or block without a value. */
+/* Reports a variable whose initialiser is a call or block that produces no value. */
 static Type *value_type(Sema *sm, Expr *init, Type *t)
 {
     t = type_resolve(t);
@@ -265,7 +266,8 @@ static Type *declare(Sema *sm, Expr *e)
     return unit(sm, e);
 }
 
-/* Checks `a += b` like `a + b`. If a gene declares the operator, lowering gets it as the target. */
+/* Checks `a += b` like `a + b`. If a gene overloads the operator, records the overload as the
+   target for lowering. */
 static void check_compound(Sema *sm, Expr *e)
 {
     Expr *sum = ARENA_NEW(sm->a, Expr);
@@ -388,8 +390,8 @@ static Type *check_return(Sema *sm, Expr *e)
     if (v && r->kind == TY_UNIT) {
         Type *t = type_resolve(check_any(sm, v, r));
         const FunDecl *fun = sm->work.body->fun->decl;
-        bool lost = fun && (fun->flags & FUN_BROKEN); /* the result type may be in the part that was
-                                                         not read */
+        /* the result type may have been lost to a syntax error */
+        bool lost = fun && (fun->flags & FUN_BROKEN);
         if (t->kind != TY_UNIT && t->kind != TY_NEVER && !is_error(t) && !lost) {
             Diag *d = diag_add(sm->d, DIAG_RETURN_VALUE, v->span, type_name(sm->tt, t));
             if (f->result_span.lo)

@@ -1,15 +1,15 @@
-/* Reports types whose values would contain themselves, and constants that depend on themselves. */
+/* Reports infinitely sized (directly recursive) types, and constants that depend on themselves. */
 #include "sema/check.h"
 
 typedef struct Step {
     Def *def; /* a gene, system or inline enumeration; or a constant, a function, or a field
                  with a default */
-    Span at;  /* place of the field or of the use */
+    Span at;  /* location of the field or of the use */
 } Step;
 
 typedef struct Walk {
     Sema *sm;
-    uint8_t *state; /* indexed by serial number: 0 unseen, 1 on the path, 2 done */
+    uint8_t *state; /* by serial number: 0 unvisited, 1 on the current path, 2 done */
     Map serial;     /* maps a Def to 1 + its serial number */
     VEC(Step) path;
 } Walk;
@@ -127,7 +127,7 @@ static void visit_type(Walk *w, Type *t, Span at)
         for (uint32_t i = 0; i < t->args.len; i++)
             visit_type(w, t->args.data[i], at);
         break;
-    default: break; /* a List, Map, Set or function may contain its own type */
+    default: break; /* recursion through a List, Map, Set or function is allowed */
     }
 }
 
@@ -183,8 +183,8 @@ static void visit_body(Walk *w, const FunInfo *f)
     }
 }
 
-/* Returns the body that computes the value. For a field, this is its default and not its
-   `where`. */
+/* Returns the body that computes the value of `d`. For a field, that is its default, not its
+   `where` clause. */
 static const FunInfo *value_of(const Def *d)
 {
     switch ((int)d->kind) {

@@ -1,4 +1,5 @@
-/* Collects the names and members of all declarations first, so that their order does not matter. */
+/* Collects the names and members of all declarations up front, so that declaration order does not
+   matter. */
 #include "sema/check.h"
 
 /* Applies `private` to a declaration or a member. */
@@ -43,7 +44,7 @@ static Def *make_typaram(Sema *sm, Name name, Def *parent)
     return d;
 }
 
-/* Makes the DEF_TYPARAMs of a declaration. */
+/* Creates the DEF_TYPARAMs of a declaration. */
 static uint32_t make_typarams(Sema *sm, TypeParams *tp, Def *parent, Def **out)
 {
     for (uint32_t i = 0; i < tp->len; i++) {
@@ -93,8 +94,8 @@ static void payload(Sema *sm, VariantInfo *v, VariantDecl *vd)
     }
 }
 
-/* Returns the number of a variant: the written one, or the one after the previous variant's. It
-   must fit an Int64. */
+/* Returns the number of a variant: the explicit number, or the previous variant's number plus one.
+   It must fit in an Int64. */
 static int64_t variant_number(Sema *sm, const VariantDecl *vd, int64_t before)
 {
     const Expr *e = vd->number;
@@ -189,8 +190,8 @@ static void add_field(Sema *sm, Def *owner, FieldInfo *f, FieldDecl *fd, uint32_
         inline_enum(sm, owner, f);
 }
 
-/* Sets the type parameters of a member function: first Self of a trait or those of the owner, then
-   its own. */
+/* Sets the type parameters of a member function: first the trait's Self or the owner's type
+   parameters, then the function's own. */
 static void fun_typarams(Sema *sm, FunInfo *f)
 {
     Def *o = f->owner;
@@ -494,7 +495,7 @@ static void collect_evolves(Sema *sm, Decl *decl)
     decl->evolves->def = d;
     d->decl = decl;
     decl->def = d;
-    vec_push(sm->a, &sm->scope.module->defs, d); /* it has no name of its own */
+    vec_push(sm->a, &sm->scope.module->defs, d); /* anonymous, so not added to the name table */
 }
 
 /* Turns `rule r { each G { … } }` into a constraint r of the gene G. */
@@ -516,8 +517,8 @@ static void add_rules(Sema *sm, Module *m, const ConstraintDecl *rule)
 
 /* ---- `evolves A > B @ 2.0.0` --------------------------------------------------------------- */
 
-/* Declares the type B of `evolves A > B` if there is no other declaration. It is A with the members
-   that the evolution adds, and without those that it removes. */
+/* Declares the type B of `evolves A > B` unless it is declared elsewhere. B is A plus the members
+   that the evolution adds, minus those that it removes. */
 static Decl *evolved_gene(Sema *sm, Decl *decl)
 {
     EvolvesDecl *ev = decl->evolves;

@@ -13,18 +13,19 @@ static inline const char *sym_text(Sym s)
 const char *def_kind_word(const Def *d); /* "gene", "field", … */
 /* Returns the modifiers before "fun": "extern effect ", "atomic ", "". */
 const char *fun_modifiers(const FunDecl *f);
-/* Returns the declaration on one line: "fun open() -> UInt64", "has price: UInt64", "x: Int64". It
-   is allocated in the arena. */
+/* Returns the declaration on one line: "fun open() -> UInt64", "has price: UInt64", "x: Int64". The
+   string is allocated in `a`. */
 const char *def_signature(Arena *a, const Program *p, const Def *d);
-/* Returns effects_text, and whether a method changes `this`. It is allocated in the arena. */
+/* Returns effects_text, extended with whether a method mutates `this`. The string is allocated in
+   `a`. */
 const char *def_effects(Arena *a, const FunInfo *f);
 bool def_has_place(const Def *d);
 Doc *def_doc(const Def *d);    /* returns NULL if there is none */
-Span def_extent(const Def *d); /* place of the whole declaration, or of its name */
+Span def_extent(const Def *d); /* span of the whole declaration, or of its name */
 
-/* Returns the source text at a place, without a terminating NUL, or "" for no place. */
+/* Returns the source text of the span (not NUL-terminated), or "" if the span has no location. */
 const char *source_text(const Session *s, Span at, uint32_t *len);
-/* Writes the source text at a place on one line. */
+/* Writes the source text of the span, collapsed to one line. */
 void out_source(Out *o, const Program *p, Span at);
 
 #endif

@@ -39,7 +39,7 @@ Name evolve_item_name(const EvolveItem *it)
     }
 }
 
-/* Returns the field or method of this name, or NULL for other members. */
+/* Returns the field or method called `name`, or NULL for any other kind of member. */
 static Def *named_member(const Def *d, Sym name)
 {
     const Map *members = d->kind == DEF_TRAIT ? &d->trait->members : &d->info->members;
@@ -90,8 +90,8 @@ static Def *find_type(Sema *sm, const Path *p)
     return NULL;
 }
 
-/* Whether the declaration is the new version, according to its version number or else to its
-   members. */
+/* Whether the declaration is the new version, judging by its version number or, failing that, by
+   its members. */
 static bool declares_new(const Evolution *ev)
 {
     Version v = def_version(ev->target);
@@ -175,9 +175,8 @@ static void copy_field(Sema *sm, Def *d, const FieldInfo *from, FieldDecl *decl)
     map_put(sm->a, &info->members, map_key(f->name), f->def);
 }
 
-/* Builds the version that is not declared, by applying the items of the evolution to the declared
-   fields in one direction or the other. Removed fields are missing, because only their names are
-   known. */
+/* Derives the undeclared version by applying the evolution's items to the declared fields, forwards
+   or in reverse. Removed fields are omitted, because only their names are known. */
 static Def *other_version(Sema *sm, const Evolution *ev)
 {
     Version v = ev->declares_new ? ev->decl->from : ev->decl->to;
@@ -227,7 +226,7 @@ static void check_migrate(Sema *sm, const Evolution *ev, EvolvesInfo *info)
     f->params.data[0] = param;
     f->params.len = 1;
     scope_bind(sm, old.sym, param);
-    if (!ev->declares_new) /* inside of `migrate`, the name of the gene means the new version */
+    if (!ev->declares_new) /* inside `migrate`, the gene's name denotes the new version */
         scope_bind(sm, ev->target->name, result->def);
     Expect x = {WANT_TYPE, result, frame.result_span, "the new version", true};
     check_expr(sm, ev->decl->migrate, &x);
@@ -278,8 +277,8 @@ static void check_into(Sema *sm, Evolution *ev, EvolvesInfo *info)
         return;
     ev->decl->from = def_version(source);
     ev->declares_new = true;
-    if (source->decl && source->decl->type->version.span.lo) /* the declaration has its own version,
-                                                                besides that of the module */
+    /* the declaration has its own version, separate from the module's */
+    if (source->decl && source->decl->type->version.span.lo)
         check_order(sm, ev->decl);
     compare_source(sm, ev, source);
     compare_items(sm, ev);

@@ -1,15 +1,15 @@
-/* Shared functions of the flow passes, which walk typed bodies. They are internal to sema; the
-   passes themselves are declared in sema.h. */
+/* Helpers shared by the flow passes, which walk typed bodies. Internal to sema; the passes
+   themselves are declared in sema.h. */
 #ifndef DOLC_SEMA_FLOW_H
 #define DOLC_SEMA_FLOW_H
 
 #include "sema/sema.h"
 
-/* ---- flow_walk.c: every body of the program, every child of an expression --------------- */
+/* ---- flow_walk.c: iteration over bodies and subexpressions ------------------------------ */
 
 typedef enum FlowRootKind {
     ROOT_FUN,      /* body of a function */
-    ROOT_REQUIRES, /* clauses of its contract */
+    ROOT_REQUIRES, /* clauses of a function's contract */
     ROOT_ENSURES,
     ROOT_CONST,      /* initialiser */
     ROOT_CONSTRAINT, /* constraint of a gene, or top-level constraint with a body */
@@ -31,13 +31,13 @@ typedef struct FlowRoot {
 typedef void FlowRootFn(void *user, const FlowRoot *root);
 /* Calls `f` for every body of the requested modules, by module and in source order. */
 void flow_roots(Program *p, FlowRootFn *f, void *user);
-/* Does the same for one module, even if it was not requested. Its functions are those of
-   Program.all_funs from `first_fun` on. */
+/* Like flow_roots for the single module `m`, even if it was not requested. The module's functions
+   start at index `first_fun` of Program.all_funs. */
 void flow_module_roots(Program *p, Module *m, uint32_t first_fun, FlowRootFn *f, void *user);
 
 typedef void FlowExprFn(void *user, Expr *child);
-/* Calls `f` for the direct children of `e` in order of evaluation. Bodies of closures are
-   children; declarations inside blocks are not (their functions are roots of their own). */
+/* Calls `f` for the direct children of `e` in evaluation order. Closure bodies count as children;
+   declarations inside blocks do not, because their functions are separate roots. */
 void flow_children(Expr *e, FlowExprFn *f, void *user);
 
 typedef void FlowBindFn(void *user, Def *local, Pat *pat);
@@ -45,7 +45,7 @@ typedef void FlowBindFn(void *user, Def *local, Pat *pat);
    struct pattern of a shorthand field. */
 void flow_pattern_names(Pat *pat, FlowBindFn *f, void *user);
 
-/* Returns the function that a resolved call calls, or NULL for built-ins, constructors and
+/* Returns the callee of a resolved call, or NULL for built-ins, constructors and function
    values. */
 FunInfo *flow_callee(const CallTarget *t);
 /* Returns the enumeration of a type (Option and Result included), or NULL. */

@@ -10,7 +10,7 @@ typedef struct Walk {
     uint32_t count;
     uint32_t *slots; /* maps LocalInfo.index to 1 + the index in names */
     uint32_t slot_count;
-    bool *set; /* assigned on all paths to here; all true in unreachable code */
+    bool *set; /* definitely assigned at this point; all true in unreachable code */
     bool *reported;
     VEC(bool *) breaks; /* for each enclosing loop, the joined states at its `break`s */
 } Walk;
@@ -46,7 +46,7 @@ static uint32_t name_at(const Walk *w, const Def *d)
     if (!d || d->kind != DEF_LOCAL || d->local->index >= w->slot_count) {
         return UINT32_MAX;
     }
-    return w->slots[d->local->index] - 1; /* UINT32_MAX if it is not one of the names */
+    return w->slots[d->local->index] - 1; /* UINT32_MAX if the local is not tracked */
 }
 
 static void use(Walk *w, const Expr *e)
@@ -127,7 +127,7 @@ static void walk_loop(Walk *w, Expr *e)
     if (head) {
         state_put(w, skipped);
     } else {
-        memset(w->set, 1, w->count); /* a `loop` only ends with a `break` */
+        memset(w->set, 1, w->count); /* a `loop` exits only through `break` */
     }
     state_meet(w->set, breaks, w->count);
     w->breaks.len--;

@@ -1,4 +1,4 @@
-/* Decides whether a name is an alias, a copy or a value of its own: see flow_bind.h and
+/* Classifies each local as an alias, a copy or an independent value: see flow_bind.h and
    docs/dol/reference/language.md, places. */
 #include "sema/flow_bind.h"
 
@@ -27,8 +27,8 @@ static void set_alias(Program *p, Def *local, const Place *place)
     *local->local->place = *place;
 }
 
-/* `local` gets the value of `init`. With `own`, it has a value of its own even if `init` is a copy
-   of a place. */
+/* Binds `local` to the value of `init`. If `own` is set, the local is an independent value even if
+   `init` copies a place. */
 static void bind_value(Def *local, Expr *init, bool own)
 {
     bool copy = init && gives_copy(init);
@@ -58,7 +58,7 @@ void bind_let(Program *p, Expr *e)
             set_alias(p, local, &place);
             return;
         }
-        /* E0517 reports this name, so it needs no warning that it is not used. */
+        /* Count a read to suppress the unused-variable warning: E0517 already reports this name. */
         local->local->reads += gives_copy(e->let.init);
     }
     bind_value(local, e->let.init, e->let.is_mut);
@@ -97,7 +97,7 @@ static void bind_name(void *user, Def *local, Pat *pat)
         Place place = place_in_pattern(b->subject, b->whole, local);
         set_alias(b->program, local, &place);
     } else if ((b->subject.root == PLACE_NONE && !b->copy) || is_plain_local(local) || is_mut) {
-        set_fresh(local); /* a `mut` name without a place is reported elsewhere */
+        set_fresh(local); /* `mut` without a place is reported elsewhere */
     } else {
         set_view(local);
     }
@@ -109,7 +109,8 @@ static void bind_names_of(Program *p, Pat *pat, Place subject, bool all_mut)
     flow_pattern_names(pat, bind_name, &b);
 }
 
-/* In (a, b) = (x, y), each name gets its own value or a copy, so each is bound separately. */
+/* In (a, b) = (x, y), each name is bound separately, because one may be a fresh value and another a
+   copy. */
 static void bind_tuple(Program *p, const Expr *subject, Pat *pat)
 {
     for (uint32_t i = 0; i < pat->ctor.args.len; i++) {
@@ -159,7 +160,7 @@ static void excuse(void *user, Def *local, Pat *pat)
 {
     (void)user;
     (void)pat;
-    local->local->reads++; /* the loop is reported, so the name need not be */
+    local->local->reads++; /* the loop is reported, so suppress the unused-name warning */
 }
 
 void bind_for(Program *p, Expr *e)

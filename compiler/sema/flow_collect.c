@@ -1,6 +1,6 @@
 /* The single walk over every body, in order of evaluation. It binds names, collects effects and
    calls, determines reachability, and runs the checks of flow_topics.h. flow_effects.c then
-   propagates the effects over the calls. */
+   propagates the effects through the call graph. */
 #include "sema/flow_assigned.h"
 #include "sema/flow_bind.h"
 #include "sema/flow_collect.h"
@@ -54,7 +54,7 @@ static bool in_system(const Collect *c)
     return c->body->owner && c->body->owner->kind == DEF_SYSTEM;
 }
 
-/* Records that the body changes the place or a part of it. */
+/* Records that the body mutates the place or a part of it. */
 static void write_place(Collect *c, const Place *p, Span at)
 {
     if (p->root == PLACE_GLOBAL) {
@@ -98,7 +98,7 @@ void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Sp
 
 /* ---- calls ------------------------------------------------------------------------------ */
 
-/* Whether creating the value checks constraints, which may fail. */
+/* Whether constructing the value checks constraints, and can therefore trap. */
 static bool has_constraints(const Expr *made)
 {
     const Type *t = made->type ? type_resolve(made->type) : NULL;
@@ -186,7 +186,7 @@ static void call_function(Collect *c, FunInfo *fun, Expr *receiver, Span at)
     collect_edge(c, collect_node(c, fun), kind, field, at);
 }
 
-/* Records the changes that a call makes to arguments for `mut` parameters. */
+/* Records the mutations that a call makes through its `mut` parameters. */
 static void call_mut_args(Collect *c, const Expr *call)
 {
     Expr *const *args = call->call.args.data;
@@ -256,8 +256,8 @@ static bool is_comparison(BinaryOp op)
     return op >= OP_EQ && op <= OP_GE;
 }
 
-/* Returns the effects of an arithmetic operation with this result type. For a gene around a number,
-   they are those of the number, and the result must satisfy the constraints of the gene. */
+/* Returns the effects of an arithmetic operation with result type `t`. A gene that wraps a number
+   has the effects of that number, plus those of checking the gene's constraints. */
 static uint32_t arithmetic_effect(Type *t)
 {
     t = t ? type_resolve(t) : NULL;
@@ -267,7 +267,7 @@ static uint32_t arithmetic_effect(Type *t)
     return t && t->kind == TY_STRING ? EFF_ALLOCS : t && type_is_float(t) ? 0 : EFF_TRAPS;
 }
 
-/* Whether a constraint or law restricts a value that contains the place. */
+/* Whether the place is a field, possibly nested, of a type that has constraints or laws. */
 static bool is_guarded(const Expr *place)
 {
     while (place->kind == EX_FIELD) {
@@ -321,7 +321,7 @@ static void walk_name(Collect *c, Expr *e)
     if (!d || d->kind == DEF_LOCAL) {
         return;
     }
-    if (d->kind == DEF_FUN) { /* as a value it may be called by any call of a function value */
+    if (d->kind == DEF_FUN) { /* used as a value, so any indirect call may reach it */
         FlowFun *node = c->node;
         c->node = c->values;
         call_function(c, d->fun, NULL, e->span);
@@ -553,8 +553,8 @@ static bool walk_quant(Collect *c, Expr *e)
     return true;
 }
 
-/* Whether a key may be repeated at run time. The checker already compares keys that are
-   literals. */
+/* Whether a map literal may have duplicate keys at run time. The checker has already compared
+   literal keys. */
 static bool may_repeat_keys(const Expr *map)
 {
     for (uint32_t i = 0; i < map->map.items.len && map->map.items.len > 1; i++) {
@@ -651,8 +651,7 @@ bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root)
     c->changes = false;
     c->methods = false;
     c->unset.len = 0;
-    c->broken = root->body->incomplete ||
-                (fun->decl && (fun->decl->flags & FUN_BROKEN)); /* it has a syntax error */
+    c->broken = root->body->incomplete || (fun->decl && (fun->decl->flags & FUN_BROKEN));
     c->idle = c->asks && root->fun && root->fun->checked && !c->broken;
     for (uint32_t i = 0; i < fun->params.len; i++) {
         bind_param(fun->params.data[i]);

@@ -12,31 +12,32 @@ typedef struct IdleStatement {
 
 typedef struct Collect {
     Program *program;
-    Arena *scratch;  /* memory of the edges */
-    FlowFun *values; /* stands for every function that a function value may be */
+    Arena *scratch;  /* allocates the call graph's edges */
+    FlowFun *values; /* summary node for every possible target of a function value */
     FlowFun *node;   /* the node whose effects are being collected */
     FunInfo *body;
-    uint32_t level;        /* number of closures around the current expression */
+    uint32_t level;        /* closure nesting depth of the current expression */
     uint32_t breaks;       /* number of `break`s of the innermost loop so far */
-    bool asks;             /* the user wrote the body, so the checks of flow_topics.h run */
+    bool asks;             /* a user-written body, so the checks of flow_topics.h apply */
     bool broken;           /* the body has syntax errors */
-    bool idle;             /* whether to collect statements without effect, too */
-    bool changes;          /* the body assigns something, or a call may change something */
-    bool methods;          /* the body calls a method that may change its receiver */
+    bool idle;             /* also collect statements that have no effect */
+    bool changes;          /* the body has an assignment or a possibly mutating call */
+    bool methods;          /* the body calls a method that may mutate its receiver */
     VEC(FlowFun *) called; /* nodes that have callers, in the order of their first calls */
-    VEC(Def *) unset;      /* locals of the body that are declared without a value */
+    VEC(Def *) unset;      /* locals of the body declared without an initialiser */
     VEC(IdleStatement) idlers;
     Exhaust exhaust;
     Lint lint;
 } Collect;
 
-/* Binds the names of the body and adds its effects and calls to `node`, and its changes of `this`
-   to `fun`. Returns whether places_root must visit the body in any case. Otherwise it depends on
-   the called methods (see `methods`). */
+/* Binds the names of the body, adds its effects and calls to `node`, and records its mutations of
+   `this` in `fun`. Returns true if places_root must visit the body unconditionally; otherwise that
+   depends on the methods that it calls (see `methods`). */
 bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root);
 FlowFun *collect_node(Collect *c, FunInfo *fun);
 void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Span at);
-/* Adds the effects to `f`. For the new ones, it records the place and the function called there. */
+/* Adds `effects` to `f`. For each new effect, records its cause: the location `at` and the callee
+   `via`. */
 void collect_cause(Collect *c, FlowFun *f, uint32_t effects, Span at, FlowFun *via);
 
 #endif

@@ -1,11 +1,11 @@
-/* Controls the flow analysis: one walk over all bodies (flow_collect.c), the fixpoint iteration of
-   effects over the call graph, then the checks that need the effects. */
+/* Drives the flow analysis: one walk over all bodies (flow_collect.c), a fixpoint iteration of
+   effects over the call graph, then the checks that depend on the effects. */
 #include "sema/flow_collect.h"
 
 typedef struct Later { /* a body that must be checked again when the effects are known */
     FlowRoot root;
-    bool places;  /* it changes something */
-    bool methods; /* it calls methods that may change their receiver */
+    bool places;  /* the body mutates something */
+    bool methods; /* the body calls methods that may mutate their receiver */
 } Later;
 
 struct FlowPass {
@@ -48,14 +48,14 @@ static uint32_t with_laws(const FlowFun *f)
     return f->effects | (makes_state && has_laws(fun->owner) ? EFF_TRAPS : 0);
 }
 
-/* Returns the effects of the callee that the caller has because of this call. */
+/* Returns the effects that propagate from `callee` to the caller along the edge `e`. */
 static uint32_t through(const FlowFun *callee, const Edge *e)
 {
     uint32_t effects = with_laws(callee);
     const FunInfo *fun = callee->fun;
     bool method_of_system = fun && fun->owner && fun->owner->kind == DEF_SYSTEM;
     if (e->kind == EDGE_CALL && method_of_system) {
-        effects &= ~(uint32_t)(EFF_READS | EFF_WRITES); /* it is the caller's own system */
+        effects &= ~(uint32_t)(EFF_READS | EFF_WRITES); /* the receiver is local to the caller */
     }
     if (fun && fun->decl && fun->decl->requires.len) {
         effects |= EFF_TRAPS;
@@ -128,8 +128,9 @@ static void seed_extern(Pass *p, Def *d)
     }
     bool emits = fun->decl->flags & FUN_EFFECT;
     FlowFun *node = collect_node(&p->collect, fun);
-    collect_cause(&p->collect, node, emits ? EFF_EMITS : EFF_HOST | EFF_TRAPS, /* may fail */
-                  fun->decl->name.span, NULL);
+    /* host calls may fail */
+    collect_cause(&p->collect, node, emits ? EFF_EMITS : EFF_HOST | EFF_TRAPS, fun->decl->name.span,
+                  NULL);
     enqueue(p, node);
     vec_push(p->collect.scratch, &p->done, fun);
 }
@@ -154,7 +155,7 @@ static void collect_root(void *user, const FlowRoot *root)
     c->asks = !root->module || !root->module->is_std || root->module->requested;
     bool clause = !root->fun || root->kind == ROOT_REQUIRES || root->kind == ROOT_ENSURES;
     bool places;
-    if (clause) { /* the clauses of a contract add no effects to their function */
+    if (clause) { /* contract clauses add no effects to their function */
         FunInfo *fun = ARENA_NEW(c->scratch, FunInfo);
         fun->owner = root->fun ? root->fun->owner : NULL;
         places = collect_body(c, fun, ARENA_NEW(c->scratch, FlowFun), root);
@@ -206,7 +207,7 @@ static bool looks_at_places(const Later *later)
     return false;
 }
 
-/* Runs the checks that need the effects. */
+/* Runs the checks that were deferred until the effects are known. */
 static void ask_later(Pass *p)
 {
     Program *program = p->collect.program;

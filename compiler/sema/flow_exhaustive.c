@@ -1,21 +1,21 @@
-/* Checks that every match covers its subject, that every arm can match something, and that patterns
-   in let, for and closure parameters always match. */
+/* Checks that every match is exhaustive, that every arm is reachable, and that patterns in let, for
+   and closure parameters are irrefutable. */
 #include "sema/flow_match.h"
 #include "sema/flow_topics.h"
 
 #include <string.h>
 
 enum {
-    MATCH_FUEL = 2000000,   /* number of rows visited for one match */
-    RUN_FUEL = 60000000,    /* number of rows visited in a whole run */
+    MATCH_FUEL = 2000000,   /* maximum row visits for one match */
+    RUN_FUEL = 60000000,    /* maximum row visits for a whole run */
     SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
-    COVER_CHECKS = 64 /* earlier arms that are compared with an unreachable one */
+    COVER_CHECKS = 64 /* maximum earlier arms compared with an unreachable arm */
 };
 
-/* Frees the scratch memory if it has grown large. Call it only between two matches, when nothing in
-   it is needed any more. */
+/* Frees the scratch memory if it has grown large. Call only between matches, when nothing in it is
+   live. */
 static void trim_scratch(Exhaust *p)
 {
     if (arena_used(p->scratch) > SCRATCH_KEPT) {
@@ -62,10 +62,11 @@ static const char *name_missing(Exhaust *p, const MatchCheck *c)
     return text;
 }
 
-/* Returns the place for another arm, after the last arm and its comma, or 0 if there is none. */
+/* Returns the offset at which to insert a new arm (after the last arm and its comma), or 0 if there
+   is none. */
 static uint32_t after_arms(Exhaust *p, const Expr *match)
 {
-    uint32_t at = match->span.hi - 1; /* the place of the closing brace */
+    uint32_t at = match->span.hi - 1; /* offset of the closing brace */
     if (match->match.arms.len) {
         at = match->match.arms.data[match->match.arms.len - 1].span.hi;
     }
@@ -217,7 +218,7 @@ void exhaust_match(Exhaust *p, Expr *e)
     match_solve(&c, subject, arms, n);
     check_done(p, &c);
     if (c.exhausted && ends_with_all(arms, n)) {
-        return; /* the match is exhaustive, but it is unknown whether all arms are reachable */
+        return; /* exhaustive, but the reachability of the arms is unknown */
     }
     if (c.exhausted) {
         diag_add(p->diags, DIAG_MATCH_TOO_COMPLEX, e->match.subject->span);
@@ -229,7 +230,7 @@ void exhaust_match(Exhaust *p, Expr *e)
     report_dead(p, e, subject, arms, cells);
 }
 
-/* ---- patterns that must match ----------------------------------------------------------- */
+/* ---- irrefutable patterns --------------------------------------------------------------- */
 
 void exhaust_pattern(Exhaust *p, const Pat *pat, const char *where)
 {

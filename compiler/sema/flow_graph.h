@@ -4,21 +4,21 @@
 
 #include "sema/flow_place.h"
 
-/* Numbers of bits in a set of Effect. The effects before EFF_TRAPS are forbidden in some places, so
-   their causes are kept for messages. */
+/* Bit counts for Effect sets. The effects below EFF_TRAPS are forbidden in some contexts, so their
+   causes are recorded for diagnostics. */
 enum { EFFECT_BITS = 6, CAUSE_BITS = 4 };
 
-/* Why a function has an effect: it does something at `at`, or calls `via` there. */
+/* The cause of an effect: an operation at `at`, or a call of `via` at that location. */
 typedef struct Cause {
     Span at;
     struct FlowFun *via;
 } Cause;
 
 typedef enum EdgeKind {
-    EDGE_CALL,     /* there is no receiver, or the receiver is the caller's own value */
-    EDGE_STATE,    /* receiver is a system's state or a parameter: effects pass to the caller */
+    EDGE_CALL,     /* no receiver, or the receiver is a local value of the caller */
+    EDGE_STATE,    /* receiver is system state or a parameter: effects propagate to the caller */
     EDGE_SELF,     /* receiver is `this` */
-    EDGE_SELF_PART /* receiver is a part of `this`: field `field` */
+    EDGE_SELF_PART /* receiver is inside the field `field` of `this` */
 } EdgeKind;
 
 typedef struct Edge {
@@ -30,10 +30,9 @@ typedef struct Edge {
 } Edge;
 
 typedef struct FlowFun {
-    FunInfo *fun;  /* NULL for a clause of a contract, and for the node that stands for all
-                      function values */
+    FunInfo *fun;  /* NULL for a contract clause and for the summary node of all function values */
     Edge *callers; /* only valid while the fixpoint iteration runs */
-    Cause *causes; /* CAUSE_BITS elements, or NULL if it has none of these effects */
+    Cause *causes; /* CAUSE_BITS elements, or NULL if no cause is recorded */
     uint32_t effects;
     bool queued;
 } FlowFun;

@@ -1,5 +1,5 @@
-/* Lints: unused names and values, names that hide others, and comparisons whose result is always
-   the same. Functions with errors are skipped, because some uses may be missing there. */
+/* Lints: unused names and values, shadowing, and comparisons with a constant result. Functions with
+   errors are skipped, because some of their uses may have been lost. */
 #include "sema/flow_place.h"
 #include "sema/flow_topics.h"
 
@@ -30,9 +30,9 @@ static void check_local(Lint *p, const Def *d)
     if (ignored(d->name) || l->reads > 0 || l->captured || !d->span.lo) {
         return;
     }
-    bool is_element = !l->is_param && !l->init; /* of a loop or a pattern */
+    bool is_element = !l->is_param && !l->init; /* bound by a loop or a pattern */
     if (is_element ? l->writes > 0 : l->in_part && !l->is_fresh) {
-        return; /* the change is reported, because it is lost */
+        return; /* reported as a lost update instead */
     }
     if (l->is_param) {
         if (l->is_mut || p->root->fun->trait_method || l->level > 0 || !p->root->fun->decl) {
@@ -43,7 +43,7 @@ static void check_local(Lint *p, const Def *d)
         return;
     }
     if (l->is_alias) {
-        return; /* assignments through it change the original, so they are not lost */
+        return; /* writes through an alias reach the original, so they count as uses */
     }
     Span at = {d->span.lo, d->span.lo};
     bool written = l->writes > 1;
@@ -73,7 +73,7 @@ void lint_locals(Lint *p)
     }
 }
 
-/* ---- hidden names ----------------------------------------------------------------------- */
+/* ---- shadowing -------------------------------------------------------------------------- */
 
 static void hide(Lint *p, Def *d)
 {
@@ -82,8 +82,8 @@ static void hide(Lint *p, Def *d)
     p->visible[d->name->id] = d;
 }
 
-/* Adds a local to the scope. It may hide `from`, the local that its value comes from; `from` may be
-   NULL. */
+/* Adds a local to the scope. It may shadow `from`, the local that its value comes from, without a
+   warning. `from` may be NULL. */
 static void enter(Lint *p, Def *d, const Def *from)
 {
     if (!d || d->kind != DEF_LOCAL || !d->name || d->name->id >= p->name_count) {
@@ -137,7 +137,7 @@ void lint_pattern(Lint *p, Pat *pat, const Expr *subject)
     }
 }
 
-/* Whether the name is hidden on purpose, as in `let mut x = x.copy()`. */
+/* Whether the name is shadowed deliberately, as in `let mut x = x.copy()`. */
 static bool takes_own_name(const Expr *let)
 {
     const Expr *e = let->let.init;
@@ -211,7 +211,7 @@ static bool int_literal(const Expr *e, uint64_t *magnitude, bool *negative)
     return true;
 }
 
-/* Returns -1 if the literal is the smallest value of the type, 1 if it is the largest, else 0. */
+/* Returns -1 if the literal is the minimum of the type, 1 if it is the maximum, otherwise 0. */
 static int bound_of(const Type *t, uint64_t magnitude, bool negative)
 {
     uint32_t bits = type_bits(t);
@@ -282,7 +282,7 @@ static void check_bounds(Lint *p, const Expr *e)
               bound < 0 ? "below" : "above", flow_source_text(p->program, literal->span));
 }
 
-/* Whether both are the same name or chain of fields. */
+/* Whether `a` and `b` are the same name or the same chain of field accesses. */
 static bool same_chain(const Expr *a, const Expr *b)
 {
     for (; a->kind == b->kind; a = a->field.base, b = b->field.base) {
@@ -314,7 +314,7 @@ static void check_same(Lint *p, const Expr *e)
               flow_source_text(p->program, e->binary.left->span));
 }
 
-/* Warns about `a & b == c`, which C reads as `a & (b == c)`. */
+/* Warns about `a & b == c`, which C parses as `a & (b == c)`. */
 static void check_bits_compared(Lint *p, const Expr *e, const Expr *side)
 {
     if (side->kind != EX_BINARY || side->parens ||

@@ -1,16 +1,16 @@
-/* The backward walk of flow_live.h. When it enters an expression, `now` is the state after it; when
-   it leaves the expression, `now` is the state before it. */
+/* The backward liveness walk of flow_live.h. On entry to an expression, `now` is the state after
+   the expression; on exit, it is the state before it. */
 #include "sema/flow_live.h"
 #include "sema/flow_bind.h"
 #include "sema/flow_graph.h"
 
 #include <string.h>
 
-enum { LOOP_TWICE_DEPTH = 10 }; /* deeper loops are walked once: each level doubles the cost */
+enum { LOOP_TWICE_DEPTH = 10 }; /* deeper loops are walked only once: each level doubles the cost */
 
 typedef struct LoopState {
-    Span *after; /* state after the loop, where `break` continues */
-    Span *head;  /* state at the loop's head, where `continue` continues */
+    Span *after; /* state after the loop, the target of `break` */
+    Span *head;  /* state at the loop head, the target of `continue` */
 } LoopState;
 
 typedef struct Live {
@@ -100,8 +100,7 @@ static bool may_report(Live *l, uint32_t slot)
     return true;
 }
 
-/* Called when a part of a copy is changed. The change is lost unless the whole copy is used
-   later. */
+/* Handles a mutation of part of a copy. The update is lost unless the whole copy is used later. */
 static void part_changed(Live *l, const Expr *target, Span at)
 {
     Def *d = place_base_local(target);
@@ -113,8 +112,8 @@ static void part_changed(Live *l, const Expr *target, Span at)
     vec_push(l->scratch, &l->check->lost, lost);
 }
 
-/* Called when the container at `place` gains, loses or replaces elements, which tracked names may
-   refer to. */
+/* Handles a structural change of the container at `place`: adding, removing or replacing elements
+   may invalidate tracked aliases. */
 static void structure_changed(Live *l, const Place *place, bool elements_only, Span at)
 {
     for (uint32_t i = 0; i < l->count; i++) {
@@ -136,8 +135,8 @@ static void structure_changed(Live *l, const Place *place, bool elements_only, S
     }
 }
 
-/* Called when a call changes the value at `place`. For `this`, `fields` are the state fields that
-   it changes. */
+/* Handles a call that mutates the value at `place`. If the place is `this`, `fields` is the mask of
+   the mutated state fields. */
 static void call_writes(Live *l, const Place *place, uint64_t fields, const char *callee, Span at)
 {
     for (uint32_t i = 0; i < l->count; i++) {
@@ -159,8 +158,8 @@ static void call_writes(Live *l, const Place *place, uint64_t fields, const char
     }
 }
 
-/* Whether the binding of `part` goes through the name `whole`, as in `mut item = order.items[0]`.
-   Then it is visible in the source that `item` is a part of `order`. */
+/* Whether `part` was derived from the alias `whole`, as in `mut item = order.items[0]`. The overlap
+   between `item` and `order` is then evident in the source. */
 static bool taken_out_of(const Place *part, const Def *whole)
 {
     const Place *of = whole->local->place;
@@ -171,8 +170,8 @@ static bool taken_out_of(const Place *part, const Def *whole)
     return d && part->len > of->len;
 }
 
-/* Called at the declaration of a `mut` name. No other name in use may overlap it, except for the
-   one that it is a part of. */
+/* Handles the declaration of a `mut` alias. No other live alias may overlap it, except the alias
+   that it was derived from. */
 static void alias_begins(Live *l, Def *d)
 {
     uint32_t s = slot_of_local(l, d);
@@ -238,12 +237,12 @@ static void live_children(Live *l, Expr *e)
     }
 }
 
-/* Whether the method uses only a part or a property of its receiver. Such a call does not use the
-   whole value. */
+/* Whether the method reads only a part or a property of its receiver, so that the call is not a use
+   of the whole value. */
 static bool looks_at_part(const CallTarget *t)
 {
     if (t->kind != CALL_BUILTIN) {
-        return true; /* a method of its type, which reads parts of it */
+        return true; /* a user-defined method, treated as reading parts */
     }
     switch ((int)t->builtin) {
     case BI_LIST_LEN:

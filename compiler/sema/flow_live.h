@@ -1,5 +1,5 @@
-/* Liveness analysis. It finds changes that are never read, and `mut` names that are used after
-   their place may have been removed. It walks backwards over bodies that contain such names. */
+/* Liveness analysis. Finds mutations that are never read, and `mut` aliases that are used after
+   their place may have been removed. Walks backwards over the bodies that contain such names. */
 #ifndef DOLC_SEMA_FLOW_LIVE_H
 #define DOLC_SEMA_FLOW_LIVE_H
 
@@ -13,12 +13,13 @@ typedef struct LostUpdate {
 typedef struct LiveCheck {
     Program *program;
     Arena *scratch;
-    Def **tracked; /* aliases that name a place, and copies of which a part is changed */
+    Def **tracked; /* aliases of places, and copies that are partially mutated */
     uint32_t count;
     VEC(LostUpdate) lost; /* out: unordered, in scratch memory */
 } LiveCheck;
 
-/* Reports stale and overlapping `mut` names; lost updates are left to the caller. */
+/* Reports stale and overlapping `mut` aliases. Lost updates are returned in `lost` for the caller
+   to report. */
 void live_check(LiveCheck *c, Expr *body);
 
 #endif

@@ -56,7 +56,7 @@ Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field)
     return sema_member_type(p->types, t, t->def->info->fields.data[field].type);
 }
 
-/* Returns false for a case that has no values because its payload has the type `!`. */
+/* Returns false for an uninhabited case, whose payload has the type `!`. */
 static bool match_inhabited(Program *p, Type *t, uint32_t index)
 {
     uint32_t n = match_arity(p, t, index);
@@ -73,8 +73,8 @@ static uint64_t shift_signed(uint64_t v)
     return v ^ (UINT64_C(1) << 63);
 }
 
-/* Finds the smallest and largest value of an integer or Char type, mapped to uint64_t. Returns
-   false for other types. */
+/* Finds the minimum and maximum of an integer or Char type, mapped to uint64_t. Returns false for
+   other types. */
 static bool match_range_of(const Type *t, uint64_t *lo, uint64_t *hi)
 {
     if (t->kind == TY_CHAR) {
@@ -346,7 +346,7 @@ static void push_choice(MatchCheck *c, Choice choice)
     vec_push(c->arena, &c->path, choice);
 }
 
-/* Replaces or-patterns in the first column by one row for each alternative. */
+/* Expands each or-pattern in the first column into one row per alternative. */
 static void expand_alternatives(MatchCheck *c, Matrix *m)
 {
     uint64_t total = 0;
@@ -382,7 +382,7 @@ static void expand_alternatives(MatchCheck *c, Matrix *m)
     }
     m->rows = rows;
     m->row_count = n;
-    expand_alternatives(c, m); /* an alternative in parentheses may be an or-pattern again */
+    expand_alternatives(c, m); /* a parenthesized alternative may itself be an or-pattern */
 }
 
 static void reach(Row *r)
@@ -438,7 +438,8 @@ static uint32_t fields_looked_at(MatchCheck *c, Row *const *rows, uint32_t n, ui
     return count;
 }
 
-/* Solves the matrix of the rows that match the case. Its payload columns come before the others. */
+/* Solves the matrix specialized to one case: the rows that match it, with its payload columns
+   prepended. */
 static void solve_case(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, uint32_t index,
                        Type *subject)
 {
@@ -477,7 +478,7 @@ static void solve_case(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, u
     c->path.len = mark;
 }
 
-/* Solves the matrix of these rows without their first column. */
+/* Solves the matrix that consists of `rows` without their first column. */
 static void solve_rest(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, Choice choice,
                        Type *subject)
 {
@@ -495,7 +496,8 @@ static void solve_rest(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, C
     c->path.len = mark;
 }
 
-typedef struct Buckets { /* rows by the case that they match; wildcards are in all buckets */
+/* rows grouped by the case they match; wildcard rows are in every bucket */
+typedef struct Buckets {
     Row ***rows;
     uint32_t *len;
     uint32_t *cap;
@@ -528,8 +530,8 @@ static void bucket_add(MatchCheck *c, Buckets *b, uint32_t at, Row *r)
     b->rows[at][b->len[at]++] = r;
 }
 
-/* Bucket 0 only holds rows with a wildcard, for the values that no row names. Another bucket is
-   opened by its first row with a value, and begins with the wildcard rows above that row. */
+/* Initializes bucket `at`, if it is empty, with the wildcard rows seen so far. Bucket 0 contains
+   only wildcard rows and covers the values that no row mentions. */
 static void bucket_open(MatchCheck *c, Buckets *b, uint32_t at)
 {
     if (b->len[at] == 0) {
@@ -754,7 +756,8 @@ static uint32_t value_at(Cell *const *values, uint32_t n, const Cell *cell)
     return lo;
 }
 
-/* Splits strings and floats into each value that a row names, and all other values. */
+/* Splits strings and floats into one case per value that a row mentions, plus one case for all
+   other values. */
 static void solve_values(MatchCheck *c, Matrix *m, Type *subject)
 {
     Cell **values = ARENA_ARRAY(c->arena, Cell *, m->row_count);

@@ -1,6 +1,5 @@
-/* Pattern matrices: they tell which values no arm matches and which arms match no value. The
-   algorithm is that of L. Maranget, "Warnings for pattern matching" (2007), in one pass over the
-   matrix. */
+/* Pattern matrices, used to find values that no arm matches and arms that match no value.
+   Implements L. Maranget, "Warnings for pattern matching" (2007), in one pass over the matrix. */
 #ifndef DOLC_SEMA_FLOW_MATCH_H
 #define DOLC_SEMA_FLOW_MATCH_H
 
@@ -8,8 +7,8 @@
 
 typedef enum CellKind {
     CELL_WILD,
-    CELL_CASE,  /* a variant, true or false, the only shape of a record or tuple */
-    CELL_RANGE, /* integers and characters: lo..=hi, mapped to uint64_t in the same order */
+    CELL_CASE,  /* a constructor: a variant, true or false, a record or a tuple */
+    CELL_RANGE, /* integers and characters: lo..=hi, order-preservingly mapped to uint64_t */
     CELL_VALUE, /* strings and floats, which are only compared for equality */
     CELL_NEVER, /* matches nothing: an empty range */
     CELL_OR
@@ -18,17 +17,17 @@ typedef enum CellKind {
 typedef struct Cell Cell;
 struct Cell {
     CellKind kind;
-    bool reached;     /* an alternative of CELL_OR that matches some value */
+    bool reached;     /* for an alternative of a CELL_OR: it matches some value */
     uint32_t index;   /* CELL_CASE */
     uint32_t len;     /* length of sub or text */
     uint64_t lo, hi;  /* CELL_RANGE; CELL_VALUE of a float: its bits in lo */
     const char *text; /* CELL_VALUE of a string */
-    Cell **sub;       /* payload (NULL entries are wild), or the alternatives */
+    Cell **sub;       /* payload (NULL entries are wildcards), or the alternatives */
     const Pat *pat;
 };
 
-/* A decision for one column on the way to a value that no row matches. Choices are in prefix
-   order. */
+/* The choice made for one column while constructing a witness, a value that no row matches. Choices
+   are stored in prefix order. */
 typedef struct Choice {
     enum { CHOICE_WILD, CHOICE_CASE, CHOICE_RANGE, CHOICE_MISSING } kind;
     Type *type;
@@ -36,16 +35,16 @@ typedef struct Choice {
     uint64_t lo, hi;        /* CHOICE_RANGE */
     const uint32_t *fields; /* CHOICE_CASE: the payload fields whose choices follow */
     uint32_t field_count;
-    const uint32_t *cases; /* CHOICE_MISSING: cases that no row names … */
+    const uint32_t *cases; /* CHOICE_MISSING: the cases that no row covers */
     uint32_t case_count;
-    const uint64_t *ranges; /* … or ranges, lo and hi in turn */
+    const uint64_t *ranges; /* CHOICE_MISSING: the uncovered ranges, as (lo, hi) pairs */
     uint32_t range_count;
 } Choice;
 
 typedef struct MatchArm {
     Cell *cell;
     bool guarded;
-    bool reached; /* out */
+    bool reached; /* out: the arm matches some value */
 } MatchArm;
 
 enum { MATCH_WITNESSES = 64 };
@@ -53,21 +52,22 @@ enum { MATCH_WITNESSES = 64 };
 typedef struct MatchCheck {
     Program *program;
     Arena *arena;   /* scratch memory */
-    uint64_t fuel;  /* number of rows that may still be visited */
+    uint64_t fuel;  /* remaining budget of row visits */
     bool exhausted; /* out: the fuel ran out, so the result is unknown */
     bool broken;    /* out: a pattern has an error, so the result is unknown */
     VEC(Choice) path;
-    VEC(const char *) witnesses;     /* out: missing patterns, at most MATCH_WITNESSES, allocated in
-                                        the session's memory */
-    uint32_t missing;                /* out: number of missing patterns found */
-    VEC(const VariantInfo *) absent; /* out: the subject's own variants that no arm names */
+    VEC(const char *) witnesses; /* out: missing patterns, at most MATCH_WITNESSES, allocated in
+                                    the session's memory */
+    uint32_t missing;            /* out: number of missing patterns found */
+    /* out: the subject's top-level variants that no arm mentions */
+    VEC(const VariantInfo *) absent;
 } MatchCheck;
 
 /* Converts the pattern to a cell. Sets `broken` if the pattern or its type has an error. */
 Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type);
 void match_solve(MatchCheck *c, Type *subject, MatchArm *arms, uint32_t n);
 
-/* Return the number of payload fields of a case, and their types. */
+/* Return the number and the types of the payload fields of a case. */
 uint32_t match_arity(Program *p, Type *t, uint32_t index);
 Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field);
 

@@ -1,16 +1,18 @@
-/* Compares the places that expressions change and read: see flow_order.h. */
+/* Compares the places that expressions mutate and read: see flow_order.h. */
 #include "sema/flow_order.h"
 #include "sema/flow_graph.h"
 
-/* An expression that reads more places is taken to read all. This keeps the time linear. */
+/* An expression that reads more places than this is assumed to read everything, which keeps the
+   analysis linear. */
 enum { MOST_READS = 32 };
 
-/* ---- changes -------------------------------------------------------------------------------- */
+/* ---- mutations ------------------------------------------------------------------------------ */
 
-/* `fields` are the fields of the place that may change, as in FunInfo.writes. */
+/* Callback for a mutated place. `fields` is the mask of the fields that may be mutated, as in
+   FunInfo.writes. */
 typedef void ChangeFn(void *user, const Expr *place, uint64_t fields);
 
-/* Calls `f` for the places that `e` itself changes, without those of its operands. */
+/* Calls `f` for the places that `e` itself mutates, excluding those that its operands mutate. */
 static void own_changes(const Expr *e, ChangeFn *f, void *user)
 {
     if (e->kind == EX_ASSIGN && !e->assign.declares)
@@ -40,7 +42,7 @@ static void note_child(void *found, Expr *child)
 
 bool flow_changes(Expr *e)
 {
-    if (!e->changes_known && e->kind != EX_CLOSURE) { /* a closure changes only its own names */
+    if (!e->changes_known && e->kind != EX_CLOSURE) { /* a closure mutates only its own locals */
         bool found = false;
         own_changes(e, note_change, &found);
         flow_children(e, note_child, &found);
@@ -64,7 +66,8 @@ static void add_reads(void *user, Expr *e)
     const Expr *root = e;
     while (root->kind == EX_FIELD || root->kind == EX_TUPLE_INDEX)
         root = root->kind == EX_FIELD ? root->field.base : root->tuple_index.base;
-    if (e->kind == EX_CALL && e->call.receiver) { /* its callee looks like a field */
+    /* a method call: the callee only looks like a field access */
+    if (e->kind == EX_CALL && e->call.receiver) {
         add_reads(r, e->call.receiver);
         for (uint32_t i = 0; i < e->call.args.len; i++)
             add_reads(r, e->call.args.data[i]);
@@ -117,7 +120,8 @@ bool flow_disturbs_receiver(Expr *call)
     return false;
 }
 
-/* The keys in a subject that is a place have been used before the guards run. */
+/* Whether the guard may mutate what the subject reads. If the subject is a place, only the place
+   itself matters, because its indices and keys are evaluated before any guard. */
 static bool disturbs_subject(Expr *guard, Expr *subject)
 {
     Reads reads = {.places = {place_of(subject)}, .count = 1};

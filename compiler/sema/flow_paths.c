@@ -41,7 +41,7 @@ static Span end_of(const Expr *e)
 {
     Span s = e->span;
     if (e->kind == EX_BLOCK) {
-        s.lo = s.hi - 1; /* place of the closing brace */
+        s.lo = s.hi - 1; /* location of the closing brace */
     } else if (e->kind == EX_IF) {
         s.hi = s.lo + 2;
     } else if (e->kind == EX_FOR) {

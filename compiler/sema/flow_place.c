@@ -43,7 +43,7 @@ bool call_changes_argument(const Expr *call, uint32_t index)
 
 void place_step(Place *p, uint32_t step)
 {
-    /* `get(k)` already is a step to an element, so unwrapping its result adds no step. */
+    /* `get(k)` is already a step to an element, so unwrapping its result adds no step. */
     if (step == STEP_PAYLOAD && p->len && p->steps[p->len - 1] == STEP_ELEMENT) {
         return;
     }
@@ -78,8 +78,8 @@ static Place root_of_def(Def *d)
     return p;
 }
 
-/* Returns the expression that the last link of a chain like `this.gates.get(k)?.state` is applied
-   to, and the step that the link adds. Returns NULL at the root. */
+/* Peels the last link off a chain such as `this.gates.get(k)?.state`: returns the base expression
+   and sets *step to the link's step. Returns NULL at the root. */
 static const Expr *link_of(const Expr *e, uint32_t *step)
 {
     switch ((int)e->kind) {
@@ -140,8 +140,8 @@ Place place_of(const Expr *e)
     uint32_t n = 0;
     uint32_t step = 0;
     for (const Expr *base = link_of(e, &step); base; base = link_of(e, &step)) {
-        /* These calls add no step. iter_mut() stands for the list itself; the loop over it adds the
-           step to an element. The payload of o.ok_or(e) is that of o. */
+        /* These calls add no step. iter_mut() denotes the list itself; the loop over it adds the
+           element step. o.ok_or(e) has the same payload as o. */
         bool same = e->kind == EX_CALL && (e->call.target->builtin == BI_LIST_ITER_MUT ||
                                            e->call.target->builtin == BI_MAP_VALUES_MUT ||
                                            e->call.target->builtin == BI_OPT_OK_OR);
@@ -183,7 +183,7 @@ bool wraps_place(const Expr *e)
     return b == BI_LIST_GET || b == BI_LIST_FIRST || b == BI_MAP_GET || b == BI_OPT_OK_OR;
 }
 
-/* Whether the result of the method was a part of its receiver. */
+/* Whether the built-in returns a copy of a part of its receiver. */
 static bool gives_part(uint16_t b)
 {
     switch ((int)b) {
@@ -204,8 +204,8 @@ static bool gives_part(uint16_t b)
     }
 }
 
-/* Whether the method returns a new list with elements of its receiver. Then only the elements are
-   copies. */
+/* Whether the built-in returns a new list of its receiver's elements, in which case only the
+   elements are copies. */
 static bool keeps_elements(uint16_t b)
 {
     switch ((int)b) {

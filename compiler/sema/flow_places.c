@@ -1,4 +1,4 @@
-/* Checks what may be changed, and whether a change has an effect. See
+/* Checks that only mutable places are mutated, and that each mutation has an effect. See
    docs/dol/reference/language.md, "Values, places, mutation". */
 #include "sema/flow_bind.h"
 #include "sema/flow_graph.h"
@@ -25,7 +25,7 @@ struct Places {
     DiagBag *diags;
     Arena *scratch;
     FunInfo *fun;   /* NULL outside of functions */
-    uint32_t level; /* number of closures around the current expression */
+    uint32_t level; /* closure nesting depth of the current expression */
     uint32_t body;
     VEC(Local) locals; /* indexed by LocalInfo.index */
     VEC(Def *) seen;   /* locals of the body, in order */
@@ -67,7 +67,7 @@ static bool has_error_type(const Expr *e)
     return !e->type || type_resolve(e->type)->kind == TY_ERROR;
 }
 
-/* ---- fix-its: name the place, or take a copy -------------------------------------------- */
+/* ---- fix-its: alias the place, or take a copy ------------------------------------------- */
 
 static void fix_insert(Places *p, Diag *d, uint32_t at, const char *text, const char *label)
 {
@@ -96,7 +96,8 @@ static bool is_postfix(const Expr *e)
            e->kind == EX_INDEX || e->kind == EX_CALL || e->kind == EX_TRY || e->kind == EX_THIS;
 }
 
-/* Explains how to change the elements: a loop with a pattern only has copies of their parts. */
+/* Adds a note on how to mutate the elements, for a loop whose pattern binds only copies of their
+   parts. */
 static void note_loop_part(Places *p, Diag *d, const Expr *loop)
 {
     if (type_resolve(loop->for_.seq->type)->kind == TY_MAP)
@@ -152,7 +153,7 @@ static const char *view_text(Places *p, const Def *local)
     return b->kind == EX_FOR ? "the value of one element" : "a copy of what it was taken from";
 }
 
-/* ---- changes ---------------------------------------------------------------------------- */
+/* ---- mutations -------------------------------------------------------------------------- */
 
 static void report_captured(Places *p, Span at, const char *name, const Def *local)
 {
@@ -171,8 +172,8 @@ static void report_const(Places *p, Span at, const Def *constant)
     diag_peer(p->diags, d, constant->span, "declared here");
 }
 
-/* Only the methods of a system may change its state, because its laws are checked after them. A
-   function that creates the system may change it, too. */
+/* Checks a mutation of system state. Only the system's methods may mutate it, because the laws are
+   checked when they return, and so may a function that creates the system. */
 static void check_state(Places *p, const Expr *place)
 {
     const Def *system = place_foreign_system(place);
@@ -185,7 +186,7 @@ static void check_state(Places *p, const Expr *place)
               "its laws are checked after its methods: write a method for this change");
 }
 
-/* Remembers a copy, so that changes of it that have no effect are found at the end. */
+/* Tracks a copy, so that lost updates to it are detected at the end of the body. */
 static void track(Places *p, Def *copy)
 {
     Local *l = local_of(p, copy);
@@ -195,7 +196,7 @@ static void track(Places *p, Def *copy)
     }
 }
 
-/* Handles a change of a part of `target` at `at`. A call may change all of it. */
+/* Checks a mutation of a part of `target` at `at`. A call may mutate all of it. */
 static void part_change(Places *p, const Expr *target, Span at)
 {
     const Expr *base = place_base(target);
@@ -322,7 +323,8 @@ static void check_mut_arg(Places *p, const Expr *arg, const Def *param)
     report_no_place(p, DIAG_MUT_ARG, arg->span, param ? param->name->text : "the parameter", arg);
 }
 
-/* `fields` are the state fields that the call changes if `a` is `this`. */
+/* Reports overlap between the places `a` and `b` of a call. If `a` is `this`, `fields` is the mask
+   of the state fields that the call mutates. */
 static void check_overlap(Places *p, const Expr *a, const Expr *b, uint64_t fields)
 {
     Place x = place_of(a);
@@ -366,7 +368,7 @@ static void check_call(Places *p, Expr *e)
     }
 }
 
-/* Reports `for (a, mut b) in pairs` once, however b is used. */
+/* Reports `for (a, mut b) in pairs` once, regardless of how b is used. */
 static void report_loop_part(Places *p, Def *local)
 {
     Diag *d = diag_add(p->diags, DIAG_MUT_NO_PLACE, local->span, local->name->text);
@@ -473,7 +475,8 @@ static void find_alias(void *found, Def *local, Pat *pat)
     }
 }
 
-/* If a guard changes the subject, a copy of it is matched. A `mut` name needs the place itself. */
+/* Reports a guard that mutates the subject of a match with `mut` bindings. Such a guard forces the
+   subject to be copied, but a `mut` binding must alias the original. */
 static void check_guards(Places *p, Expr *match)
 {
     const Expr *guard = flow_disturbing_guard(match);
@@ -591,8 +594,8 @@ static void check_uses(Places *p, Expr *body)
     }
 }
 
-/* Returns the place of the `mut` before a name, including the blanks after it. lo == hi if there is
-   none. */
+/* Returns the span of the `mut` before a name, including trailing whitespace. The span is empty if
+   there is no `mut`. */
 static Span mut_before(Places *p, Span name)
 {
     SourceFile *f = sources_find(&p->program->session->sources, name.lo);
@@ -653,7 +656,8 @@ void places_root(Places *p, const FlowRoot *root)
     uint32_t errors = diags_errors(p->diags);
     visit(p, root->body);
     check_uses(p, root->body);
-    if (diags_errors(p->diags) == errors) { /* otherwise the local may be meant to change */
+    /* after an error, an intended mutation may have been missed */
+    if (diags_errors(p->diags) == errors) {
         check_unused_mut(p);
     }
 }

@@ -1,4 +1,5 @@
-/* Checks that constraints and the like are pure, and which effects host functions may declare. */
+/* Checks that constraints, laws and similar bodies are pure, and validates the effects that host
+   functions declare. */
 #include "sema/flow_graph.h"
 #include "sema/flow_topics.h"
 
@@ -24,7 +25,7 @@ static const char *root_text(FlowRootKind k)
     return "this";
 }
 
-/* Returns a verb for the first of the forbidden effects, and the number of its bit. */
+/* Returns a verb that describes the first effect in `effects`, and sets *bit to its bit index. */
 static const char *effect_verb(uint32_t effects, uint32_t *bit)
 {
     static const struct {
@@ -52,7 +53,7 @@ static const char *fun_name(const FlowFun *f)
 
 enum { CHAIN = 4 };
 
-/* Adds peers that lead from the called function to the one that has the effect itself. */
+/* Adds peers that trace the call chain from `f` to the function that causes the effect. */
 static void explain(Pass *p, Diag *d, const FlowFun *f, uint32_t bit)
 {
     for (uint32_t i = 0; i < CHAIN && f && f->causes; i++) {
@@ -123,7 +124,7 @@ static void visit(void *user, Expr *e)
     case EX_CLOSURE:
         info = e->closure.info;
         if (info && info->escapes) {
-            return; /* it runs later, and its effects belong to the caller */
+            return; /* a closure runs later; its effects belong to its caller */
         }
         break;
     default: break;
@@ -184,7 +185,8 @@ static void check_atomic(Pass *p, const FunInfo *fun)
     }
 }
 
-/* Operands are values, so there is no place that an operator could change. */
+/* Reports an operator that mutates an operand. Operands are values, so there is no place to
+   mutate. */
 static void check_operands(Pass *p, const FunInfo *fun)
 {
     const FunDecl *decl = fun->decl;

@@ -5,23 +5,23 @@
 
 #include "sema/flow.h"
 
-/* ---- flow_exhaustive.c: matches cover their subject, every arm can match ------------------- */
+/* ---- flow_exhaustive.c: exhaustiveness and unreachable arms -------------------------------- */
 
 typedef struct Exhaust {
     Program *program;
     DiagBag *diags;
     Arena *scratch;
-    uint64_t fuel; /* number of rows that may still be visited in this run */
+    uint64_t fuel; /* remaining budget of row visits for the whole run */
 } Exhaust;
 
 void exhaust_begin(Exhaust *x, Program *p);
 void exhaust_end(Exhaust *x);
 void exhaust_match(Exhaust *x, Expr *match);
-/* Reports a pattern outside of a match that does not match every value. `where` is "here", "of this
-   loop", … */
+/* Reports a refutable pattern outside a match. `where` is message text: "here", "of this loop",
+   … */
 void exhaust_pattern(Exhaust *x, const Pat *pat, const char *where);
 
-/* ---- flow_paths.c: results and first values -------------------------------------------------- */
+/* ---- flow_paths.c: missing results ----------------------------------------------------------- */
 
 /* Reports an error if the end of the body can be reached without a value of the declared type. */
 void paths_result(Program *p, const FlowRoot *root);
@@ -34,14 +34,14 @@ typedef struct Lint {
     const FlowRoot *root;
     Def **visible; /* indexed by Sym.id: the visible local of that name */
     uint32_t name_count;
-    VEC(Def *) scope; /* locals in scope, innermost last; `hidden` has those that they hide */
+    VEC(Def *) scope; /* locals in scope, innermost last; `hidden` has those that they shadow */
     VEC(Def *) hidden;
     Arena *scratch;
 } Lint;
 
 void lint_begin(Lint *l, Program *p, Arena *scratch);
-void lint_root(Lint *l, const FlowRoot *root); /* call it before a body: enters the parameters */
-void lint_locals(Lint *l);                     /* call it after a body: reports unused locals */
+void lint_root(Lint *l, const FlowRoot *root); /* call before a body: declares the parameters */
+void lint_locals(Lint *l);                     /* call after a body: reports unused locals */
 static inline uint32_t lint_mark(const Lint *l)
 {
     return l->scope.len;
@@ -49,11 +49,12 @@ static inline uint32_t lint_mark(const Lint *l)
 void lint_leave(Lint *l, uint32_t mark);
 void lint_local(Lint *l, Def *local);
 void lint_let(Lint *l, Expr *let);
-/* `subject` is the matched expression, or NULL. A name in the pattern may hide the variable that it
-   is taken from without a warning. */
+/* Declares the names that `pat` binds. `subject` is the matched expression, or NULL. A name may
+   shadow the variable that it is destructured from without a warning. */
 void lint_pattern(Lint *l, Pat *pat, const Expr *subject);
 void lint_comparison(Lint *l, const Expr *e);
-/* Whether lint_statement should look at a statement once the effects of its calls are known. */
+/* Whether the statement may have no effect, so that lint_statement must examine it once the effects
+   of its calls are known. */
 bool lint_may_be_idle(const Expr *statement);
 void lint_statement(Lint *l, const FunInfo *fun, const Expr *statement);
 void lint_private(Lint *l, const Module *m);

@@ -1,4 +1,4 @@
-/* Prints values that no arm matches, as the patterns that would match them. */
+/* Prints witnesses (values that no arm matches) as patterns. */
 #include "sema/flow_match.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-/* Requirements that operations place on types, such as being ordered. They are recorded for type
-   parameters, and verified for the type arguments wherever a generic declaration is used. */
+/* Requirements that operations impose on types, such as being ordered. They are inferred for type
+   parameters and checked against the type arguments at each use of a generic declaration. */
 #include "sema/check.h"
 
 static bool declares_static(const TypeInfo *info, Sym name)
@@ -50,8 +50,8 @@ static bool derives(Sema *sm, Type *t, uint32_t need)
     }
 }
 
-/* Whether values can be converted to text. All but functions can; values other than plain ones are
-   shown as JSON. */
+/* Whether values of `t` can be converted to a string. Everything but functions can; compound values
+   are shown as JSON. */
 static bool shows(Type *t)
 {
     return t->kind != TY_UNIT && type_has_eq(t);
@@ -75,7 +75,7 @@ static bool parses(Sema *sm, Type *t)
            type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
 }
 
-/* Whether `<` is defined: for numbers, text, genes with one such field, tuples, and enumerations
+/* Whether `<` is defined: for numbers, strings, genes with one such field, tuples, and enumerations
    without payload. */
 static bool compares(Sema *sm, Type *t)
 {
@@ -98,7 +98,7 @@ static bool compares(Sema *sm, Type *t)
            type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_COMPARE);
 }
 
-/* Passes a requirement on a type to the type parameters inside of it. */
+/* Propagates a requirement on a type to the type parameters that it contains. */
 static void pass_down(Type *t, uint32_t need)
 {
     t = type_resolve(t);
@@ -131,8 +131,8 @@ static bool meets(Sema *sm, Type *t, uint32_t need)
     }
 }
 
-/* The result is cached in the type. A recursive type is assumed to meet the need while it is being
-   examined. */
+/* Whether `t` satisfies `need`. The result is cached in the type. A recursive type is assumed to
+   satisfy the requirement while it is being examined. */
 bool type_meets(Sema *sm, Type *t, uint32_t need)
 {
     t = type_resolve(t);

@@ -1,10 +1,11 @@
-/* Reports generic declarations that use themselves with ever larger types, such as fun f<T>(x: T) {
-   f([x]) }. Each use with other types is compiled separately, so compilation would never end. The
-   graph has a node for each type parameter of each declaration. An edge says that compiling one
-   declaration requires another, and that a type parameter of the first occurs in a type argument of
-   the second, either alone or inside of a larger type. A cycle with an edge of the second kind
-   never ends. Methods that are called through traits are only known when functions are compiled;
-   lower_fun.c finds such growth. */
+/* Reports polymorphic recursion: generic declarations that use themselves with ever larger types,
+   such as `fun f<T>(x: T) { f([x]) }`. Monomorphization of such code would not terminate.
+
+   The graph has a node for each type parameter of each declaration. An edge means that
+   instantiating one declaration instantiates another, and that a type parameter of the first occurs
+   in a type argument of the second, either alone or nested in a larger type. A cycle that contains
+   a nesting edge is an error. Methods called through traits are resolved only during lowering, so
+   lower_fun.c detects growth through them. */
 #include "sema/check.h"
 
 typedef struct Edge {
@@ -58,8 +59,8 @@ static uint32_t node_of(Growth *g, const Def *d, uint32_t param)
 
 /* ---- edges --------------------------------------------------------------------------------- */
 
-/* Adds an edge for each type parameter of `in` that occurs in t. `seen` avoids visiting a part
-   twice, because types may share their parts. */
+/* Adds an edge for each type parameter of `in` that occurs in `t`. Types are DAGs, so `seen`
+   prevents visiting a shared part twice. */
 static void add_params(Growth *g, const Def *in, const Type *t, const Edge *edge, Map *seen)
 {
     if (!t->has_param || (t->kind != TY_PARAM && map_put(g->sm->a, seen, map_key(t), seen)))
@@ -125,8 +126,8 @@ static void add_declared(Growth *g, Def *d)
                       d->info->fields.data[i].inline_enum);
 }
 
-/* Returns the declaration that is compiled together with this body. Constraints and defaults are
-   compiled with their gene. */
+/* Returns the declaration that this body is instantiated with. Constraints and defaults are
+   instantiated with their gene. */
 static const Def *compiled_with(const FunInfo *f)
 {
     return f->def && f->def->kind == DEF_FUN ? f->def : f->owner;
@@ -156,7 +157,7 @@ static void sort_edges(Growth *g)
         g->order[g->start[g->edges.data[i].from + 1]++] = i;
 }
 
-/* Clears `live` for all nodes that no cycle leads to. Most programs have no cycles. */
+/* Clears `live` for all nodes that are unreachable from a cycle. Most programs have no cycles. */
 static void drop_acyclic(const Growth *g, bool *live)
 {
     uint32_t *uses = ARENA_ARRAY(g->sm->a, uint32_t, g->nodes + 1);

@@ -56,8 +56,8 @@ static bool bind(Sema *sm, Type *v, Type *t)
     return true;
 }
 
-/* After so many steps, pairs of types are remembered and compared only once, because types may
-   share their parts many times. */
+/* After this many steps, unification memoizes the type pairs that it has compared, because heavily
+   shared types would otherwise take exponential time. */
 enum { MANY_STEPS = 20000 };
 
 static bool unified_before(Sema *sm, const Type *a, const Type *b)
@@ -71,7 +71,7 @@ static bool unified_before(Sema *sm, const Type *a, const Type *b)
 static bool unify_parts(Sema *sm, Type *a, Type *b)
 {
     if (a->args.len && unified_before(sm, a, b))
-        return true; /* a mismatch was already found the first time */
+        return true; /* any mismatch was found on the first visit */
     if (a->kind != b->kind || a->def != b->def || a->args.len != b->args.len ||
         a->mut_mask != b->mut_mask)
         return false;
@@ -87,7 +87,7 @@ bool unify(Sema *sm, Type *a, Type *b)
     b = type_resolve(b);
     if (a == b || a->kind == TY_ERROR || b->kind == TY_ERROR) {
         if (a->kind == TY_VAR && b->kind == TY_ERROR)
-            a->bound = b; /* after an error, nothing is reported about the variable */
+            a->bound = b; /* binding to the error type suppresses further errors */
         else if (b->kind == TY_VAR && a->kind == TY_ERROR)
             b->bound = a;
         return true;
@@ -117,7 +117,7 @@ static bool needs_parens(const Expr *e)
                           e->kind == EX_IF || e->kind == EX_MATCH || e->kind == EX_CLOSURE);
 }
 
-/* Adds a fix that changes e to before + e + after, with parentheses if needed. */
+/* Adds a fix that rewrites `e` as before + e + after, with parentheses if needed. */
 static void fix_wrap(Sema *sm, Diag *d, const Expr *e, const char *before, const char *after,
                      const char *label)
 {
@@ -136,7 +136,7 @@ static bool same_enum_owner(const Type *want, const Type *found)
            (want->kind == TY_GENE || want->kind == TY_SYSTEM) && found->def->parent == want->def;
 }
 
-/* ---- integers where floats are wanted ------------------------------------------------------ */
+/* ---- integers where floats are expected ---------------------------------------------------- */
 
 static bool is_arithmetic(const Expr *e)
 {
@@ -270,7 +270,7 @@ Type *coerce(Sema *sm, Expr *e, Type *t, const Expect *x)
 /* ---- end of a body ------------------------------------------------------------------------- */
 
 typedef struct IntRange {
-    uint64_t max, neg; /* neg: absolute value of the smallest number */
+    uint64_t max, neg; /* neg: magnitude of the minimum */
 } IntRange;
 
 static IntRange int_range(const Type *t)
@@ -297,7 +297,7 @@ static void check_float_range(Sema *sm, Expr *e, const Expr *lit, Type *t)
              arena_printf(sm->a, "-%s", max), max);
 }
 
-/* e is a number or a negated number. */
+/* Checks that the numeric literal `e`, possibly negated, fits its type. */
 void check_literal_range(Sema *sm, Expr *e)
 {
     bool negative = e->kind == EX_UNARY;
@@ -337,7 +337,7 @@ static void default_vars(Sema *sm)
     }
 }
 
-/* Reports type variables that could not be inferred: once per place, and only if no other error
+/* Reports type variables that could not be inferred: once per location, and only if no other error
    explains them. */
 static void report_open_vars(Sema *sm)
 {

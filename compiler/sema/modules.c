@@ -57,7 +57,7 @@ static Module *add_module(Sema *sm, SourceUnit *u, Sym name, bool requested)
     return m;
 }
 
-/* Declares `mod x { … }` as a module whose name is below that of its parent. */
+/* Declares each `mod x { … }` as a module whose name is qualified by its parent's name. */
 static void add_submodules(Sema *sm, Module *m)
 {
     for (uint32_t i = 0; i < m->unit->decls.len; i++) {
@@ -130,7 +130,7 @@ static Import *add_import(Sema *sm, Module *m, UseDecl *u, Module *from, Name na
     return im;
 }
 
-/* Says where the standard library was expected, if it has not been found. */
+/* Adds a note on where the standard library was expected, if it was not found. */
 static void note_stdlib(Sema *sm, Diag *d)
 {
     const char *const *last = sm->p->search;
@@ -184,7 +184,7 @@ static Name bound_name(const UseItem *it)
     return it->alias.sym ? it->alias : it->name;
 }
 
-/* Loads the module that `mod x` in a module a declares: a.x, or x if that does not exist. */
+/* Loads the module that `mod x` declares inside module a: a.x, or x if a.x does not exist. */
 static void load_submodule(Sema *sm, Module *m, UseDecl *u)
 {
     Sym name = intern_path(sm, &u->module, u->module.segs.len);
@@ -196,7 +196,7 @@ static void load_submodule(Sema *sm, Module *m, UseDecl *u)
         missing_module(sm, intern_z(sm->s->names, full), u->module.span);
     Import *im = add_import(sm, m, u, from, last_name(u), last_name(u).span);
     im->def = from ? from->def : NULL;
-    im->used = true; /* it is a declaration, so it needs no use */
+    im->used = true; /* a declaration, so never reported as unused */
 }
 
 /* Loads `use a.b`, which is the module a.b or the declaration b of the module a. */
@@ -309,8 +309,7 @@ typedef struct OrderStep {
 
 enum { UNSEEN, SEEN = 1 };
 
-/* Depth-first traversal without recursion, because a chain of imports can be as long as the list of
-   files. */
+/* Iterative depth-first traversal; an import chain can be as long as the number of files. */
 static void order_from(Sema *sm, Module *root, Module **out, uint32_t *n)
 {
     VEC(OrderStep) stack = {0};
@@ -399,7 +398,7 @@ static void report_missing_item(Sema *sm, Import *im)
         return;
     }
     if (from->unit->syntax_errors || reported_member(sm, from->def, im->item))
-        return; /* a syntax error may hide it, or the error was already reported elsewhere */
+        return; /* possibly lost to a syntax error, or already reported */
     Diag *d =
         diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text, im->item.sym->text);
     note_member(sm, from->def, im->item, d);
@@ -424,7 +423,7 @@ static void bind_import(Sema *sm, Module *m, Import *im)
         return;
     }
     if (before->def == im->def) {
-        im->used = true; /* it is reported as a duplicate, so it need not be reported as unused */
+        im->used = true; /* already reported as a duplicate; do not also report as unused */
         Diag *d = diag_add(sm->d, DIAG_IMPORT_TWICE, im->span, im->name->text);
         diag_peer(sm->d, d, before->span, "imported here already");
     } else if (before->def && im->def) {
@@ -435,7 +434,7 @@ static void bind_import(Sema *sm, Module *m, Import *im)
     }
 }
 
-/* Returns the place of the name after `as`, or no place. */
+/* Returns the span of the name after `as`, or an empty span. */
 static Span alias_of(const Import *im)
 {
     const UseDecl *u = im->use;
@@ -460,7 +459,7 @@ void resolve_imports(Sema *sm, Module *m)
             add_ref(sm, im->item.span, im->def);
             add_ref(sm, alias_of(im), im->def);
         }
-        if (!im->def) { /* the error was reported, so its uses are not */
+        if (!im->def) { /* already reported; suppress errors at its uses */
             Name n = {im->name, im->span};
             im->def = def_new(sm, DEF_ERROR, n);
             im->used = true;
@@ -471,7 +470,8 @@ void resolve_imports(Sema *sm, Module *m)
 
 /* ---- unused and missing imports ------------------------------------------------------------ */
 
-/* Returns the text to remove so that the list of imports stays well-formed. */
+/* Returns the span to delete in order to remove the import and leave the import list
+   well-formed. */
 static Span import_extent(const Import *im)
 {
     const UseDecl *u = im->use;
@@ -486,9 +486,9 @@ static Span import_extent(const Import *im)
     return (Span){prev_end.hi, end.hi};
 }
 
-/* Nothing is reported for a file with syntax errors, because the unreadable parts may use the
-   import. After other errors the fix is uncertain, because a misspelt name may be meant to use
-   it. */
+/* Reports unused imports. Files with syntax errors are skipped, because the unparsed parts may use
+   the import. After other errors the fix is marked as uncertain, because a misspelt name may have
+   been meant to use the import. */
 void report_unused_imports(Sema *sm, Module *m)
 {
     Applicability sure = diags_errors(sm->d) ? FIX_MAYBE : FIX_CERTAIN;

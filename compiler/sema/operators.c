@@ -1,4 +1,5 @@
-/* Checks operators: on numbers, on genes around a number, declared by genes, and on all types. */
+/* Checks operators: on numbers, on genes that wrap a number, overloaded by genes, and those defined
+   for all types. */
 #include "sema/check.h"
 
 #include <string.h>
@@ -20,8 +21,8 @@ static bool is_literal(const Expr *e)
            (e->kind == EX_UNARY && e->unary.op == OP_NEG && is_literal(e->unary.operand));
 }
 
-/* Whether the type of the operand is unclear without a hint: a literal, a variant without its type,
-   `[]`, `None` or `{}`. The other operand is then checked first. */
+/* Whether the operand needs a hint to determine its type: a literal, an unqualified variant, `[]`,
+   `None` or `{}`. The other operand is then checked first. */
 static bool says_nothing(Sema *sm, const Expr *e)
 {
     if (e->kind == EX_LIST)
@@ -40,8 +41,8 @@ typedef struct Sides {
     Type *left, *right;
 } Sides;
 
-/* Checks both operands, the one with the clearer type first. Its type is only a hint for the
-   other. */
+/* Checks both operands, starting with the one that determines its own type. That type is only a
+   hint for the other operand. */
 static Sides check_sides(Sema *sm, Expr *e, Type *hint)
 {
     Sides s;
@@ -106,7 +107,7 @@ static TypeInfo *lifting(const Type *t)
     return i && i->lifts ? i : NULL;
 }
 
-/* ---- declared operators -------------------------------------------------------------------- */
+/* ---- overloaded operators ------------------------------------------------------------------ */
 
 static Def *find_operator(Type *left, Type *right, BinaryOp op, bool *any)
 {
@@ -311,7 +312,7 @@ static Type *logical(Sema *sm, Expr *e)
     return boolean;
 }
 
-/* Checks `x in [a, b]`. The type of x is that of the elements, so variants need no type there. */
+/* Checks `x in [a, b]`. The elements take their type from x, so variants can be unqualified. */
 static Type *membership_of_list(Sema *sm, Expr *e)
 {
     Type *elem = check_any(sm, e->binary.left, NULL);
@@ -413,8 +414,8 @@ static Type *compose(Sema *sm, Expr *e)
     return type_fun(sm->tt, f->args.data, f->args.len, g->result, f->mut_mask);
 }
 
-/* Reports a `:=` inside of an expression. The parser has already turned the statement `x := e` into
-   a `let`. */
+/* Reports a `:=` inside an expression. The parser has already turned the statement `x := e` into a
+   `let`. */
 static Type *misplaced_binding(Sema *sm, Expr *e)
 {
     bool named = e->binary.left->kind == EX_NAME && !e->binary.left->parens;

@@ -121,8 +121,8 @@ static bool resolve_next(Sema *sm, const PathSeg *seg, Target *t)
 
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
 {
-    /* The longest prefix that names a module or a declaration with dots in its name has
-       priority. */
+    /* The longest prefix that names a module, or a declaration with dots in its name, takes
+       precedence. */
     uint32_t i = 1;
     bool found = false;
     for (uint32_t k = n; k > 1 && !found; k--) {
@@ -149,9 +149,10 @@ bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
     return true;
 }
 
-/* ---- two meanings -------------------------------------------------------------------------- */
+/* ---- ambiguous paths ----------------------------------------------------------------------- */
 
-/* Returns the member `name` of `d`, or NULL. It reports nothing and marks nothing as used. */
+/* Returns the member `name` of `d`, or NULL. Has no side effects: reports nothing and marks nothing
+   as used. */
 static Def *part_of(Sema *sm, Def *d, Sym name)
 {
     if (d->kind == DEF_MODULE)
@@ -225,7 +226,7 @@ static const char *near_member(Sema *sm, const Def *def, Sym name)
     }
 }
 
-/* Says what could be meant by a name that a module or type does not have. */
+/* Adds suggestions to the error for a name that a module or type does not have. */
 static void help_member(Sema *sm, Diag *d, const Target *t, Name name, const char *in)
 {
     const Def *def = t->def;

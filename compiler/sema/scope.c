@@ -1,4 +1,5 @@
-/* Visible names: each name has a slot, and its changes are undone at the end of a scope. */
+/* Scopes: each name has a slot with its current binding, and an undo log restores the slots when a
+   scope ends. */
 #include "sema/check.h"
 
 #include <stdlib.h>
@@ -86,8 +87,8 @@ void enter_module(Sema *sm, Module *m)
     sm->module_epoch++;
 }
 
-/* Looks up a name among the imports of `use m.*`. Reports a name that two modules export with
-   different meanings. */
+/* Looks up a name in the glob imports (`use m.*`). Reports an ambiguity if two modules export
+   different declarations under that name. */
 static Def *find_in_globs(Sema *sm, Module *m, Sym name)
 {
     Def *found = NULL;
@@ -107,8 +108,8 @@ static Def *find_in_globs(Sema *sm, Module *m, Sym name)
     return found;
 }
 
-/* Looks up a top-level name. Declarations hide imports, which hide those of `use m.*`, which hide
-   the prelude. */
+/* Looks up a top-level name. Declarations shadow explicit imports, which shadow glob imports, which
+   shadow the prelude. */
 static Def *find_global(Sema *sm, Module *m, Sym name)
 {
     Def *d = map_get(&m->names, map_key(name));
@@ -172,8 +173,8 @@ static int by_place(const void *x, const void *y)
 
 enum { DIGIT = 11, BUCKETS = 1 << DIGIT };
 
-/* One pass of a stable radix sort by the start of the use. Editors need the sorted uses after each
-   keystroke, and a sort with comparisons would take a tenth of the whole check. */
+/* One pass of a stable radix sort by start offset. Editors need the sorted references after each
+   keystroke, and a comparison sort would take a tenth of the whole check. */
 static void sort_by_start(Ref *refs, Ref *spare, uint32_t n, unsigned shift)
 {
     uint32_t start[BUCKETS] = {0}, at = 0;
@@ -189,8 +190,8 @@ static void sort_by_start(Ref *refs, Ref *spare, uint32_t n, unsigned shift)
     memcpy(refs, spare, n * sizeof *refs);
 }
 
-/* Sorts the uses by their place and removes duplicates, because a path may have been resolved more
-   than once. In the shorthand `T { a }`, the field and the variable have the same place; the field
+/* Sorts the references by location and removes duplicates, which arise when a path is resolved more
+   than once. In the shorthand `T { a }`, the field and the variable share a location; the field
    comes first. */
 void sort_refs(Program *p)
 {

@@ -96,8 +96,8 @@ static void each_module(Sema *sm, ModulePhase *phase)
         phase(sm, sm->p->modules.data[i]);
 }
 
-/* Finds type names that several modules use, because "expected Timestamp, found Timestamp" would be
-   no help. */
+/* Marks type names that several modules declare, so that messages qualify them instead of saying
+   "expected Timestamp, found Timestamp". */
 static void mark_shared_names(Sema *sm)
 {
     Map types = {0};

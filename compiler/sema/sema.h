@@ -1,5 +1,5 @@
-/* What names stand for, and the checked program: the contract between the checker (sema), the
-   flow analyses (sema/flow_*.c), lowering (hir/), the documentation and the language server. */
+/* Definitions and the checked program: the interface between the checker (sema), the flow analyses
+   (sema/flow_*.c), lowering (hir/), the documentation generator and the language server. */
 #ifndef DOLC_SEMA_SEMA_H
 #define DOLC_SEMA_SEMA_H
 
@@ -18,12 +18,12 @@ typedef enum Builtin {
 } Builtin;
 
 typedef enum DefKind {
-    DEF_ERROR, /* declared with an error: its uses are not reported */
+    DEF_ERROR, /* an erroneous declaration; its uses report no further errors */
     DEF_MODULE,
     DEF_GENE,
     DEF_TRAIT,
     DEF_SYSTEM,
-    DEF_ENUM /* inline */,
+    DEF_ENUM /* an inline enumeration */,
     DEF_VARIANT,
     DEF_FIELD,
     DEF_FUN,
@@ -57,7 +57,7 @@ typedef struct FieldInfo {
 typedef struct VariantInfo {
     Sym name;
     uint32_t index;          /* position in the enumeration, which is the tag */
-    int64_t number;          /* the number written after `=`, else the position */
+    int64_t number;          /* the explicit number after `=`, otherwise the position */
     SLICE(FieldInfo) fields; /* payload; tuple payloads are named "0", "1", … */
     bool is_tuple;
     VariantDecl *decl; /* NULL for Some, None, Ok, Err */
@@ -75,11 +75,10 @@ typedef struct ConstraintInfo {
     Def *owner; /* gene, or NULL */
     Expr *body;
     ConstraintDecl *decl; /* NULL if it is the `where` clause of a field */
-    FieldInfo *field;     /* the field that the `where` clause belongs to; the clause may use its
-                             name without `this` */
+    FieldInfo *field; /* the field that owns the `where` clause, which may name it without `this` */
     Doc doc;
     Span span;
-    struct FunInfo *fun; /* its body as a function of `this`: locals, calls, effects */
+    struct FunInfo *fun; /* the body as a function of `this`: locals, calls, effects */
 } ConstraintInfo;
 
 typedef enum SelfKind { SELF_NONE, SELF_VALUE, SELF_MUT } SelfKind;
@@ -92,12 +91,12 @@ typedef struct LawInfo {
     Law *decl;
     bool temporal;       /* has `eventually` */
     bool two_state;      /* has `old` */
-    struct FunInfo *fun; /* its body as a function */
+    struct FunInfo *fun; /* the body as a function */
 } LawInfo;
 
 typedef enum GeneKind { GENE_RECORD, GENE_ENUM, GENE_NAMED } GeneKind;
 
-/* Genes and systems: whatever has fields, methods and constraints. */
+/* A gene or system: a type with fields, methods and constraints. */
 typedef struct TypeInfo {
     GeneKind kind;
     bool is_system;
@@ -112,11 +111,11 @@ typedef struct TypeInfo {
     Map members;        /* Sym -> DEF_FIELD, DEF_FUN with `this` (not operators) */
     Map statics;        /* Sym -> DEF_FUN of `provides`, DEF_CONST: T::name */
     VEC(Sentence *) sentences;
-    Type *type; /* with its own parameters as arguments */
-    bool lifts; /* has one numeric field: + - % and comparisons are lifted */
+    Type *type; /* the type applied to its own type parameters */
+    bool lifts; /* has a single numeric field, whose + - % and comparisons it inherits */
     Type *extends;
-    bool has_arith;  /* declares an arithmetic operator, so none is lifted */
-    bool inherited;  /* `extends` has been handled, or is being handled */
+    bool has_arith;  /* declares an arithmetic operator, which disables lifting */
+    bool inherited;  /* `extends` has been or is being processed */
     TypeExpr *alias; /* GENE_NAMED: the type as written */
 } TypeInfo;
 
@@ -124,7 +123,7 @@ typedef struct TypeInfo {
    NULL. */
 typedef struct FunInfo {
     FunDecl *decl;
-    Def *owner; /* its owner: a DEF_GENE/TRAIT/SYSTEM/ENUM, or NULL */
+    Def *owner; /* a DEF_GENE, DEF_TRAIT, DEF_SYSTEM or DEF_ENUM, or NULL */
     SelfKind self;
     SLICE(Def *) tparams; /* DEF_TYPARAM; those of the owner come first */
     SLICE(Def *) params;  /* DEF_LOCAL */
@@ -133,37 +132,38 @@ typedef struct FunInfo {
     VEC(Def *) locals;              /* every DEF_LOCAL of the body, parameters first */
     uint32_t effects;               /* set of Effect: declared for externs, else inferred */
     bool checked;                   /* body was checked without an error */
-    VEC(struct CallTarget *) calls; /* every resolved call in it (for effects, dead code) */
-    VEC(Def *) consts;              /* constants it mentions, fields whose default values it uses */
-    Def *trait_method;              /* the signature it implements, or NULL */
+    VEC(struct CallTarget *) calls; /* all resolved calls in the body (for effects and dead code) */
+    VEC(Def *) consts;              /* referenced constants, and fields whose defaults it uses */
+    Def *trait_method;              /* the trait method that it implements, or NULL */
     Def *def;                       /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
     Expr *body;                     /* decl->body, or that of the constraint, law, const, default */
-    uint64_t writes;      /* flow: the fields of `this` that a method changes: bit i is field
-                             i, bit 63 stands for all fields from the 64th on */
+    /* flow: bit mask of the fields of `this` that a method mutates. Bit i is field i; bit 63 covers
+       the 64th and all later fields. */
+    uint64_t writes;
     struct FlowFun *flow; /* flow: its node in the call graph (flow_effects.c) */
 } FunInfo;
 
 typedef struct ConstInfo {
     ConstDecl *decl;
     Type *type;
-    uint8_t state; /* 0: unchecked, 1: being checked (finds cycles), 2: checked */
+    uint8_t state; /* 0: unchecked, 1: in progress (detects cycles), 2: checked */
     FunInfo *fun;  /* the initialiser as a function */
 } ConstInfo;
 
 typedef struct LocalInfo {
     bool is_param;
     bool is_mut;            /* `mut x`, `var x`, `for mut x` */
-    bool is_alias;          /* flow: a `mut` name of a place: it changes the original */
-    bool is_fresh;          /* flow: holds its own value, parts of which may be changed */
-    bool is_changed;        /* flow: it or a part of it is changed after its declaration */
-    bool captured;          /* a closure uses it */
-    bool in_part;           /* a part of it is changed */
-    struct Place *place;    /* flow: the place that an alias names; NULL for parameters */
+    bool is_alias;          /* flow: a `mut` alias of a place; writes go to the original */
+    bool is_fresh;          /* flow: owns an independent value that may be mutated in part */
+    bool is_changed;        /* flow: mutated, wholly or in part, after its declaration */
+    bool captured;          /* captured by a closure */
+    bool in_part;           /* a field or element of it is mutated */
+    struct Place *place;    /* flow: the aliased place; NULL for parameters */
     uint32_t index;         /* index in FunInfo.locals */
-    uint32_t reads, writes; /* numbers of uses, for lints */
-    uint32_t level;         /* number of closures around its declaration */
-    TypeExpr *written;      /* its type as declared, or NULL */
-    Expr *init;             /* its initial value, or NULL */
+    uint32_t reads, writes; /* use counts, for lints */
+    uint32_t level;         /* closure nesting depth of the declaration */
+    TypeExpr *written;      /* the type annotation, or NULL */
+    Expr *init;             /* the initialiser, or NULL */
     struct FunInfo *fun;
 } LocalInfo;
 
@@ -179,12 +179,12 @@ struct Def {
     bool is_private; /* `private`: visible only in its own module */
     bool used;
     bool is_std;
-    bool shares_name; /* another module has a type of this name (for messages) */
+    bool shares_name; /* another module has a type with the same name (for messages) */
     bool deprecated;  /* by `evolves … deprecates` or #[deprecated] */
     Sym name;
     Module *module;
-    Def *parent; /* the type that it is a member of, or NULL */
-    Span span;   /* place of the name */
+    Def *parent; /* the enclosing type of a member, or NULL */
+    Span span;   /* location of the name */
     Type *type;  /* LOCAL, CONST, FIELD: its type; GENE, SYSTEM, ENUM, TYPARAM: the
                     type itself */
     Doc *doc;
@@ -237,13 +237,13 @@ typedef struct EvolvesInfo {
     Def *target;
     EvolvesDecl *decl;
     Type *old_type, *new_type; /* record types before and after the evolution, for migrate */
-    FunInfo *migrate;          /* function that turns an old value into a new one, or NULL */
+    FunInfo *migrate;          /* converts a value of the old version to the new one, or NULL */
 } EvolvesInfo;
 
 typedef struct ClosureInfo { /* Expr.closure.info */
     VEC(Def *) captures;     /* DEF_LOCAL of enclosing functions, in the order of first use */
     bool captures_this;
-    bool escapes; /* stored, returned or passed to a function that is not built in */
+    bool escapes; /* stored, returned or passed to a non-built-in function */
     VEC(Def *) locals;
 } ClosureInfo;
 
@@ -264,8 +264,8 @@ struct Module {
                        deterministic */
 };
 
-/* A use of a name. Renaming, finding references, highlighting and the lint for unused names need
-   it. */
+/* A reference to a name. Used for renaming, find-references, highlighting and the unused-name
+   lint. */
 typedef struct Ref {
     Span span;
     Def *def;
@@ -276,12 +276,13 @@ struct Program {
     TypeTable *types;
     VEC(Module *) modules; /* in order of Module.order */
     Map by_name;           /* Sym -> Module */
-    VEC(Def *) all_funs;   /* DEF_FUN with a body, by module and in source order: flow passes
-                              and lowering iterate over them */
-    VEC(FunInfo *) bodies; /* functions of all_funs and of every constraint, law, constant and
-                              field default, in the order in which they were checked: the flow
-                              passes iterate over them */
-    VEC(Ref) refs;         /* only filled on request */
+    /* every DEF_FUN with a body, by module and in source order; iterated by the flow passes and
+       lowering */
+    VEC(Def *) all_funs;
+    /* the functions of all_funs and of every constraint, law, constant and field default, in
+       checking order; iterated by the flow passes */
+    VEC(FunInfo *) bodies;
+    VEC(Ref) refs; /* recorded only on request */
     bool want_refs;
     const char *const *search; /* -I directories, then the standard library; NULL-terminated */
     void *checker;             /* private to sema/, for sema_check_expr */
@@ -289,13 +290,13 @@ struct Program {
                                                                     TY_OPTION and TY_RESULT */
 };
 
-/* Loads imported modules that were not given, resolves names, checks types, and runs the flow
-   passes. Errors are reported as diagnostics; tools can use the program even if it has errors. */
+/* Loads any imported modules that are not among `units`, resolves names, checks types, and runs the
+   flow passes. Errors are reported as diagnostics; tools can use the program even if it has
+   errors. */
 Program *sema_check(Session *s, SourceUnit *const *units, uint32_t n, const char *const *search,
                     bool want_refs);
-/* Checks a free-standing expression (dolc eval -e). It sees the public names of all modules,
-   without a module path if they are unambiguous. Returns a pure function without parameters, or
-   NULL. */
+/* Checks a free-standing expression (dolc eval -e). The public names of all modules are in scope,
+   unqualified if unambiguous. Returns a pure function without parameters, or NULL. */
 FunInfo *sema_check_expr(Program *p, Expr *e);
 
 /* Returns the type that `t` extends, with its type arguments, or NULL. */
@@ -309,14 +310,14 @@ EnumInfo *sema_enum(const Program *p, const Type *t);
 Type *sema_payload_type(const Program *p, Type *t, const VariantInfo *v, uint32_t i);
 /* Returns the record or system of a TY_GENE or TY_SYSTEM (or of a gene's TY_ENUM), else NULL. */
 TypeInfo *sema_info(const Type *t);
-/* Returns the method `name` of a value of type `t`: its own, or the default body of a trait. */
+/* Returns the method `name` of type `t`: its own, or a trait's default method. */
 Def *sema_method(const Type *t, Sym name);
 /* Whether `t` implements the trait. */
 bool sema_implements(const Type *t, const Def *trait);
 
-/* Returns the field of this name, or NULL if there is none or it has no type. */
+/* Returns the field called `name`, or NULL if there is none or it has no type. */
 const FieldInfo *find_field_info(const TypeInfo *t, Sym name);
-/* Returns the variant of this name, or NULL. `e` may be NULL. */
+/* Returns the variant called `name`, or NULL. `e` may be NULL. */
 VariantInfo *find_variant(const EnumInfo *e, Sym name);
 /* Returns the word that generated names use for a binary operator, such as "add", or NULL if a gene
    cannot declare the operator. */
@@ -329,21 +330,21 @@ const char *version_text(Arena *a, Version v); /* "1.2.0" */
 bool version_same(Version a, Version b);
 bool version_is_newer(Version a, Version b);
 
-/* The flow passes, which run on typed bodies. They report matches that are not exhaustive, missing
-   results and initial values, unreachable code, impure constraints and constants, wrong uses of
-   places and `mut`, lost updates, wrong captures, unused and hidden names, and statements and
-   comparisons without effect. They also set LocalInfo.is_alias and is_fresh, and infer effects and
-   SELF_MUT. */
+/* The flow passes, which run on typed bodies. They report non-exhaustive matches, missing results,
+   uninitialised variables, unreachable code, impure constraints and constants, misuse of places and
+   `mut`, lost updates, invalid captures, unused and shadowed names, and statements and comparisons
+   that have no effect. They also set LocalInfo.is_alias and is_fresh, and infer effects and
+   FUN_MUT_SELF. */
 typedef struct FlowPass FlowPass;
 FlowPass *flow_begin(Program *p);
-/* Runs the checks that need only one body at a time, for all bodies of `m`. Calling it right after
-   type checking finds the bodies in the cache. Modules must come in the order of
+/* Runs the intraprocedural checks on all bodies of `m`. Call it right after type checking `m`,
+   while the bodies are still in the CPU cache. Modules must be passed in the order of
    Program.modules. */
 void flow_module(FlowPass *pass, Module *m);
-void flow_finish(FlowPass *pass); /* runs the checks that need all effects; frees the pass */
+void flow_finish(FlowPass *pass); /* runs the checks that depend on effects; frees the pass */
 void flow_check_expr(Program *p, FunInfo *fun); /* runs the flow passes on an expression that is
                                                    checked after flow_finish */
-/* Says what a function does beyond computing its result: "pure", or "reads state, may trap". */
+/* Describes a function's effects: "pure", or "reads state, may trap". */
 const char *effects_text(Arena *a, const FunInfo *fun);
 
 #endif

@@ -21,8 +21,8 @@ static bool is_type_decl(const Def *d)
     return (d->kind == DEF_GENE || d->kind == DEF_SYSTEM || d->kind == DEF_TRAIT) && d->decl;
 }
 
-/* Returns the version of a module or declaration. A declaration without a version has that of its
-   module. */
+/* Returns the version of a module or declaration. A declaration without a version inherits its
+   module's version. */
 Version def_version(const Def *d)
 {
     if (d->kind == DEF_MODULE)
@@ -136,7 +136,7 @@ static bool has_reserved_word(const Sentence *s)
     return false;
 }
 
-/* Whether it has the structure of an ontology sentence: `subject has thing`,
+/* Whether `s` has the structure of an ontology sentence: `subject has thing`,
    `all events is logged`. */
 static bool is_well_formed(const Sentence *s)
 {
@@ -150,8 +150,8 @@ static bool is_well_formed(const Sentence *s)
     }
 }
 
-/* Whether the word is a part of the dotted name, ignoring case: `account` of `Account` and
-   `user.Account`. */
+/* Whether the word is a component of the dotted name, ignoring case: `account` matches `Account`
+   and `user.Account`. */
 static bool is_part_of(const char *word, const char *name)
 {
     while (*name) {
@@ -225,7 +225,7 @@ static void check_members(Sema *sm, const Def *owner, const ConstraintDecl *cd)
             check_sentence(sm, owner, cd->members.data[i]->sentence);
 }
 
-/* Reports `has UInt64`, which was read as a field of that name without a type. */
+/* Reports `has UInt64`, which parses as an untyped field named UInt64. */
 static void check_untyped(Sema *sm, const TypeInfo *info)
 {
     for (uint32_t i = 0; i < info->fields.len; i++) {

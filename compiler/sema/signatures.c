@@ -263,7 +263,8 @@ static void resolve_constraint_decl(Sema *sm, Def *d)
             resolve_law_params(sm, cd->members.data[i]->law->def->law);
 }
 
-/* Works in source order, so that errors reported only once are reported at the first use. */
+/* Resolves signatures in source order, so that an error that is reported only once appears at the
+   first use. */
 void resolve_signatures(Sema *sm, Module *m)
 {
     enter_module(sm, m);

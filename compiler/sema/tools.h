@@ -1,18 +1,19 @@
-/* Queries on a checked program for editors, beyond those of sema.h: what can be written at a place.
-   All text is allocated in the session's arena. */
+/* Queries on a checked program for editor features such as completion, in addition to those of
+   sema.h. All strings are allocated in the session's arena. */
 #ifndef DOLC_SEMA_TOOLS_H
 #define DOLC_SEMA_TOOLS_H
 
 #include "sema/sema.h"
 
-/* ---- built-in things ----------------------------------------------------------------------- */
+/* ---- built-ins ----------------------------------------------------------------------------- */
 
-/* The signature contains the types of the receiver: "(fun(UInt64) -> U) -> List<U>". */
+/* Callback for a built-in. `signature` is specialised to the receiver's type: "(fun(UInt64) -> U)
+   -> List<U>". */
 typedef void BuiltinFn(void *user, Builtin b, const char *name, const char *signature);
 /* Calls f for the built-in methods of a value of type t. Maps and sets also have methods of
    lists. */
 void sema_builtin_methods(Program *p, Type *t, BuiltinFn *f, void *user);
-/* Calls f for the built-in functions of the type itself: T::name(). */
+/* Calls f for the static built-in functions of type t: T::name(). */
 void sema_builtin_statics(Program *p, Type *t, BuiltinFn *f, void *user);
 void sema_builtin_functions(Program *p, BuiltinFn *f, void *user);
 const char *sema_builtin_name(Builtin b);
@@ -21,8 +22,8 @@ const char *sema_builtin_signature(Program *p, Builtin b, Type *t);
 /* Returns a description in Markdown. */
 const char *sema_builtin_text(Builtin b);
 /* Writes reference documentation as Markdown: of all built-ins ("builtins"), of one type
-   ("String"), or of the built-ins with a name ("slice", "String.slice"). Returns false if there is
-   no such thing. */
+   ("String"), or of the built-ins with a given name ("slice", "String.slice"). Returns false if
+   `what` matches nothing. */
 bool sema_builtin_reference(Out *o, const char *what);
 /* Returns the i-th name of a built-in type, or NULL past the last: "UInt64", "List". */
 const char *sema_builtin_type(uint32_t i);
@@ -39,8 +40,8 @@ const char *sema_crdt_strategy(uint32_t i);
 /* ---- names --------------------------------------------------------------------------------- */
 
 typedef void NameFn(void *user, Sym name, Def *d);
-/* Calls f for the names that a module can use without a path: first its own, then imported ones,
-   then those of the prelude. Hidden names are included, after the one that hides them. */
+/* Calls f for the names that a module can use unqualified: first its own, then imported names, then
+   those of the prelude. A shadowed name is included after the name that shadows it. */
 void sema_visible(Program *p, Module *m, NameFn *f, void *user);
 /* Calls f for the names that other modules can import from m. */
 void sema_exports(Program *p, Module *m, NameFn *f, void *user);
@@ -49,10 +50,10 @@ FixEdit sema_import_edit(Program *p, const Module *m, const Module *from, Sym na
 /* Returns the module that a `use` imports from, or NULL if it was not found. */
 Module *sema_used_module(const Program *p, const UseDecl *u);
 
-/* ---- uses ---------------------------------------------------------------------------------- */
+/* ---- references ---------------------------------------------------------------------------- */
 
-/* Finds the elements of Program.refs that touch [lo, hi]. *from is the index of the first one, *to
-   is one past the last. */
+/* Finds the elements of Program.refs that overlap or touch [lo, hi], and returns them as the index
+   range [*from, *to). */
 void sema_refs(const Program *p, uint32_t lo, uint32_t hi, uint32_t *from, uint32_t *to);
 
 #endif

@@ -1,4 +1,4 @@
-/* Checks `impl` blocks: whether their methods are those that the trait requires. */
+/* Checks that `impl` blocks provide exactly the methods that their trait requires. */
 #include "sema/check.h"
 
 /* ---- impl X { … } and impl Trait for X { … } at the top level ------------------------- */
@@ -42,7 +42,7 @@ void attach_impls(Sema *sm)
     }
 }
 
-/* Resolves the signatures of methods that are declared in another module than their type. */
+/* Resolves the signatures of methods that are declared in a different module from their type. */
 void resolve_impl_signatures(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->impls.len; i++) {
@@ -136,7 +136,7 @@ static const char *signature_stub(Sema *sm, const Impl *im, const FunInfo *f)
     Out o = {0};
     out_printf(&o, "    is %s(", f->decl->name.sym->text);
     for (uint32_t i = 0; i < f->params.len; i++) {
-        Sym name = f->params.data[i]->name; /* it has no name after a syntax error */
+        Sym name = f->params.data[i]->name; /* NULL after a syntax error */
         out_printf(&o, "%s%s: %s", i ? ", " : "", name ? name->text : "_",
                    type_name(sm->tt, in_impl(sm, im, f->params.data[i]->type)));
     }
@@ -149,7 +149,8 @@ static const char *signature_stub(Sema *sm, const Impl *im, const FunInfo *f)
     return text;
 }
 
-/* Whether the block has a method that is not in the trait, but has a similar name. */
+/* Whether the impl block has a method that is not in the trait and whose name resembles that of
+   `want`. */
 static bool has_misspelt(const Impl *im, const Def *want)
 {
     for (uint32_t k = 0; k < im->decl->members.len; k++) {

@@ -11,7 +11,7 @@ struct TypeTable {
     Type **slots; /* hash table with open addressing */
     uint32_t mask, used;
     uint32_t next_id;
-    uint32_t epoch; /* number of the last traversal, which visits shared types only once */
+    uint32_t epoch; /* current traversal number; lets a traversal visit shared types once */
 };
 
 enum { FIRST_SLOTS = 1024, NAME_LIMIT = 120 };
@@ -49,8 +49,8 @@ static uint32_t mix(uint32_t h, uint32_t v)
 static uint32_t hash_type(TypeKind k, const Def *def, Type *const *args, uint32_t n,
                           const Type *result, uint32_t mut_mask)
 {
-    /* The hash of a definition uses its name and place, not its address, so that every run is the
-       same. */
+    /* Hash a definition by name and location rather than by address, so that runs are
+       deterministic. */
     uint32_t h = mix((uint32_t)k * 31 + n, def ? def->name->hash + def->span.lo : 0);
     for (uint32_t i = 0; i < n; i++)
         h = mix(h, args[i]->id);
@@ -144,7 +144,7 @@ Type *type_resolve(Type *t)
 
 enum { SMALL_ARGS = 8 };
 
-/* Returns a type with the same constructor but other arguments. */
+/* Returns a type with the same constructor as `t` and different arguments. */
 static Type *rebuild(TypeTable *tt, Type *t, Type *const *args, Type *result)
 {
     return cons(tt, t->kind, t->def, args, t->args.len, result, t->mut_mask);
@@ -287,7 +287,7 @@ static void print_type(Out *o, Type *t, bool modules)
                                                : "_");
         break;
     case TY_ERROR:
-        out_str(o, t->def ? t->def->name->text : "_"); /* the name of an undeclared type is kept */
+        out_str(o, t->def ? t->def->name->text : "_"); /* an undeclared type keeps its name */
         break;
     default: out_str(o, basic_names[t->kind]);
     }
@@ -324,7 +324,7 @@ const char *type_written(TypeTable *tt, Type *t)
     return text;
 }
 
-/* ---- predicates over the whole of a type --------------------------------------------------- */
+/* ---- recursive predicates on types --------------------------------------------------------- */
 
 bool type_is_plain(const Type *t)
 {

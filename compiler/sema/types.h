@@ -6,7 +6,7 @@
 #include "syntax/ast.h"
 
 typedef enum TypeKind {
-    TY_ERROR,   /* an error was reported: it is compatible with every type */
+    TY_ERROR,   /* result of a reported error; compatible with every type */
     TY_UNKNOWN, /* type of `has x` without a type; only in sentences */
     TY_NEVER,   /* type of return, break and traps: compatible with every type */
     TY_UNIT,    /* Void, () */
@@ -53,9 +53,9 @@ struct Type {
     Span var_span;          /* TY_VAR: where it was created (for "cannot infer") */
     const char *text;       /* result of type_name, computed on demand */
     const char *written;    /* result of type_written, computed on demand */
-    uint64_t size;          /* private to types.c: number of flat fields, 0 if not computed yet */
-    Type *zonked;           /* private to types.c: result of the last traversal … */
-    uint32_t epoch;         /* … and the number of that traversal */
+    uint64_t size;          /* private to types.c: flattened field count, 0 if not yet computed */
+    Type *zonked;           /* private to types.c: cached result of the last traversal */
+    uint32_t epoch;         /* private to types.c: the traversal that `zonked` belongs to */
     uint16_t need_known, need_met, need_passed; /* private to generics.c: sets of NEED_* */
     uint8_t memo; /* private to types.c: cached results of the predicates below */
 };
@@ -64,25 +64,26 @@ typedef struct TypeTable TypeTable;
 TypeTable *types_new(Session *s);
 Type *type_basic(TypeTable *t, TypeKind k);
 Type *type_make(TypeTable *t, TypeKind k, Def *def, Type *const *args, uint32_t n);
-enum { MUT_PARAMS = 32 }; /* only the first parameters of a function may be `mut` (E0212) */
+enum { MUT_PARAMS = 32 }; /* only this many leading parameters may be `mut` (E0212) */
 static inline bool type_takes_mut(const Type *t, uint32_t param)
 {
     return param < MUT_PARAMS && (t->mut_mask >> param & 1);
 }
 Type *type_fun(TypeTable *t, Type *const *params, uint32_t n, Type *result, uint32_t mut_mask);
 Type *type_var(TypeTable *t, VarClass c, Span at);
-/* Follows a variable to the type that it is bound to. type_zonk also replaces variables inside the
+/* Follows a type variable to its binding. type_zonk also resolves the variables nested inside the
    type. */
 Type *type_resolve(Type *t);
 Type *type_zonk(TypeTable *tt, Type *t);
 /* Whether the variable `v` occurs in t. */
 bool type_mentions(TypeTable *tt, const Type *v, Type *t);
-/* Replaces the type parameters `params` (DEF_TYPARAM) by `args`. Other parameters stay. */
+/* Substitutes `args` for the type parameters `params` (DEF_TYPARAM). Other type parameters are left
+   unchanged. */
 Type *type_subst(TypeTable *tt, Type *t, Def *const *params, Type *const *args, uint32_t n);
 /* Returns the type in source syntax: "Map<NodeId, List<Credits>>", "SeptalGate.state". */
 const char *type_written(TypeTable *tt, Type *t);
-/* Does the same for messages: if several modules have a type of this name, the module is added, as
-   in "market.Price". */
+/* Like type_written, for messages: qualifies a name that several modules declare, as in
+   "market.Price". */
 const char *type_name(TypeTable *tt, Type *t);
 
 static inline bool type_is_int(const Type *t)
@@ -101,19 +102,19 @@ static inline bool type_is_numeric(const Type *t)
 {
     return t->kind >= TY_I8 && t->kind <= TY_F64;
 }
-/* Whether it is a number, Bool, Char, String or unit. Such values have no parts that could be
-   changed in place. */
+/* Whether `t` is a number, Bool, Char, String or unit. Such values have no parts that could be
+   mutated in place. */
 bool type_is_plain(const Type *t);
-/* Whether it is a list, map or set, or contains one. Such values share memory and must be copied
-   before a change. */
+/* Whether `t` is or contains a list, map or set. Such values share memory and are copied on
+   write. */
 bool type_has_heap(Type *t);
-/* Whether it can be a Map key or Set element: it contains no function and no float. */
+/* Whether `t` can be a Map key or Set element: it contains no function and no float. */
 bool type_is_key(Type *t);
-/* Whether `==` is defined: it contains no function. */
+/* Whether `==` is defined for `t`: it contains no function. */
 bool type_has_eq(Type *t);
 /* Returns the number of fields after flattening nested values, at most UINT32_MAX. Limits.type_size
    bounds it. */
 uint64_t type_flat_size(TypeTable *tt, Type *t);
-uint32_t type_bits(const Type *t); /* for numeric types */
+uint32_t type_bits(const Type *t); /* bit width of a numeric type */
 
 #endif

@@ -7,7 +7,7 @@ typedef struct BuiltinType {
     const char *name;
     TypeKind kind;
     uint8_t args;   /* any number for TY_TUPLE */
-    bool canonical; /* "did you mean" may suggest it */
+    bool canonical; /* may be suggested by "did you mean" */
 } BuiltinType;
 
 static const BuiltinType table[] = {
@@ -169,8 +169,8 @@ static Type *default_arg(Sema *sm, const Def *param)
     return t;
 }
 
-/* Returns the written arguments, followed by the defaults of the other parameters. Returns NULL if
-   there are too many or too few. */
+/* Returns the explicit type arguments, followed by the defaults of the remaining parameters.
+   Returns NULL if there are too many or too few. */
 static Type **all_args(Sema *sm, const Type *generic, const PathSeg *seg)
 {
     uint32_t n = generic->args.len;
@@ -192,7 +192,7 @@ static Type *apply_args(Sema *sm, Def *d, const PathSeg *seg, Span at)
     Type *generic = d->type;
     if (!seg->args.len && generic->args.len && sm->scope.owner &&
         (sm->scope.owner == d || sm->scope.owner == d->parent))
-        return generic; /* its own declaration may leave the arguments out */
+        return generic; /* inside its own declaration, the arguments may be omitted */
     uint32_t n = generic->args.len;
     if (!n && !seg->args.len)
         return generic;

@@ -2,7 +2,7 @@
    imply. */
 #include "sema/check.h"
 
-/* ---- words of other languages -------------------------------------------------------------- */
+/* ---- names from other languages ------------------------------------------------------------ */
 
 bool explain_elsewhere(Sema *sm, Diag *d, ElsewherePlace where, Sym name, Span at)
 {
@@ -60,7 +60,7 @@ Def *import_anyway(Sema *sm, Name name)
     if (!found)
         return NULL;
     Diag *d = NULL;
-    if (!sm->scope.module->unit->syntax_errors) { /* its `use` may be unreadable */
+    if (!sm->scope.module->unit->syntax_errors) { /* otherwise the `use` may have failed to parse */
         d = diag_add(sm->d, DIAG_NOT_IMPORTED, name.span, name.sym->text,
                      found->module->name->text);
         fix_missing_import(sm, d, name.sym);
@@ -77,8 +77,8 @@ Def *import_anyway(Sema *sm, Name name)
     return found;
 }
 
-/* Whether the name was already reported. Moves the report to the first use, because declarations
-   are checked before bodies. */
+/* Whether the name was already reported. If this use is earlier in the file, moves the report here;
+   that can happen because declarations are checked before bodies. */
 bool reported_before(Sema *sm, Name name)
 {
     Diag *d = map_get(&sm->reported, file_key(sm, name.sym));
@@ -224,7 +224,8 @@ static void explain_unknown(Sema *sm, Diag *d, Sym name, Span at)
         diag_fix(sm->d, d, FIX_MAYBE, at, near, "did you mean `%s`?", near);
 }
 
-/* Reports an unknown name once per file. Its type is then compatible with all others. */
+/* Reports an unknown name once per file. The name gets the error type, which is compatible with all
+   types. */
 Type *unknown_name(Sema *sm, Expr *e, Name name)
 {
     const FunDecl *f = sm->work.body->fun->decl;
@@ -281,7 +282,7 @@ void report_open(Sema *sm, Expr *base, Type *var, Name member)
     if (is_undeclared_result(sm, var))
         return;
     if (diags_errors(sm->d) > sm->work.body->errors)
-        return; /* it is probably a consequence of an earlier error in this body */
+        return; /* probably caused by an earlier error in this body */
     Diag *d = diag_add(sm->d, DIAG_CANNOT_INFER, base->span);
     diag_note(sm->d, d, "its type must be known before `.%s`", member.sym->text);
 }
@@ -296,7 +297,7 @@ static const char *argument_name(Sema *sm, const Expr *arg, uint32_t i)
     return arena_printf(sm->a, "arg%u", i + 1);
 }
 
-/* Returns the name of the type. A literal without a context has its default type. */
+/* Returns the name of the type, using the default type for an unconstrained literal. */
 static const char *settled_name(Sema *sm, Type *t)
 {
     t = type_zonk(sm->tt, t);
@@ -331,7 +332,7 @@ static uint32_t end_of_file(const Module *m)
     return m->unit->file->base + m->unit->file->len;
 }
 
-/* Fixes the result type for the following bodies. */
+/* Finalizes the inferred result type of an undeclared function, for use in later bodies. */
 static void settle_result(Sema *sm, Undeclared *u)
 {
     Type *r = type_resolve(u->result);
@@ -362,8 +363,8 @@ static bool explain_method(Sema *sm, const Undeclared *u)
     return true;
 }
 
-/* Reports the undeclared functions of a body. If a similar name is declared, it suggests that one
-   first. */
+/* Reports the undeclared functions that a body calls. If a similar name is declared, suggests that
+   name first. */
 void report_undeclared(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->work.undeclared.len; i++) {
