@@ -1,5 +1,5 @@
-# Unit tests: the local.mk of a folder in compiler/ adds tests/unit/test_X to unit_programs and sets
-# its _SOURCES.
+# Unit tests: the local.mk of a source directory adds tests/DIRECTORY/test_X to unit_programs and
+# sets its _SOURCES.
 if CMOCKA
 check_PROGRAMS += $(unit_programs)
 endif
@@ -8,19 +8,20 @@ LDADD = libdolc-core.la $(CMOCKA_LIBS)
 # There are many goldens and scripts, so the tarball contains the whole folder.
 EXTRA_DIST += tests
 
-# TESTS='check/x.dol' selects tests; BLESS=1 writes their goldens again; LONG=1 adds the tests that
-# take longest, so that `make check` stays short.
-run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long)
+# TESTS='compiler/run/text.dol compiler/fmt' selects tests; BLESS=1 rewrites their goldens; LONG=1
+# adds the tests marked LONG; SLOWEST=N lists the N tests that took longest.
+run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
+    $(SLOWEST:%=--slowest %)
 test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
     $(smith_programs)
 
 check-local: $(test_programs)
-	@$(run_tests) $(if $(TESTS),$(TESTS),$(check_PROGRAMS))
+	@$(run_tests) $(if $(TESTS),$(TESTS),. $(check_PROGRAMS))
 
 # This takes between some minutes and an hour. It runs all tests, then valgrind, then the steps of
 # .ci/run and of a release.
 check-all: $(test_programs)
-	@$(SHELL) $(top_srcdir)/tests/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
+	@$(SHELL) $(top_srcdir)/tests/harness/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
 bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/evaluated
@@ -100,20 +101,20 @@ fuzz-coverage: $(fuzz_programs)
 	@$(SHELL) $(top_srcdir)/tests/fuzz/coverage.sh "$(abs_top_srcdir)" $(fuzz_programs)
 
 # --- random programs in every executor, until it is stopped or has run SMITH_COUNT programs
-smith_programs = tests/smith/evaluate
+smith_programs = tests/compiler/smith/evaluate
 EXTRA_PROGRAMS += $(smith_programs)
-tests_smith_evaluate_SOURCES = tests/smith/evaluate.c tests/smith/coverage.c \
-    tests/smith/coverage.h
+tests_compiler_smith_evaluate_SOURCES = tests/compiler/smith/evaluate.c \
+    tests/compiler/smith/coverage.c tests/compiler/smith/coverage.h
 SMITH_COUNT = 0
 SMITH_OPTIONS =
 
 smith: dolc libdol.la $(smith_programs)
-	@python3 $(top_srcdir)/tests/smith/smith.py --build "$(abs_top_builddir)" \
+	@python3 $(top_srcdir)/tests/compiler/smith/smith.py --build "$(abs_top_builddir)" \
 	    --count $(SMITH_COUNT) $(SMITH_OPTIONS)
 
 # --- line coverage of compiler/: ./configure --enable-gcov --disable-shared CFLAGS=-O0
 coverage: check
-	@$(SHELL) $(top_srcdir)/tests/coverage.sh "$(abs_top_srcdir)"
+	@$(SHELL) $(top_srcdir)/tests/harness/coverage.sh "$(abs_top_srcdir)"
 
 CLEANFILES += $(EXTRA_PROGRAMS)
 .PHONY: check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage

@@ -1,14 +1,18 @@
 #!/bin/sh
-# Runs tests and counts them; the last line is "N passed, N failed, N skipped".
+# Runs tests in parallel; the last line of the output is "N passed, N failed, N skipped".
 #
-#   tests/run.sh [--bless] [--long | --slow] [--jobs N] [PROGRAM | TEST.dol | TEST.sh]...
+#   tests/run.sh [--bless] [--long | --slow] [--jobs N] [--slowest N] [TEST]...
 #
-# It runs N tests at a time, and two more that mostly wait for other processes (see WAITS in
-# run-one.sh). Scripts take longest, so they start first.
+# Run it in the build directory. A TEST is a .dol or .sh file, a directory that is searched for such
+# files, or a unit test program. Files and directories are relative to tests/, and programs are
+# relative to the build directory. The default is all files. harness/run-one.sh describes the format
+# of a test file.
 #
-# If no tests are given, it runs every .dol and .sh file below tests/ that has a RUN line (see
-# run-one.sh). Tests marked LONG run only with --long or --slow, and those marked SLOW only with
-# --slow. Run it in the build directory.
+#   --bless      rewrite the goldens instead of comparing them
+#   --long       also run the tests marked LONG; naming a file implies this option
+#   --slow       also run the tests marked LONG or SLOW
+#   --jobs N     run N tests at a time, not counting those marked WAITS; the default is one per core
+#   --slowest N  list the N tests that took longest; test-times.tsv always has the times of all tests
 set -u
 
 tests_dir=$(cd "$(dirname "$0")" && pwd)
@@ -17,33 +21,54 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-tests-XXXXXX") || exit 2
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
+die() {
+    echo "tests/run.sh: $*" >&2
+    exit 2
+}
+
+add_directory() {
+    (cd "$tests_dir" && find "$1" -name '*.dol' -o -name '*.sh' | sed 's|^\./||' | LC_ALL=C sort |
+        xargs grep -lE '^(//|#) RUN' /dev/null) >"$work/found"
+    [ -s "$work/found" ] || die "no tests in $tests_dir/$1"
+    cat "$work/found" >>"$work/list"
+}
+
+add_test() {
+    case $1 in
+    *.dol | *.sh)
+        [ -f "$tests_dir/${1#"$tests_dir/"}" ] || die "no test $1 in $tests_dir"
+        printf '%s\n' "${1#"$tests_dir/"}" >>"$work/list"
+        long=yes ;;
+    *)
+        if [ -d "$tests_dir/$1" ]; then
+            add_directory "$1"
+        elif [ -f "$1" ] && [ -x "$1" ]; then
+            printf '%s\n' "$1" >>"$work/programs"
+        else
+            die "$1 is neither a directory in $tests_dir nor a program in $build_dir"
+        fi ;;
+    esac
+}
+
 bless=no
 long=no
 slow=no
-jobs=2
-programs=
+slowest=0
+jobs=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+: >"$work/list"
+: >"$work/programs"
 while [ $# -gt 0 ]; do
     case $1 in
     --bless) bless=yes ;;
     --long) long=yes ;;
     --slow) long=yes slow=yes ;;
     --jobs) jobs=$2; shift ;;
-    *.dol | *.sh) printf '%s\n' "$1" >>"$work/list"; long=yes ;;
-    *) programs="$programs $1" ;;
+    --slowest) slowest=$2; shift ;;
+    *) add_test "$1" ;;
     esac
     shift
 done
-
-# --- unit tests: cmocka programs that speak TAP
-for program in $programs; do
-    printf '%s\n' "$program" >>"$work/programs"
-done
-
-# --- tests in files
-if [ ! -f "$work/list" ]; then
-    (cd "$tests_dir" && find . -name '*.dol' -o -name '*.sh' | sed 's|^\./||' | LC_ALL=C sort |
-        xargs grep -lE '^(//|#) RUN' 2>/dev/null) >"$work/list"
-fi
+[ -s "$work/list" ] || [ -s "$work/programs" ] || add_directory .
 
 export DOLC_TEST_BLESS=$bless DOLC_TEST_LONG=$long DOLC_TEST_SLOW=$slow DOLC_TEST_WORK=$work
 export srcdir="${tests_dir%/*}" builddir="$build_dir"
@@ -74,26 +99,38 @@ if grep -q '^DOLC_CFLAGS = .*--coverage' "$build_dir/Makefile" 2>/dev/null; then
     export CC="$(sed -n 's/^CC = //p' "$build_dir/Makefile") --coverage"
 fi
 
+# Programs and scripts take longest, so they start first.
 {
-    [ ! -f "$work/programs" ] || sed 's/^/unit /' "$work/programs"
+    sed 's/^/unit /' "$work/programs"
     grep '\.sh$' "$work/list" | sed 's/^/file /'
     grep -v '\.sh$' "$work/list" | sed 's/^/file /'
 } >"$work/jobs"
-(cd "$tests_dir" && xargs grep -lE '^(//|#) WAITS' <"$work/list" 2>/dev/null) |
+(cd "$tests_dir" && xargs grep -lE '^(//|#) WAITS' /dev/null <"$work/list" 2>/dev/null) |
     sed 's/^/file /' >"$work/waiting"
 
 # run_jobs NUMBER FILE: runs the tests of a file. A worker gets one script or program at a time, or
 # four other tests, which are separated by tabs.
 run_jobs() {
     awk '/^unit |\.sh$/ { print; next } { printf "%s%s", $0, ++n % 4 ? "\t" : "\n" }' "$2" |
-        tr '\n' '\0' | xargs -0 -r -n 1 -P "$1" sh "$tests_dir/run-one.sh"
+        tr '\n' '\0' | xargs -0 -r -n 1 -P "$1" sh "$tests_dir/harness/run-one.sh"
 }
 run_jobs 2 "$work/waiting" &
 grep -vxF -f "$work/waiting" "$work/jobs" >"$work/others"
 run_jobs "$jobs" "$work/others"
 wait
 
-# --- the workers have written result files with lines that begin with ok, not or skip
+# Each line of a times file has the name of a test, its start and end, and the output of `times`
+# before and after it, in which the last two fields are the CPU time of child processes.
+cat "$work"/times.* 2>/dev/null | awk '
+    function seconds(text,    part) { split(text, part, /[ms]/); return part[1] * 60 + part[2] }
+    { cpu = seconds($10) + seconds($11) - seconds($6) - seconds($7)
+      printf "%.2f\t%.2f\t%s\n", $3 - $2, cpu, $1 }' | LC_ALL=C sort -rn >"$build_dir/test-times.tsv"
+if [ "$slowest" -gt 0 ]; then
+    printf 'wall s\tCPU s\ttest\n'
+    head -n "$slowest" "$build_dir/test-times.tsv"
+fi
+
+# Each line of a result file begins with "ok", "not" or "skip".
 cat "$work"/result.* >"$work/results" 2>/dev/null
 passed=$(grep -c '^ok' "$work/results")
 failed=$(grep -c '^not' "$work/results")

@@ -78,11 +78,11 @@ compiler/driver/explain_data.c: $(diagnostic_pages) $(top_srcdir)/compiler/drive
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && LC_ALL=C $(AWK) -f $(top_srcdir)/compiler/driver/explain.awk \
 	    $(diagnostic_pages) </dev/null >$@.tmp && mv $@.tmp $@
 
-unit_programs += tests/unit/test_render
-tests_unit_test_render_SOURCES = tests/unit/test_render.c
+unit_programs += tests/compiler/driver/test_render
+tests_compiler_driver_test_render_SOURCES = tests/compiler/driver/test_render.c
 
-unit_programs += tests/unit/test_diff
-tests_unit_test_diff_SOURCES = tests/unit/test_diff.c
+unit_programs += tests/compiler/driver/test_diff
+tests_compiler_driver_test_diff_SOURCES = tests/compiler/driver/test_diff.c
 
-unit_programs += tests/unit/test_api
-tests_unit_test_api_SOURCES = tests/unit/test_api.c
+unit_programs += tests/compiler/driver/test_api
+tests_compiler_driver_test_api_SOURCES = tests/compiler/driver/test_api.c

@@ -20,6 +20,6 @@ libdolc_sources += \
     compiler/eval/trap.c \
     compiler/eval/value.c compiler/eval/value.h
 
-unit_programs += tests/unit/test_eval tests/unit/test_growth
-tests_unit_test_eval_SOURCES = tests/unit/test_eval.c
-tests_unit_test_growth_SOURCES = tests/unit/test_growth.c
+unit_programs += tests/compiler/eval/test_eval tests/compiler/eval/test_growth
+tests_compiler_eval_test_eval_SOURCES = tests/compiler/eval/test_eval.c
+tests_compiler_eval_test_growth_SOURCES = tests/compiler/eval/test_growth.c

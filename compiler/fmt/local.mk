@@ -4,5 +4,6 @@ libdolc_sources += \
     compiler/fmt/migrate.h compiler/fmt/print.c compiler/fmt/print.h compiler/fmt/space.c \
     compiler/fmt/spelling.def compiler/fmt/text.c compiler/fmt/wrap.c
 
-unit_programs += tests/unit/test_fmt
-tests_unit_test_fmt_SOURCES = tests/unit/test_fmt.c tests/fuzz/fuzz_fmt.c tests/fuzz/fuzz.h
+unit_programs += tests/compiler/fmt/test_fmt
+tests_compiler_fmt_test_fmt_SOURCES = tests/compiler/fmt/test_fmt.c \
+    tests/fuzz/fuzz_fmt.c tests/fuzz/fuzz.h

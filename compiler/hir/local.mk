@@ -30,5 +30,5 @@ libdolc_sources += \
     compiler/hir/usage.c compiler/hir/usage.h \
     compiler/hir/walk.c compiler/hir/walk.h compiler/hir/walk_facts.c
 
-unit_programs += tests/unit/test_hir
-tests_unit_test_hir_SOURCES = tests/unit/test_hir.c
+unit_programs += tests/compiler/hir/test_hir
+tests_compiler_hir_test_hir_SOURCES = tests/compiler/hir/test_hir.c

@@ -6,5 +6,5 @@ libdolc_sources += \
     compiler/jit/memory.c compiler/jit/memory.h \
     compiler/jit/runtime.c compiler/jit/runtime.def compiler/jit/runtime.h
 
-unit_programs += tests/unit/test_jit
-tests_unit_test_jit_SOURCES = tests/unit/test_jit.c
+unit_programs += tests/compiler/jit/test_jit
+tests_compiler_jit_test_jit_SOURCES = tests/compiler/jit/test_jit.c

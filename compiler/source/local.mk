@@ -4,5 +4,5 @@ libdolc_sources += \
     compiler/source/session.c compiler/source/session.h \
     compiler/source/source.c compiler/source/source.h
 
-unit_programs += tests/unit/test_source
-tests_unit_test_source_SOURCES = tests/unit/test_source.c
+unit_programs += tests/compiler/source/test_source
+tests_compiler_source_test_source_SOURCES = tests/compiler/source/test_source.c

@@ -78,7 +78,7 @@ static const Criterion criteria[] = {
     {"documentation", "The architecture is described", NOTHING, false, 0, NULL, "docs/enr.md",
      NULL},
     {"documentation", "The documentation of the API is generated", NOTHING, false, 0, NULL,
-     "dolc doc specs/enr, tests/doc/write.sh", NULL},
+     "dolc doc specs/enr, tests/compiler/doc/write.sh", NULL},
     {"documentation", "The results of the chaos tests are documented", NOTHING, false, 0, NULL,
      "docs/enr.md, enr chaos --html", NULL}};
 

@@ -16,8 +16,8 @@ libutil_core_la_SOURCES = \
     runtime/util/utf8.c runtime/util/utf8.h \
     runtime/util/vec.c runtime/util/vec.h
 
-unit_programs += tests/unit/test_base
-tests_unit_test_base_SOURCES = tests/unit/test_base.c
+unit_programs += tests/runtime/util/test_base
+tests_runtime_util_test_base_SOURCES = tests/runtime/util/test_base.c
 
-unit_programs += tests/unit/test_json
-tests_unit_test_json_SOURCES = tests/unit/test_json.c
+unit_programs += tests/runtime/util/test_json
+tests_runtime_util_test_json_SOURCES = tests/runtime/util/test_json.c

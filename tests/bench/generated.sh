@@ -5,7 +5,7 @@
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/c
-. "$src/tests/native.sh"
+. "$src/tests/harness/native.sh"
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 cc="gcc -std=c11 -O2 -ffp-contract=off -I$work -I$here -I$src/runtime"

@@ -9,7 +9,7 @@ import pathlib
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "lsp"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "compiler/lsp"))
 from client import Client, Lost, uri_of  # noqa: E402
 
 label, language, root, name, edits = sys.argv[1:5] + [int(sys.argv[5])]

@@ -5,7 +5,7 @@
 set -eu
 build=$1 src=$(cd "$2" && pwd)
 clang=${BENCH_CLANG:-clang}
-. "$src/tests/native.sh"
+. "$src/tests/harness/native.sh"
 reason=$(builddir=$build srcdir=$src native_missing)
 [ -z "$reason" ] || { echo "native: skipped, $reason"; exit 0; }
 command -v "$clang" >/dev/null || { echo "native: skipped, no $clang"; exit 0; }

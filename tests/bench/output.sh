@@ -5,7 +5,7 @@
 # usage: output.sh BUILDDIR SRCDIR
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
-. "$src/tests/native.sh"
+. "$src/tests/harness/native.sh"
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 

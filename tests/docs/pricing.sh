@@ -4,7 +4,7 @@
 # Tests the page of docs/examples/pricing in a headless browser. The prices must be those of the
 # evaluator when the page is loaded, and after a slider has moved.
 set -u
-. "$srcdir/tests/wasm.sh"
+. "$srcdir/tests/harness/wasm.sh"
 reason=$(wasm_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
 page=$scratch/page
@@ -36,7 +36,7 @@ cat >>"$page/index.html" <<'SCRIPT'
 </script>
 SCRIPT
 
-. "$srcdir/tests/browser.inc"
+. "$srcdir/tests/harness/browser.inc"
 serve_folder "$page"
 browse page "$address/index.html" >"$scratch/seen"
 

@@ -3,7 +3,7 @@
 # Tests docs/dol/how-to/wasm.md. Its files are saved under the names that the text gives them, its commands are
 # run in order, and their output must be the one on the page.
 set -u
-. "$srcdir/tests/wasm.sh"
+. "$srcdir/tests/harness/wasm.sh"
 reason=$(wasm_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
 rm -rf "$scratch/page"

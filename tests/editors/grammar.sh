@@ -27,7 +27,7 @@ verdict "valid files have the compiler's tree" <"$scratch/differences"
 # The errors in rules.dol are not visible to the grammar, because they violate rules beyond the
 # syntax. The mistakes of newcomers may also look like valid DOL to the grammar, which knows no
 # types: `String name` could be a sentence.
-grep -v -e '/errors/rules\.dol$' -e '^tests/newcomers/' -e '^tests/messages/' "$scratch/broken" | while read -r file; do
+grep -v -e '/errors/rules\.dol$' -e '^tests/compiler/newcomers/' -e '^tests/compiler/messages/' "$scratch/broken" | while read -r file; do
     "$grammar" check "$file" >/dev/null && echo "$file"
 done | verdict "broken files have errors"
 
@@ -45,7 +45,7 @@ done | verdict "examples of the documentation"
 
 # A query that matches nothing in any file is probably wrong.
 for query in "$queries"/*.scm; do
-    "$grammar" captures "$query" tests/syntax/dialect.dol >"$scratch/captures" 2>&1 ||
+    "$grammar" captures "$query" tests/compiler/syntax/dialect.dol >"$scratch/captures" 2>&1 ||
         cat "$scratch/captures"
     [ -s "$scratch/captures" ] || echo "no captures"
 done | grep -v '^[0-9]' | verdict "queries fit the grammar"
@@ -64,11 +64,11 @@ done | LC_ALL=C sort -u >"$scratch/keywords"
 } | grep -vx -e this -e self | LC_ALL=C sort -u | diff - "$scratch/keywords" | verdict "every word is a keyword"
 
 # While a file is typed, the tree must contain everything that is complete.
-for file in specs/enr/host.dol specs/enr/config.dol tests/syntax/newlines.dol; do
+for file in specs/enr/host.dol specs/enr/config.dol tests/compiler/syntax/newlines.dol; do
     "$grammar" prefixes "$file"
 done | head -n 20 | verdict "typing loses no declaration"
 
 # After an edit, the tree must depend only on the text, not on earlier edits.
-for file in specs/enr/types.dol tests/syntax/dialect.dol; do
+for file in specs/enr/types.dol tests/compiler/syntax/dialect.dol; do
     "$grammar" edits 1 200 "$file"
 done | head -n 20 | verdict "edits and fresh parses agree"

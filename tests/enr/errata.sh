@@ -56,7 +56,7 @@ awk -F ' [|] ' '/^\| Found by/ { on = 1; next } on && !/^\|/ { exit } on && /[0-
 }' "$errata" | sort -n >"$scratch/found"
 awk 'BEGIN { for (i = 1; i <= 193; i++) print i }' >"$scratch/all"
 cut -d ' ' -f 1 "$scratch/found" | diff "$scratch/all" - || exit 1
-for file in tests/prove/document.dol tests/test/document.dol tests/messages/document.dol; do
+for file in tests/compiler/prove/document.dol tests/compiler/testing/document.dol tests/compiler/messages/document.dol; do
     grep -F "$file" "$scratch/found" | cut -d ' ' -f 1 >"$scratch/listed"
     sed -nE 's/^(fun|system) [eE]([0-9]+)[ (].*/\2/p' "$srcdir/$file" | sort -n | diff "$scratch/listed" - ||
         { echo "$file shows other faults than docs/errata.md says"; exit 1; }

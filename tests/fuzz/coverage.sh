@@ -24,7 +24,7 @@ for program in "$@"; do
     "./$program" "$src/tests/fuzz/corpus/$name" "$src/specs" "$src/stdlib" >fuzz-coverage.log 2>&1 ||
         { tail -n 5 fuzz-coverage.log; status=1; }
     find "$src/tests" -name '*.dol' -exec "./$program" {} + >>fuzz-coverage.log 2>&1
-    sh "$src/tests/coverage.sh" "$src" "$(stage "$name")" >fuzz-coverage.rows
+    sh "$src/tests/harness/coverage.sh" "$src" "$(stage "$name")" >fuzz-coverage.rows
     tail -n 1 fuzz-coverage.rows | awk -v name="$name" '{ print $1, "of the", $2, "lines of", name
                                                           exit $1 + 0 < 80 }' || {
         head -n 5 fuzz-coverage.rows

@@ -1,7 +1,7 @@
 # RUN
 # The simulated fleets of fleets.dol and faults.dol keep their promises. `make check-all` makes the full number of runs.
 set -u
-. "$srcdir/tests/values.sh"
+. "$srcdir/tests/harness/values.sh"
 runs=20 races=1000
 [ "${DOLC_TEST_SLOW:-no}" = no ] || { runs=1000 races=100000; }
 seed=${SEED:-1}

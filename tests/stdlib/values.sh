@@ -2,5 +2,5 @@
 # RUN
 # Tests every function of the standard library.
 set -u
-. "$srcdir/tests/values.sh"
+. "$srcdir/tests/harness/values.sh"
 values "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"

@@ -12,8 +12,8 @@ libdolc_sources += \
     compiler/emit/wasm/types.c compiler/emit/wasm/wasm.h compiler/emit/wasm/wit.c
 BUILT_SOURCES += compiler/emit/wasm/runtime_bytes.h compiler/emit/wasm/loader_text.h
 CLEANFILES += compiler/emit/wasm/loader_text.h
-unit_programs += tests/unit/test_wasm
-tests_unit_test_wasm_SOURCES = tests/unit/test_wasm.c
+unit_programs += tests/compiler/emit/wasm/test_wasm
+tests_compiler_emit_wasm_test_wasm_SOURCES = tests/compiler/emit/wasm/test_wasm.c
 endif
 EXTRA_DIST += compiler/emit/wasm/loader.js
 

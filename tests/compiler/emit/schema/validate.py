@@ -9,7 +9,7 @@ from jsonschema import Draft202012Validator
 
 SRCDIR = Path(sys.argv[1])
 SHOP = Path(__file__).with_name("shop.dol")
-READERS = SRCDIR / "tests/data/readers.dol"
+READERS = SRCDIR / "tests/compiler/data/readers.dol"
 
 # The rows of readers.tsv that DOL rejects and the schema accepts. The schema names each of these
 # rules in a $comment or a description.

@@ -1,0 +1,18 @@
+# RUN
+# NEEDS: python3
+# Functions that may trap must be documented as such.
+set -u
+compare() { # name, files...
+    name=$1
+    shift
+    # The loops that the compiler makes for `find` and `position` add to a counter, and HIR treats
+    # every addition as a possible trap.
+    found=$(python3 "$srcdir/tests/compiler/doc/effects.py" dolc "$scratch/$name" "$@" 2>&1 |
+        grep -vxE 'lists\.looks|text\.measure')
+    if [ -z "$found" ]; then echo "ok $name"; else echo "$found"; echo "not ok $name"; fi
+}
+compare enr "$srcdir/specs/enr"
+compare cases "$srcdir/specs/enr" "$srcdir/tests/enr/cases.dol"
+for name in depth detours flow laws lists maps numbers text; do
+    compare "$name" "$srcdir/tests/compiler/run/$name.dol"
+done

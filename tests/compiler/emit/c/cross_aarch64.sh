@@ -1,0 +1,14 @@
+# RUN
+# SLOW
+# NEEDS: aarch64-linux-gnu-gcc qemu-aarch64
+# Tests another architecture. The vectors of ENR, the values of the standard library and the run
+# tests must cross-compile without a warning, and give the same results under emulation as the
+# evaluator.
+set -u
+. "$srcdir/tests/harness/targets.sh"
+cross_compiler="aarch64 aarch64-linux-gnu-gcc" emulator="qemu-aarch64"
+targets "$srcdir/tests/enr/vectors.tsv" vectors "$srcdir/specs/enr"
+targets "$srcdir/tests/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+    "$srcdir/tests/enr/cases.dol"
+targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
+run_tests

@@ -1,0 +1,18 @@
+# RUN
+# LONG
+# NEEDS: python3
+# Plants one fault in each of 1,000 copies of the shipped specs (120 without --slow). At least 95 %
+# must be reported within two lines, with at most 0.3 further errors on average. Of ten faults in
+# one file, nine must be reported. Certain fixes must not make any file worse.
+set -u
+n=120
+[ "${DOLC_TEST_SLOW:-no}" = yes ] && n=1000
+mkdir -p "$scratch/copy"
+if PYTHONDONTWRITEBYTECODE=1 python3 "$srcdir/tests/compiler/mutate/measure.py" dolc "$srcdir/specs/enr" \
+    "$scratch/copy" "$n" 1 >"$scratch/report" 2>&1; then
+    echo "ok planted faults are found"
+    sed -n '/^fault  /,$p' "$scratch/report"
+else
+    echo "not ok planted faults are found"
+    tail -n 60 "$scratch/report" | sed 's/^/  /'
+fi

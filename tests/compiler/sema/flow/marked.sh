@@ -1,0 +1,5 @@
+# RUN
+# Tests the flow passes with files in which the expected diagnostics are marked on each line.
+set -u
+. "$srcdir/tests/harness/marked.inc"
+check_marked sema/flow

@@ -1,0 +1,38 @@
+# RUN
+# NEEDS: clang
+# --emit writes C that gives the same answers as dolc test: the written tests under cmocka, and the pure
+# functions under libFuzzer.
+set -u
+cd "$scratch" || exit 2
+[ -f "$builddir/.libs/libdol.a" ] || { echo "no static libdol"; exit 77; }
+echo '#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <setjmp.h>
+#include <cmocka.h>
+int main(void) { return 0; }' >cmocka.c
+${CC:-cc} cmocka.c -o cmocka -lcmocka 2>/dev/null || { echo "no cmocka"; exit 77; }
+
+# A false law is an error of the sources when they are compiled.
+sed '/law wrong/,/^    }/d' "$srcdir/tests/compiler/testing/written.dol" >written.dol
+build() { # FOLDER COMPILER OPTION...
+    folder=$1
+    shift
+    "$@" -std=c11 -w -I"$folder" -I"$srcdir/runtime" -o "$folder/program" "$folder"/*.c \
+        "$builddir/.libs/libdol.a" -lm $libs
+}
+dolc test --emit cmocka -o unit written.dol || echo "not ok --emit cmocka"
+libs=-lcmocka
+build unit ${CC:-cc} && CMOCKA_MESSAGE_OUTPUT=TAP unit/program 2>/dev/null |
+    sed -n 's/^\(not ok\|ok\) [0-9]* - /\1 /p' >compiled
+dolc test --written --format tap written.dol |
+    sed -n '/SKIP/d; /law /d; s/^\(not ok\|ok\) [0-9]* - /\1 /p' >evaluated
+[ "$(wc -l <compiled)" -eq 9 ] && diff evaluated compiled && echo "ok cmocka gives the same" ||
+    echo "not ok cmocka gives the same"
+
+dolc test --emit libfuzzer -o fuzz "$srcdir/tests/compiler/testing/generated.dol" || echo "not ok --emit libfuzzer"
+libs=
+build fuzz clang -fsanitize=fuzzer 2>/dev/null || { echo "no libFuzzer"; exit 77; }
+fuzz/program -seed=1 -runs=1000000 >out 2>&1
+grep -q '^{"trap":{"kind":' out && echo "ok libFuzzer finds a fault" ||
+    echo "not ok libFuzzer finds a fault: $(tail -n 5 out)"

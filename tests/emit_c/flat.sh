@@ -1,8 +1,0 @@
-# RUN
-# Calls that copy much and keep little do not make the memory of a system grow.
-set -u
-here=$srcdir/tests/emit_c
-dolc compile "$here/flat.dol" --target c -o "$scratch/c" || exit 1
-# shellcheck disable=SC2046
-${CC:-cc} -O1 -I"$scratch/c" -I"$srcdir/runtime" "$here/flat.c" $(find "$scratch/c" -name '*.c') \
-    "$srcdir"/runtime/dol/*.c -lm -o "$scratch/flat" && "$scratch/flat"

@@ -1,5 +1,0 @@
-# RUN
-# Tests the flow passes with files in which the expected diagnostics are marked on each line.
-set -u
-. "$srcdir/tests/marked.inc"
-check_marked flow

@@ -1,0 +1,16 @@
+# Read by tests that run native code, which dolc makes with LLVM.
+
+# Prints why there can be no programs from native code, or nothing.
+native_missing() {
+    "${builddir:-.}/dolc" compile --target native -O0 -o - "$srcdir/tests/compiler/run/skeleton.dol" \
+        >/dev/null 2>&1 || { echo "no LLVM"; return; }
+    [ -f "${builddir:-.}/.libs/libdol.a" ] || echo "no libdol.a"
+}
+
+# native_program PROGRAM LEVEL FILE...: a program that calls the functions of the files by name.
+native_program() {
+    program=$1 level=$2
+    shift 2
+    dolc compile "$@" --target native "-O$level" --with-main -o "$program.o" &&
+        ${CC:-cc} -o "$program" "$program.o" "${builddir:-.}/.libs/libdol.a" -lm
+}

@@ -1,8 +1,0 @@
-# RUN
-# SLOW
-# Compiles tests/run/*.dol to C and makes their calls, with every installed compiler, with and
-# without optimisation, and with sanitizers. Values, traps and violations must be those of the
-# evaluator.
-set -u
-. "$srcdir/tests/targets.sh"
-run_tests

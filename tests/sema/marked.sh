@@ -1,5 +1,0 @@
-# RUN
-# Tests names, types and declarations with files in which the expected diagnostics are marked.
-set -u
-. "$srcdir/tests/marked.inc"
-check_marked sema
