@@ -16,21 +16,21 @@ enum {
     TOKEN = 33,
     WHY = 200,
     SECONDS = 60,
-    MOST_NODES = 1000,
-    MOST_ANSWER = 16 << 20,
-    MOST_NEWS = 1000
+    MAX_NODES = 1000,
+    MAX_ANSWER = 16 << 20,
+    MAX_BROADCASTS = 1000
 };
 
 typedef struct Seen {
     char name[ENR_NAME];
-    enr_Standing standing;
+    enr_MemberState member_state;
 } Seen;
 
 struct enr_Client {
     uint16_t port;
     char token[TOKEN], why[WHY];
     char *body; /* the latest answer */
-    void (*on_change)(void *user, const char *node, enr_Standing standing);
+    void (*on_change)(void *user, const char *node, enr_MemberState member_state);
     void (*on_event)(void *user, uint64_t at, const char *text);
     void (*on_gossip)(void *user, const char *node, const void *data, size_t len);
     void *change_user, *event_user, *gossip_user;
@@ -123,7 +123,7 @@ static char *receive_all(int from)
     ssize_t n = 1;
     while (text && n > 0) {
         if (cap - len < 2) {
-            char *more = cap < MOST_ANSWER ? realloc(text, cap * 2) : NULL;
+            char *more = cap < MAX_ANSWER ? realloc(text, cap * 2) : NULL;
             if (!more)
                 break;
             text = more;
@@ -321,7 +321,7 @@ enr_Answer enr_network_entropy(enr_Client *client, double *entropy)
 /* ---- what happens ---- */
 
 void enr_on_connection_change(enr_Client *client,
-                              void (*handler)(void *user, const char *node, enr_Standing standing),
+                              void (*handler)(void *user, const char *node, enr_MemberState member_state),
                               void *user)
 {
     client->on_change = handler;
@@ -336,33 +336,33 @@ void enr_on_event(enr_Client *client, void (*handler)(void *user, uint64_t at, c
 }
 
 /* Remembers the standing of a node, and reports it if it is new. */
-static void see(enr_Client *client, const char *name, enr_Standing standing)
+static void see(enr_Client *client, const char *name, enr_MemberState member_state)
 {
     size_t i = 0;
     while (i < client->seen_count && strcmp(client->seen[i].name, name) != 0)
         i++;
-    if (i < client->seen_count && client->seen[i].standing == standing)
+    if (i < client->seen_count && client->seen[i].state == member_state)
         return;
     if (i == client->seen_count) {
-        Seen *seen = i < MOST_NODES ? realloc(client->seen, (i + 1) * sizeof *seen) : NULL;
+        Seen *seen = i < MAX_NODES ? realloc(client->seen, (i + 1) * sizeof *seen) : NULL;
         if (!seen)
             return;
         client->seen = seen;
         client->seen_count++;
         snprintf(seen[i].name, sizeof seen[i].name, "%s", name);
     }
-    client->seen[i].standing = standing;
+    client->seen[i].state = member_state;
     if (client->on_change)
-        client->on_change(client->change_user, name, standing);
+        client->on_change(client->change_user, name, member_state);
 }
 
 static void report_peers(enr_Client *client, const char *at)
 {
-    char name[ENR_NAME], standing[10];
+    char name[ENR_NAME], member_state[10];
     while ((at = value_of(at, "name")) != NULL) {
         copy_text(at, name, sizeof name);
-        copy_text(value_of(at, "standing"), standing, sizeof standing);
-        see(client, name, *standing == 'A' ? ENR_ALIVE : *standing == 'S' ? ENR_SUSPECT : ENR_LOST);
+        copy_text(value_of(at, "standing"), member_state, sizeof member_state);
+        see(client, name, *member_state == 'A' ? ENR_ALIVE : *member_state == 'S' ? ENR_SUSPECT : ENR_DEAD);
     }
 }
 
@@ -393,9 +393,9 @@ enr_Answer enr_tell(enr_Client *client, const void *data, size_t len)
     return ask(client, "POST", "/v1/tell", data, len);
 }
 
-static void report_news(enr_Client *client, const char *at)
+static void report_broadcasts(enr_Client *client, const char *at)
 {
-    char from[ENR_NAME], digits[2 * MOST_NEWS + 1], data[MOST_NEWS];
+    char from[ENR_NAME], digits[2 * MAX_BROADCASTS + 1], data[MAX_BROADCASTS];
     while ((at = value_of(at, "number")) != NULL) {
         uint64_t number = number_of(at);
         size_t len = 0;
@@ -431,7 +431,7 @@ static char *end_of(char *at)
     return at;
 }
 
-enum { PEERS, EVENTS, NEWS, PARTS };
+enum { PEERS, EVENTS, BROADCASTS, PARTS };
 
 /* Finds the parts of a status, and ends each with a zero. Returns false if one is missing. */
 static bool find_parts(char *status, char *parts[PARTS])
@@ -471,7 +471,7 @@ enr_Answer enr_watch(enr_Client *client)
     client->begun = begun;
     report_peers(client, parts[PEERS]);
     report_events(client, parts[EVENTS]);
-    report_news(client, parts[NEWS]);
+    report_broadcasts(client, parts[BROADCASTS]);
     return ENR_OK;
 }
 

@@ -63,12 +63,12 @@ enr_Answer enr_network_entropy(enr_Client *client, double *entropy);
    enr_watch calls these functions, with the `user` that was given beside them. The texts and data
    that they get are valid until they return. NULL stands for no function. */
 
-typedef enum enr_Standing { ENR_ALIVE, ENR_SUSPECT, ENR_LOST } enr_Standing;
+typedef enum enr_MemberState { ENR_ALIVE, ENR_SUSPECT, ENR_DEAD } enr_MemberState;
 
 /* Sets the function that enr_watch calls when a node answers again, falls silent or is lost, and
    for every node at the first call. */
 void enr_on_connection_change(enr_Client *client,
-                              void (*handler)(void *user, const char *node, enr_Standing standing),
+                              void (*handler)(void *user, const char *node, enr_MemberState state),
                               void *user);
 /* Sets the function that enr_watch calls with each event: its time in ms since 1970, and a
    sentence. */

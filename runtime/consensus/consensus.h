@@ -133,7 +133,7 @@ typedef struct ConsensusOptions {
    option is out of range, if the voters do not include this member, or if the log is empty. A
    member that has not stored anything must be made with consensus_new. */
 ConsensusResult consensus_new(const ConsensusOptions *options, const uint64_t *voters, size_t count,
-                              ConsensusBytes books, Consensus **member);
+                              ConsensusBytes snapshot, Consensus **member);
 ConsensusResult consensus_open(const ConsensusOptions *options, ConsensusBytes log,
                                Consensus **member);
 void consensus_free(Consensus *member); /* NULL is fine */
@@ -193,7 +193,7 @@ typedef struct ConsensusReady {
     /* If `restored` is set, replace the books by these, which contain all commands up to some
        index. */
     bool restored;
-    ConsensusBytes books;
+    ConsensusBytes snapshot;
 
     /* Committed commands, to be applied after that. All members get the same commands at the same
        indexes. Some indexes are missing, because the log also has entries that are not commands.
@@ -224,7 +224,7 @@ void consensus_stored(Consensus *member, uint64_t write);
    The newest `keep` entries stay in the log, so that members that are only a little behind do not
    need the snapshot. The next work replaces the stored log. ConsensusStatus.entries shows when the
    log is long enough to make this worthwhile. */
-ConsensusResult consensus_compact(Consensus *member, uint64_t index, ConsensusBytes books,
+ConsensusResult consensus_compact(Consensus *member, uint64_t index, ConsensusBytes snapshot,
                                   uint64_t keep);
 
 /* --- members and leadership -------------------------------------------------------------------

@@ -61,18 +61,18 @@ static void print_gateway(const JsonValue *status)
 
 static void print_status(const JsonValue *status)
 {
-    const JsonValue *picture = json_get(status, "picture"), *log = json_get(status, "log");
-    const JsonValue *nexus = json_get(picture, "nexus"), *events = json_get(status, "events");
+    const JsonValue *node_status = json_get(status, "picture"), *log = json_get(status, "log");
+    const JsonValue *nexus = json_get(node_status, "nexus"), *events = json_get(status, "events");
     const char *name = enr_text(status, "name"), *credits = credits_of(status, name);
     printf("%s\n", name);
-    if (enr_is_true(picture, "leaving"))
+    if (enr_is_true(node_status, "leaving"))
         puts("  It gives its duties to others ('enr drain').");
     printf("  It %s.\n", enr_is_true(status, "leads")   ? "leads its region and keeps the books"
                          : enr_is_true(status, "votes") ? "keeps the books with others"
                                                         : "follows, and keeps no books");
     if (nexus && nexus->kind == JSON_STRING)
         printf("  The region is led by %.8s, in term %s.\n", nexus->text,
-               enr_text(picture, "term"));
+               enr_text(node_status, "term"));
     else
         puts("  Nobody leads the region now.");
     if (credits)
@@ -120,8 +120,8 @@ static int print_balance(const JsonValue *status)
 
 static void print_gates(const JsonValue *status)
 {
-    const JsonValue *picture = json_get(status, "picture");
-    const JsonValue *shut = json_get(picture, "shut"), *isolated = json_get(picture, "isolated");
+    const JsonValue *node_status = json_get(status, "picture");
+    const JsonValue *shut = json_get(node_status, "shut"), *isolated = json_get(node_status, "isolated");
     for (uint32_t i = 0; i < shut->len; i++)
         printf("%-34sthis node does not deal with it\n", shut->items[i].text);
     for (uint32_t i = 0; i < isolated->len; i++)

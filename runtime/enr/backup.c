@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define MOST_BYTES ((size_t)4 << 30)
+#define MAX_BYTES ((size_t)4 << 30)
 
 static const char backup_usage[] =
     "usage: enr backup FOLDER [--config FILE]\n"
@@ -30,7 +30,7 @@ static bool copy_file(const char *from, const char *to, const char *name, bool n
     char path[NODE_PATH];
     node_Bytes bytes;
     snprintf(path, sizeof path, "%s/%s", from, name);
-    if (!node_read_file(path, MOST_BYTES, &bytes)) {
+    if (!node_read_file(path, MAX_BYTES, &bytes)) {
         if (errno == ENOENT && !needed)
             return true;
         enr_error("%s: %s", path, strerror(errno));
@@ -45,7 +45,7 @@ static bool copy_file(const char *from, const char *to, const char *name, bool n
 }
 
 /* Copies the mark before the log, because the log may be ahead of the mark but never behind it. */
-static bool copy_books(const char *from, const char *to, node_LogReport *report)
+static bool copy_replica(const char *from, const char *to, node_LogReport *report)
 {
     if (!copy_file(from, to, "books.mark", true) || !copy_file(from, to, "books.log", true))
         return false;
@@ -87,11 +87,11 @@ int enr_backup(int argc, char **argv)
         return code;
     if (mkdir(to, 0700) != 0)
         return enr_error("%s: %s", to, strerror(errno));
-    bool good = copy_file(config.folder, to, "node.key", true) &&
-                copy_file(config.folder, to, "network", true);
+    bool good = copy_file(config.directory, to, "node.key", true) &&
+                copy_file(config.directory, to, "network", true);
     for (size_t i = 0; good && i < DOL_COUNT(files); i++)
-        good = copy_file(config.folder, to, files[i], false);
-    if (!good || !copy_books(config.folder, to, &report))
+        good = copy_file(config.directory, to, files[i], false);
+    if (!good || !copy_replica(config.directory, to, &report))
         return ENR_USAGE;
     printf("%s has the node, and its books up to record %" PRIu64 ".\n", to, report.last);
     return ENR_EXIT_OK;
@@ -105,13 +105,13 @@ static bool is_alone(const node_Config *config)
     node_Network network;
     unsigned line;
     node_data_path(config, "network", path);
-    if (!node_read_file(path, MOST_BYTES, &text))
+    if (!node_read_file(path, MAX_BYTES, &text))
         return false;
     bool alone = node_read_network((char *)text.data, &network, &line) && network.count == 1;
     free(network.founders);
     node_bytes_free(&text);
     node_data_path(config, "peers", path);
-    if (node_read_file(path, MOST_BYTES, &text))
+    if (node_read_file(path, MAX_BYTES, &text))
         alone &= text.len <= NODE_RECORD;
     node_bytes_free(&text);
     return alone;
@@ -143,7 +143,7 @@ int enr_restore(int argc, char **argv)
         return code;
     if (!is_alone(&config))
         return enr_error("this node is not alone: start it, and it gets the books from the others");
-    node_log_check(config.folder, &report, NULL);
+    node_log_check(config.directory, &report, NULL);
     if (report.state == NODE_LOG_GOOD || report.state == NODE_LOG_TORN)
         return enr_error("the books of this node are good; nothing was changed");
     if (report.state == NODE_LOG_FOREIGN)
@@ -152,9 +152,9 @@ int enr_restore(int argc, char **argv)
     node_log_check(from, &report, NULL);
     if (report.state != NODE_LOG_GOOD && report.state != NODE_LOG_TORN)
         return enr_error("%s has no good books", from);
-    if (!node_log_quarantine(config.folder))
+    if (!node_log_quarantine(config.directory))
         return enr_error("the damaged books cannot be renamed: %s", strerror(errno));
-    if (!copy_books(from, config.folder, &report) || !forget_orders(&config))
+    if (!copy_replica(from, config.directory, &report) || !forget_orders(&config))
         return ENR_USAGE;
     printf("The books are back, up to record %" PRIu64 ". What was paid later is lost.\n",
            report.last);

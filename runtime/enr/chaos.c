@@ -38,7 +38,7 @@ static const char usage[] =
     "Exit status: 0 when every run did what its scenario expects, 1 when one did not, 2 for\n"
     "a wrong command line.\n";
 
-enum { MOST_JOBS = 64, SHOWN_FAILURES = 3 };
+enum { MAX_JOBS = 64, SHOWN_FAILURES = 3 };
 
 typedef struct Options {
     uint64_t seeds, first, jobs, nodes;
@@ -106,7 +106,7 @@ static int read_options(int argc, char **argv, Options *o)
             o->single = true;
             break;
         case FIRST: good = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
-        case 'j': good = read_range("jobs", 1, MOST_JOBS, &o->jobs); break;
+        case 'j': good = read_range("jobs", 1, MAX_JOBS, &o->jobs); break;
         case ONE_WRITER: o->one_writer = true; break;
         case SHRINK: o->shrink = true; break;
         case REAL: o->real = true; break;
@@ -259,7 +259,7 @@ static int run_all(Chaos *chaos)
 {
     uint64_t runs = chaos->options.seeds * chaos->chosen_count;
     uint64_t workers = chaos->options.jobs < runs ? chaos->options.jobs : runs;
-    int pipes[MOST_JOBS], code = ENR_EXIT_OK;
+    int pipes[MAX_JOBS], code = ENR_EXIT_OK;
     fflush(stdout);
     for (uint64_t i = 0; i < workers; i++) {
         int ends[2];

@@ -136,7 +136,7 @@ static sim_World *begin(uint64_t seed, sim_Time pay_every, uint64_t balance,
     sim_Config plan = {
         .leaves = NODES - 4,
         .nexuses = 3,
-        .pillars = 1,
+        .poteau_mitans = 1,
         .seed = seed,
         .balance = balance,
         .reserve = 1000,
@@ -195,29 +195,29 @@ static void watch_gradients(sim_World *world, double *measured)
         fmax(measured[AGGREGATION], (double)(sim_now(world) - published) / SIM_SECOND);
 }
 
-static bool was_relieved(sim_World *world, const sim_Node *node)
+static bool was_subsidised(sim_World *world, const sim_Node *node)
 {
     const sim_Node *nexus = sim_leader(world, node->region);
-    mesh_status_NodeStatus picture;
-    if (!nexus || !mesh_status(nexus->mesh, &picture))
+    mesh_status_NodeStatus node_status;
+    if (!nexus || !mesh_status(nexus->mesh, &node_status))
         return false;
-    for (uint32_t i = 0; i < picture.relieved.len; i++)
-        if (sim_find(world, picture.relieved.data[i].value) == node)
+    for (uint32_t i = 0; i < node_status.subsidised.len; i++)
+        if (sim_find(world, node_status.subsidised.data[i].value) == node)
             return true;
     return false;
 }
 
 /* Empties the wallet of a leaf and waits until the pool has paid it something. */
-static void watch_relief(sim_World *world, double *measured)
+static void watch_subsidy(sim_World *world, double *measured)
 {
     uint32_t leaf = NODES - 1;
     while (leaf && (sim_leader(world, sim_node(world, leaf)->region) == sim_node(world, leaf) ||
-                    was_relieved(world, sim_node(world, leaf))))
+                    was_subsidised(world, sim_node(world, leaf))))
         leaf--;
     sim_Time begin = sim_now(world), most = begin + 3600 * (sim_Time)SIM_SECOND;
     sim_inject_fault(world, enr_chaos_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0,
                      SIM_NEVER);
-    while (!was_relieved(world, sim_node(world, leaf)) && sim_now(world) <= most)
+    while (!was_subsidised(world, sim_node(world, leaf)) && sim_now(world) <= most)
         sim_run(world, sim_now(world) + SIM_SECOND);
     measured[REDISTRIBUTION] = (double)(sim_now(world) - begin) / SIM_SECOND;
 }
@@ -228,7 +228,7 @@ static uint64_t latest_round(sim_World *world)
 {
     const sim_Node *nexus = sim_leader(world, 0);
     const mesh_node_Node *state = nexus ? mesh_state(nexus->mesh) : NULL;
-    return state && state->books.some ? state->books.value.ledger.ledger.shared_out.ms : 0;
+    return state && state->replica.some ? state->replica.value.ledger.ledger.last_redistribution.ms : 0;
 }
 
 /* Waits for the hourly round. It counts if it takes longer than the relief for an empty wallet. */
@@ -270,7 +270,7 @@ static bool measure_network(uint64_t seed, double *measured)
         return false;
     sim_run(world, 30 * SIM_SECOND);
     watch_gradients(world, measured);
-    watch_relief(world, measured);
+    watch_subsidy(world, measured);
     const sim_Node *nexus = sim_leader(world, 1);
     if (nexus) {
         uint32_t victim = nexus->index;

@@ -14,7 +14,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { TOKEN_LASTS = 3600 };
+enum { TOKEN_TTL = 3600 };
 
 void enr_default_config(char path[NODE_PATH])
 {
@@ -131,7 +131,7 @@ static const char join_usage[] =
     "  -h, --help              print this\n";
 
 typedef struct Place {
-    char folder[NODE_PATH - 100], address[100], http[100];
+    char directory[NODE_PATH - 100], address[100], http[100];
     uint64_t balance, region;
     bool no_start, found;
 } Place;
@@ -154,10 +154,10 @@ static int read_place(int argc, char **argv, const char *usage, bool joins, Plac
     *place = (Place){.http = "127.0.0.1:7947", .balance = 1000000};
     node_own_host(host);
     snprintf(place->address, sizeof place->address, "%s:7946", host);
-    snprintf(place->folder, sizeof place->folder, "%s/.enr", home ? home : ".");
+    snprintf(place->directory, sizeof place->directory, "%s/.enr", home ? home : ".");
     while ((c = getopt_long(argc, argv, "d:a:h", names, NULL)) != -1) {
         switch (c) {
-        case 'd': snprintf(place->folder, sizeof place->folder, "%s", optarg); break;
+        case 'd': snprintf(place->directory, sizeof place->directory, "%s", optarg); break;
         case 'a': snprintf(place->address, sizeof place->address, "%s", optarg); break;
         case HTTP: snprintf(place->http, sizeof place->http, "%s", optarg); break;
         case BALANCE:
@@ -182,11 +182,11 @@ static int read_place(int argc, char **argv, const char *usage, bool joins, Plac
     return ENR_EXIT_OK;
 }
 
-static int print_invitation(const char *folder, const node_Identity *me, const char *address)
+static int print_invitation(const char *directory, const node_Identity *me, const char *address)
 {
-    char *token = node_invite(folder, me, TOKEN_LASTS);
+    char *token = node_invite(directory, me, TOKEN_TTL);
     if (!token)
-        return enr_error("%s/invitations: %s", folder, strerror(errno));
+        return enr_error("%s/invitations: %s", directory, strerror(errno));
     printf("Another machine joins with this command. It works once, within an hour:\n\n"
            "    enr join %s %s\n\n",
            address, token);
@@ -205,18 +205,18 @@ int enr_init(int argc, char **argv)
     if (optind < argc)
         return enr_error("'%s' is no option; 'enr init --help' lists them", argv[optind]);
     if (sodium_init() < 0 ||
-        !node_write_folder(place.folder, place.address, place.http, place.region, &me))
+        !node_write_directory(place.directory, place.address, place.http, place.region, &me))
         return ENR_USAGE;
     founder.region = place.region;
     memcpy(founder.key, me.key, NODE_KEY);
     node_read_address(place.address, &founder.address);
     node_Network network = {
         .balance = place.balance, .reserve = place.balance, .founders = &founder, .count = 1};
-    if (!node_write_founding(place.folder, &network, true))
+    if (!node_write_founding(place.directory, &network, true))
         return ENR_USAGE;
     printf("The node %s is ready. Run it:\n\n    enr node --config %s/enr.toml\n\n", me.name,
-           place.folder);
-    return print_invitation(place.folder, &me, place.address);
+           place.directory);
+    return print_invitation(place.directory, &me, place.address);
 }
 
 static const char invite_usage[] =
@@ -238,7 +238,7 @@ int enr_invite(int argc, char **argv)
     if (!node_own_key(&config, &me))
         return enr_error("%s: %s", config.key_file, strerror(errno));
     node_show_address(&config.address, address, sizeof address);
-    return print_invitation(config.folder, &me, address);
+    return print_invitation(config.directory, &me, address);
 }
 
 int enr_join(int argc, char **argv)
@@ -252,10 +252,10 @@ int enr_join(int argc, char **argv)
     if (argc - optind != 2)
         return enr_error("'enr join' needs an address and a token, as 'enr invite' prints them");
     if (sodium_init() < 0 ||
-        !node_write_folder(place.folder, place.address, place.http, place.region, &me) ||
-        !node_join(place.folder, &me, argv[optind], argv[optind + 1], place.found, place.region))
+        !node_write_directory(place.directory, place.address, place.http, place.region, &me) ||
+        !node_join(place.directory, &me, argv[optind], argv[optind + 1], place.found, place.region))
         return ENR_USAGE;
-    snprintf(path, sizeof path, "%s/enr.toml", place.folder);
+    snprintf(path, sizeof path, "%s/enr.toml", place.directory);
     if (!place.no_start)
         return enr_run_node(path, getenv("ENR_RECORD"));
     printf("The node %s belongs to the network. Run it:\n\n    enr node --config %s\n", me.name,
@@ -307,7 +307,7 @@ int enr_log(int argc, char **argv)
         return enr_error("'enr log' knows 'verify'; 'enr log --help' tells more");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_USAGE;
-    node_log_check(config.folder, &report, NULL);
+    node_log_check(config.directory, &report, NULL);
     if (json)
         printf("{\"state\": \"%s\", \"records\": %" PRIu64 ", \"bytes\": %" PRIu64
                ", \"first\": %" PRIu64 ", \"last\": %" PRIu64 ", \"confirmed\": %" PRIu64
@@ -318,7 +318,7 @@ int enr_log(int argc, char **argv)
     else if (report.state == NODE_LOG_NEW)
         puts("Nothing has been confirmed yet.");
     else if (report.state == NODE_LOG_UNREADABLE)
-        return enr_error("%s/books.log: %s", config.folder, strerror(errno));
+        return enr_error("%s/books.log: %s", config.directory, strerror(errno));
     else
         printf("%" PRIu64 " records are good (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
                report.records, report.first, report.last, report.bytes);

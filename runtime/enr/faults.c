@@ -37,11 +37,11 @@ bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, cons
         return false;
     memcpy(fault->who, text, len);
     if (*at == '+') {
-        sim_Time lasts;
+        sim_Time ttl;
         at++;
-        if (!read_seconds(&at, &lasts) || !lasts)
+        if (!read_seconds(&at, &ttl) || !ttl)
             return false;
-        fault->until = fault->at + lasts;
+        fault->until = fault->at + ttl;
     } else if (kind != ENR_KILL) {
         return false;
     }
@@ -50,14 +50,14 @@ bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, cons
 
 static bool fits(sim_World *world, const sim_Node *node, const char *who)
 {
-    uint32_t pillars = sim_config(world)->pillars;
-    bool leads = node->index >= pillars && sim_leader(world, node->region) == node;
+    uint32_t poteau_mitans = sim_config(world)->poteau_mitans;
+    bool leads = node->index >= poteau_mitans && sim_leader(world, node->region) == node;
     if (!strcmp(who, "nexus"))
         return leads;
     if (!strcmp(who, "leaf"))
-        return node->index >= pillars && !leads;
+        return node->index >= poteau_mitans && !leads;
     if (!strcmp(who, "pillar"))
-        return node->index < pillars;
+        return node->index < poteau_mitans;
     return isdigit((unsigned char)*who) || !strcmp(who, node->name);
 }
 

@@ -59,10 +59,10 @@ static void lie(void *user, mesh_wire_Message *message)
     }
     if (victim && message->tag == mesh_wire_Message_Ack) {
         mesh_wire_MemberUpdate rumour = {.record = liar->record,
-                                         .standing = mesh_wire_MemberState_Suspect,
+                                         .state = mesh_wire_MemberState_Suspect,
                                          .incarnation = real_now(liar->real) / 1000};
         rumour.record.id.value = dol_str(liar->real->up.nodes[victim - 1].name);
-        if (sim_spread(&message->as.Ack.facts, &rumour, liar->rumours))
+        if (sim_spread(&message->as.Ack.updates, &rumour, liar->rumours))
             atomic_fetch_add(&lies->rumours, 1);
     }
 }
@@ -229,7 +229,7 @@ static bool flip_bit(const up_Process *node)
 {
     char path[300];
     uint8_t byte = 0;
-    snprintf(path, sizeof path, "%s/books.log", node->folder);
+    snprintf(path, sizeof path, "%s/books.log", node->directory);
     int file = open(path, O_RDWR | O_CLOEXEC);
     if (file < 0)
         return false;
@@ -347,7 +347,7 @@ static bool fill_disk(Real *real, const real_Effect *effect, uint32_t node)
     static const char zeros[1 << 16];
     char path[300];
     (void)effect;
-    snprintf(path, sizeof path, "%s/filler", real->up.nodes[node].folder);
+    snprintf(path, sizeof path, "%s/filler", real->up.nodes[node].directory);
     int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     while (file >= 0 && write(file, zeros, sizeof zeros) > 0)
         ;
@@ -360,7 +360,7 @@ static bool fill_disk(Real *real, const real_Effect *effect, uint32_t node)
 static uint64_t clear_disk(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    real_run("rm -f %s/filler", real->up.nodes[node].folder);
+    real_run("rm -f %s/filler", real->up.nodes[node].directory);
     return 0;
 }
 
@@ -368,7 +368,7 @@ static uint64_t clear_disk(Real *real, const real_Effect *effect, uint32_t node)
 
 static bool set_clock(const up_Process *node, uint64_t ahead)
 {
-    return real_run("cd %s && echo +%" PRIu64 " >clock.new && mv clock.new clock", node->folder,
+    return real_run("cd %s && echo +%" PRIu64 " >clock.new && mv clock.new clock", node->directory,
                     ahead);
 }
 
@@ -444,7 +444,7 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- all kinds ---- */
 
-typedef struct Harm {
+typedef struct Injection {
     const char *begun, *ended; /* the rest of a sentence that begins with the name of a node */
     /* Returns whether it has had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
@@ -452,9 +452,9 @@ typedef struct Harm {
        and `begin` is called again until it succeeds. */
     uint64_t (*end)(Real *real, const real_Effect *effect, uint32_t node);
     bool hinders; /* whether purchases of such a machine may fail */
-} Harm;
+} Injection;
 
-static const Harm harms[] = {
+static const Injection injections[] = {
     [KIND(PartitionNetwork)] = {"is cut off from the others", "is no longer cut off", cut, mend,
                                 false},
     [KIND(AddLatency)] = {"has a slow line", "has a fast line again", delay, repair, false},
@@ -485,26 +485,26 @@ static const Harm harms[] = {
    machine. These begin again. */
 static void resume(Real *real, const real_Effect *ended, uint32_t node)
 {
-    if (harms[ended->kind].end == mend)
+    if (injections[ended->kind].end == mend)
         return;
     for (size_t k = 0; k < DOL_COUNT(real->effects); k++) {
         const real_Effect *other = &real->effects[k];
         for (uint32_t i = 0; other != ended && i < other->count; i++)
-            if (other->nodes[i] == node && harms[other->kind].end == harms[ended->kind].end)
-                harms[other->kind].begin(real, other, node);
+            if (other->nodes[i] == node && injections[other->kind].end == injections[ended->kind].end)
+                injections[other->kind].begin(real, other, node);
     }
 }
 
 void real_heal(Real *real, real_Effect *effect)
 {
-    const Harm *harm = &harms[effect->kind];
-    for (uint32_t i = 0; harm->end && i < effect->count; i++) {
+    const Injection *injection = &injections[effect->kind];
+    for (uint32_t i = 0; injection->end && i < effect->count; i++) {
         real_Machine *machine = &real->machines[effect->nodes[i]];
-        effect->done += harm->end(real, effect, effect->nodes[i]);
+        effect->done += injection->end(real, effect, effect->nodes[i]);
         resume(real, effect, effect->nodes[i]);
-        atomic_fetch_sub(&machine->hindered, harm->hinders);
+        atomic_fetch_sub(&machine->hindered, injection->hinders);
         atomic_store(&machine->healed, real_now(real));
-        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->ended);
+        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->ended);
     }
     effect->count = 0;
 }
@@ -512,7 +512,7 @@ void real_heal(Real *real, real_Effect *effect)
 void real_inject_fault(Real *real, const mesh_scenario_FaultInjection *what)
 {
     real_Effect *effect = &real->effects[what->action];
-    const Harm *harm = &harms[what->kind];
+    const Injection *injection = &injections[what->kind];
     if (what->over) {
         real_heal(real, effect);
         return;
@@ -525,11 +525,11 @@ void real_inject_fault(Real *real, const mesh_scenario_FaultInjection *what)
             if (!memcmp(real->up.nodes[k].name, what->nodes.data[i].value.data, NODE_NAME))
                 effect->nodes[effect->count++] = k;
     for (uint32_t i = 0; i < effect->count; i++) {
-        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->begun);
-        atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, harm->hinders);
-        bool done = harm->begin(real, effect, effect->nodes[i]);
+        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
+        atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, injection->hinders);
+        bool done = injection->begin(real, effect, effect->nodes[i]);
         effect->done += done;
-        effect->pending[i] = !done && !harm->end;
+        effect->pending[i] = !done && !injection->end;
         if (effect->pending[i])
             real_tell(real, "that is not possible now, and is tried again every second");
     }
@@ -539,11 +539,11 @@ void real_try_again(Real *real)
 {
     for (real_Effect *effect = real->effects; effect < real->effects + real->action_count; effect++)
         for (uint32_t i = 0; i < effect->count; i++) {
-            const Harm *harm = &harms[effect->kind];
-            if (!effect->pending[i] || !harm->begin(real, effect, effect->nodes[i]))
+            const Injection *injection = &injections[effect->kind];
+            if (!effect->pending[i] || !injection->begin(real, effect, effect->nodes[i]))
                 continue;
             effect->pending[i] = false;
             effect->done++;
-            real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, harm->begun);
+            real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
         }
 }

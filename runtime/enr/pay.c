@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { PATIENCE = 60 /* s that a node may take to give its duties to others */ };
+enum { TIMEOUT = 60 /* s that a node may take to give its duties to others */ };
 
 static bool is_name(const char *text)
 {
@@ -141,18 +141,18 @@ static const char drain_usage[] =
 /* Returns what the node still has to do, or NULL. */
 static const char *duty_of(const JsonValue *status)
 {
-    const JsonValue *picture = json_get(status, "picture");
+    const JsonValue *node_status = json_get(status, "picture");
     if (enr_is_true(status, "leads"))
         return "leads its region";
     if (enr_is_true(status, "votes"))
         return "keeps the books";
-    return strcmp(enr_text(picture, "busy"), "0") ? "has orders under way" : NULL;
+    return strcmp(enr_text(node_status, "busy"), "0") ? "has orders under way" : NULL;
 }
 
 static int wait_until_free(enr_Request *request)
 {
     const char *duty = "has duties";
-    for (int i = 0; duty && i < 2 * PATIENCE; i++) {
+    for (int i = 0; duty && i < 2 * TIMEOUT; i++) {
         if (i)
             usleep(500000);
         int code = enr_request(request, "GET", "/v1/status");

@@ -18,7 +18,7 @@
 enum {
     BEGIN = 32,        /* s for finding a leader, and for two reviews of who should lead */
     PAY_EVERY = 2000,  /* ms, on average, between the purchases of a node */
-    MOST_CREDITS = 20, /* greatest amount of a purchase */
+    MAX_CREDITS = 20, /* greatest amount of a purchase */
     IN_TIME = 1500,    /* ms; a buyer who is refused so soon counts as served */
     DISK = 128         /* MiB of a node's disk, which is a tmpfs */
 };
@@ -127,7 +127,7 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
     } else if (end == UP_PAID)
         atomic_fetch_add(&real->done[side], 1);
     else if (!atomic_load(&real->writes[side]) || atomic_load(&real->writes_since[side]) > began) {
-        atomic_fetch_add(&real->without_books[side], 1);
+        atomic_fetch_add(&real->without_replica[side], 1);
         if (now - began <= IN_TIME)
             atomic_store(&buyer->served, now); /* a quick refusal is the best possible service */
     } else
@@ -151,8 +151,8 @@ static void buy(void *data)
         uint32_t other = (next + randombytes_uniform(count - 1)) % count;
         real_Machine *seller = &real->machines[other];
         uint64_t began = real_now(real);
-        unsigned amount = 1 + randombytes_uniform(MOST_CREDITS);
-        up_Payment end = up_pay(buyer->node, seller->node, amount, UP_PATIENCE);
+        unsigned amount = 1 + randombytes_uniform(MAX_CREDITS);
+        up_Payment end = up_pay(buyer->node, seller->node, amount, UP_TIMEOUT_S);
         if (buyer->alive && !buyer->paused)
             count_purchase(real, buyer, seller, end, began);
     }
@@ -186,7 +186,7 @@ static void ask_nodes(Real *real, Look *look)
 
 /* Two nodes whose books end with the same entry must have the same accounts. `answers` has the
    latest accounts for an entry, at its index modulo its length. */
-static void compare_books(Real *real, const char *status, uint64_t applied)
+static void compare_replicas(Real *real, const char *status, uint64_t applied)
 {
     static const char key[] = "\"accounts\": \"";
     const char *accounts = strstr(status, key);
@@ -201,7 +201,7 @@ static void compare_books(Real *real, const char *status, uint64_t applied)
     memcpy(real->answers[place].accounts, hash, sizeof hash);
 }
 
-static bool read_picture(dol_Context *ctx, const char *status, mesh_status_NodeStatus *picture)
+static bool read_status(dol_Context *ctx, const char *status, mesh_status_NodeStatus *node_status)
 {
     static const char key[] = "\"picture\": ", next[] = ",\n\"events\": [";
     const char *from = strstr(status, key), *to = from ? strstr(from, next) : NULL;
@@ -209,7 +209,7 @@ static bool read_picture(dol_Context *ctx, const char *status, mesh_status_NodeS
         return false;
     from += strlen(key);
     dol_json_read(ctx, &mesh_status_NodeStatus_type, (dol_String){from, (size_t)(to - from)},
-                  picture);
+                  node_status);
     return true;
 }
 
@@ -231,18 +231,18 @@ static void look_at(dol_Context *ctx, void *data)
 {
     Look *look = data;
     Real *real = look->real;
-    mesh_status_NodeStatus pictures[UP_NODES];
+    mesh_status_NodeStatus statuses[UP_NODES];
     mesh_scenario_Life lives[UP_NODES];
     enr_observation_Traffic traffic[2] = {{0}};
     const mesh_status_NodeStatus *newest = NULL;
     uint32_t seen = 0;
     bool cut_off = false;
     for (uint32_t i = 0; i < real->up.count; i++) {
-        if (!look->statuses[i] || !read_picture(ctx, look->statuses[i], &pictures[seen]))
+        if (!look->statuses[i] || !read_status(ctx, look->statuses[i], &statuses[seen]))
             continue;
-        compare_books(real, look->statuses[i], pictures[seen].applied);
-        if (!newest || pictures[seen].term > newest->term)
-            newest = &pictures[seen];
+        compare_replicas(real, look->statuses[i], statuses[seen].applied);
+        if (!newest || statuses[seen].term > newest->term)
+            newest = &statuses[seen];
         seen++;
     }
     for (uint32_t side = 0; side < 2; side++) {
@@ -254,7 +254,7 @@ static void look_at(dol_Context *ctx, void *data)
             (enr_observation_Traffic){.partition = side,
                                       .inside_done = atomic_load(&real->done[side]),
                                       .inside_failed = atomic_load(&real->failed[side]),
-                                      .without_books = atomic_load(&real->without_books[side]),
+                                      .without_replica = atomic_load(&real->without_replica[side]),
                                       .outside_refused = atomic_load(&real->outside_refused[side]),
                                       .outside_broken = atomic_load(&real->outside_broken[side])};
     }
@@ -274,7 +274,7 @@ static void look_at(dol_Context *ctx, void *data)
     look->truth.traffic = (dol_List_enr_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
     look->truth.contradictions = real->contradictions;
     look->strikes = real->judge->step(ctx, dol_state(ctx), &look->truth,
-                                      (dol_List_mesh_status_NodeStatus){pictures, seen, 0});
+                                      (dol_List_mesh_status_NodeStatus){statuses, seen, 0});
 }
 
 static bool step(Real *real)
@@ -428,7 +428,7 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
         return false;
     for (uint32_t i = 0; i < real->up.count; i++) /* its disk */
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
-                      real->up.folder, i + 1, DISK, real->up.folder, i + 1))
+                      real->up.directory, i + 1, DISK, real->up.directory, i + 1))
             return enr_error("a small disk cannot be mounted") == ENR_EXIT_OK;
     if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
         !await_nexus(real))
@@ -459,7 +459,7 @@ bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t node
         real->machines[i].lies = &lies[i];
     }
     up_catch_interrupts();
-    if (lies != MAP_FAILED && up_make_folder(&real->up)) {
+    if (lies != MAP_FAILED && up_make_directory(&real->up)) {
         made = begin(real, scenario, seed);
         if (made)
             watch(real, scenario->seconds);
@@ -479,8 +479,8 @@ bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t node
                       " refused because the books were out of reach",
                       side ? "the part that was cut off" : "the others",
                       atomic_load(&real->done[side]), atomic_load(&real->failed[side]),
-                      atomic_load(&real->without_books[side]));
-    up_remove_folder(&real->up);
+                      atomic_load(&real->without_replica[side]));
+    up_remove_directory(&real->up);
     if (real->system)
         dol_system_free(real->system);
     if (real->ctx)

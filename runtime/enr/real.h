@@ -55,7 +55,7 @@ typedef struct Real {
     uint32_t action_count;
     uv_mutex_t signals; /* held while a process gets SIGSTOP or SIGCONT */
     atomic_bool over;
-    atomic_uint_least64_t done[2], failed[2], without_books[2], outside_refused[2];
+    atomic_uint_least64_t done[2], failed[2], without_replica[2], outside_refused[2];
     atomic_uint_least64_t outside_broken[2];
     atomic_uint_least64_t whole_at;        /* ms since the start when no machine was cut off last */
     atomic_bool writes[2];                 /* whether each side has a majority of the voters */

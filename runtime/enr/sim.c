@@ -41,7 +41,7 @@ static const char usage[] =
     "Exit status: 0, 1 if credits were made or lost or a node had a fault, 2 for a wrong\n"
     "command line.\n";
 
-enum { MOST_FAULTS = 64, LOOK = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
+enum { MAX_FAULTS = 64, LOOK = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
 
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 
@@ -61,7 +61,7 @@ static const struct {
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade;
     bool quiet, help, one_writer, cost;
-    enr_Fault faults[MOST_FAULTS];
+    enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
 } Options;
 
@@ -86,8 +86,8 @@ typedef struct Show {
 static int add_fault(Options *o, enr_FaultKind kind, const char *text)
 {
     const char *help;
-    if (o->fault_count == MOST_FAULTS)
-        return enr_error("at most %d faults can be given", MOST_FAULTS);
+    if (o->fault_count == MAX_FAULTS)
+        return enr_error("at most %d faults can be given", MAX_FAULTS);
     if (!enr_read_fault(kind, text, &o->faults[o->fault_count++], &help))
         return enr_error("'--%s %s' is no fault; it is written %s", kinds[kind].option, text, help);
     return ENR_EXIT_OK;
@@ -220,7 +220,7 @@ static int check_faults(sim_World *world, const Options *o)
                              "%s, nexus, leaf, %sa number from 1 to %u or a percentage",
                              kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
                              sim_node(world, sim_count(world) - 1)->name,
-                             sim_config(world)->pillars ? "pillar, " : "", sim_count(world));
+                             sim_config(world)->poteau_mitans ? "pillar, " : "", sim_count(world));
     return ENR_EXIT_OK;
 }
 
@@ -278,17 +278,17 @@ static void look_at(Show *show, Death *death)
     }
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_MemberState standing = mesh_wire_MemberState_Alive;
-        mesh_status_NodeStatus picture;
+        mesh_wire_MemberState member_state = mesh_wire_MemberState_Alive;
+        mesh_status_NodeStatus node_status;
         if (!sim_is_alive(node))
             continue;
         living++;
-        noticed += mesh_member_state(node->mesh, dol_str(dead->name), &standing) &&
-                   standing != mesh_wire_MemberState_Alive;
-        if (node->region != death->region || !mesh_status(node->mesh, &picture))
+        noticed += mesh_member_state(node->mesh, dol_str(dead->name), &member_state) &&
+                   member_state != mesh_wire_MemberState_Alive;
+        if (node->region != death->region || !mesh_status(node->mesh, &node_status))
             continue;
         members++;
-        followers += picture.nexus.some && sim_find(world, picture.nexus.value.value) == leader;
+        followers += node_status.nexus.some && sim_find(world, node_status.nexus.value.value) == leader;
     }
     double passed = (double)(sim_now(world) - death->at) / SIM_SECOND;
     if (!death->noticed && noticed == living) {
@@ -327,7 +327,7 @@ static bool report(Show *show)
            " without an answer in time, %" PRIu64 " not delivered\n",
            counts->asked, ended[mesh_wire_PaymentResult_Paid],
            ended[mesh_wire_PaymentResult_Refused], ended[mesh_wire_PaymentResult_Unavailable],
-           ended[mesh_wire_PaymentResult_Lapsed]);
+           ended[mesh_wire_PaymentResult_Expired]);
     if (counts->offers)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",

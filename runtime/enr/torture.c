@@ -11,8 +11,8 @@
 #include <time.h>
 
 enum {
-    MOST_WAIT = 1500000, /* greatest time until the next kill, in µs */
-    PATIENCE = 1,        /* s. A killed node is restarted only between two payments. */
+    MAX_WAIT = 1500000, /* greatest time until the next kill, in µs */
+    TIMEOUT = 1,        /* s. A killed node is restarted only between two payments. */
     CALM_SECONDS = 40    /* time for all books to agree at the end */
 };
 
@@ -28,7 +28,7 @@ static void on_alarm(int number)
 
 static void choose_victim(up_Network *up)
 {
-    struct itimerval when = {.it_value = {0, 1000 + randombytes_uniform(MOST_WAIT)}};
+    struct itimerval when = {.it_value = {0, 1000 + randombytes_uniform(MAX_WAIT)}};
     when.it_value.tv_sec = when.it_value.tv_usec / 1000000;
     when.it_value.tv_usec %= 1000000;
     victim = up->nodes[randombytes_uniform((uint32_t)up->count)].pid;
@@ -44,7 +44,7 @@ static bool revive(up_Network *up)
         if (waitpid(node->pid, &status, WNOHANG) != node->pid)
             continue;
         if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL) {
-            enr_error("%.8s has ended by itself; %s/journal tells more", node->name, node->folder);
+            enr_error("%.8s has ended by itself; %s/journal tells more", node->name, node->directory);
             node->pid = 0;
             return false;
         }
@@ -60,11 +60,11 @@ static const char *balance_at(const up_Process *node, const char *whose, Arena *
                               uint64_t *applied)
 {
     const JsonValue *status = up_status(node, arena);
-    const JsonValue *picture = status ? json_get(status, "picture") : NULL;
-    const JsonValue *credits = picture ? json_get(json_get(picture, "owned"), whose) : NULL;
+    const JsonValue *node_status = status ? json_get(status, "picture") : NULL;
+    const JsonValue *credits = node_status ? json_get(json_get(node_status, "owned"), whose) : NULL;
     if (!credits)
         return NULL;
-    *applied = strtoull(json_get(picture, "applied")->text, NULL, 10);
+    *applied = strtoull(json_get(node_status, "applied")->text, NULL, 10);
     return json_get(credits, "amount")->text;
 }
 
@@ -93,7 +93,7 @@ static bool read_balance(up_Network *up, uint64_t *balance)
     return false;
 }
 
-int up_torture(up_Network *up)
+int up_crash_test(up_Network *up)
 {
     struct sigaction action = {.sa_handler = on_alarm, .sa_flags = SA_RESTART};
     up_Process *payee = &up->nodes[up->count - 1];
@@ -110,7 +110,7 @@ int up_torture(up_Network *up)
         }
         unsigned amount = 1 + randombytes_uniform(5);
         up_Process *payer = &up->nodes[randombytes_uniform((uint32_t)up->count - 1)];
-        up_Payment end = up_pay(payer, payee, amount, PATIENCE);
+        up_Payment end = up_pay(payer, payee, amount, TIMEOUT);
         up->paid += end == UP_PAID;
         confirmed += end == UP_PAID ? amount : 0;
         unknown += end == UP_UNKNOWN ? amount : 0;

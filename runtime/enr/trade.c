@@ -124,7 +124,7 @@ int cmd_trade(int argc, char **argv)
 
 /* ---- enr recall ---- */
 
-static const char recall_usage[] =
+static const char cancel_usage[] =
     "usage: enr recall ORDER [--config FILE] [--json]\n"
     "\n"
     "Withdraws an order from the market, and frees the credits that it has set aside.\n"
@@ -138,7 +138,7 @@ int cmd_cancel(int argc, char **argv)
     enr_Request request;
     uint64_t order;
     int code;
-    if (!enr_begin(argc, argv, recall_usage, 1, 1, &request, &code))
+    if (!enr_begin(argc, argv, cancel_usage, 1, 1, &request, &code))
         return code;
     if (enr_read_number(argv[optind], INT64_MAX, &order)) {
         snprintf(path, sizeof path, "/v1/recall?order=%" PRIu64, order);
@@ -200,14 +200,14 @@ int enr_market(int argc, char **argv)
     if (!enr_begin(argc, argv, market_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/status");
-    const JsonValue *picture = code ? NULL : json_get(request.answer, "picture");
-    const JsonValue *credits = picture ? json_get(picture, "credits") : NULL;
+    const JsonValue *node_status = code ? NULL : json_get(request.answer, "picture");
+    const JsonValue *credits = node_status ? json_get(node_status, "credits") : NULL;
     if (!code && (!credits || credits->kind == JSON_NULL))
         code = enr_error("this node keeps no books; ask one that does ('enr status' tells)");
     else if (!code && request.json)
         fputs(request.text, stdout);
     else if (!code)
-        print_market(json_get(picture, "markets"));
+        print_market(json_get(node_status, "markets"));
     arena_free(request.arena);
     return code;
 }

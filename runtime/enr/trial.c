@@ -65,7 +65,7 @@ static enr_observation_Traffic traffic_of(const Trial *trial, bool cut_off)
     return (enr_observation_Traffic){.partition = cut_off,
                                      .inside_done = traffic->inside_done,
                                      .inside_failed = traffic->inside_failed,
-                                     .without_books = traffic->without_books,
+                                     .without_replica = traffic->without_replica,
                                      .outside_refused = traffic->outside_refused,
                                      .outside_broken = traffic->outside_broken};
 }
@@ -110,9 +110,9 @@ static void look(dol_Context *ctx, void *data)
                                  .served = since_start(node->served)};
     }
     mesh_scenario_ScenarioRun *state = dol_state(ctx);
-    dol_List_mesh_status_NodeStatus pictures = sim_statuses(trial->world, ctx);
-    sim_show_remains(trial->world, ctx, &state->auditor, pictures);
-    l->strikes = trial->judge->step(ctx, state, &l->truth, pictures);
+    dol_List_mesh_status_NodeStatus statuses = sim_statuses(trial->world, ctx);
+    sim_show_remains(trial->world, ctx, &state->auditor, statuses);
+    l->strikes = trial->judge->step(ctx, state, &l->truth, statuses);
     trial->surprises += count_surprises(ctx, trial, &state->auditor); /* for the next step */
 }
 
@@ -132,7 +132,7 @@ static void tell_traffic(const Trial *trial)
                  "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
                  " refused because the books were out of reach, %" PRIu64 " across",
                  cut_off ? "the part that was cut off" : "the others", t->inside_done,
-                 t->inside_failed, t->without_books, t->outside_refused);
+                 t->inside_failed, t->without_replica, t->outside_refused);
     }
 }
 
@@ -304,7 +304,7 @@ static bool prepare(Trial *trial, const trial_Scenario *scenario, uint64_t seed,
     sim_Config plan = {
         .leaves = (uint32_t)cluster.leaf_count,
         .nexuses = (uint32_t)cluster.nexus_count,
-        .pillars = (uint32_t)cluster.poteau_mitan_count,
+        .poteau_mitans = (uint32_t)cluster.poteau_mitan_count,
         .seed = seed,
         .balance = cluster.initial_credits_per_node,
         .reserve = 1000,

@@ -83,11 +83,11 @@ bool up_write_nodes(up_Network *up)
             snprintf(address, sizeof address, "127.0.0.1:%" PRIu64, up->port + 2 * i);
             snprintf(http, sizeof http, "127.0.0.1:%" PRIu64, up->port + 2 * i + 1);
         }
-        snprintf(node->folder, sizeof node->folder, "%s/node%" PRIu64, up->folder, i + 1);
-        snprintf(node->config, sizeof node->config, "%s/node%" PRIu64 "/enr.toml", up->folder,
+        snprintf(node->directory, sizeof node->directory, "%s/node%" PRIu64, up->directory, i + 1);
+        snprintf(node->config, sizeof node->config, "%s/node%" PRIu64 "/enr.toml", up->directory,
                  i + 1);
         founders[i].region = i * up->regions / up->count;
-        if (!node_write_folder(node->folder, address, http, founders[i].region, &me))
+        if (!node_write_directory(node->directory, address, http, founders[i].region, &me))
             return false;
         memcpy(node->name, me.name, sizeof node->name);
         memcpy(founders[i].key, me.key, NODE_KEY);
@@ -95,7 +95,7 @@ bool up_write_nodes(up_Network *up)
         node_read_address(http, &node->http);
     }
     for (uint64_t i = 0; i < up->count; i++)
-        if (!node_write_founding(up->nodes[i].folder, &network, true))
+        if (!node_write_founding(up->nodes[i].directory, &network, true))
             return false;
     return true;
 }
@@ -108,7 +108,7 @@ bool up_fork(up_Process *node)
     if (node->pid != 0)
         return false;
     char journal[220];
-    snprintf(journal, sizeof journal, "%s/journal", node->folder);
+    snprintf(journal, sizeof journal, "%s/journal", node->directory);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     if (getppid() != parent || !freopen(journal, "a", stderr))
         _exit(2);
@@ -120,7 +120,7 @@ bool up_fork(up_Process *node)
 static void load_faketime(const up_Process *node)
 {
     char path[220];
-    snprintf(path, sizeof path, "%s/clock", node->folder);
+    snprintf(path, sizeof path, "%s/clock", node->directory);
     setenv("LD_PRELOAD", node->faketime, 1);
     setenv("FAKETIME_TIMESTAMP_FILE", path, 1);
     setenv("FAKETIME_CACHE_DURATION", "1", 1);
@@ -165,16 +165,16 @@ static int remove_one(const char *path, const struct stat *info, int kind, struc
     return remove(path) == 0 || errno == ENOENT ? 0 : -1;
 }
 
-bool up_make_folder(up_Network *up)
+bool up_make_directory(up_Network *up)
 {
     const char *tmp = getenv("TMPDIR");
-    snprintf(up->folder, sizeof up->folder, "%s/enr-up-XXXXXX", tmp && *tmp ? tmp : "/tmp");
-    return mkdtemp(up->folder) || enr_error("%s: %s", up->folder, strerror(errno)) == ENR_EXIT_OK;
+    snprintf(up->directory, sizeof up->directory, "%s/enr-up-XXXXXX", tmp && *tmp ? tmp : "/tmp");
+    return mkdtemp(up->directory) || enr_error("%s: %s", up->directory, strerror(errno)) == ENR_EXIT_OK;
 }
 
-void up_remove_folder(const up_Network *up)
+void up_remove_directory(const up_Network *up)
 {
-    nftw(up->folder, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+    nftw(up->directory, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 
 /* ---- the status of nodes ---- */
@@ -230,7 +230,7 @@ static void read_token(up_Process *node)
 {
     char path[230];
     node_Bytes text;
-    snprintf(path, sizeof path, "%s/api.token", node->folder);
+    snprintf(path, sizeof path, "%s/api.token", node->directory);
     if (node_read_file(path, sizeof node->token - 1, &text)) {
         snprintf(node->token, sizeof node->token, "%s", (char *)text.data);
         node_bytes_free(&text);
@@ -265,7 +265,7 @@ up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount)
 {
     char line[100];
     snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
-    return ask_to_pay(payer, "/v1/payments", line, UP_PATIENCE);
+    return ask_to_pay(payer, "/v1/payments", line, UP_TIMEOUT_S);
 }
 
 static void pay_somebody(up_Network *up)
@@ -273,7 +273,7 @@ static void pay_somebody(up_Network *up)
     uint32_t count = (uint32_t)up->count, payer = randombytes_uniform(count);
     uint32_t payee = (payer + 1 + randombytes_uniform(count - 1)) % count;
     unsigned amount = 1 + randombytes_uniform(20);
-    if (up_pay(&up->nodes[payer], &up->nodes[payee], amount, UP_PATIENCE) == UP_PAID)
+    if (up_pay(&up->nodes[payer], &up->nodes[payee], amount, UP_TIMEOUT_S) == UP_PAID)
         up->paid++;
     else
         up->unpaid++;
@@ -318,10 +318,10 @@ static int run(up_Network *up)
                          START_SECONDS);
     node_show_address(&leader->http, http, sizeof http);
     if (up->kills)
-        return up_torture(up);
+        return up_crash_test(up);
     printf("%" PRIu64 " nodes run, %.1f s after the start. The network's page: http://%s/\n"
            "Ctrl-C ends it. What they keep is in %s\n",
-           up->count, seconds_since(&start), http, up->folder);
+           up->count, seconds_since(&start), http, up->directory);
     fflush(stdout);
     live(up, &start);
     printf("%" PRIu64 " payments were made, %" PRIu64 " were not.\n", up->paid, up->unpaid);
@@ -386,15 +386,15 @@ int enr_up(int argc, char **argv)
         return code == -1 ? ENR_EXIT_OK : ENR_USAGE;
     }
     up_catch_interrupts();
-    if (!up_make_folder(up)) {
+    if (!up_make_directory(up)) {
         code = ENR_USAGE;
     } else {
         code = run(up);
         up_end_nodes(up);
         if (keep || code != ENR_EXIT_OK) /* the journals tell what went wrong */
-            printf("Their folders stay in %s\n", up->folder);
+            printf("Their folders stay in %s\n", up->directory);
         else
-            up_remove_folder(up);
+            up_remove_directory(up);
     }
     free(up);
     return code;

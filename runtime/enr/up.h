@@ -14,7 +14,7 @@ enum { UP_NODES = 50 };
 
 typedef struct up_Process {
     pid_t pid; /* 0 if it does not run */
-    char folder[200], config[220], token[64], name[NODE_NAME + 1];
+    char directory[200], config[220], token[64], name[NODE_NAME + 1];
     struct sockaddr_in6 http;
     /* The path of libfaketime, or NULL. With it, the process sees a clock that is wrong by what the
        file "clock" in its folder says. */
@@ -26,7 +26,7 @@ typedef struct up_Network {
     uint64_t regions; /* each has the same number of nodes, or one more or less */
     bool quiet, idle;
     bool apart; /* each node has a network namespace of its own, with the address 10.77.0.N */
-    char folder[100];
+    char directory[100];
     up_Process nodes[UP_NODES];
     uint64_t paid, unpaid;
     uint64_t told; /* time of the latest event that was printed */
@@ -35,8 +35,8 @@ typedef struct up_Network {
 extern volatile sig_atomic_t up_interrupted;
 void up_catch_interrupts(void); /* from now on, SIGINT and SIGTERM only set up_interrupted */
 
-bool up_make_folder(up_Network *up); /* reports an error */
-void up_remove_folder(const up_Network *up);
+bool up_make_directory(up_Network *up); /* reports an error */
+void up_remove_directory(const up_Network *up);
 /* Writes the folders of all nodes, which may exist already. Returns false after reporting an
    error. */
 bool up_write_nodes(up_Network *up);
@@ -53,9 +53,9 @@ typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);
 /* Pays without a purchase, so that neither prices nor the payee's health matter. */
 up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount);
-enum { UP_PATIENCE = 10 }; /* seconds in which a node always answers */
+enum { UP_TIMEOUT_S = 10 }; /* seconds in which a node always answers */
 
 /* Kills nodes while they pay, and compares the books with the confirmed payments. */
-int up_torture(up_Network *up);
+int up_crash_test(up_Network *up);
 
 #endif

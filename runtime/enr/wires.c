@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-static bool build(const char *folder, uint32_t i)
+static bool build(const char *directory, uint32_t i)
 {
     int id = getpid();
     return real_run("ip netns add enr%d-%u && ip netns exec enr%d-%u vde_switch -s %s/switch%u -t "
@@ -18,18 +18,18 @@ static bool build(const char *folder, uint32_t i)
                     "%s/switch%u:%s/switch0 -M %s/wire%u --daemon --pidfile %s/wire%u.pid && ip "
                     "netns exec enr%d-%u sh -c 'ip address add 10.77.0.%u/24 dev eth0; ip link set "
                     "eth0 up; ip link set lo up; nft add table inet chaos'",
-                    id, i, id, i, folder, i, folder, i, folder, i, folder, folder, i, folder, i, id,
+                    id, i, id, i, directory, i, directory, i, directory, i, directory, directory, i, directory, i, id,
                     i, i);
 }
 
 bool real_build_machines(Real *real)
 {
-    const char *folder = real->up.folder;
+    const char *directory = real->up.directory;
     bool good = real_run("vde_switch -s %s/switch0 -d -p %s/switch0.pid </dev/null >/dev/null",
-                         folder, folder);
+                         directory, directory);
     for (uint32_t i = 1; good && i <= real->up.count; i++) {
         char path[60];
-        good = build(folder, i);
+        good = build(directory, i);
         snprintf(path, sizeof path, "/run/netns/enr%d-%u", getpid(), i);
         real->machines[i - 1].space = good ? open(path, O_RDONLY | O_CLOEXEC) : -1;
         good = real->machines[i - 1].space >= 0;
@@ -45,10 +45,10 @@ void real_remove_machines(const Real *real)
     for (uint32_t i = 1; i <= real->up.count; i++) {
         if (real->machines[i - 1].space >= 0)
             close(real->machines[i - 1].space);
-        real_run("umount %s 2>/dev/null", real->up.nodes[i - 1].folder);
+        real_run("umount %s 2>/dev/null", real->up.nodes[i - 1].directory);
         real_run("ip netns del enr%d-%u 2>/dev/null", getpid(), i);
     }
-    real_run("cat %s/*.pid 2>/dev/null | xargs -r kill", real->up.folder);
+    real_run("cat %s/*.pid 2>/dev/null | xargs -r kill", real->up.directory);
 }
 
 bool real_set_link(const Real *real, uint32_t node, const char *format, ...)
@@ -58,7 +58,7 @@ bool real_set_link(const Real *real, uint32_t node, const char *format, ...)
     size_t len = 0;
     ssize_t n = 0;
     va_list args;
-    snprintf(address.sun_path, sizeof address.sun_path, "%.80s/wire%u", real->up.folder, node + 1);
+    snprintf(address.sun_path, sizeof address.sun_path, "%.80s/wire%u", real->up.directory, node + 1);
     int wire = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (connect(wire, (struct sockaddr *)&address, sizeof address) == 0) {
         va_start(args, format);

@@ -87,7 +87,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY], const char *type,
     memcpy(one->key, key, CACHE_KEY);
     snprintf(one->type, sizeof one->type, "%s", type);
     node_bytes_append(&one->answer, answer->data, answer->len);
-    one->until = gateway_now(gateway) + gateway->config.cache_lasts.ms;
+    one->until = gateway_now(gateway) + gateway->config.cache_ttl.ms;
     one->next = *bucket_of(cache, key);
     *bucket_of(cache, key) = one;
     make_newest(cache, one);

@@ -72,7 +72,7 @@ typedef struct Provider {
     const enr_gateway_ProviderConfig *config;
     routing_balancer_Provider seen; /* input of the rules, without the request's model */
     char url[500], root[500];       /* with and without "/v1" at the end */
-    char stand_in[GATEWAY_MODEL];   /* may be empty */
+    char fallback_model[GATEWAY_MODEL];   /* may be empty */
     char *key;                      /* the header Authorization, or NULL */
     Model *models;
     size_t model_count;

@@ -10,9 +10,9 @@
 #include <string.h>
 
 enum {
-    MOST_BYTES = 1 << 20, /* size of a file */
+    MAX_BYTES = 1 << 20, /* size of a file */
     EVERY = 10000,        /* ms between two payments, and between two writes of the file */
-    PATIENCE = 60000,     /* most ms until the node answers */
+    TIMEOUT = 60000,     /* most ms until the node answers */
     GIVE_UP = 86400000    /* ms for which a payment is repeated */
 };
 
@@ -69,7 +69,7 @@ static void read_spent(Gateway *gateway)
     node_Bytes text;
     uint64_t credits;
     node_data_path(&gateway->node, spent_file, path);
-    if (!node_read_file(path, MOST_BYTES, &text))
+    if (!node_read_file(path, MAX_BYTES, &text))
         return;
     for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
          line = strtok_r(NULL, "\n", &rest))
@@ -112,7 +112,7 @@ static void read_owed(Gateway *gateway)
     node_Bytes text;
     unsigned number = 0;
     node_data_path(&gateway->node, owed_file, path);
-    if (!node_read_file(path, MOST_BYTES, &text))
+    if (!node_read_file(path, MAX_BYTES, &text))
         return;
     for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
          line = strtok_r(NULL, "\n", &rest)) {
@@ -138,7 +138,7 @@ bool billing_begin(Gateway *gateway)
         return local;
     }
     gateway_data_path(gateway, gateway->config.keys_file, path);
-    if (!node_read_file(path, MOST_BYTES, &text)) {
+    if (!node_read_file(path, MAX_BYTES, &text)) {
         fprintf(stderr, "enr: gateway.keys_file: %s: %s\n", path, strerror(errno));
         return false;
     }
@@ -191,7 +191,7 @@ static void write_spent(Gateway *gateway)
 static bool on_data(void *user, const char *data, size_t len)
 {
     Gateway *gateway = user;
-    if (gateway->receipt.len < MOST_BYTES)
+    if (gateway->receipt.len < MAX_BYTES)
         node_bytes_append(&gateway->receipt, data, len);
     return true;
 }
@@ -312,7 +312,7 @@ static void pay(Gateway *gateway)
     gateway->payment.on_end = on_end;
     transfer_start(gateway, &gateway->payment,
                    &(Sending){url, (const char *)gateway->payments.data, gateway->payments.len,
-                              PATIENCE, headers});
+                              TIMEOUT, headers});
 }
 
 void billing_tick(Gateway *gateway)

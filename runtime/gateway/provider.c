@@ -8,7 +8,7 @@
 enum {
     PROBE_MS = 5000,       /* most ms that a provider takes to list its models */
     UNWELL_MS = 2000,      /* pause between the probes of a provider that does not answer */
-    MOST_ANSWER = 8 << 20, /* most bytes in the answer to a probe */
+    MAX_ANSWER = 8 << 20, /* most bytes in the answer to a probe */
     NESTING = 100
 };
 
@@ -34,7 +34,7 @@ const char *provider_model(const Provider *provider, const char *name)
 {
     if (provider_find(provider, name))
         return name;
-    return *provider->stand_in ? provider->stand_in : NULL;
+    return *provider->fallback_model ? provider->fallback_model : NULL;
 }
 
 /* ---- what they answer ---- */
@@ -123,7 +123,7 @@ static void set_well(Provider *provider, bool well, const char *why)
 static bool on_data(void *user, const char *data, size_t len)
 {
     Provider *provider = user;
-    if (provider->answer.len + len <= MOST_ANSWER)
+    if (provider->answer.len + len <= MAX_ANSWER)
         node_bytes_append(&provider->answer, data, len);
     return true;
 }
@@ -253,8 +253,8 @@ bool providers_begin(Gateway *gateway)
         const enr_gateway_ProviderConfig *config = &gateway->config.providers.data[i];
         provider->gateway = gateway;
         provider->config = config;
-        snprintf(provider->stand_in, sizeof provider->stand_in, "%.*s", (int)config->stand_in.len,
-                 config->stand_in.data);
+        snprintf(provider->fallback_model, sizeof provider->fallback_model, "%.*s", (int)config->fallback_model.len,
+                 config->fallback_model.data);
         read_url(provider);
         if (!read_key(gateway, provider) || !dol_call(gateway->rules, NULL, set_initial, provider))
             return false;

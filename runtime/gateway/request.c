@@ -321,11 +321,11 @@ void requests_retry(Gateway *gateway, const Provider *provider)
 
 void requests_tick(Gateway *gateway)
 {
-    uint64_t now = gateway_now(gateway), patience = gateway->config.hedge.ms;
+    uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge.ms;
     for (Request *request = gateway->first; request; request = request->next) {
         attempts_tick(request);
-        if (request->stage == ASKED && patience && !request->hedged &&
-            request->tried_at + patience <= now)
+        if (request->stage == ASKED && timeout && !request->hedged &&
+            request->tried_at + timeout <= now)
             hedge(request);
         if (request->stage == QUEUED && request->tried_at + RETRY_MS <= now)
             request_route(request);

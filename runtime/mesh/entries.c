@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 /* When the cache has so many entries or bytes, it is emptied before the next entry is added. */
-enum { MOST_ENTRIES = 16, MOST_BYTES = 1 << 14 };
+enum { MAX_ENTRIES = 16, MAX_BYTES = 1 << 14 };
 
 typedef struct Entry {
     dol_String bytes;
@@ -13,7 +13,7 @@ typedef struct Entry {
 struct mesh_Entries {
     dol_Context *ctx; /* owns what the entries point to */
     size_t count, bytes;
-    Entry latest[MOST_ENTRIES];
+    Entry latest[MAX_ENTRIES];
 };
 
 mesh_Entries *mesh_entries_new(const dol_Allocator *allocator)
@@ -42,7 +42,7 @@ static void fill(dol_Context *ctx, void *data)
 /* Returns NULL if the bytes are not valid or there is no memory. */
 static const Entry *add(mesh_Entries *entries, dol_String bytes)
 {
-    if (entries->count == MOST_ENTRIES || entries->bytes > MOST_BYTES) {
+    if (entries->count == MAX_ENTRIES || entries->bytes > MAX_BYTES) {
         dol_context_reset(entries->ctx);
         entries->count = entries->bytes = 0;
     }

@@ -8,7 +8,7 @@
 
 /* After a failure, a node is not woken for PAUSE_FIRST ms. The pause doubles with each further
    failure, up to PAUSE_MOST. */
-enum { PAUSE_FIRST = 100, PAUSE_MOST = 60000 };
+enum { MIN_PAUSE_MS = 100, MAX_PAUSE_MS = 60000 };
 
 struct mesh_Core {
     dol_Context *ctx;
@@ -49,7 +49,7 @@ static dol_List_UInt8 *proof_in(mesh_wire_Message *message)
     case mesh_wire_Message_Report: return &message->as.Report.proof;
     case mesh_wire_Message_Claimed: return &message->as.Claimed.proof;
     case mesh_wire_Message_Deliver: return &message->as.Deliver.proof;
-    case mesh_wire_Message_Convey: return &message->as.Convey.proof;
+    case mesh_wire_Message_Handoff: return &message->as.Handoff.proof;
     default: return NULL;
     }
 }
@@ -86,13 +86,13 @@ static void on_send(void *user, dol_Context *ctx, enr_types_NodeId to,
     core->effects.send(core->current->user, to.value, dol_pack(ctx, &mesh_wire_Frame_type, &frame));
 }
 
-static void on_propose(void *user, dol_Context *ctx, const mesh_wire_ConsensusRequest *wish)
+static void on_propose(void *user, dol_Context *ctx, const mesh_wire_ConsensusRequest *proposal)
 {
     mesh_Core *core = user;
     dol_String entry = {NULL, 0};
-    if (wish->tag == mesh_wire_ConsensusRequest_Write)
-        entry = dol_pack(ctx, &mesh_wire_Batch_type, &wish->as.Write);
-    core->effects.propose(core->current->user, wish, entry);
+    if (proposal->tag == mesh_wire_ConsensusRequest_Write)
+        entry = dol_pack(ctx, &mesh_wire_Batch_type, &proposal->as.Write);
+    core->effects.propose(core->current->user, proposal, entry);
 }
 
 /* ---- beginning and end ---- */
@@ -240,7 +240,7 @@ static bool is_report_signed(dol_Context *ctx, const mesh_Node *node,
 static bool is_genuine(dol_Context *ctx, const mesh_Node *node, const mesh_wire_Frame *frame)
 {
     const mesh_wire_Message *message = &frame->message;
-    if (message->tag == mesh_wire_Message_Deliver || message->tag == mesh_wire_Message_Convey)
+    if (message->tag == mesh_wire_Message_Deliver || message->tag == mesh_wire_Message_Handoff)
         return has_signed(ctx, node, frame->from.value, *message);
     if (message->tag == mesh_wire_Message_Report)
         return is_report_signed(ctx, node, &message->as.Report);
@@ -309,23 +309,23 @@ bool mesh_verify(mesh_Node *node, dol_String *entry)
 }
 
 /* Whether a voter of another region has signed the message that has led to an order. */
-static bool has_testified(dol_Context *ctx, const mesh_Node *node,
+static bool has_attested(dol_Context *ctx, const mesh_Node *node,
                           const mesh_wire_LedgerRequest *order,
-                          const mesh_wire_Attestation *testimony)
+                          const mesh_wire_Attestation *attestation)
 {
     mesh_wire_Message message = {0};
     if (order->command.tag == enr_accounts_LedgerCommand_Accept) {
         message.tag = mesh_wire_Message_Deliver;
-        message.as.Deliver.voucher = order->command.as.Accept;
-        message.as.Deliver.proof = testimony->proof;
+        message.as.Deliver.transfer = order->command.as.Accept;
+        message.as.Deliver.proof = attestation->proof;
     } else if (order->command.tag == enr_accounts_LedgerCommand_Adopt) {
-        message.tag = mesh_wire_Message_Convey;
-        message.as.Convey.parcels = order->command.as.Adopt;
-        message.as.Convey.proof = testimony->proof;
+        message.tag = mesh_wire_Message_Handoff;
+        message.as.Handoff.handoffs = order->command.as.Adopt;
+        message.as.Handoff.proof = attestation->proof;
     } else {
         return false;
     }
-    return has_signed(ctx, node, testimony->by.value, message);
+    return has_signed(ctx, node, attestation->by.value, message);
 }
 
 /* Removes false evidence. */
@@ -333,7 +333,7 @@ static void check_evidence(dol_Context *ctx, const mesh_Node *node, mesh_wire_Le
 {
     uint32_t good = 0;
     for (uint32_t i = 0; i < order->evidence.len; i++)
-        if (has_testified(ctx, node, order, &order->evidence.data[i]))
+        if (has_attested(ctx, node, order, &order->evidence.data[i]))
             order->evidence.data[good++] = order->evidence.data[i];
     order->evidence.len = good;
 }
@@ -417,34 +417,34 @@ bool mesh_leader(mesh_Node *node, uint64_t now, dol_String leader, uint64_t term
     return call(node, now, take_leader, &input);
 }
 
-static void give_books(dol_Context *ctx, void *data)
+static void pack_replica(dol_Context *ctx, void *data)
 {
     Input *in = data;
     const mesh_node_Node *state = dol_state(ctx);
-    in->bytes = state->books.some
-                    ? dol_pack(ctx, &mesh_replica_LedgerReplica_type, &state->books.value)
+    in->bytes = state->replica.some
+                    ? dol_pack(ctx, &mesh_replica_LedgerReplica_type, &state->replica.value)
                     : (dol_String){NULL, 0};
 }
 
 dol_String mesh_snapshot(mesh_Node *node)
 {
     Input input = {0};
-    return call(node, 0, give_books, &input) ? input.bytes : (dol_String){NULL, 0};
+    return call(node, 0, pack_replica, &input) ? input.bytes : (dol_String){NULL, 0};
 }
 
-static void take_books(dol_Context *ctx, void *data)
+static void restore_replica(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    mesh_replica_LedgerReplica books;
-    dol_unpack(ctx, &mesh_replica_LedgerReplica_type, in->bytes, &books);
-    mesh_node_Node_restored(ctx, dol_state(ctx), &books);
+    mesh_replica_LedgerReplica snapshot;
+    dol_unpack(ctx, &mesh_replica_LedgerReplica_type, in->bytes, &snapshot);
+    mesh_node_Node_restored(ctx, dol_state(ctx), &snapshot);
     tell_wake(ctx, in->node);
 }
 
-bool mesh_restore(mesh_Node *node, uint64_t now, dol_String books)
+bool mesh_restore(mesh_Node *node, uint64_t now, dol_String snapshot)
 {
-    Input input = {.bytes = books};
-    return call(node, now, take_books, &input);
+    Input input = {.bytes = snapshot};
+    return call(node, now, restore_replica, &input);
 }
 
 static void take_time(dol_Context *ctx, void *data)
@@ -462,9 +462,9 @@ bool mesh_time(mesh_Node *node, uint64_t now)
         return true;
     }
     /* The same work is still due. Without a pause, the node would fail again and again. */
-    node->pause = node->pause ? node->pause * 2 : PAUSE_FIRST;
-    if (node->pause > PAUSE_MOST)
-        node->pause = PAUSE_MOST;
+    node->pause = node->pause ? node->pause * 2 : MIN_PAUSE_MS;
+    if (node->pause > MAX_PAUSE_MS)
+        node->pause = MAX_PAUSE_MS;
     node->resume = now + node->pause;
     return false;
 }
@@ -476,16 +476,16 @@ uint64_t mesh_next_deadline(const mesh_Node *node)
 
 /* ---- the status of a node ---- */
 
-static void take_picture(dol_Context *ctx, void *data)
+static void take_status(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    *(mesh_status_NodeStatus *)in->out = mesh_status_picture_of(ctx, dol_state(ctx));
+    *(mesh_status_NodeStatus *)in->out = mesh_status_status_of(ctx, dol_state(ctx));
 }
 
-bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *picture)
+bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *node_status)
 {
-    Input input = {.out = picture};
-    return call(node, 0, take_picture, &input);
+    Input input = {.out = node_status};
+    return call(node, 0, take_status, &input);
 }
 
 const mesh_node_Node *mesh_state(const mesh_Node *node)
@@ -493,17 +493,17 @@ const mesh_node_Node *mesh_state(const mesh_Node *node)
     return dol_system_state(node->system);
 }
 
-static void take_standing(dol_Context *ctx, void *data)
+static void take_state(dol_Context *ctx, void *data)
 {
     Input *in = data;
     *(mesh_wire_MemberState *)in->out =
-        mesh_status_standing_of(ctx, dol_state(ctx), (enr_types_NodeId){in->bytes});
+        mesh_status_member_state_of(ctx, dol_state(ctx), (enr_types_NodeId){in->bytes});
 }
 
-bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *standing)
+bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *member_state)
 {
-    Input input = {.bytes = other, .out = standing};
-    return call(node, 0, take_standing, &input);
+    Input input = {.bytes = other, .out = member_state};
+    return call(node, 0, take_state, &input);
 }
 
 static void take_quote(dol_Context *ctx, void *data)
@@ -543,10 +543,10 @@ uint64_t mesh_accounts(const mesh_Node *node)
 {
     const mesh_node_Node *state = dol_system_state(node->system);
     uint64_t hash = 0;
-    if (!state->books.some)
+    if (!state->replica.some)
         return 0;
     const dol_Map_enr_core_AccountId_enr_accounts_Account *accounts =
-        &state->books.value.ledger.ledger.accounts;
+        &state->replica.value.ledger.ledger.accounts;
     const dol_List entries = {accounts->entries, accounts->len, accounts->cap};
     for (uint32_t i = 0; i < accounts->len; i++) {
         const dol_Map_enr_core_AccountId_enr_accounts_Account_entry *entry =

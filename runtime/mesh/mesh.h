@@ -33,7 +33,7 @@ typedef struct mesh_Effects {
     void (*send)(void *user, dol_String to, dol_String frame);
     /* Asks the consensus group of the node's region for something. If the wish is to write an
        entry, `entry` holds its bytes; otherwise it is empty. */
-    void (*propose)(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry);
+    void (*propose)(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry);
     /* Reports the result of a purchase to the program on the node's machine that has requested
        it. */
     void (*ended)(void *user, uint64_t request, mesh_wire_PaymentResult end);
@@ -89,19 +89,19 @@ bool mesh_time(mesh_Node *node, uint64_t now);
    core. It is empty if the node keeps no books. mesh_restore replaces the books of a node by such a
    snapshot, so that a node can catch up after missing entries. */
 dol_String mesh_snapshot(mesh_Node *node);
-bool mesh_restore(mesh_Node *node, uint64_t now, dol_String books);
+bool mesh_restore(mesh_Node *node, uint64_t now, dol_String snapshot);
 
 /* The time at which mesh_time must be called next, or UINT64_MAX for never. */
 uint64_t mesh_next_deadline(const mesh_Node *node);
 
 /* A summary of the node's state for display. It is valid until the call after the next on the
    core. */
-bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *picture);
+bool mesh_status(mesh_Node *node, mesh_status_NodeStatus *node_status);
 /* The node's state, read-only and valid until the next call on the node. Functions of the
    specifications can read it in any context of the same thread. */
 const mesh_node_Node *mesh_state(const mesh_Node *node);
 /* The standing of another node as this node sees it. */
-bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *standing);
+bool mesh_member_state(mesh_Node *node, dol_String other, mesh_wire_MemberState *state);
 /* Stores what work of another node, worth `amount` credits, costs this one now; none if it does not
    buy from that node. */
 bool mesh_quote(mesh_Node *node, dol_String seller, uint64_t amount,

@@ -13,7 +13,7 @@ enum {
 /* Lengths of time, in ms. */
 enum {
     TICK = 100,
-    SHUN = 4000,       /* long enough for the others to elect another leader */
+    IGNORE = 4000,       /* long enough for the others to elect another leader */
     FORGOTTEN = 10000, /* a leader that has been silent for so long is forgotten */
     /* How long a voter objects to an entry before it wants another leader. It may have missed the
        latest news, and a leader repeats what was not confirmed several times a second. */
@@ -59,29 +59,29 @@ ConsensusResult mesh_voter_begin(mesh_Voter *voter, const mesh_VoterDriver *driv
                                       .user = voter};
     assert(!voter->member);
     *voter = (mesh_Voter){
-        .driver = driver, .user = user, .ticked = now, .heard = now, .last_wish = &voter->wishes};
+        .driver = driver, .user = user, .ticked = now, .heard = now, .last_request = &voter->requests};
     if (start->log.size)
         return consensus_open(&options, start->log, &voter->member);
-    return consensus_new(&options, start->founders, start->founder_count, bytes_of(start->books),
+    return consensus_new(&options, start->founders, start->founder_count, bytes_of(start->snapshot),
                          &voter->member);
 }
 
 /* Removes the earliest wish and returns it, or NULL. The caller frees it. */
-static mesh_PendingRequest *take_wish(mesh_Voter *voter)
+static mesh_PendingRequest *take_request(mesh_Voter *voter)
 {
-    mesh_PendingRequest *wish = voter->wishes;
-    if (wish)
-        voter->wishes = wish->next;
-    if (!voter->wishes)
-        voter->last_wish = &voter->wishes;
-    return wish;
+    mesh_PendingRequest *proposal = voter->requests;
+    if (proposal)
+        voter->requests = proposal->next;
+    if (!voter->requests)
+        voter->last_request = &voter->requests;
+    return proposal;
 }
 
 void mesh_voter_end(mesh_Voter *voter)
 {
     consensus_free(voter->member);
-    while (voter->wishes)
-        free(take_wish(voter));
+    while (voter->requests)
+        free(take_request(voter));
     free(voter->wanted);
     *voter = (mesh_Voter){0};
 }
@@ -89,15 +89,15 @@ void mesh_voter_end(mesh_Voter *voter)
 /* ---- wishes ---- */
 
 /* Finds the nodes that a wish names, and returns their number. */
-static size_t nodes_in(const mesh_wire_ConsensusRequest *wish, const enr_types_NodeId **nodes)
+static size_t nodes_in(const mesh_wire_ConsensusRequest *proposal, const enr_types_NodeId **nodes)
 {
-    switch (wish->tag) {
-    case mesh_wire_ConsensusRequest_HandOver: *nodes = &wish->as.HandOver; return 1;
-    case mesh_wire_ConsensusRequest_Shun: *nodes = &wish->as.Shun; return 1;
-    case mesh_wire_ConsensusRequest_Suspect: *nodes = &wish->as.Suspect; return 1;
+    switch (proposal->tag) {
+    case mesh_wire_ConsensusRequest_HandOver: *nodes = &proposal->as.HandOver; return 1;
+    case mesh_wire_ConsensusRequest_Ignore: *nodes = &proposal->as.Ignore; return 1;
+    case mesh_wire_ConsensusRequest_Suspect: *nodes = &proposal->as.Suspect; return 1;
     case mesh_wire_ConsensusRequest_Voters:
-        *nodes = wish->as.Voters.data;
-        return wish->as.Voters.len;
+        *nodes = proposal->as.Voters.data;
+        return proposal->as.Voters.len;
     default: *nodes = NULL; return 0;
     }
 }
@@ -107,48 +107,48 @@ void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *wha
     const enr_types_NodeId *nodes;
     size_t count = nodes_in(what, &nodes);
     assert(!count || !entry.len);
-    mesh_PendingRequest *wish =
-        voter->member ? malloc(sizeof *wish + count * sizeof *wish->about + entry.len) : NULL;
-    if (!wish)
+    mesh_PendingRequest *proposal =
+        voter->member ? malloc(sizeof *proposal + count * sizeof *proposal->about + entry.len) : NULL;
+    if (!proposal)
         return;
-    *wish = (mesh_PendingRequest){.tag = what->tag, .count = count + entry.len};
+    *proposal = (mesh_PendingRequest){.tag = what->tag, .count = count + entry.len};
     for (size_t i = 0; i < count; i++)
-        wish->about[i] = voter->driver->id_of(voter->user, nodes[i].value);
+        proposal->about[i] = voter->driver->id_of(voter->user, nodes[i].value);
     if (entry.len)
-        memcpy(wish->about, entry.data, entry.len);
-    *voter->last_wish = wish;
-    voter->last_wish = &wish->next;
+        memcpy(proposal->about, entry.data, entry.len);
+    *voter->last_request = proposal;
+    voter->last_request = &proposal->next;
 }
 
-static void shun(mesh_Voter *voter, uint64_t now, uint64_t id)
+static void ignore(mesh_Voter *voter, uint64_t now, uint64_t id)
 {
-    voter->shunned = id;
-    voter->shunned_until = now + SHUN;
+    voter->ignored = id;
+    voter->ignored_until = now + IGNORE;
 }
 
 /* Takes ownership of the wish. If the member refuses it, the node will ask again. */
-static void fulfil(mesh_Voter *voter, uint64_t now, mesh_PendingRequest *wish)
+static void fulfil(mesh_Voter *voter, uint64_t now, mesh_PendingRequest *proposal)
 {
     Consensus *member = voter->member;
-    switch (wish->tag) {
+    switch (proposal->tag) {
     case mesh_wire_ConsensusRequest_Write:
-        consensus_propose(member, wish->about, wish->count, NULL);
+        consensus_propose(member, proposal->about, proposal->count, NULL);
         break;
     case mesh_wire_ConsensusRequest_HandOver:
-        consensus_transfer_leader(member, wish->about[0]);
+        consensus_transfer_leader(member, proposal->about[0]);
         break;
-    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, wish->about[0]); break;
-    case mesh_wire_ConsensusRequest_Shun: shun(voter, now, wish->about[0]); break;
+    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, proposal->about[0]); break;
+    case mesh_wire_ConsensusRequest_Ignore: ignore(voter, now, proposal->about[0]); break;
     case mesh_wire_ConsensusRequest_Leave: voter->left = true; break;
     case mesh_wire_ConsensusRequest_Found: break; /* the driver begins another voter for that */
     case mesh_wire_ConsensusRequest_Voters:
         free(voter->wanted);
-        voter->wanted = wish;
+        voter->wanted = proposal;
         voter->wanted_until = now + WANTED;
         voter->review = now;
         return;
     }
-    free(wish);
+    free(proposal);
 }
 
 /* ---- changes of voters ---- */
@@ -207,7 +207,7 @@ mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t 
                                       ConsensusBytes message)
 {
     let_time_pass(voter, now);
-    if (voter->left || (sender == voter->shunned && now < voter->shunned_until))
+    if (voter->left || (sender == voter->ignored && now < voter->ignored_until))
         return MESH_HEARD;
     voter->heard = now;
     ConsensusResult answer = consensus_step(voter->member, sender, message.data, message.size);
@@ -218,7 +218,7 @@ mesh_MessageResult mesh_voter_message(mesh_Voter *voter, uint64_t now, uint64_t 
     voter->objected = now;
     if (now - voter->objecting < INSISTS)
         return MESH_HEARD;
-    shun(voter, now, sender);
+    ignore(voter, now, sender);
     return MESH_OPPOSED;
 }
 
@@ -228,16 +228,16 @@ static const uint64_t *all_voters(const ConsensusStatus *status,
                                   uint64_t ids[CONSENSUS_MAX_MEMBERS], uint32_t *number)
 {
     const uint64_t *new = status->voters, *old = status->old_voters;
-    size_t news = status->voter_count, olds = status->old_voter_count;
+    size_t gossip = status->voter_count, olds = status->old_voter_count;
     uint32_t count = 0;
-    if (!olds && news <= CONSENSUS_MAX_MEMBERS) {
-        *number = (uint32_t)news;
+    if (!olds && gossip <= CONSENSUS_MAX_MEMBERS) {
+        *number = (uint32_t)gossip;
         return new;
     }
-    while ((news || olds) && count < CONSENSUS_MAX_MEMBERS) {
-        uint64_t id = ids[count++] = !olds || (news && *new < *old) ? *new : *old;
-        if (news && *new == id)
-            new ++, news--;
+    while ((gossip || olds) && count < CONSENSUS_MAX_MEMBERS) {
+        uint64_t id = ids[count++] = !olds || (gossip && *new < *old) ? *new : *old;
+        if (gossip && *new == id)
+            new ++, gossip--;
         if (olds && *old == id)
             old++, olds--;
     }
@@ -281,8 +281,8 @@ static bool compact(mesh_Voter *voter, mesh_Node *node, const ConsensusStatus *s
     if (!many && voter->added < driver->most_bytes)
         return false;
     voter->added = voter->commands = 0;
-    dol_String books = mesh_snapshot(node);
-    return books.len && consensus_compact(voter->member, status->applied, bytes_of(books),
+    dol_String snapshot = mesh_snapshot(node);
+    return snapshot.len && consensus_compact(voter->member, status->applied, bytes_of(snapshot),
                                           driver->kept_entries) == CONSENSUS_OK;
 }
 
@@ -303,10 +303,10 @@ bool mesh_voter_work(mesh_Voter *voter, mesh_Node *node, uint64_t now)
         return false;
     consensus_status(voter->member, &status);
     tell_leader(voter, now, &status);
-    if (!voter->wishes)
+    if (!voter->requests)
         return compact(voter, node, &status);
-    while (voter->wishes)
-        fulfil(voter, now, take_wish(voter));
+    while (voter->requests)
+        fulfil(voter, now, take_request(voter));
     return true;
 }
 

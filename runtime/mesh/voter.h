@@ -40,7 +40,7 @@ typedef struct mesh_VoterDriver {
 typedef struct mesh_Voter {
     Consensus *member; /* NULL while it does not run */
     bool left;         /* the node no longer votes, so the driver should end the voter */
-    struct mesh_PendingRequest *wishes; /* those that wait for mesh_voter_work, or NULL */
+    struct mesh_PendingRequest *requests; /* those that wait for mesh_voter_work, or NULL */
 
     const mesh_VoterDriver *driver;
     void *user;
@@ -48,9 +48,9 @@ typedef struct mesh_Voter {
     uint64_t heard;                /* the time of the latest message from the group */
     uint64_t commands, added;      /* applied since the latest snapshot: their number, and bytes */
     uint64_t leader, term, voters; /* what the node was last told; `voters` is a hash */
-    uint64_t shunned, shunned_until; /* a member whose messages are ignored */
+    uint64_t ignored, ignored_until; /* a member whose messages are ignored */
     uint64_t objecting, objected;    /* when it first and last objected to an entry */
-    struct mesh_PendingRequest **last_wish;
+    struct mesh_PendingRequest **last_request;
     struct mesh_PendingRequest *wanted; /* the latest wish for other voters, or NULL */
     uint64_t wanted_until;
     uint64_t review; /* when a leader next compares its voters with those that it should have */
@@ -63,7 +63,7 @@ typedef struct mesh_VoterStart {
     ConsensusBytes log;
     const uint64_t *founders;
     size_t founder_count;
-    dol_String books;
+    dol_String snapshot;
 } mesh_VoterStart;
 
 /* Starts a voter that does not run. `driver` must outlive it; its functions receive `user`. */
@@ -73,7 +73,7 @@ void mesh_voter_end(mesh_Voter *voter); /* it need not run */
 
 /* Keeps a wish for the next mesh_voter_work. It may be called from the effect `propose`. If the
    voter does not run or has no memory, the wish is dropped: nodes repeat their wishes. */
-void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *wish,
+void mesh_voter_request(mesh_Voter *voter, const mesh_wire_ConsensusRequest *proposal,
                         dol_String entry);
 
 /* The remaining functions need a voter that runs. */

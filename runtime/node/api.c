@@ -19,8 +19,8 @@ enum {
     TOKEN = 32, /* characters */
     SLOW = 30,  /* seconds that a client may take */
     ROUNDS = 10,
-    MOST_PAYMENTS = 1000, /* in one request */
-    MOST_BODY = 1 << 16   /* in bytes; enough for that many lines */
+    MAX_PAYMENTS = 1000, /* in one request */
+    MAX_BODY = 1 << 16   /* in bytes; enough for that many lines */
 };
 
 struct node_Api {
@@ -75,7 +75,7 @@ static Answer served(const char *type, const uint8_t *data, size_t len)
 typedef struct Showing {
     node_Node *node;
     node_Bytes *text;
-    mesh_status_NodeStatus picture;
+    mesh_status_NodeStatus node_status;
 } Showing;
 
 static void add_value(dol_Context *ctx, node_Bytes *text, const dol_Type *type, const void *value)
@@ -97,7 +97,7 @@ static void add_peers(dol_Context *ctx, const Showing *show)
             "\"connected\": %s, \"standing\": ",
             i ? "," : "", peer->name, address, peer->revoked ? "true" : "false",
             peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY) ? "true" : "false");
-        add_value(ctx, show->text, type, &node->told[i].standing);
+        add_value(ctx, show->text, type, &node->told[i].state);
         dol_Option_enr_types_RegionId region = mesh_node_Node_region_of(
             ctx, mesh_state(node->mesh), (enr_types_NodeId){dol_str(peer->name)});
         if (region.some)
@@ -122,14 +122,14 @@ static void add_events(dol_Context *ctx, const Showing *show)
 }
 
 /* The bytes are shown as hexadecimal digits, because they need not be text. */
-static void add_news(const Showing *show)
+static void add_broadcasts(const Showing *show)
 {
     const node_Node *node = show->node;
     char text[2 * NODE_BROADCAST_MAX_BYTES + 1];
     uint64_t first =
-        node->news_count > NODE_BROADCAST_HISTORY ? node->news_count - NODE_BROADCAST_HISTORY : 0;
-    for (uint64_t i = first; i < node->news_count; i++) {
-        const node_Broadcast *item = &node->news[i % NODE_BROADCAST_HISTORY];
+        node->broadcast_count > NODE_BROADCAST_HISTORY ? node->broadcast_count - NODE_BROADCAST_HISTORY : 0;
+    for (uint64_t i = first; i < node->broadcast_count; i++) {
+        const node_Broadcast *item = &node->broadcasts[i % NODE_BROADCAST_HISTORY];
         add(show->text, "%s\n  {\"number\": %" PRIu64 ", \"from\": \"%s\", \"data\": \"",
             i > first ? "," : "", i + 1, item->from);
         sodium_bin2hex(text, sizeof text, item->data, item->len);
@@ -142,15 +142,15 @@ static void show_status(dol_Context *ctx, void *data)
 {
     Showing *show = data;
     const node_Node *node = show->node;
-    node_RaftStatus seat;
+    node_RaftStatus raft;
     uint64_t now = node_now(node);
-    node_raft_status(node, &seat);
+    node_raft_status(node, &raft);
     add(show->text,
         "{\"name\": \"%s\", \"now\": %" PRIu64 ", \"up_ms\": %" PRIu64
         ", \"leads\": %s, \"votes\": %s,\n\"log\": {\"records\": %" PRIu64 ", \"bytes\": %" PRIu64
         ", \"committed\": %" PRIu64 ", \"applied\": %" PRIu64 "},\n",
-        node->me.name, now, now - node->base, seat.leads ? "true" : "false",
-        seat.votes ? "true" : "false", seat.records, seat.log_bytes, seat.committed, seat.applied);
+        node->me.name, now, now - node->base, raft.leads ? "true" : "false",
+        raft.votes ? "true" : "false", raft.records, raft.log_bytes, raft.committed, raft.applied);
     if (mesh_accounts(node->mesh))
         add(show->text, "\"accounts\": \"%016" PRIx64 "\",\n", mesh_accounts(node->mesh));
     add(show->text, "\"payments\": {\"paid\": %" PRIu64 ", \"unpaid\": %" PRIu64 "},\n\"peers\": [",
@@ -163,11 +163,11 @@ static void show_status(dol_Context *ctx, void *data)
         add(show->text, ",\n");
     }
     add(show->text, "\"picture\": ");
-    add_value(ctx, show->text, &mesh_status_NodeStatus_type, &show->picture);
+    add_value(ctx, show->text, &mesh_status_NodeStatus_type, &show->node_status);
     add(show->text, ",\n\"events\": [");
     add_events(ctx, show);
     add(show->text, "],\n\"news\": [");
-    add_news(show);
+    add_broadcasts(show);
     add(show->text, "]}\n");
 }
 
@@ -176,7 +176,7 @@ static Answer status(node_Api *api)
     Answer answer = {200, "application/json", {0}};
     Showing show = {.node = api->node, .text = &answer.text};
     dol_context_reset(api->ctx);
-    if (mesh_status(api->node->mesh, &show.picture) && dol_call(api->ctx, NULL, show_status, &show))
+    if (mesh_status(api->node->mesh, &show.node_status) && dol_call(api->ctx, NULL, show_status, &show))
         return answer;
     node_bytes_free(&answer.text);
     return refusal(500, "the node cannot show itself now");
@@ -187,16 +187,16 @@ static uint64_t count_alive(const node_Node *node)
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
         alive +=
-            node->told[i].standing == mesh_wire_MemberState_Alive && !node->peers.list[i]->revoked;
+            node->told[i].state == mesh_wire_MemberState_Alive && !node->peers.list[i]->revoked;
     return alive;
 }
 
 static Answer metrics(const node_Api *api)
 {
     const node_Counts *c = &api->node->counts;
-    node_RaftStatus seat;
+    node_RaftStatus raft;
     Answer answer = {200, "text/plain; version=0.0.4", {0}};
-    node_raft_status(api->node, &seat);
+    node_raft_status(api->node, &raft);
     const uint64_t *verdicts = c->verdicts;
     const struct {
         const char *name, *type, *help;
@@ -220,11 +220,11 @@ static Answer metrics(const node_Api *api)
         {"payments_total", "counter", "Payments of this node that were confirmed.", c->paid},
         {"payments_failed_total", "counter", "Payments that did not happen.", c->unpaid},
         {"log_writes_total", "counter", "Synced writes of the log.", c->written},
-        {"log_bytes", "gauge", "Size of the log.", seat.log_bytes},
-        {"leads", "gauge", "1 when this node leads its region.", seat.leads},
-        {"votes", "gauge", "1 when this node keeps the books.", seat.votes},
-        {"term", "gauge", "Term of the region's leader.", seat.term},
-        {"entries_applied", "gauge", "Index of the last entry in the books.", seat.applied},
+        {"log_bytes", "gauge", "Size of the log.", raft.log_bytes},
+        {"leads", "gauge", "1 when this node leads its region.", raft.leads},
+        {"votes", "gauge", "1 when this node keeps the books.", raft.votes},
+        {"term", "gauge", "Term of the region's leader.", raft.term},
+        {"entries_applied", "gauge", "Index of the last entry in the books.", raft.applied},
         {"nodes_alive", "gauge", "Nodes that answer, with this one.", count_alive(api->node)}};
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         add(&answer.text, "# HELP enr_%s %s\n# TYPE enr_%s %s\nenr_%s %" PRIu64 "\n", rows[i].name,
@@ -402,21 +402,21 @@ static Answer trade(const node_Api *api, Request *request, bool buys)
     enum { DAY = 24 * 60 * 60 };
     enr_accounts_MarketOrder offer = {.buys = buys};
     const char *seconds = argument(request, "seconds");
-    uint64_t lasts = 60 * 60;
+    uint64_t ttl = 60 * 60;
     if (!read_resource(argument(request, "resource"), &offer.resource))
         return refusal(400, "'resource' is cpu, memory, gpu, storage or bandwidth");
     if (!read_whole(argument(request, "units"), &offer.quantity) ||
         !read_whole(argument(request, "price"), &offer.price.amount))
         return refusal(400, "'units' and 'price' are whole numbers above 0");
-    if (seconds && (!read_whole(seconds, &lasts) || lasts > DAY))
+    if (seconds && (!read_whole(seconds, &ttl) || ttl > DAY))
         return refusal(400, "'seconds' is a whole number from 1 to 86400");
-    offer.lasts.ms = lasts * 1000;
+    offer.ttl.ms = ttl * 1000;
     suspend(request);
     node_trade(api->node, &offer, request);
     return (Answer){0};
 }
 
-static Answer recall(const node_Api *api, Request *request)
+static Answer cancel(const node_Api *api, Request *request)
 {
     uint64_t order;
     if (!read_whole(argument(request, "order"), &order) || order > INT64_MAX)
@@ -495,7 +495,7 @@ static uint32_t read_payments(const node_Api *api, char *text, enr_accounts_Paym
     *why = "the body has a line for each payment: NODE AMOUNT";
     for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
         char *amount = strchr(line, ' ');
-        if (count == MOST_PAYMENTS) {
+        if (count == MAX_PAYMENTS) {
             *why = "there are more than 1000 payments";
             return 0;
         }
@@ -516,12 +516,12 @@ static Answer pay_out(node_Api *api, Request *request)
 {
     const char *why, *number = argument(request, "id");
     uint64_t id = 0;
-    mesh_status_NodeStatus picture;
+    mesh_status_NodeStatus node_status;
     if (number && (!read_whole(number, &id) || id > INT64_MAX))
         return refusal(400, "'id' is a whole number from 1 to 9223372036854775807");
-    if (!mesh_status(api->node->mesh, &picture) || !picture.nexus.some)
+    if (!mesh_status(api->node->mesh, &node_status) || !node_status.nexus.some)
         return refusal(503, "nobody leads the region now, so nothing was paid");
-    enr_accounts_Payment *payments = node_alloc(MOST_PAYMENTS, sizeof *payments);
+    enr_accounts_Payment *payments = node_alloc(MAX_PAYMENTS, sizeof *payments);
     node_bytes_append(&request->body, "", 1);
     uint32_t count = read_payments(api, (char *)request->body.data, payments, &why);
     if (count) {
@@ -606,7 +606,7 @@ static Answer change(node_Api *api, Request *request, const char *url)
     if (!strcmp(url, "/v1/bid") || !strcmp(url, "/v1/ask"))
         return trade(api, request, !strcmp(url, "/v1/bid"));
     if (!strcmp(url, "/v1/recall"))
-        return recall(api, request);
+        return cancel(api, request);
     if (!strcmp(url, "/v1/payments"))
         return pay_out(api, request);
     if (!strcmp(url, "/v1/sign"))
@@ -682,7 +682,7 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *connection,
     }
     Request *request = *own;
     if (*upload_size) {
-        if (request->body.len + *upload_size > MOST_BODY)
+        if (request->body.len + *upload_size > MAX_BODY)
             return MHD_NO;
         node_bytes_append(&request->body, upload, *upload_size);
         *upload_size = 0;

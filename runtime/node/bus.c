@@ -9,7 +9,7 @@
 enum {
     HEAD = 1 + NODE_NAME + 8,
     PIECE = 256 << 10,       /* a server accepts 1 MiB by default */
-    MOST_WAITING = 64 << 20, /* received bytes that the loop has not processed; more are dropped */
+    MAX_WAITING = 64 << 20, /* received bytes that the loop has not processed; more are dropped */
     SUBJECT = 100
 };
 
@@ -34,7 +34,7 @@ static void on_message(natsConnection *connection, natsSubscription *subscriptio
     (void)connection;
     (void)subscription;
     uv_mutex_lock(&bus->lock);
-    if (len >= HEAD && bus->waiting.len < MOST_WAITING) {
+    if (len >= HEAD && bus->waiting.len < MAX_WAITING) {
         node_store_le(size, len, 4);
         node_bytes_append(&bus->waiting, size, 4);
         node_bytes_append(&bus->waiting, natsMsg_GetData(message), len);

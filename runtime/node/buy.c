@@ -90,10 +90,10 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
 
 void node_cancel_order(node_Node *node, uint64_t order, void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Recall};
-    message.as.Recall.request = add_payment(node, user)->request;
-    message.as.Recall.order.value = order;
-    ask_core(node, message.as.Recall.request, message);
+    mesh_wire_Message message = {.tag = mesh_wire_Message_Cancel};
+    message.as.Cancel.request = add_payment(node, user)->request;
+    message.as.Cancel.order.value = order;
+    ask_core(node, message.as.Cancel.request, message);
 }
 
 /* Another node has traded with an order of this one that had waited. */
@@ -129,10 +129,10 @@ static bool take_new_key(node_Node *node)
 /* Whether a key may have credits. Only a node that keeps books knows. */
 static bool may_have_credits(const node_Node *node, const char *name)
 {
-    mesh_status_NodeStatus picture;
-    if (!mesh_status(node->mesh, &picture))
+    mesh_status_NodeStatus node_status;
+    if (!mesh_status(node->mesh, &node_status))
         return false;
-    const dol_List owned = {picture.owned.entries, picture.owned.len, picture.owned.cap};
+    const dol_List owned = {node_status.owned.entries, node_status.owned.len, node_status.owned.cap};
     for (uint32_t i = 0; i < owned.len; i++) {
         const dol_Map_enr_types_NodeId_enr_core_Credits_entry *entry =
             dol_get(owned, i, sizeof *entry);

@@ -94,13 +94,13 @@ bool node_read_file(const char *path, size_t most, node_Bytes *bytes)
     return good;
 }
 
-bool node_sync_folder(const char *path)
+bool node_sync_directory(const char *path)
 {
-    char folder[PATH_ROOM];
+    char directory[PATH_ROOM];
     const char *slash = strrchr(path, '/');
-    snprintf(folder, sizeof folder, "%.*s", slash ? (int)(slash - path + 1) : 1,
+    snprintf(directory, sizeof directory, "%.*s", slash ? (int)(slash - path + 1) : 1,
              slash ? path : ".");
-    int file = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     bool good = file >= 0 && fsync(file) == 0;
     if (file >= 0)
         close(file);
@@ -132,5 +132,5 @@ bool node_write_file(const char *path, const void *data, size_t len, unsigned mo
         errno = why;
         return false;
     }
-    return rename(fresh, path) == 0 && node_sync_folder(path);
+    return rename(fresh, path) == 0 && node_sync_directory(path);
 }

@@ -29,6 +29,6 @@ bool node_read_file(const char *path, size_t most, node_Bytes *bytes);
 /* Replaces a file. After a crash it contains either the old or the new bytes. */
 bool node_write_file(const char *path, const void *data, size_t len, unsigned mode);
 /* Makes sure that the names in the folder of this file survive a crash. */
-bool node_sync_folder(const char *path);
+bool node_sync_directory(const char *path);
 
 #endif

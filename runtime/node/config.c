@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_BYTES = 1 << 20, NESTING = 32 };
+enum { MAX_BYTES = 1 << 20, NESTING = 32 };
 
 /* The content of enr.toml, converted to JSON for libdol. Each value is on its own line, so that the
    place of an error in the JSON leads back to its place in the file. */
@@ -246,16 +246,16 @@ static bool take_address(const Reading *r, const char *key, dol_String text,
     return false;
 }
 
-static bool take_folder(const Reading *r, node_Config *config)
+static bool take_directory(const Reading *r, node_Config *config)
 {
     const char *slash = strrchr(r->path, '/');
     size_t len = !slash || slash == r->path ? 1 : (size_t)(slash - r->path);
-    if (len >= sizeof config->folder) {
+    if (len >= sizeof config->directory) {
         fprintf(stderr, "enr: the path of %s is too long\n", r->path);
         return false;
     }
-    memcpy(config->folder, slash ? r->path : ".", len);
-    config->folder[len] = 0;
+    memcpy(config->directory, slash ? r->path : ".", len);
+    config->directory[len] = 0;
     return true;
 }
 
@@ -311,14 +311,14 @@ static bool take_settings(const Reading *r, node_Config *config)
 {
     const enr_config_EnrConfig *from = &r->config;
     config->record = r->record;
-    bool good = take_folder(r, config) && take_key_file(r, config);
+    bool good = take_directory(r, config) && take_key_file(r, config);
     good &= take_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
     good &= take_address(r, "node.http_address", from->node.http_address, &config->http);
     good &= refuse_unused(r, r->tree, "") && take_seeds(r, config) && take_bus(r, config);
     config->gates = from->septal;
-    config->lasts[NODE_CRITICAL] = from->gossip.critical_ttl.ms;
-    config->lasts[NODE_MARKET] = from->gossip.market_ttl.ms;
-    config->lasts[NODE_BACKGROUND] = from->gossip.background_ttl.ms;
+    config->ttl[NODE_CRITICAL] = from->gossip.critical_ttl.ms;
+    config->ttl[NODE_MARKET] = from->gossip.market_ttl.ms;
+    config->ttl[NODE_BACKGROUND] = from->gossip.background_ttl.ms;
     config->budget = from->entropy.default_budget;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
@@ -331,7 +331,7 @@ static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
 {
     JsonError error;
     *config = (node_Config){0};
-    if (!node_read_file(r->path, MOST_BYTES, &r->text)) {
+    if (!node_read_file(r->path, MAX_BYTES, &r->text)) {
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
     }
@@ -380,9 +380,9 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
 
 void node_data_path(const node_Config *config, const char *name, char path[NODE_PATH])
 {
-    size_t folder = strlen(config->folder), len = strlen(name);
+    size_t directory = strlen(config->directory), len = strlen(name);
     assert(len < NODE_FILE);
-    memcpy(path, config->folder, folder);
-    path[folder] = '/';
-    memcpy(path + folder + 1, name, len + 1);
+    memcpy(path, config->directory, directory);
+    path[directory] = '/';
+    memcpy(path + directory + 1, name, len + 1);
 }

@@ -11,11 +11,11 @@
 enum { NODE_PATH = 4096, NODE_FILE = 256, NODE_SEEDS = 16 };
 
 typedef struct node_Config {
-    char folder[NODE_PATH - NODE_FILE]; /* contains enr.toml and everything that the node stores */
+    char directory[NODE_PATH - NODE_FILE]; /* contains enr.toml and everything that the node stores */
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
     struct sockaddr_in6 gateway;           /* if there is one */
-    uint64_t lasts[NODE_PRIORITIES];       /* ms that a datagram of each class may wait */
+    uint64_t ttl[NODE_PRIORITIES];       /* ms that a datagram of each class may wait */
     char bus[200];                         /* the address of a message bus, or "" */
     struct sockaddr_in6 seeds[NODE_SEEDS]; /* called while no other node is connected */
     size_t seed_count;

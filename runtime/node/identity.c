@@ -42,7 +42,7 @@ bool node_new_key(const char *path, node_Identity *identity)
     close(file);
     sodium_memzero(text, sizeof text);
     from_seed(identity, seed);
-    if (good && node_sync_folder(path))
+    if (good && node_sync_directory(path))
         return true;
     int why = errno;
     unlink(path); /* half a key would be in the way for ever */

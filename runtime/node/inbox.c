@@ -14,7 +14,7 @@ node_Priority node_priority(const uint8_t *datagram, size_t len)
     case mesh_wire_Message_Ping:
     case mesh_wire_Message_PingFor:
     case mesh_wire_Message_Ack:
-    case mesh_wire_Message_News:
+    case mesh_wire_Message_Gossip:
     case mesh_wire_Message_NotNexus:
     case mesh_wire_Message_AskVoters:
     case mesh_wire_Message_Denied:
@@ -28,7 +28,7 @@ node_Priority node_priority(const uint8_t *datagram, size_t len)
     case mesh_wire_Message_Filled:
     case mesh_wire_Message_Deliver:
     case mesh_wire_Message_Arrived:
-    case mesh_wire_Message_Convey: return NODE_MARKET;
+    case mesh_wire_Message_Handoff: return NODE_MARKET;
     default: return NODE_BACKGROUND;
     }
 }
@@ -56,7 +56,7 @@ static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
     while (inbox->classes[class].first < inbox->classes[class].end) {
         const node_Datagram *oldest =
             &inbox->classes[class].letters[inbox->classes[class].first % NODE_WAITING];
-        if (now - oldest->at <= inbox->classes[class].lasts)
+        if (now - oldest->at <= inbox->classes[class].ttl)
             return;
         free(take_oldest(inbox, class).data);
         inbox->stale++;

@@ -27,7 +27,7 @@ typedef struct node_Inbox {
     struct {
         node_Datagram letters[NODE_WAITING];
         uint64_t first, end; /* positions modulo NODE_WAITING of the oldest, and after the newest */
-        uint64_t lasts;      /* time to live in ms */
+        uint64_t ttl;      /* time to live in ms */
         int turn;            /* the class with the greatest value is next */
     } classes[NODE_PRIORITIES];
     uint64_t stale, full; /* number of datagrams that were dropped, by reason */

@@ -23,7 +23,7 @@ enum {
     PLACE = 512,    /* bytes of a sector, which a disk writes as a whole */
     AHEAD = 1 << 20 /* bytes of zeros that are added at a time */
 };
-#define MOST_BYTES (UINT64_C(4) << 30)
+#define MAX_BYTES (UINT64_C(4) << 30)
 
 static const uint8_t magic[MAGIC] = {'E', 'N', 'L', MESH_FORMAT};
 
@@ -126,24 +126,24 @@ static void read_records(const node_Bytes *file, const Mark *mark, node_LogRepor
     }
 }
 
-static void paths(const char *folder, char *log, char *mark, size_t room)
+static void paths(const char *directory, char *log, char *mark, size_t room)
 {
-    snprintf(log, room, "%s/books.log", folder);
-    snprintf(mark, room, "%s/books.mark", folder);
+    snprintf(log, room, "%s/books.log", directory);
+    snprintf(mark, room, "%s/books.mark", directory);
 }
 
-void node_log_check(const char *folder, node_LogReport *report, node_Bytes *payload)
+void node_log_check(const char *directory, node_LogReport *report, node_Bytes *payload)
 {
     char path[4096], mark_path[4096];
     node_Bytes file;
     Mark mark = {0};
     *report = (node_LogReport){.state = NODE_LOG_GOOD};
-    paths(folder, path, mark_path, sizeof path);
+    paths(directory, path, mark_path, sizeof path);
     bool marked = read_mark(mark_path, &mark);
     report->promised = mark.number;
     report->member = mark.member;
     report->time = mark.time;
-    if (!node_read_file(path, MOST_BYTES, &file)) {
+    if (!node_read_file(path, MAX_BYTES, &file)) {
         if (errno != ENOENT)
             report->state = NODE_LOG_UNREADABLE;
         else if (!mark.number)
@@ -200,11 +200,11 @@ static bool write_mark(node_Log *log, uint64_t number, const uint8_t check[NODE_
     return write_at(log->mark, mark, MARK, number % 2 * PLACE) && fdatasync(log->mark) == 0;
 }
 
-bool node_log_open(node_Log *log, const char *folder, const node_LogReport *report, uint64_t member)
+bool node_log_open(node_Log *log, const char *directory, const node_LogReport *report, uint64_t member)
 {
     bool fresh = report->state == NODE_LOG_NEW;
     *log = (node_Log){.file = -1, .mark = -1, .member = member};
-    paths(folder, log->path, log->mark_path, sizeof log->path);
+    paths(directory, log->path, log->mark_path, sizeof log->path);
     if (!fresh) {
         log->size = report->bytes;
         log->number = report->last;
@@ -215,7 +215,7 @@ bool node_log_open(node_Log *log, const char *folder, const node_LogReport *repo
     if (log->mark >= 0 && (!fresh || write_mark(log, 0, log->check, report->time)))
         log->file = open(log->path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (log->file >= 0 && ftruncate(log->file, (off_t)log->size) == 0 &&
-        node_sync_folder(log->path))
+        node_sync_directory(log->path))
         return true;
     node_log_close(log);
     return false;
@@ -293,12 +293,12 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
     return good;
 }
 
-bool node_log_quarantine(const char *folder)
+bool node_log_quarantine(const char *directory)
 {
     char path[4096], mark[4096], aside[4200];
-    paths(folder, path, mark, sizeof path);
+    paths(directory, path, mark, sizeof path);
     snprintf(aside, sizeof aside, "%s.damaged-%lld", path, (long long)time(NULL));
     if (rename(path, aside) != 0 && errno != ENOENT)
         return false;
-    return (unlink(mark) == 0 || errno == ENOENT) && node_sync_folder(path);
+    return (unlink(mark) == 0 || errno == ENOENT) && node_sync_directory(path);
 }

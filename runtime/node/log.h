@@ -52,11 +52,11 @@ typedef struct node_Log {
 
 /* Reads the log in a folder without changing it. `payload` receives the payloads of all good
    records, one after the other; it may be NULL. */
-void node_log_check(const char *folder, node_LogReport *report, node_Bytes *payload);
+void node_log_check(const char *directory, node_LogReport *report, node_Bytes *payload);
 
 /* Opens the log for the consensus member `member`. New records follow the good records of the
    report. On failure it returns false and sets errno. */
-bool node_log_open(node_Log *log, const char *folder, const node_LogReport *report,
+bool node_log_open(node_Log *log, const char *directory, const node_LogReport *report,
                    uint64_t member);
 void node_log_close(node_Log *log);
 
@@ -67,6 +67,6 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
 
 /* Renames a damaged log, so that a new one can begin. On failure it returns false and sets
    errno. */
-bool node_log_quarantine(const char *folder);
+bool node_log_quarantine(const char *directory);
 
 #endif

@@ -24,14 +24,14 @@ static double free_memory(void)
     return part((double)available, (double)all);
 }
 
-enr_core_ResourceGradient node_measure(const char *folder)
+enr_core_ResourceGradient node_measure(const char *directory)
 {
     enr_core_ResourceGradient gradient = {.bandwidth_available = 1};
     double load, processors = (double)sysconf(_SC_NPROCESSORS_ONLN);
     struct statvfs disk;
     if (getloadavg(&load, 1) == 1)
         gradient.cpu_available = part(processors - load, processors);
-    if (statvfs(folder, &disk) == 0)
+    if (statvfs(directory, &disk) == 0)
         gradient.storage_available = part((double)disk.f_bavail, (double)disk.f_blocks);
     gradient.memory_available = free_memory();
     return gradient;

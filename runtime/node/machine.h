@@ -6,6 +6,6 @@
 
 /* `folder` selects the disk that is measured. The caller fills in the balance. Two things cannot be
    measured: graphics processors count as fully used, and the network connection as unused. */
-enr_core_ResourceGradient node_measure(const char *folder);
+enr_core_ResourceGradient node_measure(const char *directory);
 
 #endif

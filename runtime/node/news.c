@@ -6,7 +6,7 @@
 
 static void keep(node_Node *node, const char *from, const uint8_t *data, size_t len)
 {
-    node_Broadcast *item = &node->news[node->news_count++ % NODE_BROADCAST_HISTORY];
+    node_Broadcast *item = &node->broadcasts[node->broadcast_count++ % NODE_BROADCAST_HISTORY];
     memcpy(item->from, from, sizeof item->from);
     memcpy(item->data, data, len);
     item->len = len;

@@ -163,23 +163,23 @@ static void save_peers(node_Node *node)
    quickly. */
 static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
 {
-    bool news = false;
+    bool updated = false;
     for (; len >= NODE_RECORD; data += NODE_RECORD, len -= NODE_RECORD) {
         size_t count = node->peers.count;
         node_UpdateResult what = node_peers_update(&node->peers, data);
         node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
         if (what != NODE_UPDATED)
             continue;
-        news = true;
+        updated = true;
         if (node->peers.count > count) {
-            node->told[count].standing = mesh_wire_MemberState_Lost; /* until it answers */
+            node->told[count].state = mesh_wire_MemberState_Dead; /* until it answers */
             node_log_event(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
         }
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_PEERS, data, NODE_RECORD);
     }
-    if (news)
+    if (updated)
         save_peers(node);
 }
 
@@ -383,9 +383,9 @@ static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
     node_on_payment_result(user, request, end);
 }
 
-static void on_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void on_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
-    node_raft_request(user, wish, entry);
+    node_raft_request(user, proposal, entry);
 }
 
 static void on_tamper(void *user, mesh_wire_Message *message)
@@ -445,8 +445,8 @@ static void leave(node_Node *node);
 static void see_to_wake(node_Node *node)
 {
     uint64_t now = node_now(node), core = mesh_next_deadline(node->mesh),
-             seat = node_raft_due(node);
-    uint64_t at = core < seat ? core : seat;
+             raft = node_raft_due(node);
+    uint64_t at = core < raft ? core : raft;
     if (at != UINT64_MAX)
         uv_timer_start(&node->waker, on_wake, at > now ? at - now : 0, 0);
 }
@@ -478,13 +478,13 @@ static void on_wake(uv_timer_t *timer)
 /* Passes what the core knows on to the journal and to the file for queries. */
 static void look_at_core(node_Node *node)
 {
-    mesh_status_NodeStatus picture;
+    mesh_status_NodeStatus node_status;
     node_watch_peers(node);
-    if (!mesh_status(node->mesh, &picture))
+    if (!mesh_status(node->mesh, &node_status))
         return;
-    node_watch_books(node, &picture);
-    if (picture.applied != node->viewed && node_sql_export_update(node->view, &picture))
-        node->viewed = picture.applied;
+    node_watch_ledger(node, &node_status);
+    if (node_status.applied != node->viewed && node_sql_export_update(node->view, &node_status))
+        node->viewed = node_status.applied;
 }
 
 /* Tells the core how much of the machine is free, for the reports that it sends. */
@@ -493,7 +493,7 @@ static void measure(node_Node *node)
     mesh_wire_Message message = {.tag = mesh_wire_Message_Machine};
     if (node->seconds++ % MEASURE_EVERY)
         return;
-    message.as.Machine.gradient = node_measure(node->config.folder);
+    message.as.Machine.gradient = node_measure(node->config.directory);
     node_submit(node, message);
 }
 
@@ -821,7 +821,7 @@ static void end(node_Node *node)
         carrier->free(carrier->user);
     free(node->api); /* libuv had handles in them */
     free(node->services);
-    if (node->seat)
+    if (node->raft)
         node_raft_end(node);
     node_sql_export_close(node->view);
     if (node->record && node->mesh)

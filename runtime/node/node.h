@@ -83,7 +83,7 @@ typedef struct node_Services node_Services;
 
 /* What the node has last reported about a peer. */
 typedef struct node_ReportedState {
-    mesh_wire_MemberState standing;
+    mesh_wire_MemberState state;
     bool shut;     /* this node's gate towards it is closed */
     bool isolated; /* in the books */
 } node_ReportedState;
@@ -108,7 +108,7 @@ typedef struct node_Node {
     mesh_Core *core;
     mesh_Node *mesh;
     FILE *record; /* recording of the core's inputs, or NULL */
-    node_Raft *seat;
+    node_Raft *raft;
     node_Api *api;
     const node_Plugin *companion;
     node_Services *services; /* NULL: the configuration has none */
@@ -120,10 +120,10 @@ typedef struct node_Node {
     node_Counts counts;
     node_Event events[NODE_EVENTS];
     uint64_t event_count;
-    node_Broadcast news[NODE_BROADCAST_HISTORY];
-    uint64_t news_count;
+    node_Broadcast broadcasts[NODE_BROADCAST_HISTORY];
+    uint64_t broadcast_count;
     node_ReportedState *told; /* about each peer */
-    uint64_t shared_out;      /* the latest round of the pool that the node knows of, in ms; or 0 */
+    uint64_t last_redistribution;      /* the latest round of the pool that the node knows of, in ms; or 0 */
     uint64_t seconds;         /* since the node started */
     uint64_t leaving;         /* when the node was told to end, or 0 */
     bool settling, ending;
@@ -161,7 +161,7 @@ __attribute__((format(printf, 2, 3))) void node_log_event(node_Node *node, const
 
 /* These report what has changed since they were last called: watch.c. */
 void node_watch_peers(node_Node *node);
-void node_watch_books(node_Node *node, const mesh_status_NodeStatus *picture);
+void node_watch_ledger(node_Node *node, const mesh_status_NodeStatus *node_status);
 
 /* Begins to receive datagrams: receive.c. Returns an error of libuv, or 0. */
 int node_receive(node_Node *node);
@@ -222,7 +222,7 @@ bool node_raft_is_bootstrapping(
     const node_Node *node); /* whether it opens the first books of its region */
 uint32_t node_raft_generation(const node_Node *node);
 uint64_t node_raft_time(const node_Node *node); /* when the latest record was stored */
-void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry);
+void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *proposal, dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 bool node_raft_work(node_Node *node); /* returns whether it must be called again */
 /* Begins to hand leadership over to another voter that is running. Returns false if this node does

@@ -70,7 +70,7 @@ static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 int node_receive(node_Node *node)
 {
     for (int i = 0; i < NODE_PRIORITIES; i++)
-        node->inbox.classes[i].lasts = node->config.lasts[i];
+        node->inbox.classes[i].ttl = node->config.ttl[i];
     uv_check_init(&node->loop, &node->polled);
     uv_idle_init(&node->loop, &node->busy);
     node->polled.data = node;

@@ -7,14 +7,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HEAD = 1 + 8 + 8 + 4, MOST_NAMES = 64 };
+enum { HEAD = 1 + 8 + 8 + 4, MAX_NAMES = 64 };
 
 static bool apply_leader(mesh_Node *mesh, const node_Input *input)
 {
-    dol_String names[MOST_NAMES] = {{0}};
+    dol_String names[MAX_NAMES] = {{0}};
     uint32_t count = 0;
     const char *at = input->bytes.data, *end = at + input->bytes.len;
-    while (count < MOST_NAMES) {
+    while (count < MAX_NAMES) {
         const char *stop = memchr(at, '\n', (size_t)(end - at));
         names[count++] = (dol_String){at, (size_t)((stop ? stop : end) - at)};
         if (!stop)
@@ -56,9 +56,9 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
-    (void)user, (void)wish, (void)entry;
+    (void)user, (void)proposal, (void)entry;
 }
 static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {

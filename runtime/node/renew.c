@@ -76,7 +76,7 @@ static bool carry_out(const node_Config *config, const uint8_t change[CHANGE])
     return add_revocation(config, change + REVOCATION) &&
            node_write_file(admission, change + ADMISSION, ADMISSION_LEN, 0600) &&
            (rename(config->key_file, old) == 0 || errno == ENOENT) &&
-           rename(new, config->key_file) == 0 && node_sync_folder(new);
+           rename(new, config->key_file) == 0 && node_sync_directory(new);
 }
 
 bool node_own_key(const node_Config *config, node_Identity *identity)

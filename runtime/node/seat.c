@@ -45,17 +45,17 @@ static void on_written(uv_work_t *work, int status);
 
 static void write_in_thread(uv_work_t *work)
 {
-    node_Raft *seat = ((node_Node *)work->data)->seat;
-    const Write *write = seat->writing;
-    seat->wrote = node_log_write(&seat->log, write->replace, write->bytes.data, write->bytes.len,
-                                 seat->write_time);
-    seat->write_error = errno;
+    node_Raft *raft = ((node_Node *)work->data)->raft;
+    const Write *write = raft->writing;
+    raft->wrote = node_log_write(&raft->log, write->replace, write->bytes.data, write->bytes.len,
+                                 raft->write_time);
+    raft->write_error = errno;
 }
 
 static void on_retry(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
-    uv_queue_work(&node->loop, &node->seat->work, write_in_thread, on_written);
+    uv_queue_work(&node->loop, &node->raft->work, write_in_thread, on_written);
 }
 
 /* The first books have been written. Makes sure that they are never opened again. */
@@ -63,36 +63,36 @@ static void end_founding(node_Node *node)
 {
     char path[NODE_PATH];
     node_data_path(&node->config, "founding", path);
-    if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_folder(path))
+    if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_directory(path))
         node_log_event(node, "%s cannot be removed: %s", path, strerror(errno));
-    node->seat->founding = false;
+    node->raft->founding = false;
 }
 
 static void on_written(uv_work_t *work, int status)
 {
     node_Node *node = work->data;
-    node_Raft *seat = node->seat;
+    node_Raft *raft = node->raft;
     (void)status;
-    if (!seat->wrote) {
-        if (!seat->failing)
+    if (!raft->wrote) {
+        if (!raft->failing)
             node_log_event(node,
                            "The books cannot be written: %s. This node confirms nothing until "
                            "they can.",
-                           strerror(seat->write_error));
-        seat->failing = true;
-        uv_timer_start(&seat->retry, on_retry, RETRY, 0);
+                           strerror(raft->write_error));
+        raft->failing = true;
+        uv_timer_start(&raft->retry, on_retry, RETRY, 0);
         return;
     }
-    if (seat->failing)
+    if (raft->failing)
         node_log_event(node, "The books can be written again.");
-    seat->failing = false;
+    raft->failing = false;
     node->counts.written++;
-    if (seat->founding)
+    if (raft->founding)
         end_founding(node);
-    Write *write = seat->writing;
-    seat->writing = NULL;
-    if (seat->voter.member)
-        consensus_stored(seat->voter.member, write->number);
+    Write *write = raft->writing;
+    raft->writing = NULL;
+    if (raft->voter.member)
+        consensus_stored(raft->voter.member, write->number);
     node_bytes_free(&write->bytes);
     free(write);
     begin_write(node);
@@ -103,33 +103,33 @@ static void on_written(uv_work_t *work, int status)
    need only one sync. */
 static void begin_write(node_Node *node)
 {
-    node_Raft *seat = node->seat;
-    if (seat->writing || !seat->writes)
+    node_Raft *raft = node->raft;
+    if (raft->writing || !raft->writes)
         return;
-    Write *first = seat->writing = seat->writes;
-    seat->writes = first->next;
-    while (seat->writes && !seat->writes->replace) {
-        Write *next = seat->writes;
+    Write *first = raft->writing = raft->writes;
+    raft->writes = first->next;
+    while (raft->writes && !raft->writes->replace) {
+        Write *next = raft->writes;
         node_bytes_append(&first->bytes, next->bytes.data, next->bytes.len);
         first->number = next->number;
-        seat->writes = next->next;
+        raft->writes = next->next;
         node_bytes_free(&next->bytes);
         free(next);
     }
-    if (!seat->writes)
-        seat->last_write = &seat->writes;
-    seat->write_time = node_now(node);
-    uv_queue_work(&node->loop, &seat->work, write_in_thread, on_written);
+    if (!raft->writes)
+        raft->last_write = &raft->writes;
+    raft->write_time = node_now(node);
+    uv_queue_work(&node->loop, &raft->work, write_in_thread, on_written);
 }
 
 static void store(node_Node *node, const ConsensusReady *work)
 {
-    node_Raft *seat = node->seat;
+    node_Raft *raft = node->raft;
     Write *write = node_alloc(1, sizeof *write);
     *write = (Write){.number = work->write, .replace = work->replace};
     node_bytes_append(&write->bytes, work->log.data, work->log.size);
-    *seat->last_write = write;
-    seat->last_write = &write->next;
+    *raft->last_write = write;
+    raft->last_write = &write->next;
     begin_write(node);
 }
 
@@ -137,7 +137,7 @@ static void store(node_Node *node, const ConsensusReady *work)
 
 static uint64_t own_id(const node_Node *node)
 {
-    return node_member(node->me.key, node->seat->life);
+    return node_member(node->me.key, node->raft->life);
 }
 
 static uint64_t id_of(void *user, dol_String name)
@@ -151,7 +151,7 @@ static uint64_t id_of(void *user, dol_String name)
     if (peer->stamp)
         return id;
     /* The node has not sent its record yet, so the id that the group uses is more reliable. */
-    consensus_status(node->seat->voter.member, &status);
+    consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
         if (node_is_member(peer->key, status.voters[i]))
             return status.voters[i];
@@ -168,13 +168,13 @@ static dol_String name_of(void *user, uint64_t id)
 /* Lists the first voters. consensus_new must get the same voters in the same order on all nodes. */
 static size_t first_voters(node_Node *node, uint64_t *ids)
 {
-    mesh_status_NodeStatus picture;
+    mesh_status_NodeStatus node_status;
     size_t count = 0;
-    if (!mesh_status(node->mesh, &picture))
+    if (!mesh_status(node->mesh, &node_status))
         return 0;
-    for (uint32_t i = 0; i < picture.voters.len && i < CONSENSUS_MAX_MEMBERS; i++) {
-        const node_Peer *peer = node_peer_named(&node->peers, picture.voters.data[i].value.data,
-                                                picture.voters.data[i].value.len);
+    for (uint32_t i = 0; i < node_status.voters.len && i < CONSENSUS_MAX_MEMBERS; i++) {
+        const node_Peer *peer = node_peer_named(&node->peers, node_status.voters.data[i].value.data,
+                                                node_status.voters.data[i].value.len);
         if (peer)
             ids[count++] = node_member(peer->key, 0);
     }
@@ -216,7 +216,7 @@ static void tell_renewal(void *user, dol_String name)
 static bool do_work(void *user, const ConsensusReady *work)
 {
     node_Node *node = user;
-    const node_Raft *seat = node->seat;
+    const node_Raft *raft = node->raft;
     for (size_t i = 0; i < work->message_count; i++) {
         const ConsensusMessage *message = &work->messages[i];
         node_Peer *peer = node_peer_member(&node->peers, message->to);
@@ -225,13 +225,13 @@ static bool do_work(void *user, const ConsensusReady *work)
     }
     if (work->restored &&
         !node_input(node, NODE_IN_SNAPSHOT, 0,
-                    (dol_String){(const char *)work->books.data, work->books.size})) {
+                    (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
         /* Without them, it would begin anew and confirm what contradicts them. */
         fprintf(stderr,
                 "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
                 "     node that leads the region has sent it. This node ends, and its books stay\n"
                 "     as they are. Start it with the version of enr that the other nodes have.\n",
-                seat->log.path);
+                raft->log.path);
         exit(2);
     }
     for (size_t i = 0; i < work->committed_count; i++) {
@@ -271,24 +271,24 @@ static bool join_group(node_Node *node)
                                             .most_entries = 4096,
                                             .most_bytes = 16 << 20,
                                             .kept_entries = 256};
-    node_Raft *seat = node->seat;
+    node_Raft *raft = node->raft;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
     mesh_VoterStart start = {.group = node->config.record.region.value + 1,
                              .id = own_id(node),
                              .seed = node_load_le(node->me.key, 8),
-                             .log = {seat->found.data, seat->found.len},
+                             .log = {raft->found.data, raft->found.len},
                              .founders = founders};
-    if (!seat->opened &&
-        !node_log_open(&seat->log, node->config.folder, &seat->report, own_id(node))) {
-        node_log_event(node, "%s cannot be written: %s", seat->log.path, strerror(errno));
+    if (!raft->opened &&
+        !node_log_open(&raft->log, node->config.directory, &raft->report, own_id(node))) {
+        node_log_event(node, "%s cannot be written: %s", raft->log.path, strerror(errno));
         return false;
     }
-    seat->opened = true;
-    start.founder_count = seat->founding ? first_voters(node, founders) : 0;
+    raft->opened = true;
+    start.founder_count = raft->founding ? first_voters(node, founders) : 0;
     if (start.founder_count)
-        start.books = mesh_snapshot(node->mesh);
-    ConsensusResult answer = mesh_voter_begin(&seat->voter, &driver, node, &start, node_now(node));
-    node_bytes_free(&seat->found);
+        start.snapshot = mesh_snapshot(node->mesh);
+    ConsensusResult answer = mesh_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
+    node_bytes_free(&raft->found);
     if (answer != CONSENSUS_OK)
         node_log_event(node, "This node cannot take part in keeping the books: %s.",
                        consensus_strerror(answer));
@@ -297,24 +297,24 @@ static bool join_group(node_Node *node)
 
 /* ---- events ---- */
 
-void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
-    mesh_voter_request(&node->seat->voter, wish, entry);
+    mesh_voter_request(&node->raft->voter, proposal, entry);
 }
 
 bool node_raft_transfer_leader(node_Node *node)
 {
     ConsensusStatus status;
-    Consensus *member = node->seat->voter.member;
+    Consensus *member = node->raft->voter.member;
     if (!member)
         return false;
     consensus_status(member, &status);
     for (size_t i = 0; status.role == CONSENSUS_LEADER && i < status.voter_count; i++) {
         const node_Peer *peer = node_peer_member(&node->peers, status.voters[i]);
-        mesh_wire_MemberState standing;
+        mesh_wire_MemberState member_state;
         if (status.voters[i] != own_id(node) && peer &&
-            mesh_member_state(node->mesh, dol_str(peer->name), &standing) &&
-            standing == mesh_wire_MemberState_Alive)
+            mesh_member_state(node->mesh, dol_str(peer->name), &member_state) &&
+            member_state == mesh_wire_MemberState_Alive)
             return consensus_transfer_leader(member, status.voters[i]) == CONSENSUS_OK;
     }
     return false;
@@ -322,7 +322,7 @@ bool node_raft_transfer_leader(node_Node *node)
 
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
-    mesh_Voter *voter = &node->seat->voter;
+    mesh_Voter *voter = &node->raft->voter;
     if (!voter->member && !join_group(node))
         return;
     mesh_MessageResult heard = mesh_voter_message(
@@ -339,28 +339,28 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
    again. */
 static void leave_group(node_Node *node)
 {
-    node_Raft *seat = node->seat;
-    mesh_voter_end(&seat->voter);
-    node_log_close(&seat->log);
-    seat->opened = false;
-    node_log_check(node->config.folder, &seat->report, &seat->found);
+    node_Raft *raft = node->raft;
+    mesh_voter_end(&raft->voter);
+    node_log_close(&raft->log);
+    raft->opened = false;
+    node_log_check(node->config.directory, &raft->report, &raft->found);
     node_log_event(node, "This node does not keep the books any more.");
 }
 
 bool node_raft_work(node_Node *node)
 {
-    node_Raft *seat = node->seat;
-    if (!seat->voter.member)
+    node_Raft *raft = node->raft;
+    if (!raft->voter.member)
         return false;
-    bool more = mesh_voter_work(&seat->voter, node->mesh, node_now(node));
-    if (seat->voter.left && !seat->writing)
+    bool more = mesh_voter_work(&raft->voter, node->mesh, node_now(node));
+    if (raft->voter.left && !raft->writing)
         leave_group(node);
     return more;
 }
 
 uint64_t node_raft_due(const node_Node *node)
 {
-    return node->seat->voter.member ? mesh_voter_due(&node->seat->voter) : UINT64_MAX;
+    return node->raft->voter.member ? mesh_voter_due(&node->raft->voter) : UINT64_MAX;
 }
 
 /* ---- beginning and end ---- */
@@ -369,8 +369,8 @@ uint64_t node_raft_due(const node_Node *node)
    have everything. */
 static bool survive_damage(node_Node *node)
 {
-    const node_Raft *seat = node->seat;
-    const node_LogReport *report = &seat->report;
+    const node_Raft *raft = node->raft;
+    const node_LogReport *report = &raft->report;
     node_log_event(node,
                    "The books of this node are damaged: %s, at byte %llu of books.log, after "
                    "record %llu; records up to %llu were confirmed.",
@@ -382,7 +382,7 @@ static bool survive_damage(node_Node *node)
               stderr);
         return false;
     }
-    if (!node_log_quarantine(node->config.folder)) {
+    if (!node_log_quarantine(node->config.directory)) {
         fprintf(stderr, "enr: the damaged log cannot be renamed: %s\n", strerror(errno));
         return false;
     }
@@ -394,37 +394,37 @@ static bool survive_damage(node_Node *node)
 
 /* Puts the books aside that were kept under the former key of this node. It fetches them again from
    the others, because its new key is a new member of the group. */
-static bool forget_books(node_Node *node)
+static bool forget_replica(node_Node *node)
 {
-    node_Raft *seat = node->seat;
-    if (!node_log_quarantine(node->config.folder)) {
+    node_Raft *raft = node->raft;
+    if (!node_log_quarantine(node->config.directory)) {
         fprintf(stderr, "enr: the books of the former key cannot be renamed: %s\n",
                 strerror(errno));
         return false;
     }
-    seat->report = (node_LogReport){.state = NODE_LOG_NEW};
-    node_bytes_free(&seat->found);
+    raft->report = (node_LogReport){.state = NODE_LOG_NEW};
+    node_bytes_free(&raft->found);
     return true;
 }
 
 bool node_raft_begin(node_Node *node)
 {
-    node_Raft *seat = node->seat = node_alloc(1, sizeof *seat);
+    node_Raft *raft = node->raft = node_alloc(1, sizeof *raft);
     char path[NODE_PATH];
-    seat->log.file = seat->log.mark = -1;
-    seat->last_write = &seat->writes;
-    seat->work.data = seat->retry.data = node;
-    uv_timer_init(&node->loop, &seat->retry);
-    node_log_check(node->config.folder, &seat->report, &seat->found);
+    raft->log.file = raft->log.mark = -1;
+    raft->last_write = &raft->writes;
+    raft->work.data = raft->retry.data = node;
+    uv_timer_init(&node->loop, &raft->retry);
+    node_log_check(node->config.directory, &raft->report, &raft->found);
     node_data_path(&node->config, "founding", path);
-    seat->founding = access(path, F_OK) == 0;
-    if (seat->founding && seat->report.state != NODE_LOG_NEW)
+    raft->founding = access(path, F_OK) == 0;
+    if (raft->founding && raft->report.state != NODE_LOG_NEW)
         end_founding(node);
-    if (seat->report.member && !node_is_member(node->me.key, seat->report.member) &&
-        !forget_books(node))
+    if (raft->report.member && !node_is_member(node->me.key, raft->report.member) &&
+        !forget_replica(node))
         return false;
-    seat->life = (uint32_t)(seat->report.member & 0xffffff);
-    switch (seat->report.state) {
+    raft->life = (uint32_t)(raft->report.member & 0xffffff);
+    switch (raft->report.state) {
     case NODE_LOG_UNREADABLE:
         fprintf(stderr, "enr: the books cannot be read: %s\n", strerror(errno));
         return false;
@@ -438,66 +438,66 @@ bool node_raft_begin(node_Node *node)
                 "enr: another version of enr has written %s/books.log,\n"
                 "     in format %u. This one reads format %d. The node does not start, and its\n"
                 "     books stay as they are. Start it with the version that has written them.\n",
-                node->config.folder, seat->report.format, MESH_FORMAT);
+                node->config.directory, raft->report.format, MESH_FORMAT);
         return false;
     case NODE_LOG_DAMAGED:
         if (!survive_damage(node))
             return false;
-        seat->report = (node_LogReport){.state = NODE_LOG_NEW, .time = seat->report.time};
-        node_bytes_free(&seat->found);
+        raft->report = (node_LogReport){.state = NODE_LOG_NEW, .time = raft->report.time};
+        node_bytes_free(&raft->found);
         break;
     case NODE_LOG_NEW: break;
     }
-    if (!seat->founding && !seat->report.member)
-        seat->life = 1 + randombytes_uniform(0xffffff);
+    if (!raft->founding && !raft->report.member)
+        raft->life = 1 + randombytes_uniform(0xffffff);
     return true;
 }
 
 void node_raft_start(node_Node *node)
 {
     uint64_t voters[CONSENSUS_MAX_MEMBERS];
-    if (node->seat->founding) {
+    if (node->raft->founding) {
         bool votes = false;
         for (size_t i = first_voters(node, voters); i > 0; i--)
             votes |= voters[i - 1] == own_id(node);
         if (!votes)
             end_founding(node); /* other nodes open the books */
     }
-    if (node->seat->founding || node->seat->found.len)
+    if (node->raft->founding || node->raft->found.len)
         join_group(node);
 }
 
 void node_raft_end(node_Node *node)
 {
-    node_Raft *seat = node->seat;
-    mesh_voter_end(&seat->voter);
-    node_log_close(&seat->log);
-    node_bytes_free(&seat->found);
-    free(seat);
-    node->seat = NULL;
+    node_Raft *raft = node->raft;
+    mesh_voter_end(&raft->voter);
+    node_log_close(&raft->log);
+    node_bytes_free(&raft->found);
+    free(raft);
+    node->raft = NULL;
 }
 
 bool node_raft_is_bootstrapping(const node_Node *node)
 {
-    return node->seat->founding;
+    return node->raft->founding;
 }
 uint32_t node_raft_generation(const node_Node *node)
 {
-    return node->seat->life;
+    return node->raft->life;
 }
 uint64_t node_raft_time(const node_Node *node)
 {
-    return node->seat->report.time;
+    return node->raft->report.time;
 }
 
 void node_raft_status(const node_Node *node, node_RaftStatus *status)
 {
-    const node_Raft *seat = node->seat;
+    const node_Raft *raft = node->raft;
     ConsensusStatus from;
-    *status = (node_RaftStatus){.log_bytes = seat->log.size, .records = seat->log.number};
-    if (!seat->voter.member)
+    *status = (node_RaftStatus){.log_bytes = raft->log.size, .records = raft->log.number};
+    if (!raft->voter.member)
         return;
-    consensus_status(seat->voter.member, &from);
+    consensus_status(raft->voter.member, &from);
     status->leads = from.role == CONSENSUS_LEADER;
     status->term = from.term;
     status->committed = from.committed;

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 enum {
-    MOST_WORDS = 100, /* most arguments of a command */
+    MAX_WORDS = 100, /* most arguments of a command */
     SOON = 250        /* ms until offers are compared: PATIENCE in specs/routing/offer.dol */
 };
 
@@ -48,12 +48,12 @@ static Service *find(const node_Services *services, dol_String name)
 /* Starts a program that ends together with this process. Returns 0 if there can be no process. */
 static pid_t run(dol_List_String command, dol_List_String more)
 {
-    char *words[2 * MOST_WORDS + 1] = {0};
+    char *words[2 * MAX_WORDS + 1] = {0};
     uint32_t count = 0;
     pid_t parent = getpid();
-    for (uint32_t i = 0; i < command.len && count < MOST_WORDS; i++)
+    for (uint32_t i = 0; i < command.len && count < MAX_WORDS; i++)
         words[count++] = strndup(command.data[i].data, command.data[i].len);
-    for (uint32_t i = 0; i < more.len && count < 2 * MOST_WORDS; i++)
+    for (uint32_t i = 0; i < more.len && count < 2 * MAX_WORDS; i++)
         words[count++] = strndup(more.data[i].data, more.data[i].len);
     pid_t pid = fork();
     if (pid == 0) {

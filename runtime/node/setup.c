@@ -41,14 +41,14 @@ static bool failed(const char *path)
     return false;
 }
 
-bool node_write_folder(const char *folder, const char *address, const char *http, uint64_t region,
+bool node_write_directory(const char *directory, const char *address, const char *http, uint64_t region,
                        node_Identity *identity)
 {
     char path[NODE_PATH], text[2000];
     struct stat info;
-    if (mkdir(folder, 0700) != 0 && errno != EEXIST)
-        return failed(folder);
-    snprintf(path, sizeof path, "%s/enr.toml", folder);
+    if (mkdir(directory, 0700) != 0 && errno != EEXIST)
+        return failed(directory);
+    snprintf(path, sizeof path, "%s/enr.toml", directory);
     if (stat(path, &info) == 0) {
         errno = EEXIST;
         return failed(path);
@@ -56,26 +56,26 @@ bool node_write_folder(const char *folder, const char *address, const char *http
     int len = snprintf(text, sizeof text, template, region, http, address);
     if (!node_write_file(path, text, (size_t)len, 0644))
         return failed(path);
-    snprintf(path, sizeof path, "%s/node.key", folder);
+    snprintf(path, sizeof path, "%s/node.key", directory);
     if (!node_new_key(path, identity))
         return failed(path);
-    snprintf(path, sizeof path, "%s/invitations", folder);
+    snprintf(path, sizeof path, "%s/invitations", directory);
     return mkdir(path, 0700) == 0 || errno == EEXIST || failed(path);
 }
 
-bool node_write_founding(const char *folder, const node_Network *network, bool founding)
+bool node_write_founding(const char *directory, const node_Network *network, bool founding)
 {
     char path[NODE_PATH];
     node_Bytes text = {0};
     node_write_network(network, &text);
-    snprintf(path, sizeof path, "%s/network", folder);
+    snprintf(path, sizeof path, "%s/network", directory);
     bool good = node_write_file(path, text.data, text.len, 0644);
     node_bytes_free(&text);
-    snprintf(path, sizeof path, "%s/founding", folder);
+    snprintf(path, sizeof path, "%s/founding", directory);
     return (good && (!founding || node_write_file(path, "", 0, 0600))) || failed(path);
 }
 
-char *node_invite(const char *folder, const node_Identity *me, uint64_t seconds)
+char *node_invite(const char *directory, const node_Identity *me, uint64_t seconds)
 {
     uint8_t token[TOKEN], hash[16];
     char name[2 * sizeof hash + 1], path[NODE_PATH], until[32];
@@ -83,7 +83,7 @@ char *node_invite(const char *folder, const node_Identity *me, uint64_t seconds)
     crypto_generichash(hash, sizeof hash, token, NODE_INVITATION, NULL, 0);
     node_from_hex(me->name, NODE_NAME, token + NODE_INVITATION, NODE_NAME / 2);
     sodium_bin2hex(name, sizeof name, hash, sizeof hash);
-    snprintf(path, sizeof path, "%s/invitations/%s", folder, name);
+    snprintf(path, sizeof path, "%s/invitations/%s", directory, name);
     int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + seconds);
     if (!node_write_file(path, until, (size_t)len, 0600))
         return NULL;
@@ -110,7 +110,7 @@ void node_own_host(char host[80])
 /* ---- joining ---- */
 
 typedef struct Joining {
-    const char *folder;
+    const char *directory;
     const node_Identity *me;
     uint8_t token[TOKEN];
     uv_loop_t loop;
@@ -150,10 +150,10 @@ static bool write_admission(const Joining *joining, const node_Stream *stream, c
     node_bytes_append(&text, data + NODE_SIGNATURE, len - NODE_SIGNATURE);
     node_bytes_append(&text, "", 1);
     bool good = node_read_network((char *)text.data, &network, &line) &&
-                node_write_founding(joining->folder, &network, joining->founding);
+                node_write_founding(joining->directory, &network, joining->founding);
     memcpy(admission, node_stream_peer_key(stream), NODE_KEY);
     memcpy(admission + NODE_KEY, data, NODE_SIGNATURE);
-    snprintf(path, sizeof path, "%s/admission", joining->folder);
+    snprintf(path, sizeof path, "%s/admission", joining->directory);
     good = good && (node_write_file(path, admission, sizeof admission, 0600) || failed(path));
     node_bytes_free(&text);
     free(network.founders);
@@ -179,10 +179,10 @@ static void on_closed(void *user, node_Stream *stream)
     (void)stream;
 }
 
-bool node_join(const char *folder, const node_Identity *me, const char *address, const char *token,
+bool node_join(const char *directory, const node_Identity *me, const char *address, const char *token,
                bool founding, uint64_t region)
 {
-    Joining joining = {.folder = folder, .me = me, .founding = founding, .region = region};
+    Joining joining = {.directory = directory, .me = me, .founding = founding, .region = region};
     struct sockaddr_in6 where;
     if (!node_read_address(address, &where) ||
         !node_from_hex(token, strlen(token), joining.token, TOKEN)) {

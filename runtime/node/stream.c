@@ -13,8 +13,8 @@ enum {
     HEADER = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
     EXTRA = crypto_secretstream_xchacha20poly1305_ABYTES,
     PIECE = 1 << 16,
-    PATIENCE = 5000, /* ms after which the other side must have proved its key */
-    MOST_STRANGERS = 128,
+    TIMEOUT = 5000, /* ms after which the other side must have proved its key */
+    MAX_STRANGERS = 128,
     WAITING = 64 << 20 /* the most bytes that may wait to be sent */
 };
 
@@ -28,7 +28,7 @@ typedef enum Phase { WANTS_KEY, WANTS_HEADER, WANTS_PROOF, OPEN } Phase;
 
 struct node_Stream {
     uv_tcp_t tcp;
-    uv_timer_t patience;
+    uv_timer_t timeout;
     uv_connect_t connecting;
     node_Listener *listener;
     node_Stream *next, **link; /* links of the listener's list */
@@ -92,7 +92,7 @@ void node_stream_close(node_Stream *stream)
     if (stream->call)
         carrier->end(carrier->user, stream->other, stream->call);
     uv_close((uv_handle_t *)&stream->tcp, on_closed);
-    uv_close((uv_handle_t *)&stream->patience, on_closed);
+    uv_close((uv_handle_t *)&stream->timeout, on_closed);
 }
 
 void node_stream_close_all(node_Listener *listener)
@@ -101,7 +101,7 @@ void node_stream_close_all(node_Listener *listener)
         node_stream_close(listener->streams);
 }
 
-static void on_patience(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     node_stream_close(timer->data);
 }
@@ -113,9 +113,9 @@ static node_Stream *begin(node_Listener *listener, bool called)
     stream->called = called;
     stream->handles = 2;
     uv_tcp_init(listener->loop, &stream->tcp);
-    uv_timer_init(listener->loop, &stream->patience);
-    stream->tcp.data = stream->patience.data = stream->connecting.data = stream;
-    uv_timer_start(&stream->patience, on_patience, PATIENCE, 0);
+    uv_timer_init(listener->loop, &stream->timeout);
+    stream->tcp.data = stream->timeout.data = stream->connecting.data = stream;
+    uv_timer_start(&stream->timeout, on_timeout, TIMEOUT, 0);
     randombytes_buf(stream->secret, DRAWN);
     crypto_scalarmult_base(stream->drawn, stream->secret);
     listener->strangers += !called;
@@ -251,7 +251,7 @@ static bool prove(node_Stream *stream, const uint8_t *data, size_t len)
     memcpy(stream->key, data, NODE_KEY);
     stream->phase = OPEN;
     stream->listener->strangers -= !stream->called;
-    uv_timer_stop(&stream->patience);
+    uv_timer_stop(&stream->timeout);
     return stream->listener->ready(stream->listener->user, stream);
 }
 
@@ -351,7 +351,7 @@ static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 static void listen_to(node_Stream *stream)
 {
     int file;
-    unsigned gone = PATIENCE;
+    unsigned gone = TIMEOUT;
     uv_tcp_nodelay(&stream->tcp, 1);
     uv_tcp_keepalive(&stream->tcp, 1, 5);
     if (uv_fileno((uv_handle_t *)&stream->tcp, &file) == 0)
@@ -393,7 +393,7 @@ node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_
 void node_stream_accept(node_Listener *listener, uv_stream_t *server)
 {
     node_Stream *stream = begin(listener, false);
-    if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->strangers > MOST_STRANGERS)
+    if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->strangers > MAX_STRANGERS)
         node_stream_close(stream);
     else
         listen_to(stream);
@@ -434,7 +434,7 @@ void node_transport_received(node_Listener *listener, const char *from, uint64_t
     node_Stream *stream = find_carried(listener, from, call);
     /* A stream whose beginning is unknown was open before this node started, or was closed. */
     bool new = !stream &&called &&call &&len >= HELLO && !memcmp(data, hello, HELLO) &&
-               listener->strangers <= MOST_STRANGERS;
+               listener->strangers <= MAX_STRANGERS;
     if (new)
         stream = begin_carried(listener, from, call, false);
     if (stream && stream->called != called)

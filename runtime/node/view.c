@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 enum {
-    MOST_WAITING = 256 << 20, /* bytes of waiting entries; further entries are left out */
+    MAX_WAITING = 256 << 20, /* bytes of waiting entries; further entries are left out */
     STEP = 1 << 20,           /* bytes of entries that are written at a time */
     DROPS = 50,               /* how often old orders are removed after each step */
     PAGE = 4096
@@ -213,13 +213,13 @@ static void add_part(node_Bytes *bytes, uint64_t number, dol_String text)
 
 void node_sql_export_entry(node_SqlExport *view, uint64_t index, dol_String entry)
 {
-    if (view->waiting.len < MOST_WAITING)
+    if (view->waiting.len < MAX_WAITING)
         add_part(&view->waiting, index, entry);
 }
 
-bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *picture)
+bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *node_status)
 {
-    const dol_List owned = {picture->owned.entries, picture->owned.len, picture->owned.cap};
+    const dol_List owned = {node_status->owned.entries, node_status->owned.len, node_status->owned.cap};
     if (view->busy)
         return false;
     for (uint32_t i = 0; i < owned.len; i++) {

@@ -22,6 +22,6 @@ void node_sql_export_close(node_SqlExport *view);
 void node_sql_export_entry(node_SqlExport *view, uint64_t index, dol_String entry);
 /* Writes the added entries and the present balances. Returns false if the previous update is still
    running. */
-bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *picture);
+bool node_sql_export_update(node_SqlExport *view, const mesh_status_NodeStatus *node_status);
 
 #endif

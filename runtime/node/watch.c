@@ -9,15 +9,15 @@ void node_watch_peers(node_Node *node)
     static const char *const sentences[] = {
         [mesh_wire_MemberState_Alive] = "answers.",
         [mesh_wire_MemberState_Suspect] = "does not answer, and others say so, too.",
-        [mesh_wire_MemberState_Lost] = "is lost: it has been silent for too long."};
+        [mesh_wire_MemberState_Dead] = "is lost: it has been silent for too long."};
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        mesh_wire_MemberState standing;
-        if (!mesh_member_state(node->mesh, dol_str(peer->name), &standing) ||
-            standing == node->told[i].standing)
+        mesh_wire_MemberState member_state;
+        if (!mesh_member_state(node->mesh, dol_str(peer->name), &member_state) ||
+            member_state == node->told[i].state)
             continue;
-        node->told[i].standing = standing;
-        node_log_event(node, "%.8s %s", peer->name, sentences[standing]);
+        node->told[i].state = member_state;
+        node_log_event(node, "%.8s %s", peer->name, sentences[member_state]);
     }
 }
 
@@ -30,22 +30,22 @@ static bool has_changed(bool *is, const void *names, const node_Peer *peer)
     return *is != was;
 }
 
-void node_watch_books(node_Node *node, const mesh_status_NodeStatus *picture)
+void node_watch_ledger(node_Node *node, const mesh_status_NodeStatus *node_status)
 {
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         node_ReportedState *told = &node->told[i];
-        if (has_changed(&told->shut, &picture->shut, peer))
+        if (has_changed(&told->shut, &node_status->shut, peer))
             node_log_event(node, "The gate towards %.8s is %s", peer->name,
                            told->shut ? "closed: this node does not trade with it."
                                       : "no longer closed.");
-        if (picture->holdings.some && has_changed(&told->isolated, &picture->isolated, peer))
+        if (node_status->holdings.some && has_changed(&told->isolated, &node_status->isolated, peer))
             node_log_event(node, "%.8s %s", peer->name,
                            told->isolated ? "is isolated, and its credits wait in escrow."
                                           : "is no longer isolated.");
     }
-    uint64_t round = picture->shared_out.some ? picture->shared_out.value.ms : 0;
-    if (node->shared_out && round > node->shared_out && round + RECENT > node_now(node))
+    uint64_t round = node_status->last_redistribution.some ? node_status->last_redistribution.value.ms : 0;
+    if (node->last_redistribution && round > node->last_redistribution && round + RECENT > node_now(node))
         node_log_event(node, "The pool was shared out, as it is every hour.");
-    node->shared_out = round;
+    node->last_redistribution = round;
 }

@@ -16,36 +16,36 @@ typedef struct Look {
 /* Whether a node has books, and has read further than those in the pictures of its region. */
 static bool is_ahead(const mesh_node_Node *state, dol_List_mesh_status_NodeStatus others)
 {
-    const mesh_replica_LedgerReplica *books = state->books.some ? &state->books.value : NULL;
-    for (uint32_t i = 0; books && i < others.len; i++) {
+    const mesh_replica_LedgerReplica *replica = state->replica.some ? &state->replica.value : NULL;
+    for (uint32_t i = 0; replica && i < others.len; i++) {
         const mesh_status_NodeStatus *other = &others.data[i];
-        if (other->credits.some && other->applied >= books->applied &&
-            other->region.value == books->ledger.ledger.terms.region.value)
+        if (other->credits.some && other->applied >= replica->applied &&
+            other->region.value == replica->ledger.ledger.terms.region.value)
             return false;
     }
-    return books != NULL;
+    return replica != NULL;
 }
 
 dol_List_mesh_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx)
 {
-    dol_List_mesh_status_NodeStatus pictures = {
-        dol_alloc(ctx, world->count * sizeof *pictures.data), 0, 0};
+    dol_List_mesh_status_NodeStatus statuses = {
+        dol_alloc(ctx, world->count * sizeof *statuses.data), 0, 0};
     for (uint32_t i = 0; i < world->count; i++) {
         if (!world->nodes[i].mesh)
             continue;
         const mesh_node_Node *state = mesh_state(world->nodes[i].mesh);
-        pictures.data[pictures.len] = mesh_status_outline_of(ctx, state, is_ahead(state, pictures));
-        pictures.len++;
+        statuses.data[statuses.len] = mesh_status_outline_of(ctx, state, is_ahead(state, statuses));
+        statuses.len++;
     }
-    return pictures;
+    return statuses;
 }
 
 void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
-                      dol_List_mesh_status_NodeStatus pictures)
+                      dol_List_mesh_status_NodeStatus statuses)
 {
     for (uint32_t i = 0; i < world->count; i++) {
         const mesh_Node *remains = world->nodes[i].remains;
-        if (!remains || !is_ahead(mesh_state(remains), pictures))
+        if (!remains || !is_ahead(mesh_state(remains), statuses))
             continue;
         mesh_status_NodeStatus *last = dol_alloc(ctx, sizeof *last);
         *last = mesh_status_outline_of(ctx, mesh_state(remains), true);
@@ -57,9 +57,9 @@ static void look(dol_Context *ctx, void *data)
 {
     Look *l = data;
     mesh_audit_Auditor *auditor = dol_state(ctx);
-    dol_List_mesh_status_NodeStatus pictures = sim_statuses(l->world, ctx);
-    sim_show_remains(l->world, ctx, auditor, pictures);
-    mesh_audit_Auditor_see(ctx, auditor, pictures);
+    dol_List_mesh_status_NodeStatus statuses = sim_statuses(l->world, ctx);
+    sim_show_remains(l->world, ctx, auditor, statuses);
+    mesh_audit_Auditor_see(ctx, auditor, statuses);
     l->found = mesh_audit_Auditor_circulating(ctx, auditor);
 }
 

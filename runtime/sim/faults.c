@@ -46,7 +46,7 @@ static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
     sim_kill(world, node);
     node->reboots = false;
     for (uint64_t i = 0; i < bits && done; i++)
-        done = world->keeper->flip_bit && world->keeper->flip_bit(world, node);
+        done = world->consensus_mode->flip_bit && world->consensus_mode->flip_bit(world, node);
     return done;
 }
 
@@ -178,7 +178,7 @@ void sim_drain(sim_World *world, const sim_Event *event)
 {
     sim_Node *node = &world->nodes[event->node];
     sim_Fault *fault = &world->faults[event->from];
-    sim_Node *nexus = world->keeper->leader(world, node->region);
+    sim_Node *nexus = world->consensus_mode->leader(world, node->region);
     uint64_t attempt = event->len;
     if (nexus && nexus->mesh) {
         enr_accounts_LedgerCommand command = {.tag = enr_accounts_LedgerCommand_DrainTo};
@@ -191,11 +191,11 @@ void sim_drain(sim_World *world, const sim_Event *event)
                                          .authority = {.tag = enr_accounts_Authority_Chaos},
                                          .command = command,
                                          .proof = {proof, MESH_PROOF, 0}};
-        mesh_wire_ConsensusRequest wish = {.tag = mesh_wire_ConsensusRequest_Write};
-        wish.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
-        dol_String entry = mesh_pack(world->core, &mesh_wire_Batch_type, &wish.as.Write);
-        world->keeper->wish(world, nexus, &wish, entry);
-        world->keeper->settle(world, nexus);
+        mesh_wire_ConsensusRequest proposal = {.tag = mesh_wire_ConsensusRequest_Write};
+        proposal.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
+        dol_String entry = mesh_pack(world->core, &mesh_wire_Batch_type, &proposal.as.Write);
+        world->consensus_mode->proposal(world, nexus, &proposal, entry);
+        world->consensus_mode->settle(world, nexus);
         fault->effects += !node->touched;
         node->touched = true;
     }
@@ -217,22 +217,22 @@ void sim_invert(enr_core_ResourceGradient *gradient)
     gradient->bandwidth_available = 1 - gradient->bandwidth_available;
 }
 
-bool sim_spread(dol_List_mesh_wire_MemberUpdate *facts, const mesh_wire_MemberUpdate *rumour,
+bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_MemberUpdate *rumour,
                 mesh_wire_MemberUpdate room[SIM_RUMOURS])
 {
     uint32_t others = 0;
-    if (facts->len + 1u >= SIM_RUMOURS)
+    if (updates->len + 1u >= SIM_RUMOURS)
         return false;
-    for (; others < facts->len; others++)
-        room[others] = facts->data[others];
+    for (; others < updates->len; others++)
+        room[others] = updates->data[others];
     room[others] = *rumour;
-    *facts = (dol_List_mesh_wire_MemberUpdate){room, others + 1, 0};
+    *updates = (dol_List_mesh_wire_MemberUpdate){room, others + 1, 0};
     return true;
 }
 
 /* Colluding nodes claim that another node, which does not collude, is silent. */
 static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
-                    dol_List_mesh_wire_MemberUpdate *facts)
+                    dol_List_mesh_wire_MemberUpdate *updates)
 {
     const sim_Node *victim = NULL;
     for (uint32_t i = 0; i < world->count && !victim; i++)
@@ -241,9 +241,9 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
     if (!victim)
         return;
     const mesh_wire_MemberUpdate rumour = {.record = world->records[victim->index],
-                                           .standing = mesh_wire_MemberState_Suspect,
+                                           .state = mesh_wire_MemberState_Suspect,
                                            .incarnation = world->now / SIM_SECOND};
-    fault->effects += sim_spread(facts, &rumour, world->rumours);
+    fault->effects += sim_spread(updates, &rumour, world->rumours);
 }
 
 void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message)
@@ -258,5 +258,5 @@ void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message)
     if (full && message->tag == mesh_wire_Message_Report)
         full->effects++; /* the node reports that its disk is full */
     if (colluding && message->tag == mesh_wire_Message_Ack)
-        slander(world, node, colluding, &message->as.Ack.facts);
+        slander(world, node, colluding, &message->as.Ack.updates);
 }

@@ -31,7 +31,7 @@ typedef struct OldLog {
 } OldLog;
 
 /* The member of a consensus group that runs on a node. */
-typedef struct Seat {
+typedef struct RaftMember {
     mesh_Voter voter;
     uint32_t region; /* the region that the member and the log belong to */
     uint32_t losses; /* how often the node has lost its logs; each time it gets a new id */
@@ -49,11 +49,11 @@ typedef struct Seat {
     uint32_t old_count, old_cap;
     Write *writes;
     uint32_t write_count, write_cap;
-} Seat;
+} RaftMember;
 
-static Seat *seat_of(const sim_World *world, const sim_Node *node)
+static RaftMember *raft_of(const sim_World *world, const sim_Node *node)
 {
-    return (Seat *)world->kept + node->index;
+    return (RaftMember *)world->kept + node->index;
 }
 
 static void append(Buffer *buffer, const void *data, size_t len)
@@ -88,10 +88,10 @@ static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
 
 /* ---- the disk ---- */
 
-static void store(sim_World *world, const sim_Node *node, Seat *seat, const ConsensusReady *work)
+static void store(sim_World *world, const sim_Node *node, RaftMember *raft, const ConsensusReady *work)
 {
-    seat->writes = grow(seat->writes, seat->write_count, &seat->write_cap, sizeof *seat->writes);
-    Write *write = &seat->writes[seat->write_count++];
+    raft->writes = grow(raft->writes, raft->write_count, &raft->write_cap, sizeof *raft->writes);
+    Write *write = &raft->writes[raft->write_count++];
     write->number = work->write;
     write->replace = work->replace;
     write->bytes.len = 0;
@@ -100,40 +100,40 @@ static void store(sim_World *world, const sim_Node *node, Seat *seat, const Cons
 }
 
 /* Completes the earliest write, or only its first bytes. */
-static uint64_t finish_write(Seat *seat, size_t bytes)
+static uint64_t finish_write(RaftMember *raft, size_t bytes)
 {
-    Write *write = seat->writes;
+    Write *write = raft->writes;
     uint64_t number = write->number;
     if (!write->replace || bytes == write->bytes.len) {
-        seat->log.len = write->replace ? 0 : seat->log.len;
-        append(&seat->log, write->bytes.data, bytes);
+        raft->log.len = write->replace ? 0 : raft->log.len;
+        append(&raft->log, write->bytes.data, bytes);
     }
     if (write->replace)
         drop(&write->bytes); /* it is large */
-    if (--seat->write_count) {
+    if (--raft->write_count) {
         Write done = *write;
-        memmove(write, write + 1, seat->write_count * sizeof done);
-        write[seat->write_count] = done;
+        memmove(write, write + 1, raft->write_count * sizeof done);
+        write[raft->write_count] = done;
     }
     return number;
 }
 
 /* Simulates a power failure: some of the unconfirmed writes are complete, and one may be
    incomplete. */
-static void lose_writes(sim_World *world, Seat *seat)
+static void lose_writes(sim_World *world, RaftMember *raft)
 {
-    while (seat->write_count && sim_below(&world->disks, 2))
-        finish_write(seat, seat->writes[0].bytes.len);
-    if (seat->write_count)
-        finish_write(seat, sim_below(&world->disks, seat->writes[0].bytes.len + 1));
-    seat->write_count = 0;
-    for (uint32_t i = 0; i < seat->write_cap; i++)
-        drop(&seat->writes[i].bytes);
+    while (raft->write_count && sim_below(&world->disks, 2))
+        finish_write(raft, raft->writes[0].bytes.len);
+    if (raft->write_count)
+        finish_write(raft, sim_below(&world->disks, raft->writes[0].bytes.len + 1));
+    raft->write_count = 0;
+    for (uint32_t i = 0; i < raft->write_cap; i++)
+        drop(&raft->writes[i].bytes);
 }
 
 static bool flip_bit(sim_World *world, const sim_Node *node)
 {
-    Buffer *log = &seat_of(world, node)->log;
+    Buffer *log = &raft_of(world, node)->log;
     if (!log->len)
         return false;
     uint64_t bit = sim_below(&world->disks, log->len * 8);
@@ -141,18 +141,18 @@ static bool flip_bit(sim_World *world, const sim_Node *node)
     return true;
 }
 
-static void drop_logs(Seat *seat)
+static void drop_logs(RaftMember *raft)
 {
-    drop(&seat->log);
-    while (seat->old_count)
-        drop(&seat->old[--seat->old_count].log);
+    drop(&raft->log);
+    while (raft->old_count)
+        drop(&raft->old[--raft->old_count].log);
 }
 
 /* ---- what a voter asks for; `user` is its node ---- */
 
 static uint64_t id_of(const sim_Node *node)
 {
-    return (uint64_t)seat_of(node->world, node)->losses << NODE_BITS | (node->index + 1);
+    return (uint64_t)raft_of(node->world, node)->losses << NODE_BITS | (node->index + 1);
 }
 
 static sim_Node *node_of(sim_World *world, uint64_t id)
@@ -183,12 +183,12 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
 {
     sim_Node *node = user;
     sim_World *world = node->world;
-    Seat *seat = seat_of(world, node);
-    if (seat->region != node->region)
+    RaftMember *raft = raft_of(world, node);
+    if (raft->region != node->region)
         return true;
-    seat->leads = sim_find(world, leader) == node;
-    seat->term = term;
-    if (seat->leads && changed && world->listener.leader)
+    raft->leads = sim_find(world, leader) == node;
+    raft->term = term;
+    if (raft->leads && changed && world->listener.leader)
         world->listener.leader(world->listener.user, world, node->region, node->index, term);
     bool good = mesh_leader(node->mesh, sim_clock(world, node), leader, term, voters, count);
     sim_after(world, node, good);
@@ -210,7 +210,7 @@ static bool do_work(void *user, const ConsensusReady *work)
 {
     sim_Node *node = user;
     sim_World *world = node->world;
-    Seat *seat = seat_of(world, node);
+    RaftMember *raft = raft_of(world, node);
     uint64_t clock = sim_clock(world, node);
     for (size_t i = 0; i < work->message_count; i++) {
         const ConsensusMessage *message = &work->messages[i];
@@ -218,23 +218,23 @@ static bool do_work(void *user, const ConsensusReady *work)
         sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
     }
     /* After a move, the node has no use for the books of its old region. */
-    bool follows = seat->region == node->region;
-    if (work->restored && follows && !seat->given) {
-        dol_String books = {(const char *)work->books.data, work->books.size};
-        follows = take(world, node, mesh_restore(node->mesh, clock, books));
+    bool follows = raft->region == node->region;
+    if (work->restored && follows && !raft->given) {
+        dol_String snapshot = {(const char *)work->snapshot.data, work->snapshot.size};
+        follows = take(world, node, mesh_restore(node->mesh, clock, snapshot));
     }
-    seat->given = seat->given && !work->restored;
+    raft->given = raft->given && !work->restored;
     for (size_t i = 0; i < work->committed_count && follows; i++) {
         const ConsensusCommand *command = &work->committed[i];
         dol_String bytes = {(const char *)command->bytes.data, command->bytes.size};
-        sim_read(world, seat->region, command->place.index, bytes);
+        sim_read(world, raft->region, command->place.index, bytes);
         follows = take(world, node,
                        mesh_verify(node->mesh, &bytes) &&
                            mesh_committed(node->mesh, clock, command->place.index, bytes));
     }
-    seat->applied = work->applied;
+    raft->applied = work->applied;
     if (work->write)
-        store(world, node, seat, work);
+        store(world, node, raft, work);
     return follows;
 }
 
@@ -251,58 +251,58 @@ static const mesh_VoterDriver driver = {.id_of = id_named,
 
 /* ---- members ---- */
 
-static void see_to_tick(sim_World *world, const sim_Node *node, Seat *seat)
+static void see_to_tick(sim_World *world, const sim_Node *node, RaftMember *raft)
 {
-    sim_Time at = mesh_voter_due(&seat->voter) * SIM_MS;
-    if (at >= seat->due)
+    sim_Time at = mesh_voter_due(&raft->voter) * SIM_MS;
+    if (at >= raft->due)
         return;
-    seat->due = at;
+    raft->due = at;
     sim_schedule(world, at, SIM_TICK, node);
 }
 
 /* Stops the member. Its disk keeps its content. */
-static void leave_group(sim_World *world, Seat *seat)
+static void leave_group(sim_World *world, RaftMember *raft)
 {
-    mesh_voter_end(&seat->voter);
-    seat->leads = false;
-    lose_writes(world, seat);
+    mesh_voter_end(&raft->voter);
+    raft->leads = false;
+    lose_writes(world, raft);
 }
 
 /* Finds the log of a region on the disk. It is empty if the node has not voted there. */
-static void find_log(Seat *seat, uint32_t region)
+static void find_log(RaftMember *raft, uint32_t region)
 {
-    if (seat->region == region)
+    if (raft->region == region)
         return;
-    if (seat->log.len) {
-        seat->old = grow(seat->old, seat->old_count, &seat->old_cap, sizeof *seat->old);
-        seat->old[seat->old_count++] = (OldLog){seat->region, seat->log};
+    if (raft->log.len) {
+        raft->old = grow(raft->old, raft->old_count, &raft->old_cap, sizeof *raft->old);
+        raft->old[raft->old_count++] = (OldLog){raft->region, raft->log};
     }
-    seat->log = (Buffer){0};
-    seat->region = region;
-    for (uint32_t i = 0; i < seat->old_count; i++)
-        if (seat->old[i].region == region) {
-            seat->log = seat->old[i].log;
-            seat->old[i] = seat->old[--seat->old_count];
+    raft->log = (Buffer){0};
+    raft->region = region;
+    for (uint32_t i = 0; i < raft->old_count; i++)
+        if (raft->old[i].region == region) {
+            raft->log = raft->old[i].log;
+            raft->old[i] = raft->old[--raft->old_count];
         }
 }
 
 static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
-                       dol_String books)
+                       dol_String snapshot)
 {
-    Seat *seat = seat_of(world, node);
-    find_log(seat, node->region);
+    RaftMember *raft = raft_of(world, node);
+    find_log(raft, node->region);
     const mesh_VoterStart start = {.group = node->region + 1,
                                    .id = id_of(node),
                                    .seed = world->plan.seed,
-                                   .log = {seat->log.data, seat->log.len},
+                                   .log = {raft->log.data, raft->log.len},
                                    .founders = voters,
                                    .founder_count = count,
-                                   .books = books};
+                                   .snapshot = snapshot};
     ConsensusResult answer =
-        mesh_voter_begin(&seat->voter, &driver, node, &start, world->now / SIM_MS);
-    seat->due = SIM_NEVER;
-    seat->term = seat->applied = 0;
-    seat->given = !seat->log.len && books.len;
+        mesh_voter_begin(&raft->voter, &driver, node, &start, world->now / SIM_MS);
+    raft->due = SIM_NEVER;
+    raft->term = raft->applied = 0;
+    raft->given = !raft->log.len && snapshot.len;
     if (answer != CONSENSUS_OK)
         fprintf(stderr, "enr: %s: %s\n", node->name, consensus_strerror(answer));
     return answer == CONSENSUS_OK;
@@ -311,57 +311,57 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
 /* Begins the group of a new region with the books that the node has. If there is no memory for
    them, the node gets them from the other founders. An earlier message of another founder may have
    made a member without voters, which has stored nothing of value. */
-static void found(sim_World *world, sim_Node *node, Seat *seat)
+static void found(sim_World *world, sim_Node *node, RaftMember *raft)
 {
-    size_t count = seat->founder_count;
-    seat->founder_count = 0;
-    if (seat->voter.member) {
+    size_t count = raft->founder_count;
+    raft->founder_count = 0;
+    if (raft->voter.member) {
         ConsensusStatus status;
-        consensus_status(seat->voter.member, &status);
-        leave_group(world, seat);
-        if (seat->region == node->region && !status.voter_count)
-            drop(&seat->log);
+        consensus_status(raft->voter.member, &status);
+        leave_group(world, raft);
+        if (raft->region == node->region && !status.voter_count)
+            drop(&raft->log);
     }
-    dol_String books = mesh_snapshot(node->mesh);
-    if (books.len)
-        join_group(world, node, seat->founders, count, books);
+    dol_String snapshot = mesh_snapshot(node->mesh);
+    if (snapshot.len)
+        join_group(world, node, raft->founders, count, snapshot);
 }
 
 /* Does all pending work of the member, and carries out what the node requests meanwhile. */
 static void settle(sim_World *world, sim_Node *node)
 {
-    Seat *seat = seat_of(world, node);
-    if (seat->founder_count && !seat->busy)
-        found(world, node, seat);
-    if (!seat->voter.member || seat->busy)
+    RaftMember *raft = raft_of(world, node);
+    if (raft->founder_count && !raft->busy)
+        found(world, node, raft);
+    if (!raft->voter.member || raft->busy)
         return;
-    seat->busy = true;
-    while (mesh_voter_work(&seat->voter, node->mesh, world->now / SIM_MS))
+    raft->busy = true;
+    while (mesh_voter_work(&raft->voter, node->mesh, world->now / SIM_MS))
         continue;
-    seat->busy = false;
-    if (seat->voter.left || seat->region != node->region)
-        leave_group(world, seat);
+    raft->busy = false;
+    if (raft->voter.left || raft->region != node->region)
+        leave_group(world, raft);
     else
-        see_to_tick(world, node, seat);
+        see_to_tick(world, node, raft);
 }
 
 /* After a call on a node, its member has something to do only if the node has asked for it. */
-static void settle_wishes(sim_World *world, sim_Node *node)
+static void settle_requests(sim_World *world, sim_Node *node)
 {
-    const Seat *seat = seat_of(world, node);
-    if (seat->voter.wishes || seat->founder_count)
+    const RaftMember *raft = raft_of(world, node);
+    if (raft->voter.requests || raft->founder_count)
         settle(world, node);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+static void proposal(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
                  dol_String entry)
 {
-    Seat *seat = seat_of(world, node);
+    RaftMember *raft = raft_of(world, node);
     if (what->tag == mesh_wire_ConsensusRequest_Found)
         for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
-            seat->founders[seat->founder_count++] = id_named(node, what->as.Found.data[i].value);
+            raft->founders[raft->founder_count++] = id_named(node, what->as.Found.data[i].value);
     else
-        mesh_voter_request(&seat->voter, what, entry);
+        mesh_voter_request(&raft->voter, what, entry);
 }
 
 /* ---- beginning and end ---- */
@@ -369,7 +369,7 @@ static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequ
 static bool begin(sim_World *world)
 {
     assert(world->count < 1u << NODE_BITS);
-    world->kept = sim_alloc(world->count, sizeof(Seat));
+    world->kept = sim_alloc(world->count, sizeof(RaftMember));
     for (uint32_t region = 0; region < world->plan.nexuses; region++) {
         uint32_t nodes[SIM_VOTERS];
         uint64_t ids[SIM_VOTERS];
@@ -391,57 +391,57 @@ static bool begin(sim_World *world)
 
 static void start(sim_World *world, sim_Node *node)
 {
-    Seat *seat = seat_of(world, node);
-    if (sim_digest(seat->log.data, seat->log.len) != seat->mark) {
+    RaftMember *raft = raft_of(world, node);
+    if (sim_digest(raft->log.data, raft->log.len) != raft->mark) {
         /* The node no longer knows what it has confirmed, so it has to join as a new member. */
-        drop_logs(seat);
-        seat->losses++;
+        drop_logs(raft);
+        raft->losses++;
     }
-    find_log(seat, node->region);
-    if (seat->log.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
+    find_log(raft, node->region);
+    if (raft->log.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
         settle(world, node);
 }
 
 static void stop(sim_World *world, sim_Node *node)
 {
-    Seat *seat = seat_of(world, node);
-    leave_group(world, seat);
-    seat->mark = sim_digest(seat->log.data, seat->log.len);
+    RaftMember *raft = raft_of(world, node);
+    leave_group(world, raft);
+    raft->mark = sim_digest(raft->log.data, raft->log.len);
 }
 
 static void happen(sim_World *world, const sim_Event *event)
 {
     sim_Node *node = &world->nodes[event->node];
-    Seat *seat = seat_of(world, node);
+    RaftMember *raft = raft_of(world, node);
     if (event->kind == SIM_GROUP &&
-        seat_of(world, &world->nodes[event->from])->region != node->region)
+        raft_of(world, &world->nodes[event->from])->region != node->region)
         return; /* a group that the node has left, or does not belong to yet */
-    if (!seat->voter.member) {
+    if (!raft->voter.member) {
         /* The node has no member yet, but the leader wants to add it to the group. */
         if (event->kind != SIM_GROUP || !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
             return;
     }
     switch (event->kind) {
     case SIM_GROUP:
-        if (mesh_voter_message(&seat->voter, world->now / SIM_MS, id_of(&world->nodes[event->from]),
+        if (mesh_voter_message(&raft->voter, world->now / SIM_MS, id_of(&world->nodes[event->from]),
                                (ConsensusBytes){event->data, event->len}) == MESH_MALFORMED)
             world->counts.damaged++;
         break;
     case SIM_STORED:
-        if (!seat->write_count)
+        if (!raft->write_count)
             break; /* the member that requested the write has left */
         if (sim_disk_is_full(world, node)) {
             sim_postpone(&world->events, event, event->at + RETRY);
             break;
         }
-        consensus_stored(seat->voter.member, finish_write(seat, seat->writes[0].bytes.len));
+        consensus_stored(raft->voter.member, finish_write(raft, raft->writes[0].bytes.len));
         break;
     case SIM_TICK:
-        if (seat->due <= world->now) /* the events of a slow machine may come late */
-            seat->due = SIM_NEVER;
-        if (mesh_voter_due(&seat->voter) * SIM_MS <= world->now)
+        if (raft->due <= world->now) /* the events of a slow machine may come late */
+            raft->due = SIM_NEVER;
+        if (mesh_voter_due(&raft->voter) * SIM_MS <= world->now)
             break;
-        see_to_tick(world, node, seat); /* messages have put it off */
+        see_to_tick(world, node, raft); /* messages have put it off */
         return;
     default: assert(false && "an event of a single writer"); break;
     }
@@ -455,10 +455,10 @@ static sim_Node *leader(sim_World *world, uint32_t region)
     sim_Node *found = NULL;
     uint64_t term = 0;
     for (uint32_t i = 0; i < world->count; i++) {
-        const Seat *seat = (const Seat *)world->kept + i;
-        if (seat->region == region && seat->leads && seat->term > term) {
+        const RaftMember *raft = (const RaftMember *)world->kept + i;
+        if (raft->region == region && raft->leads && raft->term > term) {
             found = &world->nodes[i];
-            term = seat->term;
+            term = raft->term;
         }
     }
     return found;
@@ -466,15 +466,15 @@ static sim_Node *leader(sim_World *world, uint32_t region)
 
 static bool has_majority(sim_World *world, const sim_Node *node)
 {
-    const Seat *newest = NULL;
+    const RaftMember *newest = NULL;
     ConsensusStatus status;
     size_t there = 0;
     for (uint32_t i = 0; i < world->count; i++) {
-        const Seat *seat = (const Seat *)world->kept + i;
-        if (seat->region == node->region && seat->voter.member &&
-            (!newest || seat->term > newest->term ||
-             (seat->term == newest->term && seat->applied > newest->applied)))
-            newest = seat;
+        const RaftMember *raft = (const RaftMember *)world->kept + i;
+        if (raft->region == node->region && raft->voter.member &&
+            (!newest || raft->term > newest->term ||
+             (raft->term == newest->term && raft->applied > newest->applied)))
+            newest = raft;
     }
     if (!newest)
         return false;
@@ -490,23 +490,23 @@ static bool has_majority(sim_World *world, const sim_Node *node)
 static void end(sim_World *world)
 {
     for (uint32_t i = 0; world->kept && i < world->count; i++) {
-        Seat *seat = (Seat *)world->kept + i;
-        if (seat->voter.member)
+        RaftMember *raft = (RaftMember *)world->kept + i;
+        if (raft->voter.member)
             stop(world, &world->nodes[i]);
-        drop_logs(seat);
-        free(seat->old);
-        free(seat->writes);
+        drop_logs(raft);
+        free(raft->old);
+        free(raft->writes);
     }
     free(world->kept);
 }
 
-const sim_Keeper sim_consensus = {"a consensus group for each region",
+const sim_ConsensusMode sim_consensus = {"a consensus group for each region",
                                   begin,
                                   start,
                                   stop,
-                                  wish,
+                                  proposal,
                                   happen,
-                                  settle_wishes,
+                                  settle_requests,
                                   leader,
                                   has_majority,
                                   flip_bit,

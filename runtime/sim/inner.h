@@ -14,7 +14,7 @@ typedef enum sim_Kind {
     SIM_GROUP,  /* a message of a consensus group arrives */
     SIM_TICK,   /* time passes for a member of a group */
     SIM_STORED, /* a disk has finished a write */
-    SIM_BOOKS,  /* single writer: entries of the log reach a voter */
+    SIM_LEDGER,  /* single writer: entries of the log reach a voter */
     SIM_LEADER, /* single writer: a voter learns who leads */
     SIM_REVIEW  /* single writer: a region checks whether its writer still runs */
 } sim_Kind;
@@ -63,12 +63,12 @@ void sim_drop_bytes(sim_Events *events, const sim_Event *event);
 void sim_events_free(sim_Events *events);
 
 /* The implementation of the log of each region: by a consensus group, or by a single writer. */
-typedef struct sim_Keeper {
+typedef struct sim_ConsensusMode {
     const char *name;
     bool (*begin)(sim_World *world);                 /* called when all nodes have started */
     void (*start)(sim_World *world, sim_Node *node); /* called when a node has restarted */
     void (*stop)(sim_World *world, sim_Node *node);  /* called when a node was killed */
-    void (*wish)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *wish,
+    void (*proposal)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *proposal,
                  dol_String entry);
     void (*happen)(sim_World *world, const sim_Event *event);
     /* Called after every call on a node, to carry out what the node has asked for. */
@@ -80,11 +80,11 @@ typedef struct sim_Keeper {
        NULL if nodes have no disks. */
     bool (*flip_bit)(sim_World *world, const sim_Node *node);
     void (*end)(sim_World *world);
-} sim_Keeper;
+} sim_ConsensusMode;
 
-extern const sim_Keeper sim_writer;
+extern const sim_ConsensusMode sim_writer;
 #ifdef SIM_CONSENSUS
-extern const sim_Keeper sim_consensus;
+extern const sim_ConsensusMode sim_consensus;
 #endif
 
 enum { SIM_VOTERS = 5 };
@@ -122,7 +122,7 @@ struct sim_World {
     sim_Time now;
     sim_Events events;
     sim_Node *nodes;
-    const sim_Keeper *keeper;
+    const sim_ConsensusMode *consensus_mode;
     void *kept; /* private data of the keeper */
     enr_types_NodeRecord *records;
     uint32_t count;

@@ -7,7 +7,7 @@
 enum {
     LOWEST = 8,
     PRICES = 5,          /* prices are LOWEST or up to PRICES - 1 more */
-    MOST_UNITS = 5,      /* so that one sale does not refill a wallet that a fault has emptied */
+    MAX_UNITS = 5,      /* so that one sale does not refill a wallet that a fault has emptied */
     RESOURCES = 2,       /* only some of the resources are traded, so that orders meet */
     LONGEST = 60 * 1000, /* ms that an order waits */
     FICKLE = 5           /* one in this many orders is withdrawn */
@@ -35,9 +35,9 @@ void sim_trade(sim_World *world, sim_Node *node)
     bid->region = node->region;
     bid->worst = 0;
     if (bid->order && !sim_below(random, FICKLE)) {
-        frame.message.tag = mesh_wire_Message_Recall;
-        frame.message.as.Recall.request = request_of(node);
-        frame.message.as.Recall.order.value = bid->order;
+        frame.message.tag = mesh_wire_Message_Cancel;
+        frame.message.as.Cancel.request = request_of(node);
+        frame.message.as.Cancel.order.value = bid->order;
         bid->order = 0;
     } else {
         enr_accounts_MarketOrder offer = {.id = {sim_draw(random) >> 1},
@@ -46,8 +46,8 @@ void sim_trade(sim_World *world, sim_Node *node)
                                               (enr_types_ResourceType)sim_below(random, RESOURCES),
                                           .buys = sim_below(random, 2),
                                           .price = {LOWEST + sim_below(random, PRICES)},
-                                          .quantity = 1 + sim_below(random, MOST_UNITS),
-                                          .lasts = {1 + sim_below(random, LONGEST)}};
+                                          .quantity = 1 + sim_below(random, MAX_UNITS),
+                                          .ttl = {1 + sim_below(random, LONGEST)}};
         frame.message.tag = mesh_wire_Message_Trade;
         frame.message.as.Trade.request = request_of(node);
         frame.message.as.Trade.offer = offer;
@@ -136,5 +136,5 @@ void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spe
 
 bool sim_has_led(const sim_Node *node)
 {
-    return node->has_led || (node->mesh && mesh_state(node->mesh)->office.began > 0);
+    return node->has_led || (node->mesh && mesh_state(node->mesh)->leadership.began > 0);
 }

@@ -23,7 +23,7 @@ typedef struct sim_Link {
 } sim_Link;
 
 typedef struct sim_Config {
-    uint32_t leaves, nexuses, pillars; /* there is one region for each nexus */
+    uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
     uint64_t seed;
     uint64_t balance;     /* credits of each node at the beginning */
     uint64_t reserve;     /* credits in the pool of each region */
@@ -64,7 +64,7 @@ typedef struct sim_Bid {
 /* Purchases since the network was last partitioned: in the main part, in the part that was cut off,
    or by one node. */
 typedef struct sim_Traffic {
-    uint64_t inside_done, inside_failed, without_books, outside_refused;
+    uint64_t inside_done, inside_failed, without_replica, outside_refused;
     uint64_t outside_broken; /* see Traffic in specs/enr/observation.dol */
     uint64_t with_rights;    /* paid with credits in the books of other regions */
     sim_Time slowest;        /* the longest wait of one `without_books`, unless for lower prices */
@@ -148,7 +148,7 @@ dol_List_mesh_status_NodeStatus sim_statuses(const sim_World *world, dol_Context
 /* Shows an auditor the books of stopped nodes that had read further than those in `pictures`. A
    nexus may have confirmed credits to another region just before it stopped. */
 void sim_show_remains(const sim_World *world, dol_Context *ctx, mesh_audit_Auditor *auditor,
-                      dol_List_mesh_status_NodeStatus pictures);
+                      dol_List_mesh_status_NodeStatus statuses);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */
@@ -193,7 +193,7 @@ enum { SIM_RUMOURS = 16 };
 /* Turns a gradient into its opposite. */
 void sim_invert(enr_core_ResourceGradient *gradient);
 /* Adds a false fact to a list, which then is in `room`. Returns false if the list is too long. */
-bool sim_spread(dol_List_mesh_wire_MemberUpdate *facts, const mesh_wire_MemberUpdate *rumour,
+bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_MemberUpdate *rumour,
                 mesh_wire_MemberUpdate room[SIM_RUMOURS]);
 
 /* ---- random numbers: SplitMix64 ---- */

@@ -7,9 +7,9 @@
 
 enum {
     DEAREST = 3,                       /* the greatest price, as a multiple of the base price */
-    ABROAD = 10,                       /* one in this many purchases is made in another region */
+    CROSS_REGION = 10,                       /* one in this many purchases is made in another region */
     PATIENT = 5,                       /* one in this many purchases waits for low prices */
-    MOST_CREDITS = 20,                 /* greatest amount of a purchase */
+    MAX_CREDITS = 20,                 /* greatest amount of a purchase */
     IN_TIME = SIM_SECOND + 50 * SIM_MS /* the limit for a refusal */
 };
 
@@ -56,15 +56,15 @@ static void leave_open(sim_World *world, const sim_Purchase *deal)
 /* Chooses any other node, sometimes from another region. Returns NULL if there is none. */
 static const sim_Node *choose_seller(sim_World *world, const sim_Node *buyer)
 {
-    bool abroad = world->region_count > 1 && !sim_below(&world->customers, ABROAD);
+    bool cross_region = world->region_count > 1 && !sim_below(&world->customers, CROSS_REGION);
     uint32_t others = 0;
     for (uint32_t i = 0; i < world->count; i++)
-        others += (world->nodes[i].region != buyer->region) == abroad && i != buyer->index;
+        others += (world->nodes[i].region != buyer->region) == cross_region && i != buyer->index;
     if (!others)
         return NULL;
     uint64_t which = sim_below(&world->customers, others);
     const sim_Node *node = world->nodes;
-    while ((node->region != buyer->region) != abroad || node == buyer || which--)
+    while ((node->region != buyer->region) != cross_region || node == buyer || which--)
         node++;
     return node;
 }
@@ -73,7 +73,7 @@ void sim_buy(sim_World *world, sim_Node *node)
 {
     sim_Random *random = &world->customers;
     const sim_Node *seller = choose_seller(world, node);
-    uint64_t amount = 1 + sim_below(random, MOST_CREDITS);
+    uint64_t amount = 1 + sim_below(random, MAX_CREDITS);
     sim_Time pause = world->plan.pay_every / 2 + sim_below(random, world->plan.pay_every + 1);
     sim_schedule(world, world->now + pause, SIM_BUY, node);
     if (!seller)
@@ -108,12 +108,12 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal, mesh_wire_
     sim_Time waited = deal->most >= DEAREST ? world->now - deal->at : 0;
     if (!deal->inside || !sim_reaches(buyer, seller))
         traffic->outside_refused += end.tag != mesh_wire_PaymentResult_Paid;
-    else if (end.tag == mesh_wire_PaymentResult_Paid && !world->keeper->writes(world, buyer))
+    else if (end.tag == mesh_wire_PaymentResult_Paid && !world->consensus_mode->writes(world, buyer))
         traffic->with_rights++;
     else if (end.tag == mesh_wire_PaymentResult_Paid)
         traffic->inside_done++;
-    else if (!world->keeper->writes(world, buyer)) {
-        traffic->without_books++;
+    else if (!world->consensus_mode->writes(world, buyer)) {
+        traffic->without_replica++;
         traffic->slowest = waited > traffic->slowest ? waited : traffic->slowest;
     } else if (sim_is_alive(seller) && seller->paused_until <= world->now)
         traffic->inside_failed++;
@@ -157,7 +157,7 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Pa
     /* While the books cannot be written, a quick refusal is the best possible service. */
     if ((end.tag == mesh_wire_PaymentResult_Refused ||
          end.tag == mesh_wire_PaymentResult_Unavailable) &&
-        world->now - deal->at <= IN_TIME && !world->keeper->writes(world, buyer))
+        world->now - deal->at <= IN_TIME && !world->consensus_mode->writes(world, buyer))
         buyer->served = world->now;
     close_deal(world, deal);
 }

@@ -44,10 +44,10 @@ static void on_send(void *user, dol_String to, dol_String frame)
         sim_post(from->world, SIM_FRAME, from, target, frame);
 }
 
-static void on_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void on_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
     sim_Node *node = user;
-    node->world->keeper->wish(node->world, node, wish, entry);
+    node->world->consensus_mode->proposal(node->world, node, proposal, entry);
 }
 
 static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
@@ -141,7 +141,7 @@ void sim_after(sim_World *world, sim_Node *node, bool good)
     }
     see_to_wake(world, node);
     see_to_region(world, node);
-    world->keeper->settle(world, node);
+    world->consensus_mode->settle(world, node);
 }
 
 /* ---- the loop ---- */
@@ -155,7 +155,7 @@ static void reboot_later(sim_World *world, const sim_Node *node)
 static void happen(sim_World *world, const sim_Event *event)
 {
     if (event->kind == SIM_REVIEW) {
-        world->keeper->happen(world, event);
+        world->consensus_mode->happen(world, event);
         return;
     }
     sim_Node *node = &world->nodes[event->node];
@@ -196,7 +196,7 @@ static void happen(sim_World *world, const sim_Event *event)
         break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
-    default: world->keeper->happen(world, event); break;
+    default: world->consensus_mode->happen(world, event); break;
     }
 }
 
@@ -232,7 +232,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .balance = {world->plan.balance},
         .reserve = {world->plan.reserve},
         .seed = sim_draw(&world->births),
-        .flexible = world->keeper != &sim_writer,
+        .flexible = world->consensus_mode != &sim_writer,
     };
     node->wake = SIM_NEVER;
     node->lives++;
@@ -250,22 +250,22 @@ static bool begin(sim_World *world, sim_Node *node)
 }
 
 /* Whether a node has books, and had not read further in them when it stopped before. */
-static bool has_later_books(const sim_Node *node)
+static bool has_later_replica(const sim_Node *node)
 {
     const mesh_node_Node *is = mesh_state(node->mesh);
     const mesh_node_Node *was = node->remains ? mesh_state(node->remains) : NULL;
-    return is->books.some && (!was || was->record.region.value != is->record.region.value ||
-                              was->books.value.applied < is->books.value.applied);
+    return is->replica.some && (!was || was->record.region.value != is->record.region.value ||
+                              was->replica.value.applied < is->replica.value.applied);
 }
 
 void sim_kill(sim_World *world, sim_Node *node)
 {
     if (!node->mesh)
         return;
-    world->keeper->stop(world, node);
+    world->consensus_mode->stop(world, node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
-    if (has_later_books(node)) {
+    if (has_later_replica(node)) {
         mesh_node_free(node->remains);
         node->remains = node->mesh;
     } else {
@@ -282,7 +282,7 @@ void sim_start(sim_World *world, sim_Node *node)
     if (node->mesh)
         return;
     if (begin(world, node)) {
-        world->keeper->start(world, node);
+        world->consensus_mode->start(world, node);
     } else if (mesh_out_of_memory(world->core)) {
         node->reboots = true;
         reboot_later(world, node);
@@ -293,12 +293,12 @@ void sim_start(sim_World *world, sim_Node *node)
 
 sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
 {
-    uint32_t pillars = nodes > 3;
-    assert(nodes >= regions + pillars);
+    uint32_t poteau_mitans = nodes > 3;
+    assert(nodes >= regions + poteau_mitans);
     return (sim_Config){
-        .leaves = nodes - regions - pillars,
+        .leaves = nodes - regions - poteau_mitans,
         .nexuses = regions,
-        .pillars = pillars,
+        .poteau_mitans = poteau_mitans,
         .seed = 1,
         .balance = 1000,
         .reserve = 1000,
@@ -320,16 +320,16 @@ static void name_nodes(sim_World *world)
     int digits = world->count > 1000 ? 4 : world->count > 100 ? 3 : 2;
     for (uint32_t i = 0; i < world->count; i++) {
         sim_Node *node = &world->nodes[i];
-        bool pillar = i < plan->pillars;
+        bool poteau_mitan = i < plan->poteau_mitans;
         snprintf(node->name, sizeof node->name, "n%0*u", digits, i);
         node->world = world;
         node->index = i;
         node->skew = wrong(world, plan->skew);
         node->drift = wrong(world, plan->drift);
-        node->region = pillar ? 0 : (i - plan->pillars) % plan->nexuses;
+        node->region = poteau_mitan ? 0 : (i - plan->poteau_mitans) % plan->nexuses;
         world->records[i] = (enr_types_NodeRecord){
             .id = {dol_str(node->name)},
-            .role = pillar ? enr_types_NodeRole_PoteauMitan : enr_types_NodeRole_Leaf,
+            .role = poteau_mitan ? enr_types_NodeRole_PoteauMitan : enr_types_NodeRole_Leaf,
             .region = {node->region},
             .uptime = 0.96 + (double)sim_below(&world->births, 40) / 1000,
             .bandwidth = 20000000 + sim_below(&world->births, 100000000),
@@ -342,15 +342,15 @@ static void name_nodes(sim_World *world)
 
 uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTERS])
 {
-    uint32_t i = world->plan.pillars;
+    uint32_t i = world->plan.poteau_mitans;
     while (world->nodes[i].region != region)
         i++;
-    mesh_status_NodeStatus picture;
-    if (!mesh_status(world->nodes[i].mesh, &picture) || picture.voters.len > SIM_VOTERS)
+    mesh_status_NodeStatus node_status;
+    if (!mesh_status(world->nodes[i].mesh, &node_status) || node_status.voters.len > SIM_VOTERS)
         return 0;
-    for (uint32_t k = 0; k < picture.voters.len; k++)
-        voters[k] = sim_find(world, picture.voters.data[k].value)->index;
-    return picture.voters.len;
+    for (uint32_t k = 0; k < node_status.voters.len; k++)
+        voters[k] = sim_find(world, node_status.voters.data[k].value)->index;
+    return node_status.voters.len;
 }
 
 static void *checked(void *block)
@@ -380,7 +380,7 @@ static bool fill(sim_World *world)
                                          .ended = on_ended,
                                          .tamper = on_tamper,
                                          .starves = starves};
-    world->count = plan->leaves + plan->nexuses + plan->pillars;
+    world->count = plan->leaves + plan->nexuses + plan->poteau_mitans;
     world->core = mesh_core_new(&effects, NULL);
     world->logs = sim_alloc(plan->nexuses, sizeof *world->logs);
     world->region_count = plan->nexuses;
@@ -394,7 +394,7 @@ static bool fill(sim_World *world)
     for (uint32_t i = 0; i < world->count; i++)
         if (!begin(world, &world->nodes[i]))
             return false;
-    return world->keeper->begin(world);
+    return world->consensus_mode->begin(world);
 }
 
 sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why)
@@ -415,10 +415,10 @@ sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **
     world->births.state = sim_draw(&seeds);
     world->disks.state = sim_draw(&seeds);
     world->traders.state = sim_draw(&seeds);
-    world->keeper = &sim_writer;
+    world->consensus_mode = &sim_writer;
 #ifdef SIM_CONSENSUS
     if (!plan->one_writer)
-        world->keeper = &sim_consensus;
+        world->consensus_mode = &sim_consensus;
 #endif
     if (fill(world))
         return world;
@@ -448,7 +448,7 @@ void sim_free(sim_World *world)
         mesh_node_free(world->nodes[i].mesh);
         mesh_node_free(world->nodes[i].remains);
     }
-    world->keeper->end(world);
+    world->consensus_mode->end(world);
     sim_auditor_free(world->auditor);
     free(world->nodes);
     free(world->records);
@@ -460,7 +460,7 @@ void sim_free(sim_World *world)
 
 const char *sim_consensus_mode(const sim_World *world)
 {
-    return world->keeper->name;
+    return world->consensus_mode->name;
 }
 sim_Time sim_now(const sim_World *world)
 {
@@ -476,7 +476,7 @@ uint64_t sim_contradictions(const sim_World *world)
 }
 bool sim_can_write(sim_World *world, const sim_Node *node)
 {
-    return world->keeper->writes(world, node);
+    return world->consensus_mode->writes(world, node);
 }
 const sim_Traffic *sim_traffic(const sim_World *world, bool cut_off)
 {
@@ -520,7 +520,7 @@ uint64_t sim_region_id(const sim_World *world, uint32_t region)
 
 sim_Node *sim_leader(sim_World *world, uint32_t region)
 {
-    return world->keeper->leader(world, region);
+    return world->consensus_mode->leader(world, region);
 }
 
 uint64_t sim_hash(sim_World *world)

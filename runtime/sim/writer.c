@@ -8,8 +8,8 @@
 
 enum {
     REVIEW = 250 * SIM_MS,     /* how often a region checks its writer */
-    PATIENCE = 2 * SIM_SECOND, /* how long the writer may be silent */
-    SHUN = 4 * SIM_SECOND      /* how long a voter's complaint about the writer counts */
+    TIMEOUT = 2 * SIM_SECOND, /* how long the writer may be silent */
+    IGNORE = 4 * SIM_SECOND      /* how long a voter's complaint about the writer counts */
 };
 
 typedef struct Entry {
@@ -23,7 +23,7 @@ typedef struct Region {
     uint32_t voters[SIM_VOTERS]; /* indexes of nodes */
     uint64_t read[SIM_VOTERS];   /* number of entries that each voter has read */
     uint64_t told[SIM_VOTERS];   /* the latest term whose leader each voter knows */
-    sim_Time shuns[SIM_VOTERS];  /* when each voter complained about the writer, or 0 */
+    sim_Time ignores[SIM_VOTERS];  /* when each voter complained about the writer, or 0 */
     uint32_t voter_count;
     uint32_t leader; /* an index in `voters` */
     uint64_t term;
@@ -85,28 +85,28 @@ static bool begin(sim_World *world)
 
 /* Records a voter's complaint about the writer. If most voters have complained, replaces the
    writer. */
-static void shun(sim_World *world, const sim_Node *node)
+static void ignore(sim_World *world, const sim_Node *node)
 {
     Region *region = region_at(world, node->region);
     uint32_t against = 0, next = region->leader;
-    region->shuns[position(region, node)] = world->now;
+    region->ignores[position(region, node)] = world->now;
     for (uint32_t i = 0; i < region->voter_count; i++)
-        against += region->shuns[i] && world->now - region->shuns[i] < SHUN;
+        against += region->ignores[i] && world->now - region->ignores[i] < IGNORE;
     if (against * 2 <= region->voter_count)
         return;
     do
         next = (next + 1) % region->voter_count;
     while (next != region->leader && !sim_is_alive(&world->nodes[region->voters[next]]));
-    memset(region->shuns, 0, sizeof region->shuns);
+    memset(region->ignores, 0, sizeof region->ignores);
     appoint(world, node->region, next);
 }
 
-static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+static void proposal(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
                  dol_String entry)
 {
     Region *region = region_at(world, node->region);
-    if (what->tag == mesh_wire_ConsensusRequest_Shun)
-        shun(world, node);
+    if (what->tag == mesh_wire_ConsensusRequest_Ignore)
+        ignore(world, node);
     if (what->tag != mesh_wire_ConsensusRequest_Write ||
         region->voters[region->leader] != node->index)
         return;
@@ -123,7 +123,7 @@ static void wish(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequ
     new->len = entry.len;
     new->data = sim_alloc(entry.len, 1);
     memcpy(new->data, entry.data, entry.len);
-    tell_all(world, region, SIM_BOOKS);
+    tell_all(world, region, SIM_LEDGER);
 }
 
 static void read_on(sim_World *world, sim_Node *node)
@@ -166,7 +166,7 @@ static void review(sim_World *world, uint32_t number)
         region->missed = SIM_NEVER;
     else if (region->missed == SIM_NEVER)
         region->missed = world->now;
-    else if (world->now - region->missed >= PATIENCE)
+    else if (world->now - region->missed >= TIMEOUT)
         for (uint32_t i = 0; i < region->voter_count; i++) {
             const sim_Node *voter = &world->nodes[region->voters[i]];
             if (sim_is_alive(voter) && voter->paused_until <= world->now) {
@@ -178,7 +178,7 @@ static void review(sim_World *world, uint32_t number)
         if (region->told[i] < region->term)
             tell(world, region, i, SIM_LEADER);
         if (region->read[i] < region->len)
-            tell(world, region, i, SIM_BOOKS);
+            tell(world, region, i, SIM_LEDGER);
     }
     sim_add(&world->events, world->now + REVIEW, SIM_REVIEW, number);
 }
@@ -202,7 +202,7 @@ static void stop(sim_World *world, sim_Node *node)
 static void happen(sim_World *world, const sim_Event *event)
 {
     switch (event->kind) {
-    case SIM_BOOKS: read_on(world, &world->nodes[event->node]); break;
+    case SIM_LEDGER: read_on(world, &world->nodes[event->node]); break;
     case SIM_LEADER: hear(world, &world->nodes[event->node]); break;
     case SIM_REVIEW: review(world, event->node); break;
     default: assert(false && "an event of a consensus group"); break;
@@ -238,11 +238,11 @@ static void end(sim_World *world)
     free(world->kept);
 }
 
-const sim_Keeper sim_writer = {"one writer for each region",
+const sim_ConsensusMode sim_writer = {"one writer for each region",
                                begin,
                                start,
                                stop,
-                               wish,
+                               proposal,
                                happen,
                                settle,
                                leader,

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { MOST = 1024, ROUNDS = 2000 };
+enum { CEILING = 1024, ROUNDS = 2000 };
 
 typedef struct Asking {
     routing_balancer_RoutingInput question;
@@ -55,9 +55,9 @@ int main(void)
 {
     static const char *const names[] = {"RoundRobin", "LeastLoaded", "LatencyAware",
                                         "ModelAffinity"};
-    static routing_balancer_Provider providers[MOST];
+    static routing_balancer_Provider providers[CEILING];
     dol_Context *ctx = dol_context_new(NULL);
-    for (uint32_t i = 0; i < MOST; i++)
+    for (uint32_t i = 0; i < CEILING; i++)
         providers[i] =
             (routing_balancer_Provider){.name = dol_str("machine"),
                                         .slots = 4,
@@ -73,7 +73,7 @@ int main(void)
         asking.question.providers.data = providers;
         asking.question.providers.len = 64;
         double few = median(ctx, &asking);
-        asking.question.providers.len = MOST;
+        asking.question.providers.len = CEILING;
         printf("  %-16s%12.2f%12.2f\n", names[s], few, median(ctx, &asking));
     }
     dol_context_free(ctx);

@@ -50,9 +50,9 @@ static void alone(World *w)
     check(w->confirmed == 10 && !w->messages, "a single voter needs nobody");
     world_crash(w, 1);
     world_boot(w, 1);
-    check(w->machines[1].books.count >= 9, "what is known to be committed is there after a crash");
+    check(w->machines[1].state.count >= 9, "what is known to be committed is there after a crash");
     world_run(w, w->now + 2100);
-    check(w->machines[1].books.count == 10, "a single voter loses nothing in a crash");
+    check(w->machines[1].state.count == 10, "a single voter loses nothing in a crash");
     world_end(w);
 }
 
@@ -143,7 +143,7 @@ static void sleep_and_wake(World *w)
     check(w->messages - messages <= 2 * 2 * 120, "an idle group says 480 words an hour");
     world_command(w, leader);
     world_run(w, w->now + 400);
-    check(w->machines[other].books.count == 1, "a sleeping group writes a command at once");
+    check(w->machines[other].state.count == 1, "a sleeping group writes a command at once");
     world_run(w, w->now + 10000);
     world_crash(w, leader);
     for (unsigned i = 1; i <= 3; i++)
@@ -169,7 +169,7 @@ static void commands_in_sleep(World *w)
         slept = slept && status_of(w, other).idle;
     }
     world_run(w, w->now + 250);
-    check(w->machines[other].books.count == 3, "a follower that sleeps learns what is committed");
+    check(w->machines[other].state.count == 3, "a follower that sleeps learns what is committed");
     world_run(w, w->now + 5000);
     check(slept && w->messages - messages == 2 * (3 * 2 + 1), "a few commands do not wake it");
     for (int i = 0; i < 10; i++, world_run(w, w->now + 150))
@@ -338,7 +338,7 @@ static void objections(World *w)
     world_run(w, w->now + 5000);
     write_some(w, 5);
     world_run(w, w->now + 2000);
-    check(w->confirmed == 5 && w->machines[3].books.count == 5,
+    check(w->confirmed == 5 && w->machines[3].state.count == 5,
           "a voter that objects follows when most others have accepted a command");
     world_crash(w, world_leader(w) == 1 ? 2 : 1);
     world_command(w, world_leader(w));
@@ -387,7 +387,7 @@ static void objection_after_a_cut(World *w)
     write_some(w, 1);
     w->machines[3].deaf = false;
     world_run(w, w->now + 5000);
-    check(w->confirmed == 1 && w->commands == 2 && w->machines[3].books.count == 1,
+    check(w->confirmed == 1 && w->commands == 2 && w->machines[3].state.count == 1,
           "a voter that objects to a command still takes the committed ones before it");
     world_end(w);
 }
@@ -449,7 +449,7 @@ static void members(World *w)
     for (unsigned i = 4; i <= 6; i++)
         world_found(w, i, NULL, 0);
     check(change(w, (uint64_t[]){1, 2, 3}, 3, (uint64_t[]){4}, 1) < 5, "a learner joins");
-    check(w->machines[4].books.count >= 300, "a learner gets what was written before");
+    check(w->machines[4].state.count >= 300, "a learner gets what was written before");
     check(change(w, (uint64_t[]){1, 2, 3, 4, 5}, 5, NULL, 0) < 5, "three voters become five");
     world_crash(w, 1), world_crash(w, 2);
     check(change(w, (uint64_t[]){3, 4, 5}, 3, NULL, 0) < 10, "two dead voters of five leave");

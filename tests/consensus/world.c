@@ -202,19 +202,19 @@ static void apply(World *w, Machine *m, const ConsensusCommand *command)
     uint64_t id = number(command->bytes.data);
     if (place.index <= m->applied)
         broke(w, "a command was given out twice, or late");
-    m->books.count++;
-    m->books.hash = mix_bytes(m->books.hash, command->bytes.data, command->bytes.size);
+    m->state.count++;
+    m->state.hash = mix_bytes(m->state.hash, command->bytes.data, command->bytes.size);
     Truth *truth = truth_at(w, place.index);
-    if (!truth->books.count) {
-        *truth = (Truth){place.term, m->books};
+    if (!truth->state.count) {
+        *truth = (Truth){place.term, m->state};
         if (w->fate[id] & WRITTEN)
             broke(w, "a command was written twice");
         w->fate[id] |= WRITTEN;
         if (place.index < w->newest)
             broke(w, "a command appeared before others that were committed");
         w->newest = place.index;
-    } else if (truth->term != place.term || truth->books.count != m->books.count ||
-               truth->books.hash != m->books.hash) {
+    } else if (truth->term != place.term || truth->state.count != m->state.count ||
+               truth->state.hash != m->state.hash) {
         broke(w, "members applied different commands");
     }
     for (size_t i = 0; i < m->asked_count; i++)
@@ -235,7 +235,7 @@ static void settle_asked(World *w, Machine *m, bool restored)
         if (m->asked[i][0] > m->applied)
             memmove(m->asked[left++], m->asked[i], sizeof m->asked[i]);
         else if (!restored && !(w->fate[m->asked[i][2]] & CONFIRMED))
-            w->fate[m->asked[i][2]] |= DECLARED_LOST;
+            w->fate[m->asked[i][2]] |= DECLARED_DEAD;
     }
     m->asked_count = left;
 }
@@ -257,7 +257,7 @@ static void compact(World *w, Machine *m)
     consensus_status(m->member, &status);
     if (!m->copied && status.entries > w->compact_after + w->keep && m->applied > m->compacted) {
         m->copied = m->compacted = m->applied;
-        m->copy = m->books;
+        m->copy = m->state;
     }
 }
 
@@ -267,9 +267,9 @@ static void do_work(World *w, Machine *m, const ConsensusReady *work)
         send(w, m, &work->messages[i]);
     if (work->restored) {
         m->copied = 0;
-        m->books = (Books){0};
-        if (work->books.size == 16)
-            m->books = (Books){number(work->books.data), number(work->books.data + 8)};
+        m->state = (AppliedState){0};
+        if (work->snapshot.size == 16)
+            m->state = (AppliedState){number(work->snapshot.data), number(work->snapshot.data + 8)};
         m->applied = 0;
     }
     for (size_t i = 0; i < work->committed_count; i++) {
@@ -307,7 +307,7 @@ void world_serve(World *w, unsigned place)
 static void start(World *w, unsigned place)
 {
     Machine *m = &w->machines[place];
-    m->books = (Books){0};
+    m->state = (AppliedState){0};
     m->applied = m->compacted = m->copied = 0;
     m->asked_count = 0;
     m->ticked = w->now - world_random(w, TICK);
@@ -513,7 +513,7 @@ const char *world_verdict(const World *w, const uint64_t *voters, size_t count)
     for (uint64_t id = 1; id <= w->commands; id++) {
         if ((w->fate[id] & CONFIRMED) && !(w->fate[id] & WRITTEN))
             return "a confirmed command is not written";
-        if ((w->fate[id] & DECLARED_LOST) && (w->fate[id] & WRITTEN))
+        if ((w->fate[id] & DECLARED_DEAD) && (w->fate[id] & WRITTEN))
             return "a command was declared lost, and is written";
     }
     const Truth *end = &w->truth[w->newest];
@@ -521,7 +521,7 @@ const char *world_verdict(const World *w, const uint64_t *voters, size_t count)
         const Machine *m = &w->machines[place_of(voters[i])];
         if (!m->member)
             return "a voter is switched off";
-        if (w->newest && (m->books.count != end->books.count || m->books.hash != end->books.hash))
+        if (w->newest && (m->state.count != end->state.count || m->state.hash != end->state.hash))
             return "the books of a voter are not the truth";
     }
     return NULL;

@@ -18,9 +18,9 @@ typedef struct Buffer {
 } Buffer;
 
 /* The state that commands change: their number, and a hash of all commands in their order. */
-typedef struct Books {
+typedef struct AppliedState {
     uint64_t count, hash;
-} Books;
+} AppliedState;
 
 typedef struct Write {
     uint64_t number;
@@ -34,9 +34,9 @@ typedef struct Machine {
     uint64_t id, ticked, due, paused_until, down_since, up_at;
     uint64_t founders[PLACES]; /* the first voters of its group */
     size_t founder_count;
-    Books books;
+    AppliedState state;
     uint64_t applied, compacted;
-    Books copy; /* the books as they were at the index `copied`; unused while that is 0 */
+    AppliedState copy; /* the books as they were at the index `copied`; unused while that is 0 */
     uint64_t copied;
     Buffer disk;
     Write writes[1024]; /* writes that are not complete yet, oldest first */
@@ -51,7 +51,7 @@ typedef struct Machine {
 /* The command that was committed at an index of the log. */
 typedef struct Truth {
     uint64_t term;
-    Books books; /* after the command; if the count is 0, no member has applied it yet */
+    AppliedState state; /* after the command; if the count is 0, no member has applied it yet */
 } Truth;
 
 typedef struct Event Event;
@@ -78,7 +78,7 @@ typedef struct World {
 } World;
 
 /* The fate of a command, as flags. */
-enum { WRITTEN = 1, CONFIRMED = 2, DECLARED_LOST = 4 };
+enum { WRITTEN = 1, CONFIRMED = 2, DECLARED_DEAD = 4 };
 
 void world_begin(World *w, uint64_t seed);
 void world_end(World *w);

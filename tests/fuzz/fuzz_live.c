@@ -13,13 +13,13 @@
 #include <unistd.h>
 
 enum {
-    PATIENCE = 30,            /* s */
+    TIMEOUT = 30,            /* s */
     WHOLE = 200,              /* a path from here on: the whole request is made of the input */
     QUESTION = 16 + NODE_NAME /* see buy.c */
 };
 
 typedef struct Live {
-    char folder[40], config[60], token[40];
+    char directory[40], config[60], token[40];
     struct sockaddr_in6 address, http;
     unsigned port;
     node_Identity host, guest;
@@ -47,7 +47,7 @@ static void *run_node(void *config)
     return NULL;
 }
 
-static void remove_folder(void)
+static void remove_directory(void)
 {
     char command[60];
     snprintf(command, sizeof command, "rm -rf /tmp/enr-live-%d", (int)getpid());
@@ -60,18 +60,18 @@ static void found_network(Live *live)
                                   "command = [\"sleep\", \"9999\"]\nport = 1\n";
     char address[40], http[40];
     pthread_t thread;
-    snprintf(live->folder, sizeof live->folder, "/tmp/enr-live-%d", (int)getpid());
+    snprintf(live->directory, sizeof live->directory, "/tmp/enr-live-%d", (int)getpid());
     snprintf(live->config, sizeof live->config, "/tmp/enr-live-%d/enr.toml", (int)getpid());
     snprintf(address, sizeof address, "127.0.0.1:%u", live->port);
     snprintf(http, sizeof http, "127.0.0.1:%u", live->port + 1);
-    expect(node_write_folder(live->folder, address, http, 0, &live->host),
+    expect(node_write_directory(live->directory, address, http, 0, &live->host),
            "the folder of the node");
     node_read_address(address, &live->address);
     node_read_address(http, &live->http);
     node_Founder founder = {.address = live->address};
     memcpy(founder.key, live->host.key, NODE_KEY);
     node_Network network = {.balance = 1000000, .founders = &founder, .count = 1};
-    expect(node_write_founding(live->folder, &network, true), "the network");
+    expect(node_write_founding(live->directory, &network, true), "the network");
     FILE *config = fopen(live->config, "a");
     expect(config && fputs(service, config) >= 0 && fclose(config) == 0, "enr.toml");
     expect(pthread_create(&thread, NULL, run_node, live->config) == 0, "a thread");
@@ -85,7 +85,7 @@ static void invite_guest(Live *live)
     node_Network network;
     node_Peers peers;
     unsigned line;
-    snprintf(path, sizeof path, "%s/network", live->folder);
+    snprintf(path, sizeof path, "%s/network", live->directory);
     expect(node_read_file(path, 10000, &text) &&
                node_read_network((char *)text.data, &network, &line),
            path);
@@ -109,7 +109,7 @@ static void invite_guest(Live *live)
 static int call(const Live *live)
 {
     int node = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    struct timeval wait = {PATIENCE, 0};
+    struct timeval wait = {TIMEOUT, 0};
     setsockopt(node, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
     if (connect(node, (const struct sockaddr *)&live->http, sizeof live->http) == 0)
         return node;
@@ -189,7 +189,7 @@ static void tell(Live *live, const uint8_t *data, size_t size)
     node_stream_send(live->stream, data, size);
     node_stream_send(live->stream, question, sizeof question);
     uv_update_time(&live->loop);
-    uv_timer_start(&live->timer, on_silence, PATIENCE * 1000, 0);
+    uv_timer_start(&live->timer, on_silence, TIMEOUT * 1000, 0);
     while (live->stream && live->answered != live->asked)
         uv_run(&live->loop, UV_RUN_ONCE);
     uv_timer_stop(&live->timer);
@@ -202,15 +202,15 @@ static void begin(Live *live)
     int node = -1;
     expect(sodium_init() >= 0 && uv_loop_init(&live->loop) == 0, "the libraries");
     live->port = 27000 + (unsigned)getpid() % 2500 * 2;
-    atexit(remove_folder);
+    atexit(remove_directory);
     found_network(live);
-    for (int i = 0; node < 0 && i < PATIENCE * 10; i++) {
+    for (int i = 0; node < 0 && i < TIMEOUT * 10; i++) {
         usleep(100000);
         node = call(live);
     }
     expect(node >= 0, "the node does not start");
     close(node);
-    snprintf(path, sizeof path, "%s/api.token", live->folder);
+    snprintf(path, sizeof path, "%s/api.token", live->directory);
     expect(node_read_file(path, sizeof live->token - 1, &token), path);
     memcpy(live->token, token.data, token.len);
     node_bytes_free(&token);

@@ -15,9 +15,9 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
-    (void)user, (void)wish, (void)entry;
+    (void)user, (void)proposal, (void)entry;
 }
 static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 {

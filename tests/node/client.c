@@ -14,24 +14,24 @@
 #include <time.h>
 #include <unistd.h>
 
-typedef struct News {
+typedef struct Gossip {
     unsigned alive, events;
     char other[ENR_NAME];
     const char *me;
-} News;
+} Gossip;
 
-static void on_change(void *user, const char *node, enr_Standing standing)
+static void on_change(void *user, const char *node, enr_MemberState member_state)
 {
-    News *news = user;
-    news->alive += standing == ENR_ALIVE;
-    if (strcmp(node, news->me) != 0)
-        snprintf(news->other, sizeof news->other, "%s", node);
+    Gossip *broadcasts = user;
+    broadcasts->alive += member_state == ENR_ALIVE;
+    if (strcmp(node, broadcasts->me) != 0)
+        snprintf(broadcasts->other, sizeof broadcasts->other, "%s", node);
 }
 
 static void on_event(void *user, uint64_t at, const char *text)
 {
-    News *news = user;
-    news->events += at > 0 && *text;
+    Gossip *broadcasts = user;
+    broadcasts->events += at > 0 && *text;
 }
 
 static void on_gossip(void *user, const char *node, const void *data, size_t len)
@@ -101,17 +101,17 @@ static void test_answers(void)
     struct itimerval often = {{0, 50000}, {0, 50000}}, never = {{0, 0}, {0, 0}};
     sigaction(SIGALRM, &action, NULL);
     setitimer(ITIMER_REAL, &often, NULL);
-    News news = {.me = ""};
+    Gossip broadcasts = {.me = ""};
     unsigned heard = 0;
     enr_Client *client = enr_client_new(ntohs(address.sin_port), NULL);
-    enr_on_connection_change(client, on_change, &news);
-    enr_on_event(client, on_event, &news);
+    enr_on_connection_change(client, on_change, &broadcasts);
+    enr_on_event(client, on_event, &broadcasts);
     enr_on_gossip(client, on_gossip, &heard);
-    expect("events of one moment", enr_watch(client) == ENR_OK && news.events == 2 && heard == 1);
-    expect("providers are no nodes", news.alive == 1 && !strcmp(news.other, NAME));
-    expect("a later event of that moment", enr_watch(client) == ENR_OK && news.events == 3);
+    expect("events of one moment", enr_watch(client) == ENR_OK && broadcasts.events == 2 && heard == 1);
+    expect("providers are no nodes", broadcasts.alive == 1 && !strcmp(broadcasts.other, NAME));
+    expect("a later event of that moment", enr_watch(client) == ENR_OK && broadcasts.events == 3);
     expect("a node that has started again",
-           enr_watch(client) == ENR_OK && news.events == 4 && heard == 2);
+           enr_watch(client) == ENR_OK && broadcasts.events == 4 && heard == 2);
     expect("signals do not end a payment", enr_pay(client, NAME, 5, NULL) == ENR_OK);
     expect("a payment without an answer", enr_pay(client, NAME, 5, NULL) == ENR_LATER);
     setitimer(ITIMER_REAL, &never, NULL);
@@ -130,37 +130,37 @@ int main(int argc, char **argv)
     if (!client || !stranger)
         return 2;
     expect("the node of the leader answers", enr_leader(client, me) == ENR_OK && strlen(me) == 32);
-    News news = {.me = me};
-    enr_on_connection_change(client, on_change, &news);
-    enr_on_event(client, on_event, &news);
-    expect("connections", enr_watch(client) == ENR_OK && news.alive == 3 && news.events > 0);
-    unsigned events = news.events;
+    Gossip broadcasts = {.me = me};
+    enr_on_connection_change(client, on_change, &broadcasts);
+    enr_on_event(client, on_event, &broadcasts);
+    expect("connections", enr_watch(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events > 0);
+    unsigned events = broadcasts.events;
     expect("nothing is reported twice",
-           enr_watch(client) == ENR_OK && news.alive == 3 && news.events < events + 3);
+           enr_watch(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events < events + 3);
     unsigned heard = 0;
     enr_on_gossip(client, on_gossip, &heard);
     expect("news of a program",
            enr_tell(client, "a\0b\"c", 5) == ENR_OK && enr_watch(client) == ENR_OK && heard == 1);
     expect("they come once", enr_watch(client) == ENR_OK && heard == 1);
     expect("no news", enr_tell(client, "", 0) == ENR_WRONG);
-    expect("a payment", enr_pay(client, news.other, 50, &price) == ENR_OK && price >= 50);
-    expect("a reservation", enr_reserve(client, news.other, 70, &reservation) == ENR_OK);
+    expect("a payment", enr_pay(client, broadcasts.other, 50, &price) == ENR_OK && price >= 50);
+    expect("a reservation", enr_reserve(client, broadcasts.other, 70, &reservation) == ENR_OK);
     expect("it is paid", enr_spend(client, reservation, &price) == ENR_OK && price >= 70);
     expect("it is paid once", enr_spend(client, reservation, NULL) == ENR_REFUSED);
     expect("too few credits",
-           enr_pay(client, news.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED && *enr_why(client));
+           enr_pay(client, broadcasts.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED && *enr_why(client));
     expect("a wrong name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_WRONG);
-    expect("no payment without the token", enr_pay(stranger, news.other, 5, NULL) == ENR_WRONG &&
+    expect("no payment without the token", enr_pay(stranger, broadcasts.other, 5, NULL) == ENR_WRONG &&
                                                strstr(enr_why(stranger), "token"));
     /* The tax is 2 %. */
-    expect("placement", enr_placement_cost(client, news.other, 1000, &cost) == ENR_OK &&
+    expect("placement", enr_placement_cost(client, broadcasts.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);
     expect("entropy",
            enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0 && entropy <= 1);
     expect("a signature", enr_sign(client, "a\0b", 3, signature) == ENR_OK &&
                               enr_verify(stranger, me, "a\0b", 3, signature) == ENR_OK);
     expect("of other data", enr_verify(client, me, "a\0c", 3, signature) == ENR_REFUSED);
-    expect("of another node", enr_verify(client, news.other, "a\0b", 3, signature) == ENR_REFUSED);
+    expect("of another node", enr_verify(client, broadcasts.other, "a\0b", 3, signature) == ENR_REFUSED);
     enr_client_free(client);
     enr_client_free(stranger);
     client = enr_client_new(1, NULL);

@@ -17,10 +17,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_TYPES = 1000, MOST_BYTES = 1 << 20 };
+enum { MAX_TYPES = 1000, MAX_BYTES = 1 << 20 };
 
 typedef struct Types {
-    const dol_Type *all[MOST_TYPES];
+    const dol_Type *all[MAX_TYPES];
     size_t count;
 } Types;
 
@@ -31,7 +31,7 @@ static void note(Types *types, const dol_Type *type)
     for (size_t i = 0; i < types->count; i++)
         if (types->all[i] == type)
             return;
-    assert_true(types->count < MOST_TYPES);
+    assert_true(types->count < MAX_TYPES);
     types->all[types->count++] = type;
 }
 
@@ -85,7 +85,7 @@ static void test_types_have_their_format(void **state)
     node_Bytes text = list_types(), known;
     (void)state;
     snprintf(path, sizeof path, "%s/tests/node/format.txt", srcdir ? srcdir : ".");
-    assert_true(node_read_file(path, MOST_BYTES, &known));
+    assert_true(node_read_file(path, MAX_BYTES, &known));
     bool same = text.len == known.len && !memcmp(text.data, known.data, text.len);
     node_bytes_free(&text);
     node_bytes_free(&known);

@@ -26,14 +26,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, PATIENCE = 40 /* s */ };
+enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, TIMEOUT = 40 /* s */ };
 enum { VICTIM, PAYEE, THIEF };
 #define MONTH (UINT64_C(30) * 24 * 3600 * 1000) /* ms */
 
 static enum { FORGE, HURRY, FREEZE, INVENT } habit;
 
 typedef struct Member {
-    char folder[60], config[80];
+    char directory[60], config[80];
     node_Identity me;
     struct sockaddr_in6 http;
     pid_t pid;
@@ -101,7 +101,7 @@ static void lie(dol_Context *ctx, void *data)
     lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
 }
 
-static void abuse_office(dol_Context *ctx, void *data)
+static void abuse_leadership(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
     mesh_wire_Batch batch;
@@ -112,13 +112,13 @@ static void abuse_office(dol_Context *ctx, void *data)
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* it is its own witness */
         static uint8_t proof[MESH_PROOF];
-        static mesh_wire_Attestation testimony = {.proof = {proof, MESH_PROOF, 0}};
-        testimony.by = abuse.by;
+        static mesh_wire_Attestation attestation = {.proof = {proof, MESH_PROOF, 0}};
+        attestation.by = abuse.by;
         abuse.authority.tag = enr_accounts_Authority_Writer;
         abuse.command = (enr_accounts_LedgerCommand){.tag = enr_accounts_LedgerCommand_Accept};
         abuse.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = abuse.by, .from_region = {7}, .to = abuse.by, .amount = {500}};
-        abuse.evidence = (dol_List_mesh_wire_Attestation){&testimony, 1, 0};
+        abuse.evidence = (dol_List_mesh_wire_Attestation){&attestation, 1, 0};
     }
     if (habit == HURRY)
         batch.at.ms += MONTH;
@@ -138,14 +138,14 @@ ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, s
     dol_context_reset(ctx);
     told.entry = (dol_String){bytes, size};
     if ((habit == FORGE || !count++) &&
-        !dol_call(ctx, NULL, habit == FORGE ? lie : abuse_office, &told))
+        !dol_call(ctx, NULL, habit == FORGE ? lie : abuse_leadership, &told))
         abort();
     return __real_consensus_propose(member, told.entry.data, told.entry.len, place);
 }
 
 /* ---- the network ---- */
 
-static void write_members(const char *folder)
+static void write_members(const char *directory)
 {
     static node_Founder founders[NODES];
     unsigned port = first_port();
@@ -153,11 +153,11 @@ static void write_members(const char *folder)
     for (unsigned i = 0; i < NODES; i++) {
         Member *one = &members[i];
         char address[40], http[40];
-        snprintf(one->folder, sizeof one->folder, "%s/%u", folder, i);
-        snprintf(one->config, sizeof one->config, "%s/%u/enr.toml", folder, i);
+        snprintf(one->directory, sizeof one->directory, "%s/%u", directory, i);
+        snprintf(one->config, sizeof one->config, "%s/%u/enr.toml", directory, i);
         snprintf(address, sizeof address, "127.0.0.1:%u", port + 2 * i);
         snprintf(http, sizeof http, "127.0.0.1:%u", port + 2 * i + 1);
-        assert_true(node_write_folder(one->folder, address, http, 0, &one->me));
+        assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
         memcpy(founders[i].key, one->me.key, NODE_KEY);
         node_read_address(address, &founders[i].address);
         node_read_address(http, &one->http);
@@ -169,7 +169,7 @@ static void write_members(const char *folder)
     assert_true(node_read_network((char *)text.data, &network, &line)); /* computes its name */
     node_bytes_free(&text);
     for (unsigned i = 0; i < NODES; i++)
-        assert_true(node_write_founding(members[i].folder, &network, true));
+        assert_true(node_write_founding(members[i].directory, &network, true));
 }
 
 static void start(Member *member)
@@ -192,7 +192,7 @@ static bool answers(const Member *member, const char *method, const char *path, 
     size_t len = 0;
     ssize_t n = 0;
     node_Bytes token;
-    snprintf(file, sizeof file, "%s/api.token", member->folder);
+    snprintf(file, sizeof file, "%s/api.token", member->directory);
     int node = socket(AF_INET6, SOCK_STREAM, 0);
     if (connect(node, (const struct sockaddr *)&member->http, sizeof member->http) == 0 &&
         node_read_file(file, 100, &token)) {
@@ -214,7 +214,7 @@ static bool answers(const Member *member, const char *method, const char *path, 
 static bool will_answer(const Member *member, const char *method, const char *path,
                         const char *body, const char *text)
 {
-    for (int i = 0; i < PATIENCE * 5; i++) {
+    for (int i = 0; i < TIMEOUT * 5; i++) {
         if (answers(member, method, path, body, text))
             return true;
         usleep(200000);
@@ -230,16 +230,16 @@ static void expect_credits(const Member *owner, unsigned credits)
         assert_true(will_answer(&members[i], "GET", "/v1/status", "", text));
 }
 
-static void begin(char *folder)
+static void begin(char *directory)
 {
-    assert_non_null(mkdtemp(folder));
-    write_members(folder);
+    assert_non_null(mkdtemp(directory));
+    write_members(directory);
     for (int i = 0; i < NODES; i++)
         start(&members[i]);
     assert_true(will_answer(&members[VICTIM], "GET", "/v1/status", "", "\"nexus\":\""));
 }
 
-static void end(const char *folder)
+static void end(const char *directory)
 {
     char command[60];
     for (int i = 0; i < NODES; i++)
@@ -247,16 +247,16 @@ static void end(const char *folder)
     for (int i = 0; i < NODES; i++)
         waitpid(members[i].pid, NULL, 0);
     free(network.founders);
-    snprintf(command, sizeof command, "rm -r %s", folder);
+    snprintf(command, sizeof command, "rm -r %s", directory);
     assert_int_equal(system(command), 0);
 }
 
 static void test_forged_orders(void **state)
 {
-    char folder[] = "/tmp/enr-test-XXXXXX", body[60];
+    char directory[] = "/tmp/enr-test-XXXXXX", body[60];
     (void)state;
     habit = FORGE;
-    begin(folder);
+    begin(directory);
     snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
     for (int i = 0; i < PAYMENTS; i++)
         assert_true(answers(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
@@ -266,36 +266,36 @@ static void test_forged_orders(void **state)
     expect_credits(&members[THIEF], BALANCE);
     for (int i = 0; i < NODES; i++)
         assert_true(answers(&members[i], "GET", "/v1/status", "", "has not signed"));
-    end(folder);
+    end(directory);
 }
 
 /* Counts the lies in the books of a node, and stores the number of all orders. */
 static int count_lies(const Member *member, int *orders)
 {
     char path[90], question[200];
-    sqlite3 *books;
+    sqlite3 *snapshot;
     sqlite3_stmt *statement;
-    snprintf(path, sizeof path, "%s/books.sqlite", member->folder);
+    snprintf(path, sizeof path, "%s/books.sqlite", member->directory);
     snprintf(question, sizeof question,
              "SELECT count(*) FILTER (WHERE command LIKE '%%Isolate%%' "
              "OR command LIKE '%%Accept%%' OR at > %lld), count(*) FROM orders",
              ((long long)time(NULL) + 3600) * 1000);
-    assert_int_equal(sqlite3_open(path, &books), SQLITE_OK);
-    assert_int_equal(sqlite3_prepare_v2(books, question, -1, &statement, NULL), SQLITE_OK);
+    assert_int_equal(sqlite3_open(path, &snapshot), SQLITE_OK);
+    assert_int_equal(sqlite3_prepare_v2(snapshot, question, -1, &statement, NULL), SQLITE_OK);
     assert_int_equal(sqlite3_step(statement), SQLITE_ROW);
     int lies = sqlite3_column_int(statement, 0);
     *orders = sqlite3_column_int(statement, 1);
     sqlite3_finalize(statement);
-    sqlite3_close(books);
+    sqlite3_close(snapshot);
     return lies;
 }
 
 static void expect_objection(void)
 {
-    char folder[] = "/tmp/enr-test-XXXXXX", body[60];
+    char directory[] = "/tmp/enr-test-XXXXXX", body[60];
     int orders = 0;
     bool noticed = false;
-    begin(folder);
+    begin(directory);
     snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
     assert_true(will_answer(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
     for (int i = 0; i < NODES; i++)
@@ -304,7 +304,7 @@ static void expect_objection(void)
     for (int i = 0; i < 50 && !orders; i++, usleep(200000)) /* the file follows within a second */
         assert_int_equal(count_lies(&members[VICTIM], &orders), 0);
     assert_true(orders > 0);
-    end(folder);
+    end(directory);
 }
 
 static void test_wrong_time(void **state)

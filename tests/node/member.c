@@ -61,7 +61,7 @@ static void test_price_answers(void **state)
 /* ---- a network of two founders ---- */
 
 typedef struct Place {
-    char folder[100], config_path[120];
+    char directory[100], config_path[120];
     node_Identity us, them;
     node_Founder founders[2];
     node_Network network;
@@ -74,11 +74,11 @@ static void make_place(Place *place, unsigned port)
     char address[40], http[40];
     node_Bytes text = {0};
     unsigned line;
-    *place = (Place){.folder = "/tmp/enr-test-XXXXXX"};
-    assert_non_null(mkdtemp(place->folder));
+    *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
+    assert_non_null(mkdtemp(place->directory));
     snprintf(address, sizeof address, "127.0.0.1:%u", port);
     snprintf(http, sizeof http, "127.0.0.1:%u", port + 1);
-    assert_true(node_write_folder(place->folder, address, http, 0, &place->us));
+    assert_true(node_write_directory(place->directory, address, http, 0, &place->us));
     crypto_sign_keypair(place->them.key, place->them.secret);
     node_name(place->them.key, place->them.name);
     memcpy(place->founders[0].key, place->us.key, NODE_KEY);
@@ -90,15 +90,15 @@ static void make_place(Place *place, unsigned port)
     node_bytes_append(&text, "", 1);
     assert_true(node_read_network((char *)text.data, &place->network, &line));
     node_bytes_free(&text);
-    assert_true(node_write_founding(place->folder, &place->network, true));
-    snprintf(place->config_path, sizeof place->config_path, "%s/enr.toml", place->folder);
+    assert_true(node_write_founding(place->directory, &place->network, true));
+    snprintf(place->config_path, sizeof place->config_path, "%s/enr.toml", place->directory);
     assert_true(node_read_config(place->config_path, &place->config));
 }
 
 static void remove_place(Place *place)
 {
     char command[120];
-    snprintf(command, sizeof command, "rm -r %s", place->folder);
+    snprintf(command, sizeof command, "rm -r %s", place->directory);
     assert_int_equal(system(command), 0);
     free(place->network.founders);
 }
@@ -112,10 +112,10 @@ static void on_frame(void *user, dol_String to, dol_String frame)
     (void)frame;
 }
 
-static void on_wish(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void on_request(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
     (void)user;
-    (void)wish;
+    (void)proposal;
     (void)entry;
 }
 
@@ -127,7 +127,7 @@ static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
 /* A call that fails changes nothing, so the core will never say how the payment has ended. */
 static void test_failed_payment(void **state)
 {
-    static const mesh_Effects effects = {.send = on_frame, .propose = on_wish, .ended = on_ended};
+    static const mesh_Effects effects = {.send = on_frame, .propose = on_request, .ended = on_ended};
     static Place place;
     node_Node *node = node_alloc(1, sizeof *node);
     (void)state;
@@ -156,7 +156,7 @@ static void test_failed_payment(void **state)
 
 /* ---- a revoked key ---- */
 
-enum { STREAMS = 2, MOST_SECONDS = 20 };
+enum { STREAMS = 2, MAX_SECONDS = 20 };
 
 /* The other founder, who has opened two streams before its key is revoked. */
 typedef struct Intruder {
@@ -209,7 +209,7 @@ static void on_second(uv_timer_t *timer)
     } else if (listener->streams && intruder->revoked) {
         node_stream_send(listener->streams, clock, sizeof clock);
     }
-    if (intruder->closed == STREAMS || intruder->seconds == MOST_SECONDS) {
+    if (intruder->closed == STREAMS || intruder->seconds == MAX_SECONDS) {
         uv_close((uv_handle_t *)timer, NULL);
         node_stream_close_all(listener);
     }
@@ -239,7 +239,7 @@ static void test_revoked_streams(void **state)
     waitpid(node, NULL, 0);
     remove_place(&place);
     assert_true(intruder.revoked);
-    assert_true(intruder.seconds < MOST_SECONDS);
+    assert_true(intruder.seconds < MAX_SECONDS);
 }
 
 /* ---- a new key ---- */
@@ -252,9 +252,9 @@ static void test_new_key(void **state)
     node_Bytes kept, admission;
     (void)state;
     make_place(&place, 1000);
-    snprintf(name, sizeof name, "%s/node.key", place.folder);
-    snprintf(old, sizeof old, "%s/node.key.revoked", place.folder);
-    snprintf(change, sizeof change, "%s/node.key.change", place.folder);
+    snprintf(name, sizeof name, "%s/node.key", place.directory);
+    snprintf(old, sizeof old, "%s/node.key.revoked", place.directory);
+    snprintf(change, sizeof change, "%s/node.key.change", place.directory);
     assert_false(node_find_new_key(&place.config, &new));
     assert_true(node_make_new_key(&place.config, &new));
     assert_true(node_make_new_key(&place.config, &found)); /* an attempt is repeated */
@@ -279,12 +279,12 @@ static void test_new_key(void **state)
     node_Peers peers;
     struct sockaddr_in6 address = place.founders[0].address;
     node_peers_begin(&peers, &place.network, &new);
-    snprintf(name, sizeof name, "%s/revoked", place.folder);
+    snprintf(name, sizeof name, "%s/revoked", place.directory);
     node_bytes_free(&kept);
     assert_true(node_read_file(name, 1000, &kept));
     assert_int_equal(kept.len, NODE_REVOCATION);
     assert_int_equal(node_learn_revocation(&peers, kept.data), NODE_UPDATED);
-    snprintf(name, sizeof name, "%s/admission", place.folder);
+    snprintf(name, sizeof name, "%s/admission", place.directory);
     assert_true(node_read_file(name, 1000, &admission));
     node_sign_own_record(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
     assert_non_null(node_peer_with(&peers, new.key));

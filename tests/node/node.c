@@ -28,7 +28,7 @@ static uint64_t hostile = 20000;
 enum { RECORDS = 6 };
 
 typedef struct Place {
-    char folder[100], log[120], mark[120];
+    char directory[100], log[120], mark[120];
     node_Bytes truth;          /* the payloads of all records */
     size_t ends[RECORDS + 1];  /* where each record ends in the file */
     size_t parts[RECORDS + 1]; /* where each payload ends in `truth` */
@@ -53,13 +53,13 @@ static void make_log(Place *place)
 {
     node_LogReport report;
     node_Log log;
-    *place = (Place){.folder = "/tmp/enr-test-XXXXXX"};
-    assert_non_null(mkdtemp(place->folder));
-    snprintf(place->log, sizeof place->log, "%s/books.log", place->folder);
-    snprintf(place->mark, sizeof place->mark, "%s/books.mark", place->folder);
-    node_log_check(place->folder, &report, NULL);
+    *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
+    assert_non_null(mkdtemp(place->directory));
+    snprintf(place->log, sizeof place->log, "%s/books.log", place->directory);
+    snprintf(place->mark, sizeof place->mark, "%s/books.mark", place->directory);
+    node_log_check(place->directory, &report, NULL);
     assert_int_equal(report.state, NODE_LOG_NEW);
-    assert_true(node_log_open(&log, place->folder, &report, 7));
+    assert_true(node_log_open(&log, place->directory, &report, 7));
     write_records(&log, place, 0, 4);
     assert_true(node_read_file(place->mark, 4096, &place->first_marks));
     write_records(&log, place, 4, RECORDS);
@@ -72,7 +72,7 @@ static void remove_log(Place *place)
 {
     unlink(place->log);
     unlink(place->mark);
-    assert_int_equal(rmdir(place->folder), 0);
+    assert_int_equal(rmdir(place->directory), 0);
     node_bytes_free(&place->truth);
     node_bytes_free(&place->file);
     node_bytes_free(&place->first_marks);
@@ -92,7 +92,7 @@ static void expect(const Place *place, node_LogState state, int good)
 {
     node_LogReport report;
     node_Bytes payload = {0};
-    node_log_check(place->folder, &report, &payload);
+    node_log_check(place->directory, &report, &payload);
     assert_int_equal(report.state, state);
     assert_int_equal(report.records, good);
     assert_int_equal(report.bytes, place->ends[good]);
@@ -165,10 +165,10 @@ static void test_open_log(void **state)
     node_Log log;
     (void)state;
     make_log(&place);
-    node_log_check(place.folder, &report, NULL);
-    assert_true(node_log_open(&log, place.folder, &report, 7));
+    node_log_check(place.directory, &report, NULL);
+    assert_true(node_log_open(&log, place.directory, &report, 7));
     assert_true(node_log_write(&log, false, "more", 4, 5000));
-    node_log_check(place.folder, &report, NULL);
+    node_log_check(place.directory, &report, NULL);
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.records, RECORDS + 1);
     assert_int_equal(report.bytes, log.size);
@@ -209,17 +209,17 @@ static void test_replaced(void **state)
     node_Bytes payload = {0};
     (void)state;
     make_log(&place);
-    node_log_check(place.folder, &report, NULL);
-    assert_true(node_log_open(&log, place.folder, &report, 7));
+    node_log_check(place.directory, &report, NULL);
+    assert_true(node_log_open(&log, place.directory, &report, 7));
     assert_true(node_log_write(&log, true, "books", 5, 2000));
     put_file(place.mark, &place.last_marks, place.last_marks.len);
     node_log_close(&log);
-    node_log_check(place.folder, &report, &payload);
+    node_log_check(place.directory, &report, &payload);
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.first, RECORDS + 1);
     assert_int_equal(payload.len, 5);
     /* Once a new file has been confirmed, finding the old one in its place means damage. */
-    assert_true(node_log_open(&log, place.folder, &report, 7));
+    assert_true(node_log_open(&log, place.directory, &report, 7));
     assert_true(node_log_write(&log, false, "more", 4, 2001));
     node_log_close(&log);
     put_file(place.log, &place.file, place.file.len);
@@ -237,7 +237,7 @@ static void test_torn_mark(void **state)
     make_log(&place);
     place.last_marks.data[RECORDS % 2 * 512 + 3] ^= 1;
     put_file(place.mark, &place.last_marks, place.last_marks.len);
-    node_log_check(place.folder, &report, NULL);
+    node_log_check(place.directory, &report, NULL);
     assert_int_equal(report.promised, RECORDS - 1);
     expect(&place, NODE_LOG_GOOD, RECORDS);
     remove_log(&place);
@@ -300,7 +300,7 @@ static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, s
 
 /* ---- more datagrams than the node can process ---- */
 
-enum { LASTS = 5000 /* ms that a critical one waits; the others 2 and 3 times as long */ };
+enum { TTL = 5000 /* ms that a critical one waits; the others 2 and 3 times as long */ };
 
 /* A datagram with a message of this kind, as the core packs it. */
 static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
@@ -325,7 +325,7 @@ static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
     uint8_t datagram[NODE_DATAGRAM];
     for (int i = 0; i < NODE_PRIORITIES; i++) {
         size_t len = write_message(kinds[i], datagram);
-        inbox->classes[i].lasts = (uint64_t)(i + 1) * LASTS;
+        inbox->classes[i].ttl = (uint64_t)(i + 1) * TTL;
         for (int k = 0; k < count; k++)
             node_inbox_push(inbox, now, datagram, len);
     }
@@ -367,15 +367,15 @@ static void test_stale_datagrams(void **state)
     (void)state;
     assert_non_null(inbox);
     fill_inbox(inbox, 1000, 2);
-    assert_true(node_inbox_pop(inbox, 1000 + LASTS, &letter)); /* still in time */
+    assert_true(node_inbox_pop(inbox, 1000 + TTL, &letter)); /* still in time */
     assert_int_equal(node_priority(letter.data, letter.len), NODE_CRITICAL);
     free(letter.data);
     for (int i = 0; i < 2; i++) {
-        assert_true(node_inbox_pop(inbox, 1001 + 2 * LASTS, &letter));
+        assert_true(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
         assert_int_equal(node_priority(letter.data, letter.len), NODE_BACKGROUND);
         free(letter.data);
     }
-    assert_false(node_inbox_pop(inbox, 1001 + 2 * LASTS, &letter));
+    assert_false(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
     assert_int_equal(inbox->stale, 3);
     free(inbox);
 }
@@ -501,10 +501,10 @@ static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, cons
     node_peers_begin(&theirs, &pair->network, who);
     node_admit(by, &pair->network, who->key, admission);
     node_sign_own_record(&theirs, by->key, admission, &address, 3, now);
-    node_UpdateResult news =
+    node_UpdateResult updated =
         node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
     node_peers_end(&theirs);
-    return news;
+    return updated;
 }
 
 static void test_revocations(void **state)

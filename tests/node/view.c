@@ -24,7 +24,7 @@ enum {
 };
 
 typedef struct File {
-    char folder[40], path[60];
+    char directory[40], path[60];
     uv_loop_t loop;
     node_SqlExport *view;
     dol_Context *ctx;
@@ -59,10 +59,10 @@ static void make_entry(dol_Context *ctx, void *data)
 /* Writes new entries, and waits until they are in the file. */
 static void write_entries(File *file, unsigned count)
 {
-    const mesh_status_NodeStatus picture = {0};
+    const mesh_status_NodeStatus node_status = {0};
     for (unsigned i = 0; i < count; i++)
         node_sql_export_entry(file->view, ++file->last, file->entry);
-    assert_true(node_sql_export_update(file->view, &picture));
+    assert_true(node_sql_export_update(file->view, &node_status));
     uv_run(&file->loop, UV_RUN_DEFAULT);
 }
 
@@ -88,10 +88,10 @@ static int64_t ask(const File *file, const char *question)
 
 static void test_limit(void **state)
 {
-    File file = {.folder = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL)};
+    File file = {.directory = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL)};
     (void)state;
-    assert_non_null(mkdtemp(file.folder));
-    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.folder);
+    assert_non_null(mkdtemp(file.directory));
+    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.directory);
     uv_loop_init(&file.loop);
     assert_true(dol_call(file.ctx, NULL, make_entry, &file));
     open_file(&file, LIMIT);
@@ -115,7 +115,7 @@ static void test_limit(void **state)
     uv_loop_close(&file.loop);
     dol_context_free(file.ctx);
     unlink(file.path);
-    assert_int_equal(rmdir(file.folder), 0);
+    assert_int_equal(rmdir(file.directory), 0);
 }
 
 /* Earlier versions made files that could not shrink. */
@@ -126,11 +126,11 @@ static void test_old_file(void **state)
         " PRIMARY KEY (entry, place)) WITHOUT ROWID;"
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)"
         " INSERT INTO orders SELECT i, 0, 0, '', hex(zeroblob(8000)) FROM n";
-    File file = {.folder = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL), .last = 1000};
+    File file = {.directory = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL), .last = 1000};
     sqlite3 *writer;
     (void)state;
-    assert_non_null(mkdtemp(file.folder));
-    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.folder);
+    assert_non_null(mkdtemp(file.directory));
+    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.directory);
     uv_loop_init(&file.loop);
     assert_true(dol_call(file.ctx, NULL, make_entry, &file));
     assert_int_equal(sqlite3_open(file.path, &writer), SQLITE_OK);
@@ -148,7 +148,7 @@ static void test_old_file(void **state)
     uv_loop_close(&file.loop);
     dol_context_free(file.ctx);
     unlink(file.path);
-    assert_int_equal(rmdir(file.folder), 0);
+    assert_int_equal(rmdir(file.directory), 0);
 }
 
 int main(void)

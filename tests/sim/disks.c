@@ -19,7 +19,7 @@ static void test_full_disk(void **state)
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         const sim_Config plan = {.leaves = 20,
                                  .nexuses = 3,
-                                 .pillars = 1,
+                                 .poteau_mitans = 1,
                                  .seed = seed,
                                  .balance = 1000,
                                  .reserve = 1000,
@@ -125,7 +125,7 @@ static void test_backlog(void **state)
                                    .id = 1,
                                    .founders = &(uint64_t){1},
                                    .founder_count = 1,
-                                   .books = mesh_snapshot(node)};
+                                   .snapshot = mesh_snapshot(node)};
     mesh_Voter voter = {0};
     assert_int_equal(mesh_voter_begin(&voter, &driver, &disk, &start, 0), CONSENSUS_OK);
     catch_up(&voter, node, 0, &next);

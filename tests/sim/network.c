@@ -17,7 +17,7 @@ enum { SEEDS = 5, STEP = 100 * SIM_MS };
 static const sim_Config plan_of_24 = {
     .leaves = 20,
     .nexuses = 3,
-    .pillars = 1,
+    .poteau_mitans = 1,
     .seed = 1,
     .balance = 1000,
     .reserve = 1000,
@@ -103,11 +103,11 @@ static bool all_suspect(sim_World *world, const sim_Node *victim)
 {
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_MemberState standing;
+        mesh_wire_MemberState member_state;
         if (!sim_is_alive(node))
             continue;
-        assert_true(mesh_member_state(node->mesh, dol_str(victim->name), &standing));
-        if (standing == mesh_wire_MemberState_Alive)
+        assert_true(mesh_member_state(node->mesh, dol_str(victim->name), &member_state));
+        if (member_state == mesh_wire_MemberState_Alive)
             return false;
     }
     return true;
@@ -120,11 +120,11 @@ static bool all_follow_another(sim_World *world, const sim_Node *victim)
         return false;
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_status_NodeStatus picture;
+        mesh_status_NodeStatus node_status;
         if (!sim_is_alive(node) || node->region != victim->region)
             continue;
-        assert_true(mesh_status(node->mesh, &picture));
-        if (!picture.nexus.some || sim_find(world, picture.nexus.value.value) != leader)
+        assert_true(mesh_status(node->mesh, &node_status));
+        if (!node_status.nexus.some || sim_find(world, node_status.nexus.value.value) != leader)
             return false;
     }
     return true;
@@ -240,16 +240,16 @@ static void test_pause(void **state)
     uint32_t sleeper = 5;
     sim_inject_fault(world, KIND(PauseNode), &sleeper, 1, 0, 0, 40 * SIM_SECOND);
     sim_run(world, 39 * SIM_SECOND);
-    mesh_wire_MemberState standing;
+    mesh_wire_MemberState member_state;
     assert_true(mesh_member_state(sim_node(world, 1)->mesh, dol_str(sim_node(world, sleeper)->name),
-                                  &standing));
-    assert_int_equal(standing, mesh_wire_MemberState_Suspect);
+                                  &member_state));
+    assert_int_equal(member_state, mesh_wire_MemberState_Suspect);
     sim_run(world, 60 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        mesh_status_NodeStatus picture;
-        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
-        assert_int_equal(picture.isolated.len, 0); /* its credits were never frozen */
-        assert_int_equal(picture.shut.len, 0);
+        mesh_status_NodeStatus node_status;
+        assert_true(mesh_status(sim_node(world, i)->mesh, &node_status));
+        assert_int_equal(node_status.isolated.len, 0); /* its credits were never frozen */
+        assert_int_equal(node_status.shut.len, 0);
     }
     sim_free(world);
 }
@@ -268,9 +268,9 @@ static double measured_entropy(uint32_t loss, sim_Time jitter)
     assert_non_null(world);
     sim_run(world, 300 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        mesh_status_NodeStatus picture;
-        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
-        sum += picture.entropy.network;
+        mesh_status_NodeStatus node_status;
+        assert_true(mesh_status(sim_node(world, i)->mesh, &node_status));
+        sum += node_status.entropy.network;
     }
     sim_free(world);
     return sum / NODES;
@@ -279,7 +279,7 @@ static double measured_entropy(uint32_t loss, sim_Time jitter)
 /* A hop costs 0.1. If a tenth of all frames is lost, 19 % of the probes get no answer, at 5.0 for a
    certain loss. The times of answers vary by 0 to 400 ms for both ways: half of that has a mean
    deviation of 67 ms, at 0.01 for each. */
-static void test_weather(void **state)
+static void test_link_stats(void **state)
 {
     (void)state;
     assert_true(measured_entropy(0, 0) < 0.2);
@@ -333,7 +333,7 @@ static void offer(sim_World *world, const sim_Node *node, bool buys)
                                                         .buys = buys,
                                                         .price = {10},
                                                         .quantity = 5,
-                                                        .lasts = {60000}};
+                                                        .ttl = {60000}};
     forge(world, node->index, node, message);
     sim_run(world, sim_now(world) + SIM_SECOND);
 }
@@ -385,11 +385,11 @@ static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarn
                                                .health_passing = true},
                                     .incarnation = incarnation,
                                     .term = 1000};
-    mesh_wire_Message news = {.tag = mesh_wire_Message_News};
-    news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&claim, 1, 0};
+    mesh_wire_Message gossip = {.tag = mesh_wire_Message_Gossip};
+    gossip.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
         if (sim_is_alive(sim_node(world, i)))
-            forge(world, 0, sim_node(world, i), news);
+            forge(world, 0, sim_node(world, i), gossip);
 }
 
 static sim_Node *follower_in(sim_World *world, uint32_t region)
@@ -408,17 +408,17 @@ static void test_false_loss(void **state)
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1);
-    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
+    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->leadership.voters;
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
     mesh_wire_MemberUpdate rumour = {.record = mesh_state(voter->mesh)->record,
-                                     .standing = mesh_wire_MemberState_Lost};
+                                     .state = mesh_wire_MemberState_Dead};
     rumour.record.id.value = dol_str(voter->name);
-    mesh_wire_Message news = {.tag = mesh_wire_Message_News};
-    news.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&rumour, 1, 0};
+    mesh_wire_Message gossip = {.tag = mesh_wire_Message_Gossip};
+    gossip.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&rumour, 1, 0};
     while (sim_now(world) < 45 * SIM_SECOND) {
         rumour.incarnation = mesh_state(voter->mesh)->members.me.incarnation;
-        forge(world, 0, nexus, news);
+        forge(world, 0, nexus, gossip);
         sim_run(world, sim_now(world) + 2 * SIM_MS);
         bool votes = false;
         for (uint32_t i = 0; i < voters->len; i++)
@@ -470,14 +470,14 @@ static void test_insistence(void **state)
 
 /* A nexus sends credits that nobody has paid. No voter of its region confirms them, so the other
    region does not accept them. */
-static void test_forged_voucher(void **state)
+static void test_forged_transfer(void **state)
 {
     (void)state;
     enum { UNUSED = 50 }; /* a number that no voucher has */
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     mesh_wire_Message message = {.tag = mesh_wire_Message_Deliver};
-    message.as.Deliver.voucher =
+    message.as.Deliver.transfer =
         (enr_accounts_RegionTransfer){.id = {UNUSED},
                                       .from = {dol_str(follower_in(world, 1)->name)},
                                       .from_region = {1},
@@ -496,20 +496,20 @@ static void test_forged_voucher(void **state)
 /* A node tells a leaf to found a region in which the leaf has a million credits. */
 static void forge_region(sim_World *world, const sim_Node *from, const sim_Node *leaf)
 {
-    enr_types_NodeId keeper = {dol_str(leaf->name)};
+    enr_types_NodeId consensus_mode = {dol_str(leaf->name)};
     dol_Map_enr_core_AccountId_enr_accounts_Account_entry wallet = {
         .key = {.tag = enr_core_AccountId_Wallet}, .value = {.balance = {1000000}}};
-    wallet.key.as.Wallet = keeper;
-    enr_accounts_AccountHandoff parcel = {.voucher = {.from = keeper,
+    wallet.key.as.Wallet = consensus_mode;
+    enr_accounts_AccountHandoff handoff = {.transfer = {.from = consensus_mode,
                                                       .from_region = {1},
-                                                      .to = keeper,
+                                                      .to = consensus_mode,
                                                       .to_region = {99},
                                                       .amount = {1000000}},
-                                          .belongings = {.terms = {.region = {99}},
+                                          .migrated = {.terms = {.region = {99}},
                                                          .accounts = {&wallet, 1, 0},
-                                                         .keepers = {&keeper, 1, 0}}};
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Convey};
-    message.as.Convey.parcels = (dol_List_enr_accounts_AccountHandoff){&parcel, 1, 0};
+                                                         .initial_voters = {&consensus_mode, 1, 0}}};
+    mesh_wire_Message message = {.tag = mesh_wire_Message_Handoff};
+    message.as.Handoff.handoffs = (dol_List_enr_accounts_AccountHandoff){&handoff, 1, 0};
     forge(world, from->index, leaf, message);
 }
 
@@ -525,7 +525,7 @@ static void test_forged_region(void **state)
         const sim_Node *node = sim_node(world, i);
         if (node->region != 1 || node == nexus)
             continue;
-        if (!mesh_state(node->mesh)->books.some)
+        if (!mesh_state(node->mesh)->replica.some)
             leaf = node;
         else
             friends[friends[0] != NULL] = node;
@@ -534,9 +534,9 @@ static void test_forged_region(void **state)
     forge_region(world, nexus, leaf);
     forge_region(world, nexus, leaf);
     forge_region(world, friends[0], leaf);
-    assert_false(mesh_state(leaf->mesh)->books.some);
+    assert_false(mesh_state(leaf->mesh)->replica.some);
     forge_region(world, friends[1], leaf);
-    assert_true(mesh_state(leaf->mesh)->books.some);
+    assert_true(mesh_state(leaf->mesh)->replica.some);
     sim_free(world);
 }
 
@@ -548,24 +548,24 @@ static void test_return(void **state)
     uint32_t traveller = 5;
     const sim_Node *node = sim_node(world, traveller);
     uint64_t before, away, after;
-    mesh_status_NodeStatus picture;
+    mesh_status_NodeStatus node_status;
     sim_run(world, 60 * SIM_SECOND);
     sim_inject_fault(world, KIND(KillNode), &traveller, 1, 0, 0, SIM_NEVER);
     sim_run(world, 90 * SIM_SECOND);
     sim_circulating(world);
     assert_true(sim_owned(world, node, &before));
     sim_run(world, 180 * SIM_SECOND);
-    assert_true(mesh_status(sim_leader(world, node->region)->mesh, &picture));
-    assert_int_equal(picture.isolated.len, 1);
+    assert_true(mesh_status(sim_leader(world, node->region)->mesh, &node_status));
+    assert_int_equal(node_status.isolated.len, 1);
     sim_circulating(world);
     assert_true(sim_owned(world, node, &away));
     assert_true(away >= before); /* it may still be paid for its work */
     sim_start(world, sim_node(world, traveller));
     sim_run(world, 360 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
-        assert_true(mesh_status(sim_node(world, i)->mesh, &picture));
-        assert_int_equal(picture.isolated.len, 0);
-        assert_int_equal(picture.shut.len, 0);
+        assert_true(mesh_status(sim_node(world, i)->mesh, &node_status));
+        assert_int_equal(node_status.isolated.len, 0);
+        assert_int_equal(node_status.shut.len, 0);
     }
     sim_circulating(world);
     assert_true(sim_owned(world, node, &after));
@@ -587,9 +587,9 @@ int main(void)
         cmocka_unit_test(test_return),
         cmocka_unit_test(test_forged_claim),
         cmocka_unit_test(test_insistence),
-        cmocka_unit_test(test_forged_voucher),
+        cmocka_unit_test(test_forged_transfer),
         cmocka_unit_test(test_forged_region),
-        cmocka_unit_test(test_weather),
+        cmocka_unit_test(test_link_stats),
         cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_pairs_survive_drift),
     };

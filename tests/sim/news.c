@@ -15,12 +15,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FANOUT = 6, MOST_ROUNDS = 50, LOSS = 10 /* percent */ };
+enum { FANOUT = 6, MAX_ROUNDS = 50, LOSS = 10 /* percent */ };
 
 static bool many_runs;
 
 typedef struct Node {
-    dol_System *news;
+    dol_System *gossip;
     random_Random random;
     bool knows, told; /* `told` means that a frame will arrive at the end of the round */
 } Node;
@@ -48,15 +48,15 @@ static void begin(Net *net, uint32_t count)
     assert_non_null(net->nodes);
     assert_true(dol_call(net->ctx, NULL, create_agent, &state));
     for (uint32_t i = 0; i < count; i++) {
-        net->nodes[i].news = dol_system_new(net->ctx, &mesh_gossip_GossipQueue_type, &state);
-        assert_non_null(net->nodes[i].news);
+        net->nodes[i].gossip = dol_system_new(net->ctx, &mesh_gossip_GossipQueue_type, &state);
+        assert_non_null(net->nodes[i].gossip);
     }
 }
 
 static void end(Net *net)
 {
     for (uint32_t i = 0; i < net->count; i++)
-        dol_system_free(net->nodes[i].news);
+        dol_system_free(net->nodes[i].gossip);
     dol_context_free(net->ctx);
     free(net->nodes);
 }
@@ -65,7 +65,7 @@ static void learn(Net *net, Node *node)
 {
     bool begins;
     node->knows = true;
-    assert_true(mesh_gossip_GossipQueue_tell_call(net->ctx, node->news, subject, &begins));
+    assert_true(mesh_gossip_GossipQueue_tell_call(net->ctx, node->gossip, subject, &begins));
     assert_true(begins);
 }
 
@@ -76,9 +76,9 @@ static bool tell(Net *net)
     for (uint32_t i = 0; i < net->count; i++) {
         Node *node = &net->nodes[i];
         dol_Option_mesh_gossip_GossipRound round;
-        if (!((const mesh_gossip_GossipQueue *)dol_system_state(node->news))->spreading)
+        if (!((const mesh_gossip_GossipQueue *)dol_system_state(node->gossip))->spreading)
             continue;
-        assert_true(mesh_gossip_GossipQueue_round_call(net->ctx, node->news, net->count - 1,
+        assert_true(mesh_gossip_GossipQueue_round_call(net->ctx, node->gossip, net->count - 1,
                                                        &node->random, &round));
         if (!round.some)
             continue;
@@ -122,7 +122,7 @@ static uint32_t run(Net *net, uint64_t seed)
     learn(net, &net->nodes[seed % net->count]);
     for (uint32_t round = 1; tell(net); round++) {
         uint32_t learned = deliver(net);
-        assert_true(round < MOST_ROUNDS);
+        assert_true(round < MAX_ROUNDS);
         reached += learned;
         last = learned ? round : last;
     }
@@ -134,7 +134,7 @@ static uint32_t run(Net *net, uint64_t seed)
 static void measure(uint32_t count, uint64_t few, uint64_t many, uint32_t limit)
 {
     Net net;
-    uint64_t ended[MOST_ROUNDS] = {0}, sum = 0, runs = many_runs ? many : few;
+    uint64_t ended[MAX_ROUNDS] = {0}, sum = 0, runs = many_runs ? many : few;
     uint32_t rounds = 0;
     begin(&net, count);
     for (uint64_t seed = 1; seed <= runs; seed++)

@@ -28,7 +28,7 @@ static sim_World *begin_with(uint64_t seed, uint64_t balance, sim_Time pay_every
     const sim_Config plan = {
         .leaves = 20,
         .nexuses = 3,
-        .pillars = 1,
+        .poteau_mitans = 1,
         .seed = setting("FIRST", 1) + seed - 1,
         .balance = balance,
         .reserve = 1000,
@@ -71,7 +71,7 @@ static void run_and_audit(sim_World *world, sim_Time time)
 static uint64_t applied(const sim_Node *node)
 {
     const mesh_node_Node *state = mesh_state(node->mesh);
-    return state->books.some ? state->books.value.applied : 0;
+    return state->replica.some ? state->replica.value.applied : 0;
 }
 
 /* Heals the network, and returns how long it takes until all books have what was written before. */
@@ -87,7 +87,7 @@ static sim_Time heal(sim_World *world, uint32_t fault)
     sim_heal(world, fault);
     for (uint32_t i = 0; i < NODES; i++) {
         const sim_Node *node = sim_node(world, i);
-        while (mesh_state(node->mesh)->books.some && applied(node) < written[node->region] &&
+        while (mesh_state(node->mesh)->replica.some && applied(node) < written[node->region] &&
                sim_now(world) < begin + 60 * SIM_SECOND)
             sim_run(world, sim_now(world) + 100 * SIM_MS);
     }
@@ -115,14 +115,14 @@ static void test_halves(void **state)
         for (uint32_t i = 0; i < 8; i++)
             cut[i] = 3 * i + (uint32_t)sim_below(&random, 3);
         uint32_t fault = sim_inject_fault(world, CUT, cut, 8, 0, 0, SIM_NEVER);
-        uint64_t lasts = 70 - (sim_config(world)->seed - 1) * 19 % 61;
-        run_and_audit(world, lasts * SIM_SECOND);
-        seconds += lasts;
+        uint64_t ttl = 70 - (sim_config(world)->seed - 1) * 19 % 61;
+        run_and_audit(world, ttl * SIM_SECOND);
+        seconds += ttl;
         sim_Time slowest = 0;
         for (int side = 0; side < 2; side++) {
             done += sim_traffic(world, side)->inside_done;
             failed += sim_traffic(world, side)->inside_failed;
-            refused += sim_traffic(world, side)->without_books;
+            refused += sim_traffic(world, side)->without_replica;
             slowest = longer(slowest, sim_traffic(world, side)->slowest);
         }
         sim_Time healing = heal(world, fault);
@@ -203,7 +203,7 @@ static void test_rights(void **state)
         live_on_rights(world, savers, PUT_ASIDE, SAVING + 280 * SIM_SECOND);
         for (const Saver *saver = savers; saver < savers + 2; saver++) {
             paid += saver->last.with_rights - saver->first.with_rights;
-            refused += saver->last.without_books - saver->first.without_books;
+            refused += saver->last.without_replica - saver->first.without_replica;
             exhausted += saver->short_of_rights;
         }
         audit(world);
@@ -239,12 +239,12 @@ static void test_all_alone(void **state)
         run_and_audit(world, 15 * SIM_SECOND);
         const sim_Node *nexus = sim_leader(world, 1);
         assert_non_null(nexus);
-        assert_true(mesh_state(nexus->mesh)->office.voters.len >= 3);
+        assert_true(mesh_state(nexus->mesh)->leadership.voters.len >= 3);
         for (uint32_t i = 0; i < NODES; i++) {
             const sim_Node *node = sim_node(world, i);
-            mesh_wire_MemberState standing;
-            assert_true(mesh_member_state(nexus->mesh, dol_str(node->name), &standing));
-            assert_true(node->side || standing == mesh_wire_MemberState_Alive);
+            mesh_wire_MemberState member_state;
+            assert_true(mesh_member_state(nexus->mesh, dol_str(node->name), &member_state));
+            assert_true(node->side || member_state == mesh_wire_MemberState_Alive);
         }
         sim_free(world);
     }
@@ -262,7 +262,7 @@ static uint32_t nexus_of(sim_World *world, uint32_t region)
 static uint32_t follower(sim_World *world, uint32_t skipped)
 {
     const sim_Node *nexus = sim_node(world, nexus_of(world, 1));
-    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->office.voters;
+    const dol_List_enr_types_NodeId *voters = &mesh_state(nexus->mesh)->leadership.voters;
     for (uint32_t i = 0; i < voters->len; i++) {
         const sim_Node *voter = sim_find(world, voters->data[i].value);
         if (voter != nexus && sim_is_alive(voter) && !skipped--)

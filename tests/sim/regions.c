@@ -15,8 +15,8 @@
 #define KIND(name) enr_chaos_ChaosAction_action_type_##name
 enum {
     SEEDS = 8,
-    MOST_LEAVES = 50,
-    MOST_REGIONS = 8,
+    MAX_LEAVES = 50,
+    MAX_REGIONS = 8,
     NODES = 80,
     ON_THE_WAY = 10 * SIM_SECOND,
     ORPHANED = 8 * SIM_SECOND
@@ -34,7 +34,7 @@ static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32
     const sim_Config plan = {
         .leaves = leaves,
         .nexuses = regions,
-        .pillars = 1,
+        .poteau_mitans = 1,
         .seed = seed,
         .balance = 1000,
         .reserve = 1000,
@@ -71,18 +71,18 @@ static void audit(sim_World *world, sim_Time *odd)
 static bool is_led(sim_World *world, const sim_Node *node)
 {
     const sim_Node *nexus = sim_leader(world, node->region);
-    mesh_status_NodeStatus picture;
-    assert_true(mesh_status(node->mesh, &picture));
-    return nexus && sim_is_alive(nexus) && nexus->region == node->region && picture.nexus.some &&
-           sim_find(world, picture.nexus.value.value) == nexus;
+    mesh_status_NodeStatus node_status;
+    assert_true(mesh_status(node->mesh, &node_status));
+    return nexus && sim_is_alive(nexus) && nexus->region == node->region && node_status.nexus.some &&
+           sim_find(world, node_status.nexus.value.value) == nexus;
 }
 
 /* Checks that no node is without a nexus for long, that no region is too large, and that each node
    has bought or sold something lately. Returns the number of regions that have nodes. */
 static uint32_t check_order(sim_World *world, sim_Time lately)
 {
-    uint32_t members[MOST_REGIONS] = {0}, regions = 0;
-    assert_in_range(sim_regions(world), 1, MOST_REGIONS);
+    uint32_t members[MAX_REGIONS] = {0}, regions = 0;
+    assert_in_range(sim_regions(world), 1, MAX_REGIONS);
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
         if (!sim_is_alive(node))
@@ -94,8 +94,8 @@ static uint32_t check_order(sim_World *world, sim_Time lately)
         assert_true(sim_now(world) - node->served < lately);
         members[node->region] += i > 0; /* node 0 is the pillar */
     }
-    for (uint32_t i = 0; i < MOST_REGIONS; i++) {
-        assert_in_range(members[i], 0, MOST_LEAVES + 1);
+    for (uint32_t i = 0; i < MAX_REGIONS; i++) {
+        assert_in_range(members[i], 0, MAX_LEAVES + 1);
         regions += members[i] > 0;
     }
     return regions;
@@ -160,15 +160,15 @@ static void test_join(void **state)
         }
     assert_int_equal(check_order(world, 10 * (sim_Time)MINUTE), 3);
     while (sim_now(world) < 75 * (sim_Time)MINUTE) {
-        mesh_status_NodeStatus picture;
+        mesh_status_NodeStatus node_status;
         sim_run(world, sim_now(world) + 10 * SIM_SECOND);
         audit(world, odd);
         /* The pool is shared out every hour. */
-        assert_true(mesh_status(sim_leader(world, 0)->mesh, &picture));
+        assert_true(mesh_status(sim_leader(world, 0)->mesh, &node_status));
         if (sim_now(world) < 59 * (sim_Time)MINUTE)
-            assert_int_equal(picture.relieved.len, 0);
+            assert_int_equal(node_status.subsidised.len, 0);
         else if (sim_now(world) > 62 * (sim_Time)MINUTE)
-            assert_true(picture.relieved.len > 4);
+            assert_true(node_status.subsidised.len > 4);
     }
     assert_int_equal(check_order(world, 5 * (sim_Time)MINUTE), 2);
     while (count)

@@ -15,7 +15,7 @@ static uint64_t run(uint64_t seed)
     const sim_Config plan = {
         .leaves = 20,
         .nexuses = 3,
-        .pillars = 1,
+        .poteau_mitans = 1,
         .seed = seed,
         .balance = 1000,
         .reserve = 1000,

@@ -71,12 +71,12 @@ static void test_failed_answers(void **state)
     assert_true(mesh_leader(node, 1000, ada.id.value, 1, &ada.id.value, 1));
     uint32_t applied = 0, tries = 0;
     for (bool good = false; !good; tries++) {
-        uint64_t index = mesh_state(node)->books.value.applied + 1;
+        uint64_t index = mesh_state(node)->replica.value.applied + 1;
         dol_String entry = entry_with_orders(core, index);
         blocks = tries;
         good = mesh_committed(node, 1000, index, entry);
         blocks = SIZE_MAX;
-        applied += !good && mesh_state(node)->books.value.applied == index;
+        applied += !good && mesh_state(node)->replica.value.applied == index;
     }
     assert_in_range(applied, 1, tries - 2); /* sometimes there is too little memory for the books */
     mesh_node_free(node);
@@ -91,7 +91,7 @@ static void count_frame(void *user, dol_String to, dol_String frame)
 
 /* A nexus confirms a voucher only if its books have accepted it, because the other region then
    forgets the credits. These books refuse more than that region can have. */
-static void test_refused_voucher(void **state)
+static void test_refused_transfer(void **state)
 {
     (void)state;
     const mesh_Effects effects = {.send = count_frame};
@@ -107,9 +107,9 @@ static void test_refused_voucher(void **state)
     assert_non_null(node);
     assert_true(mesh_leader(node, 1000, ada.value, 1, &ada.value, 1));
     mesh_wire_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
-    mesh_wire_Frame news = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_News}};
-    news.message.as.News.facts = (dol_List_mesh_wire_MemberUpdate){&leads, 1, 0};
-    assert_true(mesh_frame(node, 1000, mesh_pack(core, &mesh_wire_Frame_type, &news)));
+    mesh_wire_Frame gossip = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_Gossip}};
+    gossip.message.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&leads, 1, 0};
+    assert_true(mesh_frame(node, 1000, mesh_pack(core, &mesh_wire_Frame_type, &gossip)));
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
         mesh_wire_LedgerRequest order = {.by = ada,
@@ -184,11 +184,11 @@ static void note_receiver(void *user, dol_String to, dol_String frame)
     ((Single *)user)->receiver = to.data[0];
 }
 
-static void note_entry(void *user, const mesh_wire_ConsensusRequest *wish, dol_String entry)
+static void note_entry(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
 {
     Single *bo = user;
     bo->entries += entry.len > 0;
-    bo->orders += entry.len ? wish->as.Write.orders.len : 0;
+    bo->orders += entry.len ? proposal->as.Write.orders.len : 0;
 }
 
 /* Starts the node at the time 1000. */
@@ -220,11 +220,11 @@ static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message m
     assert_true(mesh_frame(bo->node, now, mesh_pack(bo->core, &mesh_wire_Frame_type, &frame)));
 }
 
-static void tell_fact(Single *bo, uint64_t now, const char *name, mesh_wire_MemberState standing)
+static void tell_update(Single *bo, uint64_t now, const char *name, mesh_wire_MemberState member_state)
 {
-    mesh_wire_MemberUpdate fact = {
-        .record = {.id = {dol_str(name)}}, .standing = standing, .incarnation = 1};
-    tell(bo, now, name, (mesh_wire_Message){mesh_wire_Message_News, .as.News = {{&fact, 1, 0}}});
+    mesh_wire_MemberUpdate update = {
+        .record = {.id = {dol_str(name)}}, .state = member_state, .incarnation = 1};
+    tell(bo, now, name, (mesh_wire_Message){mesh_wire_Message_Gossip, .as.Gossip = {{&update, 1, 0}}});
 }
 
 /* A probe is repeated for its own target, although the positions of the members have changed. */
@@ -234,7 +234,7 @@ static void test_join_during_probe(void **state)
     uint64_t now = mesh_state(bo->node)->members.rounds.next.value;
     assert_true(mesh_time(bo->node, now));
     assert_int_equal(bo->receiver, 'c');
-    tell_fact(bo, now, "ada", mesh_wire_MemberState_Alive);
+    tell_update(bo, now, "ada", mesh_wire_MemberState_Alive);
     assert_true(mesh_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS - 1));
     bo->receiver = 0;
     assert_true(mesh_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS));
@@ -247,7 +247,7 @@ static void test_lost_voter_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(mesh_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
-    tell_fact(bo, 1000, "cy", mesh_wire_MemberState_Lost);
+    tell_update(bo, 1000, "cy", mesh_wire_MemberState_Dead);
     assert_int_equal(bo->receiver, 0);
     assert_true(mesh_leader(bo->node, 1000, voters[0], 2, voters, 2));
     assert_int_equal(bo->receiver, 'c');
@@ -259,7 +259,7 @@ static void test_nexus_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(mesh_leader(bo->node, 1000, voters[1], 1, voters, 2));
-    tell_fact(bo, 1000, "ada", mesh_wire_MemberState_Suspect);
+    tell_update(bo, 1000, "ada", mesh_wire_MemberState_Suspect);
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -293,11 +293,11 @@ static void test_new_nexus_is_asked(void **state)
 }
 
 /* The other voters may not know yet that a nexus has stepped down. */
-static void test_no_office_by_hearsay(void **state)
+static void test_no_leadership_by_hearsay(void **state)
 {
     Single *bo = *state;
     hear_of_nexus(bo, "bo", 1);
-    assert_false(mesh_state(bo->node)->office.nexus.some);
+    assert_false(mesh_state(bo->node)->leadership.nexus.some);
 }
 
 /* An order after a pause is written at once. Those that follow it closely share an entry. */
@@ -367,11 +367,11 @@ static void test_entry_cache(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_refused_voucher),
+        cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_refused_transfer),
         cmocka_unit_test(test_invented_claim), SINGLE_TEST(test_join_during_probe),
         SINGLE_TEST(test_shared_entry),        SINGLE_TEST(test_lost_voter_is_probed),
         SINGLE_TEST(test_nexus_is_probed),     SINGLE_TEST(test_enquiry_is_answered),
-        SINGLE_TEST(test_new_nexus_is_asked),  SINGLE_TEST(test_no_office_by_hearsay),
+        SINGLE_TEST(test_new_nexus_is_asked),  SINGLE_TEST(test_no_leadership_by_hearsay),
         SINGLE_TEST(test_entry_cache),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -35,7 +35,7 @@ static sim_World *begin(uint64_t seed, sim_Random *random)
     uint32_t pause = shapes[seed % 3].least_pause;
     sim_Config plan = {.leaves = shapes[seed % 3].leaves,
                        .nexuses = shapes[seed % 3].nexuses,
-                       .pillars = 1,
+                       .poteau_mitans = 1,
                        .seed = seed,
                        .reserve = 1000,
                        .skew = 200,
@@ -84,7 +84,7 @@ static const char *damage(sim_World *world)
         uint64_t amount;
         if (!nexus || !sim_can_write(world, node))
             return "a region has no nexus";
-        if (mesh_state(nexus->mesh)->office.voters.len < 3)
+        if (mesh_state(nexus->mesh)->leadership.voters.len < 3)
             return "a region has fewer than three voters";
         if (sim_owned(world, node, &amount) && !sim_explains(world, node, amount))
             return "a balance does not follow from the purchases";
@@ -93,7 +93,7 @@ static const char *damage(sim_World *world)
 }
 
 /* Returns what has gone wrong in a run, or NULL. */
-static const char *weather(sim_World *world, sim_Random *random)
+static const char *link_stats(sim_World *world, sim_Random *random)
 {
     Front fronts[] = {{{KIND(PartitionNetwork), KIND(PartitionNetwork)}, 3, 0, 0},
                       {{KIND(KillNode), KIND(PauseNode)}, 10, 0, 0},
@@ -122,7 +122,7 @@ static void test_storms(void **state)
     for (uint64_t seed = first; seed < first + setting("SEEDS", SEEDS); seed++) {
         sim_Random random = {seed};
         sim_World *world = begin(seed, &random);
-        const char *wrong = weather(world, &random);
+        const char *wrong = link_stats(world, &random);
         if (wrong)
             print_message("FIRST=%lu SEEDS=1, second %lu: %s\n", (unsigned long)seed,
                           (unsigned long)(sim_now(world) / SIM_SECOND), wrong);

@@ -8,7 +8,7 @@ use raft::eraftpb::{
 };
 
 pub const MAX_COMMAND: usize = 1 << 20;
-pub const MAX_BOOKS: usize = 1 << 30;
+pub const MAX_SNAPSHOT: usize = 1 << 30;
 pub const MAX_MEMBERS: usize = 64; // during a change, the old members are added
 
 /// All terms and indexes are smaller, so that the engine's additions never overflow.
@@ -310,7 +310,7 @@ pub fn get_snapshot(from: &mut Reader) -> Read<Snapshot> {
         about.term = from.ordinal()?;
         require(about.term > 0)?;
         about.set_conf_state(Members::get(from)?.to_engine());
-        snapshot.data = Bytes::copy_from_slice(from.bytes(MAX_BOOKS)?);
+        snapshot.data = Bytes::copy_from_slice(from.bytes(MAX_SNAPSHOT)?);
     }
     Ok(snapshot)
 }

@@ -66,7 +66,7 @@ pub struct CWork {
     messages: *const CMessage,
     message_count: usize,
     restored: bool,
-    books: CBytes,
+    snapshot_data: CBytes,
     committed: *const CCommand,
     committed_count: usize,
     applied: u64,
@@ -173,7 +173,7 @@ unsafe fn create(
                 messages: null(),
                 message_count: 0,
                 restored: false,
-                books: CBytes::EMPTY,
+                snapshot_data: CBytes::EMPTY,
                 committed: null(),
                 committed_count: 0,
                 applied: 0,
@@ -201,7 +201,7 @@ pub unsafe extern "C" fn consensus_new(
     options: *const COptions,
     voters: *const u64,
     count: usize,
-    books: CBytes,
+    snapshot_data: CBytes,
     out: *mut *mut Consensus,
 ) -> Answer {
     create(out, || {
@@ -209,11 +209,11 @@ pub unsafe extern "C" fn consensus_new(
         let leads_first = slice(voters, count).first() == Some(&options.id);
         let voters = change::sorted(slice(voters, count)).ok_or(Answer::BadArgument)?;
         let founder = voters.binary_search(&options.id).is_ok();
-        if books.size > codec::MAX_BOOKS || founder == voters.is_empty() {
+        if snapshot_data.size > codec::MAX_SNAPSHOT || founder == voters.is_empty() {
             return Err(Answer::BadArgument);
         }
-        let books = Bytes::copy_from_slice(slice(books.data, books.size));
-        let mut member = Member::begin(options, voters, books);
+        let snapshot_data = Bytes::copy_from_slice(slice(snapshot_data.data, snapshot_data.size));
+        let mut member = Member::begin(options, voters, snapshot_data);
         if leads_first {
             member.hurry();
         }
@@ -331,8 +331,8 @@ pub unsafe extern "C" fn consensus_ready(member: *mut Consensus) -> *const CWork
     this.view = CWork {
         messages: this.messages.as_ptr(),
         message_count: this.messages.len(),
-        restored: work.books.is_some(),
-        books: work.books.as_ref().map_or(CBytes::EMPTY, |books| CBytes::of(books)),
+        restored: work.snapshot_data.is_some(),
+        snapshot_data: work.snapshot_data.as_ref().map_or(CBytes::EMPTY, |snapshot_data| CBytes::of(snapshot_data)),
         committed: this.committed.as_ptr(),
         committed_count: this.committed.len(),
         applied: this.member.applied,
@@ -352,12 +352,12 @@ pub unsafe extern "C" fn consensus_stored(member: *mut Consensus, write: u64) {
 pub unsafe extern "C" fn consensus_compact(
     member: *mut Consensus,
     index: u64,
-    books: CBytes,
+    snapshot_data: CBytes,
     keep: u64,
 ) -> Answer {
-    let books = slice(books.data, books.size);
+    let snapshot_data = slice(snapshot_data.data, snapshot_data.size);
     (*member)
-        .call(Answer::Broken, |member| member.compact(index, Bytes::copy_from_slice(books), keep))
+        .call(Answer::Broken, |member| member.compact(index, Bytes::copy_from_slice(snapshot_data), keep))
 }
 
 #[no_mangle]

@@ -45,7 +45,7 @@ pub struct Work {
     /// The receiver of each message, and its place in `encoded`.
     pub messages: Vec<(u64, Range<usize>)>,
     pub encoded: Vec<u8>,
-    pub books: Option<Bytes>,
+    pub snapshot_data: Option<Bytes>,
     pub committed: Vec<Entry>,
     pub write: u64,
     pub replace: bool,
@@ -63,7 +63,7 @@ impl Work {
         }
         self.messages.clear();
         self.committed.clear();
-        (self.books, self.write, self.replace) = (None, 0, false);
+        (self.snapshot_data, self.write, self.replace) = (None, 0, false);
     }
 }
 
@@ -130,14 +130,14 @@ fn mix(hash: u64, number: u64) -> u64 {
 }
 
 impl Member {
-    pub fn begin(options: Options, voters: Vec<u64>, books: Bytes) -> Member {
+    pub fn begin(options: Options, voters: Vec<u64>, snapshot_data: Bytes) -> Member {
         let mut snapshot = Snapshot::default();
         let mut store = Store::default();
         if !voters.is_empty() {
             let about = snapshot.mut_metadata();
             (about.index, about.term) = (1, 1);
             about.set_conf_state(Members { voters, ..Default::default() }.to_engine());
-            snapshot.data = books;
+            snapshot.data = snapshot_data;
             store.install(snapshot);
             (store.hard.term, store.hard.commit) = (1, 1);
         }
@@ -617,8 +617,8 @@ impl Member {
             let applied = self.applied;
             work.clear();
             self.round(work);
-            let news = self.applied > applied || work.books.is_some();
-            if news || work.write > 0 || !work.messages.is_empty() {
+            let changed = self.applied > applied || work.snapshot_data.is_some();
+            if changed || work.write > 0 || !work.messages.is_empty() {
                 return true;
             }
         }
@@ -675,7 +675,7 @@ impl Member {
         if std::mem::take(&mut self.restore) {
             let snapshot = self.node.store().snapshot();
             self.applied = snapshot.get_metadata().index;
-            work.books = Some(snapshot.data.clone());
+            work.snapshot_data = Some(snapshot.data.clone());
         }
         self.apply(&work.committed);
         work.committed
@@ -792,9 +792,9 @@ impl Member {
         self.settle();
     }
 
-    pub fn compact(&mut self, index: u64, books: Bytes, keep: u64) -> Answer {
+    pub fn compact(&mut self, index: u64, snapshot_data: Bytes, keep: u64) -> Answer {
         let newest = self.node.store().snapshot().get_metadata().index;
-        if books.len() > MAX_BOOKS
+        if snapshot_data.len() > MAX_SNAPSHOT
             || index < newest
             || index > self.raft().raft_log.applied
             || index == 0
@@ -805,7 +805,7 @@ impl Member {
             while self.members.get(1).is_some_and(|(since, _)| *since <= index) {
                 self.members.pop_front();
             }
-            let mut snapshot = Snapshot { data: books, ..Default::default() };
+            let mut snapshot = Snapshot { data: snapshot_data, ..Default::default() };
             let about = snapshot.mut_metadata();
             about.index = index;
             about.term = self.node.store().term(index).expect("it is in the log");

@@ -10,13 +10,13 @@
 typedef struct Subject {
     const char *name;
     const Ledger *ledger;
-    void *books;
+    void *snapshot;
 } Subject;
 
 static void pay(void *data, uint64_t i)
 {
     const Subject *s = data;
-    if (s->ledger->pay(s->books, i))
+    if (s->ledger->pay(s->snapshot, i))
         return;
     fprintf(stderr, "%s: payment %.0f is refused\n", s->name, (double)i);
     exit(1);
@@ -34,7 +34,7 @@ int main(int argc, char **argv)
         return 2;
     for (int i = 0; i < COUNT; i++) {
         Subject *s = &subjects[i];
-        s->books = s->ledger->make((uint32_t)atoi(argv[1]), (uint32_t)atoi(argv[2]), true);
+        s->snapshot = s->ledger->make((uint32_t)atoi(argv[1]), (uint32_t)atoi(argv[2]), true);
         runners[i] = (Runner){pay, s};
     }
     run_by_turns(runners, COUNT, atof(argv[3]));
