@@ -59,8 +59,6 @@ AC_SUBST([DOLC_LDFLAGS])
 AM_CONDITIONAL([FUZZERS], [test "$enable_fuzzers" = yes])
 AM_CONDITIONAL([GCOV], [test "$enable_gcov" = yes])
 
-DOLC_CHECK_TUNING
-
 # --- what the platform offers
 AC_SEARCH_LIBS([dlopen], [dl])
 AC_SEARCH_LIBS([sqrt], [m])
@@ -93,7 +91,6 @@ DOLC_CHECK_LLVM
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
 DOLC_CHECK_CONSENSUS([1.78])
-DOLC_CHECK_CONSENSUS_TUNING
 DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
 
@@ -119,7 +116,6 @@ AC_MSG_NOTICE([
     native target       $have_llvm$why_no_llvm
     consensus engine    $have_consensus$why_no_consensus
     enr node            $have_node$why_no_node
-    enr tuned by a run  $have_tuning$why_no_tuning
     NATS as a bus       $have_nats$why_no_nats
     enr gateway         $have_gateway$why_no_gateway
     unit tests          $have_cmocka (cmocka)

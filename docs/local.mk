@@ -24,9 +24,9 @@ enr_demo_CPPFLAGS = -Ienr-demo.gen -I$(top_srcdir)/runtime
 enr_demo_LDADD = enr-demo.gen/generated.a libdol.la
 docs/examples/enr-demo/enr_demo-main.$(OBJEXT): enr-demo.gen/generated.a
 
-enr-demo.gen/generated.a: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/enr/*.dol \
+enr-demo.gen/generated.a: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*.dol $(top_srcdir)/specs/*/*.dol \
     $(top_srcdir)/stdlib/*.dol)
-	$(AM_V_GEN)rm -rf enr-demo.gen && ./dolc compile $(srcdir)/specs/enr --target c -o enr-demo.gen
+	$(AM_V_GEN)rm -rf enr-demo.gen && ./dolc compile $(srcdir)/specs/demo.dol -I $(srcdir)/specs --target c -o enr-demo.gen
 	$(AM_V_CC)for file in `find enr-demo.gen -name '*.c' -type f`; do \
 	    $(CC) $(AM_CFLAGS) $(CFLAGS) -Ienr-demo.gen -I$(top_srcdir)/runtime \
 	    -c $$file -o $${file%.c}.o || exit 1; done

@@ -25,62 +25,6 @@ AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])],
 CFLAGS=$dolc_saved_cflags
 ])
 
-# DOLC_CHECK_TUNING: whether enr is optimised with a profile (runtime/enr/tuning.mk). That takes
-# longer, so it is done only in optimised builds without instrumentation. Sets have_tuning and
-# why_no_tuning.
-AC_DEFUN([DOLC_CHECK_TUNING], [
-AC_ARG_ENABLE([tuning], [AS_HELP_STRING([--disable-tuning],
-              [do not optimise enr with the profile of a simulation])], [], [enable_tuning=yes])
-have_tuning=no
-why_no_tuning=
-AS_CASE([" $CFLAGS "], [*" -O2 "* | *" -O3 "*], [dolc_optimised=yes], [dolc_optimised=no])
-AS_IF([test "$enable_tuning" = no], [],
-      [test "$cross_compiling" = yes], [why_no_tuning=" (it cannot run on this machine)"],
-      [test "$dolc_optimised" = no || test -n "$DOLC_LDFLAGS"],
-      [why_no_tuning=" (it needs -O2, and no sanitizers or coverage)"],
-      [AC_MSG_CHECKING([whether $CC can optimise with a profile])
-       dolc_saved_cflags=$CFLAGS
-       CFLAGS="$CFLAGS -fprofile-generate -flto"
-       AC_LINK_IFELSE([AC_LANG_PROGRAM([[
-#if __GNUC__ < 11 || defined __clang__
-#error "the profile has another name or format"
-#endif
-]], [])], [have_tuning=yes], [why_no_tuning=" (it needs gcc 11 or later)"])
-       CFLAGS=$dolc_saved_cflags
-       AC_MSG_RESULT([$have_tuning])])
-AM_CONDITIONAL([TUNING], [test "$have_tuning" = yes])
-])
-
-# DOLC_CHECK_CONSENSUS_TUNING: whether the same is done for the consensus engine. The format of its
-# profile changes with the LLVM in rustc, so all steps are tried on a small library. rustc only
-# warns if it cannot read a profile. Sets RUST_PROFILER, and adds to why_no_tuning.
-AC_DEFUN([DOLC_CHECK_CONSENSUS_TUNING], [
-AC_ARG_VAR([LLVM_PROFDATA], [the llvm-profdata that belongs to rustc])
-dolc_tunes_consensus=no
-AS_IF([test "$have_tuning$have_consensus" = yesyes],
-      [dolc_llvm=`rustc -vV | $SED -n 's/^LLVM version: \([[0-9]]*\).*/\1/p'`
-       dolc_rust_libs=`rustc --print target-libdir`
-       RUST_PROFILER=`echo "$dolc_rust_libs"/libprofiler_builtins-*.rlib`
-       AC_CHECK_PROGS([LLVM_PROFDATA], [llvm-profdata-$dolc_llvm llvm-profdata], [false])
-       AC_MSG_CHECKING([whether rustc can optimise with a profile])
-       echo '@%:@[[no_mangle]] pub extern "C" fn main() -> i32 { 0 }' >conftest.rs
-       dolc_rustc="rustc --crate-type staticlib -o conftest.a conftest.rs"
-       AS_IF([{ $dolc_rustc -Cprofile-generate &&
-                $CC -o conftest -Wl,-u,__llvm_profile_runtime conftest.a "$RUST_PROFILER" \
-                    -lpthread -ldl -lm &&
-                LLVM_PROFILE_FILE=conftest.profraw ./conftest &&
-                $LLVM_PROFDATA merge -o conftest.profdata conftest.profraw &&
-                $dolc_rustc -Cprofile-use=conftest.profdata 2>conftest.err &&
-                test ! -s conftest.err
-              } >&AS_MESSAGE_LOG_FD 2>&1],
-             [dolc_tunes_consensus=yes],
-             [why_no_tuning=" (except for the consensus engine: it needs llvm-$dolc_llvm)"])
-       rm -f conftest conftest.*
-       AC_MSG_RESULT([$dolc_tunes_consensus])])
-AC_SUBST([RUST_PROFILER])
-AM_CONDITIONAL([TUNING_CONSENSUS], [test "$dolc_tunes_consensus" = yes])
-])
-
 # Versioned symbols need a linker that knows version scripts.
 AC_DEFUN([DOLC_CHECK_VERSION_SCRIPT], [
 AC_MSG_CHECKING([whether the linker takes version scripts])
@@ -107,7 +51,7 @@ AC_SUBST([CMOCKA_LIBS])
 AM_CONDITIONAL([CMOCKA], [test "$have_cmocka" = yes])
 ])
 
-# DOLC_CHECK_CONSENSUS(VERSION): finds out whether runtime/consensus can be built, which needs this
+# DOLC_CHECK_CONSENSUS(VERSION): finds out whether runtime/enr/consensus can be built, which needs this
 # version of Rust or a later one, and crates that cargo has or can download. Sets have_consensus and
 # why_no_consensus.
 AC_DEFUN([DOLC_CHECK_CONSENSUS], [
@@ -125,7 +69,7 @@ AS_IF([test "$with_consensus" = no], [why_no_consensus=" (switched off)"],
            [why_no_consensus=" (rustc is ${dolc_rust:-missing}, and it needs $1)"])])
 AS_IF([test -z "$why_no_consensus"],
       [AC_MSG_CHECKING([for the crates of the consensus engine])
-       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/consensus/Cargo.toml" \
+       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/consensus/Cargo.toml" \
                   >&AS_MESSAGE_LOG_FD 2>&1],
              [have_consensus=yes],
              [why_no_consensus=" (cargo can't download its crates: see config.log)"])

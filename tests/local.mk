@@ -27,9 +27,9 @@ check-all: $(test_programs)
 bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/evaluated
 EXTRA_PROGRAMS += $(bench_programs)
 tests_bench_ageing_SOURCES = tests/bench/ageing.c
-tests_bench_ageing_CPPFLAGS = $(libsim_la_CPPFLAGS)
+tests_bench_ageing_CPPFLAGS = $(enr_cppflags)
 tests_bench_ageing_LDADD = $(sim_libs)
-$(tests_bench_ageing_OBJECTS): enr.gen/mesh/node.h
+$(tests_bench_ageing_OBJECTS): enr.gen/node/node.h
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
@@ -73,14 +73,14 @@ tests_fuzz_fuzz_unpack_LDADD = libdol.la
 if NODE
 fuzz_programs += tests/fuzz/fuzz_live tests/fuzz/fuzz_node
 tests_fuzz_fuzz_live_SOURCES = tests/fuzz/fuzz_live.c $(fuzz_main)
-tests_fuzz_fuzz_live_CPPFLAGS = $(libnode_la_CPPFLAGS)
+tests_fuzz_fuzz_live_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_live_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_live_LDADD = $(node_libs)
 tests_fuzz_fuzz_node_SOURCES = tests/fuzz/fuzz_node.c $(fuzz_main)
-tests_fuzz_fuzz_node_CPPFLAGS = $(libnode_la_CPPFLAGS)
+tests_fuzz_fuzz_node_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_node_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_node_LDADD = $(node_libs)
-$(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): enr.gen/mesh/node.h
+$(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): enr.gen/node/node.h
 endif
 
 # Generated files may be missing unless "make all" was run before.
@@ -122,8 +122,8 @@ CLEANFILES += $(EXTRA_PROGRAMS)
 # --- the consensus engine in a simulated world with faults; arguments select longer runs or
 # measurements
 if CONSENSUS
-check_PROGRAMS += tests/consensus/consensus
-tests_consensus_consensus_SOURCES = tests/consensus/bench.c tests/consensus/consensus.c \
-    tests/consensus/stories.c tests/consensus/world.c tests/consensus/world.h
-tests_consensus_consensus_LDADD = $(CONSENSUS_LIBS)
+check_PROGRAMS += tests/runtime/enr/consensus/consensus
+tests_runtime_enr_consensus_consensus_SOURCES = tests/runtime/enr/consensus/bench.c tests/runtime/enr/consensus/consensus.c \
+    tests/runtime/enr/consensus/stories.c tests/runtime/enr/consensus/world.c tests/runtime/enr/consensus/world.h
+tests_runtime_enr_consensus_consensus_LDADD = $(CONSENSUS_LIBS)
 endif

@@ -10,14 +10,14 @@
 enum { CEILING = 1024, ROUNDS = 2000 };
 
 typedef struct Asking {
-    routing_balancer_RoutingInput question;
-    routing_balancer_Decision decision;
+    gateway_balancer_RoutingInput question;
+    gateway_balancer_Decision decision;
 } Asking;
 
 static void decide(dol_Context *ctx, void *data)
 {
     Asking *asking = data;
-    asking->decision = routing_balancer_decide(ctx, &asking->question);
+    asking->decision = gateway_balancer_decide(ctx, &asking->question);
 }
 
 static double now(void)
@@ -55,11 +55,11 @@ int main(void)
 {
     static const char *const names[] = {"RoundRobin", "LeastLoaded", "LatencyAware",
                                         "ModelAffinity"};
-    static routing_balancer_Provider providers[CEILING];
+    static gateway_balancer_Provider providers[CEILING];
     dol_Context *ctx = dol_context_new(NULL);
     for (uint32_t i = 0; i < CEILING; i++)
         providers[i] =
-            (routing_balancer_Provider){.name = dol_str("machine"),
+            (gateway_balancer_Provider){.name = dol_str("machine"),
                                         .slots = 4,
                                         .busy = i * 7 % 5,
                                         .offers = true,
@@ -68,7 +68,7 @@ int main(void)
                                         .speed = {.latency = 100 + i % 50, .measured = true}};
     for (uint32_t s = 0; s < 4; s++) {
         Asking asking = {{.request = {.model = dol_str("m"), .tokens = 100},
-                          .strategy = (enr_gateway_Strategy)s,
+                          .strategy = (gateway_config_Strategy)s,
                           .overflow = {30000}}};
         asking.question.providers.data = providers;
         asking.question.providers.len = 64;

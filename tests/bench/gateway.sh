@@ -12,7 +12,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null || :; done; wait; rm -rf "$work"' EXIT
 
-"$build/dolc" compile "$src/specs/routing/balancer.dol" -I "$src/specs" --target c --single-file -o "$work/c"
+"$build/dolc" compile "$src/specs/gateway/balancer.dol" -I "$src/specs" --target c --single-file -o "$work/c"
 gcc -std=gnu11 -O2 -ffp-contract=off -I"$work/c" -I"$src/runtime" "$src/tests/bench/decide.c" \
     "$work/c/routing/choice.c" "$src"/runtime/dol/*.c -lm -o "$work/decide"
 echo "who answers a request, µs with 64 and with 1,024 machines:"

@@ -64,7 +64,7 @@ done | LC_ALL=C sort -u >"$scratch/keywords"
 } | grep -vx -e this -e self | LC_ALL=C sort -u | diff - "$scratch/keywords" | verdict "every word is a keyword"
 
 # While a file is typed, the tree must contain everything that is complete.
-for file in specs/enr/host.dol specs/enr/config.dol tests/compiler/syntax/newlines.dol; do
+for file in specs/enr/host.dol specs/node/config.dol tests/compiler/syntax/newlines.dol; do
     "$grammar" prefixes "$file"
 done | head -n 20 | verdict "typing loses no declaration"
 

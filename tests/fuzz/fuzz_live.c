@@ -3,8 +3,8 @@
    Odd: a message on the stream of a dishonest member, such as those of services.c. */
 #include "fuzz.h"
 
-#include "node/node.h"
-#include "node/setup.h"
+#include "enr/node/node.h"
+#include "enr/identity/setup.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 enum {
-    TIMEOUT = 30,            /* s */
+    TIMEOUT = 30,             /* s */
     WHOLE = 200,              /* a path from here on: the whole request is made of the input */
     QUESTION = 16 + NODE_NAME /* see buy.c */
 };

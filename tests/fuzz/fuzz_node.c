@@ -3,10 +3,10 @@
    stream. The first byte selects one of them. */
 #include "fuzz.h"
 
-#include "consensus/consensus.h"
-#include "mesh/mesh.h"
-#include "node/frame.h"
-#include "node/stream.h"
+#include "enr/consensus/consensus.h"
+#include "enr/core/core.h"
+#include "enr/net/datagram.h"
+#include "enr/net/stream.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,10 +23,10 @@ static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult e
 {
     (void)user, (void)request, (void)end;
 }
-static void ignore_sign(void *user, dol_String order, uint8_t proof[MESH_PROOF])
+static void ignore_sign(void *user, dol_String order, uint8_t proof[CORE_PROOF_BYTES])
 {
     (void)user, (void)order;
-    memset(proof, 0, MESH_PROOF);
+    memset(proof, 0, CORE_PROOF_BYTES);
 }
 
 static void open_datagram(const uint8_t *data, size_t size)
@@ -66,23 +66,23 @@ static void read_network(const uint8_t *data, size_t size)
 
 static void take_frame(const uint8_t *data, size_t size)
 {
-    static const mesh_Effects effects = {
+    static const core_Effects effects = {
         .send = ignore_send, .propose = ignore_propose, .ended = ignore_ended, .sign = ignore_sign};
     enr_types_NodeRecord record = {.id = {dol_str("a")},
                                    .uptime = 1,
                                    .bandwidth = 100000000,
                                    .reputation = 0.8,
                                    .health_passing = true};
-    mesh_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
-    mesh_Core *core = mesh_core_new(&effects, NULL);
-    mesh_Node *node = mesh_node_new(core, &genesis, 1000, NULL);
+    node_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
+    core_Context *core = core_context_new(&effects, NULL);
+    core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     if (!node)
         abort();
     for (int i = 0; i < 2; i++)
-        mesh_frame(node, 2000, (dol_String){(const char *)data, size});
-    mesh_time(node, 9000);
-    mesh_node_free(node);
-    mesh_core_free(core);
+        core_frame(node, 2000, (dol_String){(const char *)data, size});
+    core_time(node, 9000);
+    core_node_free(node);
+    core_context_free(core);
 }
 
 static void take_message(const uint8_t *data, size_t size)

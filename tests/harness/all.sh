@@ -60,7 +60,7 @@ valgrind_units() {
     done
     under_valgrind ./dolc --help && under_valgrind ./dolc check "$src/specs/enr" &&
         under_valgrind ./dolc fmt --check "$src/specs" "$src/stdlib" &&
-        under_valgrind ./dolc run "$src/specs/enr" --call enr.demo.report --raw &&
+        under_valgrind ./dolc run "$src/specs/demo.dol" --call demo.report --raw &&
         under_valgrind ./dolc compile "$src/specs/enr" --target c -o "$work/c"
 }
 

@@ -1,12 +1,12 @@
 /* enr-demo: the demonstration of specs/enr, compiled to C. `make enr-demo` builds it. */
-#include <enr/demo.h>
+#include <demo.h>
 
 #include <stdio.h>
 
 /* Code that may trap runs inside dol_call. The lines remain valid until dol_context_reset. */
 static void report(dol_Context *ctx, void *data)
 {
-    *(dol_List_String *)data = enr_demo_report(ctx);
+    *(dol_List_String *)data = demo_report(ctx);
 }
 
 static int print_lines(const dol_List_String *lines)

@@ -7,7 +7,7 @@
 
 typedef struct Books {
     dol_Context *ctx;
-    enr_ledger_CreditLedger state; /* from which the system is made */
+    ledger_ledger_CreditLedger state; /* from which the system is made */
     dol_System *system;
     char (*names)[16];
     uint32_t accounts, reservations;
@@ -23,7 +23,7 @@ static void open_books(dol_Context *ctx, void *data)
     Books *b = data;
     uint32_t kept = b->open ? b->reservations : 0; /* the books do not keep completed
                                                       reservations */
-    b->state = (enr_ledger_CreditLedger){bench_books_books(ctx, b->accounts, kept)};
+    b->state = (ledger_ledger_CreditLedger){bench_books_books(ctx, b->accounts, kept)};
 }
 
 static void *books_new(uint32_t accounts, uint32_t reservations, bool open)
@@ -37,7 +37,7 @@ static void *books_new(uint32_t accounts, uint32_t reservations, bool open)
     for (uint32_t i = 0; i < accounts; i++)
         snprintf(b->names[i], sizeof b->names[i], "n%u", 10000000 + i);
     if (dol_call(b->ctx, NULL, open_books, b))
-        b->system = dol_system_new(b->ctx, &enr_ledger_CreditLedger_type, &b->state);
+        b->system = dol_system_new(b->ctx, &ledger_ledger_CreditLedger_type, &b->state);
     if (!b->system) {
         fprintf(stderr, "no books: %s\n", dol_error_json(b->ctx).data);
         exit(1);
@@ -54,7 +54,7 @@ static enr_types_NodeId node(const Books *b, uint32_t i)
 static void apply(dol_Context *ctx, void *data)
 {
     Books *b = data;
-    b->accepted = enr_ledger_CreditLedger_apply(ctx, dol_state(ctx), &b->entry).ok;
+    b->accepted = ledger_ledger_CreditLedger_apply(ctx, dol_state(ctx), &b->entry).ok;
 }
 
 /* Applies the command in `entry` on behalf of account `owner`. */

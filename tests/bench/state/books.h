@@ -1,5 +1,5 @@
-/* An interface for several ledgers: the compiled specs/enr/ledger.dol, and others with which it is
-   compared. */
+/* An interface for several ledgers: the compiled specs/ledger/ledger.dol, and others with which it
+   is compared. */
 #ifndef BOOKS_H
 #define BOOKS_H
 

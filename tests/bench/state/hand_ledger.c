@@ -1,4 +1,4 @@
-/* The rules of specs/enr/ledger.dol that apply to payments, written by hand. Accounts and
+/* The rules of specs/ledger/ledger.dol that apply to payments, written by hand. Accounts and
    reservations are found by hash tables, and the sums of the laws are updated with each change. If
    a command fails, the old values are restored. */
 #include "books.h"

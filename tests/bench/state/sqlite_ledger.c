@@ -1,7 +1,7 @@
 /* The rules of the ledger in SQLite, in memory, with one transaction for each command and prepared
    statements. There are two versions:
 
-   - `triggers` has the same rules as specs/enr/ledger.dol. Accounts are found by text. Triggers
+   - `triggers` has the same rules as specs/ledger/ledger.dol. Accounts are found by text. Triggers
      maintain the sums that the laws compare, and each transaction compares them before it ends.
    - `numbers` is the fastest that we could write. Keys are numbers. The program adds what it holds
      to both sums of one law, and the other law is only a CHECK of two sums that never change. */

@@ -14,7 +14,7 @@ serve_folder "$page"
 
 expected() { # theme at first, and the other
     for width in 1280 390; do
-        for name in index enr.core enr.septal enr.ledger prelude show; do
+        for name in index enr.core enr.septal ledger.ledger prelude show; do
             echo "$name at $width: fits"
         done
     done

@@ -12,7 +12,7 @@ compare() { # name, files...
     if [ -z "$found" ]; then echo "ok $name"; else echo "$found"; echo "not ok $name"; fi
 }
 compare enr "$srcdir/specs/enr"
-compare cases "$srcdir/specs/enr" "$srcdir/tests/enr/cases.dol"
+compare cases "$srcdir/specs/enr" "$srcdir/tests/specs/enr/cases.dol"
 for name in depth detours flow laws lists maps numbers text; do
     compare "$name" "$srcdir/tests/compiler/run/$name.dol"
 done

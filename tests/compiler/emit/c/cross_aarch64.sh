@@ -7,8 +7,8 @@
 set -u
 . "$srcdir/tests/harness/targets.sh"
 cross_compiler="aarch64 aarch64-linux-gnu-gcc" emulator="qemu-aarch64"
-targets "$srcdir/tests/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
-    "$srcdir/tests/enr/cases.dol"
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

@@ -164,7 +164,7 @@ check "-MD names outputs and inputs" awk '/signal_[.]c:/ { out = 1 } out && /sig
     END { exit !found }' "$scratch/deps/dolc.d"
 
 # --- a new field in one module changes only the files of that module
-sed 's/^    has role: NodeRole$/&\n    has nickname: String = "none"/' "$srcdir/specs/enr/config.dol" \
+sed 's/^    has role: NodeRole$/&\n    has nickname: String = "none"/' "$srcdir/specs/node/config.dol" \
     >"$scratch/enr/config.dol"
 find "$scratch/second" -type f -exec touch -d '2001-01-01' {} +
 dolc compile "$scratch/enr" --target c -o "$scratch/second" || exit 1

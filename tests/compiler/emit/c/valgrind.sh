@@ -10,8 +10,8 @@ cross_compiler="valgrind gcc -g"
 emulator="valgrind -q --error-exitcode=99 --leak-check=full --show-leak-kinds=all"
 static=
 except="^numbers.single$tab" # valgrind rounds from 64 bits to a Float32 twice
-targets "$srcdir/tests/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
-    "$srcdir/tests/enr/cases.dol"
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

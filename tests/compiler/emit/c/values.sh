@@ -3,7 +3,7 @@
 # Tests the ENR vectors and the values of the standard library with compiled C.
 set -u
 . "$srcdir/tests/harness/targets.sh"
-targets "$srcdir/tests/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
-    "$srcdir/tests/enr/cases.dol"
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"

@@ -61,8 +61,8 @@ expressions() { # TABLE NAME FILE...: the expressions of a table (see values.sh)
     everywhere "$name" "$scratch/calls" "$@"
 }
 
-expressions "$srcdir/tests/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-expressions "$srcdir/tests/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" "$srcdir/tests/enr/cases.dol"
+expressions "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
+expressions "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" "$srcdir/tests/specs/enr/cases.dol"
 expressions "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 for file in "$srcdir"/tests/compiler/run/*.dol; do
     calls_in "$file" >"$scratch/calls"

@@ -1,0 +1,492 @@
+/* enr chaos: runs every scenario with many seeds on all processors, and prints a table of the
+   results. */
+#include "enr/cli/cli.h"
+#include "enr/chaos/runner.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+static const char usage[] =
+    "usage: enr chaos [OPTION]... [SCENARIO]...\n"
+    "\n"
+    "Runs scenarios of specs/chaos/scenarios.dol in the simulator, each with many seeds, and\n"
+    "checks the results. Name a scenario by its number or by a part of its name, or give a\n"
+    ".dol file with your own 'const SCENARIOS'. By default all scenarios are run.\n"
+    "\n"
+    "options:\n"
+    "  -a, --all               all scenarios, which is the default\n"
+    "  -s, --seeds N           how many runs of each scenario (10)\n"
+    "      --seed N            only this seed, with a trace of what happens\n"
+    "      --shrink            with --seed: find the few faults that make the run fail\n"
+    "      --first N           the first seed (1)\n"
+    "  -j, --jobs N            how many runs at a time (as many as there are processors)\n"
+    "      --real              run each scenario once, with real processes in network\n"
+    "                          namespaces; needs root, ip, nft, vde_switch and wirefilter\n"
+    "      --nodes N           with --real: how many nodes (7)\n"
+    "      --one-writer        one writer for each region in place of a consensus group\n"
+    "      --json FILE         write all results as JSON\n"
+    "      --junit FILE        write them as JUnit XML\n"
+    "      --html FILE         write a page with plots, for a browser\n"
+    "  -l, --list              print the scenarios and what they expect\n"
+    "  -h, --help              print this\n"
+    "\n"
+    "Exit status: 0 when every run did what its scenario expects, 1 when one did not, 2 for\n"
+    "a wrong command line.\n";
+
+enum { MAX_JOBS = 64, SHOWN_FAILURES = 3 };
+
+typedef struct Options {
+    uint64_t seeds, first, jobs, nodes;
+    bool single, shrink, real, one_writer, list, help;
+    const char *json, *junit, *html; /* names of files, or NULL */
+} Options;
+
+/* The scenarios of a user's file refer to its judge. */
+typedef struct Loaded {
+    struct Loaded *next;
+    trial_Judge judge;
+} Loaded;
+
+typedef struct Chaos {
+    Options options;
+    Loaded *loaded;
+    trial_Scenario *scenarios; /* the standard ones */
+    uint32_t scenario_count;
+    trial_Scenario *chosen;
+    uint32_t chosen_count;
+    trial_Result *results; /* ordered by scenario as chosen, then by seed */
+} Chaos;
+
+/* ---- the command line ---- */
+
+/* Reads the argument of an option. Returns false after an error message. */
+static bool read_range(const char *option, uint64_t least, uint64_t most, uint64_t *number)
+{
+    if (enr_read_number(optarg, most, number) && *number >= least)
+        return true;
+    enr_error("--%s is a whole number from %" PRIu64 " to %" PRIu64 ", not '%s'", option, least,
+              most, optarg);
+    return false;
+}
+
+static int read_options(int argc, char **argv, Options *o)
+{
+    enum { SEED = 256, FIRST, ONE_WRITER, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
+    static const struct option names[] = {{"all", no_argument, NULL, 'a'},
+                                          {"seeds", required_argument, NULL, 's'},
+                                          {"seed", required_argument, NULL, SEED},
+                                          {"first", required_argument, NULL, FIRST},
+                                          {"jobs", required_argument, NULL, 'j'},
+                                          {"one-writer", no_argument, NULL, ONE_WRITER},
+                                          {"list", no_argument, NULL, 'l'},
+                                          {"real", no_argument, NULL, REAL},
+                                          {"nodes", required_argument, NULL, NODES},
+                                          {"shrink", no_argument, NULL, SHRINK},
+                                          {"json", required_argument, NULL, JSON},
+                                          {"junit", required_argument, NULL, JUNIT},
+                                          {"html", required_argument, NULL, HTML},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    long processors = sysconf(_SC_NPROCESSORS_ONLN);
+    int c;
+    *o = (Options){
+        .seeds = 10, .first = 1, .jobs = processors > 0 ? (uint64_t)processors : 1, .nodes = 7};
+    while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
+        bool good = true;
+        switch (c) {
+        case 'a': break; /* all scenarios are the default */
+        case 's': good = read_range("seeds", 1, 1000000, &o->seeds); break;
+        case SEED:
+            good = read_range("seed", 0, UINT64_MAX, &o->first);
+            o->single = true;
+            break;
+        case FIRST: good = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
+        case 'j': good = read_range("jobs", 1, MAX_JOBS, &o->jobs); break;
+        case ONE_WRITER: o->one_writer = true; break;
+        case SHRINK: o->shrink = true; break;
+        case REAL: o->real = true; break;
+        case NODES: good = read_range("nodes", 3, 50, &o->nodes); break;
+        case JSON: o->json = optarg; break;
+        case JUNIT: o->junit = optarg; break;
+        case HTML: o->html = optarg; break;
+        case 'l': o->list = true; break;
+        case 'h': o->help = true; break;
+        default: return ENR_USAGE; /* getopt has reported the error */
+        }
+        if (!good)
+            return ENR_USAGE;
+    }
+    if (o->shrink && !o->single)
+        return enr_error("--shrink needs the --seed of a run that fails");
+    if (o->single)
+        o->seeds = 1;
+    return ENR_EXIT_OK;
+}
+
+static bool contains(const char *text, const char *part)
+{
+    for (; *text; text++) {
+        size_t i = 0;
+        while (part[i] && tolower((unsigned char)text[i]) == tolower((unsigned char)part[i]))
+            i++;
+        if (!part[i])
+            return true;
+    }
+    return false;
+}
+
+static bool add(Chaos *chaos, const trial_Scenario *scenarios, uint32_t count)
+{
+    uint32_t had = chaos->chosen_count;
+    trial_Scenario *chosen = realloc(chaos->chosen, (had + count) * sizeof *chosen);
+    if (!chosen)
+        return false;
+    chaos->chosen = chosen;
+    memcpy(chosen + had, scenarios, count * sizeof *chosen);
+    chaos->chosen_count += count;
+    return true;
+}
+
+/* Adds all scenarios of a file. */
+static int load(Chaos *chaos, const char *path)
+{
+    uint32_t count = 0;
+    Loaded *loaded = calloc(1, sizeof *loaded);
+    if (!loaded)
+        return enr_error("out of memory");
+    loaded->next = chaos->loaded;
+    chaos->loaded = loaded;
+    if (!trial_load(path, &loaded->judge))
+        return ENR_USAGE;
+    trial_Scenario *scenarios = trial_scenarios(&loaded->judge, &count);
+    bool fits = true;
+    for (uint32_t i = 0; i < count; i++) {
+        snprintf(scenarios[i].argument, sizeof scenarios[i].argument, "%s", path);
+        fits &=
+            scenarios[i].action_count <= TRIAL_ACTIONS && scenarios[i].sight_count <= TRIAL_SIGHTS;
+    }
+    bool good = scenarios && fits && add(chaos, scenarios, count);
+    free(scenarios);
+    if (!fits)
+        return enr_error("%s: a scenario has at most %d actions and %d expected behaviours", path,
+                         TRIAL_ACTIONS, TRIAL_SIGHTS);
+    return good ? ENR_EXIT_OK : enr_error("out of memory");
+}
+
+/* Adds the scenarios of a .dol file, or the one with this number or with this text in its name. */
+static int choose(Chaos *chaos, const char *text)
+{
+    uint64_t number;
+    uint32_t found = 0, which = 0;
+    size_t len = strlen(text);
+    if (len > 4 && !strcmp(text + len - 4, ".dol"))
+        return load(chaos, text);
+    if (enr_read_number(text, chaos->scenario_count, &number) && number)
+        return add(chaos, &chaos->scenarios[number - 1], 1) ? ENR_EXIT_OK
+                                                            : enr_error("out of memory");
+    for (uint32_t i = 0; i < chaos->scenario_count; i++)
+        if (contains(chaos->scenarios[i].name, text)) {
+            which = i;
+            found++;
+        }
+    if (found != 1)
+        return enr_error("'%s' is the name of %s scenario; 'enr chaos --list' shows them", text,
+                         found ? "more than one" : "no");
+    return add(chaos, &chaos->scenarios[which], 1) ? ENR_EXIT_OK : enr_error("out of memory");
+}
+
+static void list(const Chaos *chaos)
+{
+    for (uint32_t i = 0; i < chaos->chosen_count; i++) {
+        const trial_Scenario *s = &chaos->chosen[i];
+        printf("%s  %s (%" PRIu64 " s)\n", s->argument, s->name, s->seconds);
+        for (uint32_t k = 0; k < s->sight_count; k++)
+            printf("     %s, within %" PRIu64 " s\n", s->sights[k], s->within[k] / 1000);
+    }
+}
+
+/* ---- many runs ---- */
+
+/* Each worker takes every n-th run and writes its results to its pipe. */
+static void work(const Chaos *chaos, uint64_t worker, uint64_t workers, int pipe)
+{
+    const Options *o = &chaos->options;
+    const trial_Options options = {.one_writer = o->one_writer};
+    uint64_t runs = o->seeds * chaos->chosen_count;
+    for (uint64_t run = worker; run < runs; run += workers) {
+        trial_Result result;
+        if (!trial_run(&chaos->chosen[run / o->seeds], o->first + run % o->seeds, &options,
+                       &result))
+            _exit(1);
+        const char *bytes = (const char *)&result;
+        for (size_t written = 0; written < sizeof result;) {
+            ssize_t n = write(pipe, bytes + written, sizeof result - written);
+            if (n <= 0)
+                _exit(1);
+            written += (size_t)n;
+        }
+    }
+    _exit(0);
+}
+
+static bool read_result(int pipe, trial_Result *result)
+{
+    char *bytes = (char *)result;
+    for (size_t got = 0; got < sizeof *result;) {
+        ssize_t n = read(pipe, bytes + got, sizeof *result - got);
+        if (n <= 0)
+            return false;
+        got += (size_t)n;
+    }
+    return true;
+}
+
+static void show_progress(uint64_t done, uint64_t runs)
+{
+    if (isatty(STDERR_FILENO)) {
+        fprintf(stderr, "\r%" PRIu64 " of %" PRIu64 " runs%s", done, runs,
+                done == runs ? "\r\033[K" : "");
+        fflush(stderr);
+    }
+}
+
+static int run_all(Chaos *chaos)
+{
+    uint64_t runs = chaos->options.seeds * chaos->chosen_count;
+    uint64_t workers = chaos->options.jobs < runs ? chaos->options.jobs : runs;
+    int pipes[MAX_JOBS], code = ENR_EXIT_OK;
+    fflush(stdout);
+    for (uint64_t i = 0; i < workers; i++) {
+        int ends[2];
+        if (pipe(ends) != 0)
+            return enr_error("cannot begin another process: %s", strerror(errno));
+        pid_t child = fork();
+        if (child < 0)
+            return enr_error("cannot begin another process: %s", strerror(errno));
+        if (!child) {
+            close(ends[0]);
+            work(chaos, i, workers, ends[1]);
+        }
+        close(ends[1]);
+        pipes[i] = ends[0];
+    }
+    /* Results are read in the order of the runs, so that the output does not depend on their
+       speed. */
+    for (uint64_t run = 0; run < runs && !code; run++) {
+        if (!read_result(pipes[run % workers], &chaos->results[run]))
+            code = enr_error("'enr chaos %s --seed %" PRIu64 "' ended early",
+                             chaos->chosen[run / chaos->options.seeds].argument,
+                             chaos->options.first + run % chaos->options.seeds);
+        show_progress(run + 1, runs);
+    }
+    for (uint64_t i = 0; i < workers; i++)
+        close(pipes[i]);
+    while (wait(NULL) > 0)
+        ;
+    return code;
+}
+
+/* ---- the table ---- */
+
+static int by_size(const void *a, const void *b)
+{
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+    return (x > y) - (x < y);
+}
+
+static void print_sight(const Chaos *chaos, uint32_t which, uint32_t sight, int64_t *taken)
+{
+    const trial_Scenario *s = &chaos->chosen[which];
+    uint64_t seeds = chaos->options.seeds, seen = 0;
+    for (uint64_t i = 0; i < seeds; i++) {
+        int64_t t = chaos->results[which * seeds + i].taken[sight];
+        if (t >= 0)
+            taken[seen++] = t;
+    }
+    qsort(taken, seen, sizeof *taken, by_size);
+    printf("  %-58s %6.0f", s->sights[sight], (double)s->within[sight] / 1000);
+    if (seen)
+        printf(" %7.0f %7.0f", (double)taken[seen / 2] / 1000, (double)taken[seen - 1] / 1000);
+    else
+        printf(" %7s %7s", "-", "-");
+    printf("  %" PRIu64 "/%" PRIu64 "\n", seen, seeds);
+}
+
+static void print_failures(const Chaos *chaos, uint32_t which)
+{
+    uint64_t seeds = chaos->options.seeds;
+    uint32_t shown = 0;
+    for (uint64_t i = 0; i < seeds && shown < SHOWN_FAILURES; i++) {
+        const trial_Result *result = &chaos->results[which * seeds + i];
+        if (!result->findings)
+            continue;
+        shown++;
+        printf("  enr chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[which].argument, result->seed,
+               chaos->options.one_writer ? " --one-writer" : "");
+        for (const char *line = result->text; *line;) {
+            size_t len = strcspn(line, "\n");
+            printf("      %.*s\n", (int)len, line);
+            line += len + (line[len] == '\n');
+        }
+    }
+}
+
+static bool print_table(const Chaos *chaos)
+{
+    uint64_t seeds = chaos->options.seeds;
+    int64_t *taken = calloc(seeds, sizeof *taken);
+    uint32_t passed = 0;
+    if (!taken)
+        return enr_error("out of memory") == ENR_EXIT_OK;
+    printf("%-60s %6s %7s %7s  %s\n", "seconds", "limit", "median", "worst", "seen");
+    for (uint32_t which = 0; which < chaos->chosen_count; which++) {
+        const trial_Scenario *s = &chaos->chosen[which];
+        uint64_t good = 0, stuck = 0;
+        for (uint64_t i = 0; i < seeds; i++) {
+            good += chaos->results[which * seeds + i].findings == 0;
+            stuck += chaos->results[which * seeds + i].stuck;
+        }
+        passed += good == seeds;
+        printf("%s: %" PRIu64 " of %" PRIu64 " runs passed\n", s->name, good, seeds);
+        if (stuck)
+            printf("  in %" PRIu64 " runs a ledger had lost most of its voters for a while\n",
+                   stuck);
+        for (uint32_t i = 0; i < s->sight_count; i++)
+            print_sight(chaos, which, i, taken);
+        print_failures(chaos, which);
+    }
+    printf("%u of %u scenarios passed\n", passed, chaos->chosen_count);
+    free(taken);
+    return passed == chaos->chosen_count;
+}
+
+static int write_report(const Chaos *chaos, const char *path, trial_Report *report)
+{
+    FILE *out = path ? fopen(path, "w") : NULL;
+    if (!path)
+        return ENR_EXIT_OK;
+    if (out)
+        report(out, chaos->chosen, chaos->chosen_count, chaos->results, chaos->options.seeds);
+    bool good = out && !ferror(out);
+    if (out && fclose(out) != 0)
+        good = false;
+    return good ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
+}
+
+/* Finds the faults that are needed for the run to fail, by leaving out one after the other. */
+static int shrink(const trial_Scenario *scenario, uint64_t seed, trial_Options options)
+{
+    trial_Result result;
+    uint32_t left = scenario->action_count;
+    options.trace = false;
+    for (uint32_t i = 0; i < scenario->action_count; i++) {
+        options.without[i] = true;
+        if (!trial_run(scenario, seed, &options, &result))
+            return ENR_USAGE;
+        if (result.findings)
+            left--;
+        else
+            options.without[i] = false;
+    }
+    printf("%u of %u faults are enough:\n", left, scenario->action_count);
+    for (uint32_t i = 0; i < scenario->action_count; i++)
+        if (!options.without[i])
+            printf("  %s\n", scenario->actions[i]);
+    return ENR_EXIT_OK;
+}
+
+/* Runs each chosen scenario with one seed, and prints its events. */
+static int run_single(const Chaos *chaos)
+{
+    const Options *o = &chaos->options;
+    const trial_Options options = {.one_writer = o->one_writer, .trace = true};
+    int code = ENR_EXIT_OK;
+    for (uint32_t i = 0; i < chaos->chosen_count; i++) {
+        trial_Result result;
+        printf("%s, seed %" PRIu64 "\n", chaos->chosen[i].name, o->first);
+        if (!trial_run(&chaos->chosen[i], o->first, &options, &result))
+            return ENR_USAGE;
+        fputs(result.text, stdout);
+        printf("%s, state %016" PRIx64 "\n", result.findings ? "failed" : "passed", result.hash);
+        code = result.findings ? ENR_EXIT_VIOLATION : code;
+        if (o->shrink && result.findings && shrink(&chaos->chosen[i], o->first, options))
+            return ENR_USAGE;
+    }
+    return code;
+}
+
+/* Runs each chosen scenario once with real processes. */
+static int run_real(const Chaos *chaos)
+{
+    int code = ENR_EXIT_OK;
+#ifdef ENR_NODE
+    for (uint32_t i = 0; i < chaos->chosen_count; i++) {
+        const trial_Scenario *s = &chaos->chosen[i];
+        trial_Result result;
+        printf("%s, with %" PRIu64 " processes, %" PRIu64 " s\n", s->name, chaos->options.nodes,
+               s->seconds);
+        fflush(stdout);
+        if (!trial_run_real(s, chaos->options.first, (uint32_t)chaos->options.nodes, &result))
+            return ENR_USAGE;
+        for (uint32_t k = 0; k < s->sight_count; k++)
+            if (result.taken[k] >= 0)
+                printf("  %s: after %.0f s, within %.0f s\n", s->sights[k],
+                       (double)result.taken[k] / 1000, (double)s->within[k] / 1000);
+        fputs(result.text, stdout);
+        puts(result.findings ? "failed" : "passed");
+        code = result.findings ? ENR_EXIT_VIOLATION : code;
+    }
+#else
+    (void)chaos;
+    code = enr_error("this build has no real nodes: configure says what they need");
+#endif
+    return code;
+}
+
+int enr_chaos(int argc, char **argv)
+{
+    Chaos chaos = {0};
+    int code = read_options(argc, argv, &chaos.options);
+    if (code || chaos.options.help) {
+        if (!code)
+            fputs(usage, stdout);
+        return code;
+    }
+    chaos.scenarios = trial_scenarios(&trial_standard, &chaos.scenario_count);
+    if (!chaos.scenarios)
+        return enr_error("out of memory");
+    for (int i = optind; i < argc && !code; i++)
+        code = choose(&chaos, argv[i]);
+    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count))
+        code = enr_error("out of memory");
+    if (!code && chaos.options.list) {
+        list(&chaos);
+    } else if (!code && chaos.options.real) {
+        code = run_real(&chaos);
+    } else if (!code && chaos.options.single) {
+        code = run_single(&chaos);
+    } else if (!code) {
+        chaos.results = calloc(chaos.chosen_count * chaos.options.seeds, sizeof *chaos.results);
+        code = chaos.results ? run_all(&chaos) : enr_error("out of memory");
+        if (!code && !print_table(&chaos))
+            code = ENR_EXIT_VIOLATION;
+        if (code != ENR_USAGE && (write_report(&chaos, chaos.options.json, report_json) ||
+                                  write_report(&chaos, chaos.options.junit, report_junit) ||
+                                  write_report(&chaos, chaos.options.html, report_html)))
+            code = ENR_USAGE;
+    }
+    free(chaos.results);
+    free(chaos.chosen);
+    free(chaos.scenarios);
+    while (chaos.loaded) {
+        Loaded *next = chaos.loaded->next;
+        free(chaos.loaded);
+        chaos.loaded = next;
+    }
+    return code;
+}

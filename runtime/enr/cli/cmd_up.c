@@ -1,0 +1,402 @@
+/* enr up: runs a small network on this machine, for demonstration. Its nodes are ordinary
+   processes. Their data is in a temporary folder, which is removed at the end. */
+#include "enr/cli/cli.h"
+#include "enr/cli/cmd_up.h"
+#include "enr/identity/setup.h"
+
+#include <errno.h>
+#include <ftw.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+static const char usage[] =
+    "usage: enr up [OPTION]...\n"
+    "\n"
+    "Starts a small network on this machine, lets its nodes pay each other, and tells what\n"
+    "happens. It ends with Ctrl-C, and leaves nothing behind.\n"
+    "\n"
+    "options:\n"
+    "  -n, --nodes N     how many nodes (5)\n"
+    "  -r, --regions N   how many regions share them; each keeps its own books (1)\n"
+    "  -t, --seconds N   how long (until Ctrl-C)\n"
+    "  -p, --port N      the first port; each node takes two (7950)\n"
+    "      --kill N      kill nodes N times at random moments, and check that no payment that\n"
+    "                    was confirmed is lost\n"
+    "      --balance N   credits of each node at the beginning (100000)\n"
+    "      --idle        let them pay nothing\n"
+    "      --keep        keep the folders of the nodes\n"
+    "  -q, --quiet       only the addresses and the end\n"
+    "  -h, --help        print this\n"
+    "\n"
+    "Exit status: 0; 1: --kill found a payment that was lost or made twice; 2: the network\n"
+    "could not start, or the command line is wrong.\n";
+
+enum { PAUSE_MS = 100, START_SECONDS = 10, END_SECONDS = 20 };
+
+volatile sig_atomic_t up_interrupted;
+
+static void on_interrupt(int number)
+{
+    (void)number;
+    up_interrupted = 1;
+}
+
+void up_catch_interrupts(void)
+{
+    struct sigaction action = {.sa_handler = on_interrupt};
+    sigaction(SIGINT, &action, NULL);
+    sigaction(SIGTERM, &action, NULL);
+}
+
+static double seconds_since(const struct timespec *start)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (double)(now.tv_sec - start->tv_sec) + (double)(now.tv_nsec - start->tv_nsec) / 1e9;
+}
+
+static void pause_for(unsigned ms)
+{
+    nanosleep(&(struct timespec){ms / 1000, (long)(ms % 1000) * 1000000}, NULL);
+}
+
+/* ---- the nodes ---- */
+
+bool up_write_nodes(up_Network *up)
+{
+    node_Founder founders[UP_NODES];
+    node_Network network = {
+        .balance = up->balance, .reserve = up->balance, .founders = founders, .count = up->count};
+    for (uint64_t i = 0; i < up->count; i++) {
+        up_Process *node = &up->nodes[i];
+        node_Identity me;
+        char address[40], http[40];
+        if (up->apart) {
+            snprintf(address, sizeof address, "10.77.0.%" PRIu64 ":7946", i + 1);
+            snprintf(http, sizeof http, "127.0.0.1:7947");
+        } else {
+            snprintf(address, sizeof address, "127.0.0.1:%" PRIu64, up->port + 2 * i);
+            snprintf(http, sizeof http, "127.0.0.1:%" PRIu64, up->port + 2 * i + 1);
+        }
+        snprintf(node->directory, sizeof node->directory, "%s/node%" PRIu64, up->directory, i + 1);
+        snprintf(node->config, sizeof node->config, "%s/node%" PRIu64 "/enr.toml", up->directory,
+                 i + 1);
+        founders[i].region = i * up->regions / up->count;
+        if (!node_write_directory(node->directory, address, http, founders[i].region, &me))
+            return false;
+        memcpy(node->name, me.name, sizeof node->name);
+        memcpy(founders[i].key, me.key, NODE_KEY);
+        node_read_address(address, &founders[i].address);
+        node_read_address(http, &node->http);
+    }
+    for (uint64_t i = 0; i < up->count; i++)
+        if (!node_write_founding(up->nodes[i].directory, &network, true))
+            return false;
+    return true;
+}
+
+bool up_fork(up_Process *node)
+{
+    pid_t parent = getpid();
+    fflush(NULL);
+    node->pid = fork();
+    if (node->pid != 0)
+        return false;
+    char journal[220];
+    snprintf(journal, sizeof journal, "%s/journal", node->directory);
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    if (getppid() != parent || !freopen(journal, "a", stderr))
+        _exit(2);
+    setvbuf(stderr, NULL, _IOLBF, 0);
+    signal(SIGINT, SIG_IGN); /* Ctrl-C reaches all processes, but the parent ends them */
+    return true;
+}
+
+static void load_faketime(const up_Process *node)
+{
+    char path[220];
+    snprintf(path, sizeof path, "%s/clock", node->directory);
+    setenv("LD_PRELOAD", node->faketime, 1);
+    setenv("FAKETIME_TIMESTAMP_FILE", path, 1);
+    setenv("FAKETIME_CACHE_DURATION", "1", 1);
+    setenv("FAKETIME_DONT_FAKE_MONOTONIC", "1", 1);
+}
+
+bool up_start(up_Process *node)
+{
+    if (!up_fork(node))
+        return node->pid > 0;
+    if (node->faketime)
+        load_faketime(node);
+    execl("/proc/self/exe", "enr", "node", "--config", node->config, (char *)NULL);
+    _exit(2);
+}
+
+void up_end_nodes(up_Network *up)
+{
+    for (uint64_t i = 0; i < up->count; i++)
+        if (up->nodes[i].pid > 0) {
+            kill(up->nodes[i].pid, SIGTERM);
+            kill(up->nodes[i].pid, SIGCONT); /* it may have been stopped */
+        }
+    struct timespec start;
+    clock_gettime(CLOCK_MONOTONIC, &start);
+    for (uint64_t i = 0; i < up->count; i++) {
+        pid_t pid = up->nodes[i].pid;
+        while (pid > 0 && waitpid(pid, NULL, WNOHANG) == 0) {
+            if (seconds_since(&start) > END_SECONDS)
+                kill(pid, SIGKILL);
+            pause_for(10);
+        }
+    }
+}
+
+static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *place)
+{
+    (void)info;
+    (void)kind;
+    (void)place;
+    /* Processes that end now may remove their own files. */
+    return remove(path) == 0 || errno == ENOENT ? 0 : -1;
+}
+
+bool up_make_directory(up_Network *up)
+{
+    const char *tmp = getenv("TMPDIR");
+    snprintf(up->directory, sizeof up->directory, "%s/enr-up-XXXXXX", tmp && *tmp ? tmp : "/tmp");
+    return mkdtemp(up->directory) ||
+           enr_error("%s: %s", up->directory, strerror(errno)) == ENR_EXIT_OK;
+}
+
+void up_remove_directory(const up_Network *up)
+{
+    nftw(up->directory, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+}
+
+/* ---- the status of nodes ---- */
+
+const JsonValue *up_status(const up_Process *node, Arena *arena)
+{
+    node_Bytes body;
+    JsonError error;
+    const JsonValue *status = NULL;
+    if (enr_http(&node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200) {
+        const char *text = arena_strndup(arena, (char *)body.data, body.len);
+        status = json_parse(arena, text, body.len - 1, 100, &error);
+    }
+    node_bytes_free(&body);
+    return status;
+}
+
+/* Finds a node that reports itself as leader. Returns NULL if there is not one in each region. */
+static const up_Process *find_leader(const up_Network *up)
+{
+    const up_Process *leader = NULL;
+    uint64_t leaders = 0;
+    for (uint64_t i = 0; i < up->count && leaders < up->regions; i++) {
+        Arena *arena = arena_new(0, NULL, NULL);
+        const JsonValue *status = up_status(&up->nodes[i], arena);
+        const JsonValue *leads = status ? json_get(status, "leads") : NULL;
+        if (leads && leads->kind == JSON_TRUE && !leaders++)
+            leader = &up->nodes[i];
+        arena_free(arena);
+    }
+    return leaders == up->regions ? leader : NULL;
+}
+
+static void print_events(up_Network *up)
+{
+    Arena *arena = arena_new(0, NULL, NULL);
+    const JsonValue *status = up_status(&up->nodes[0], arena);
+    const JsonValue *events = status ? json_get(status, "events") : NULL;
+    for (uint32_t i = 0; events && i < events->len; i++) {
+        uint64_t at = strtoull(json_get(&events->items[i], "at")->text, NULL, 10);
+        if (at > up->told) {
+            printf("  %s\n", json_get(&events->items[i], "text")->text);
+            up->told = at;
+        }
+    }
+    fflush(stdout);
+    arena_free(arena);
+}
+
+/* ---- the workload ---- */
+
+static void read_token(up_Process *node)
+{
+    char path[230];
+    node_Bytes text;
+    snprintf(path, sizeof path, "%s/api.token", node->directory);
+    if (node_read_file(path, sizeof node->token - 1, &text)) {
+        snprintf(node->token, sizeof node->token, "%s", (char *)text.data);
+        node_bytes_free(&text);
+    }
+}
+
+static up_Payment ask_to_pay(up_Process *payer, const char *path, const char *content,
+                             unsigned seconds)
+{
+    node_Bytes body;
+    if (!*payer->token)
+        read_token(payer);
+    int status = enr_http(&payer->http, "POST", path, payer->token, content, seconds, &body);
+    const char *text = status == 200 ? (char *)body.data : "";
+    /* If the node has not got the request, or answers with an error, it has not tried to pay. */
+    bool tried = status == 200 || status < 0;
+    up_Payment end = strstr(text, "\"paid\"")                ? UP_PAID
+                     : !tried || strstr(text, "\"refused\"") ? UP_NOT_PAID
+                                                             : UP_UNKNOWN;
+    node_bytes_free(&body);
+    return end;
+}
+
+up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
+{
+    char path[100];
+    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
+    return ask_to_pay(payer, path, "", seconds);
+}
+
+up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount)
+{
+    char line[100];
+    snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
+    return ask_to_pay(payer, "/v1/payments", line, UP_TIMEOUT_S);
+}
+
+static void pay_somebody(up_Network *up)
+{
+    uint32_t count = (uint32_t)up->count, payer = randombytes_uniform(count);
+    uint32_t payee = (payer + 1 + randombytes_uniform(count - 1)) % count;
+    unsigned amount = 1 + randombytes_uniform(20);
+    if (up_pay(&up->nodes[payer], &up->nodes[payee], amount, UP_TIMEOUT_S) == UP_PAID)
+        up->paid++;
+    else
+        up->unpaid++;
+}
+
+static void live(up_Network *up, const struct timespec *start)
+{
+    double next = 0;
+    while (!up_interrupted && (!up->seconds || seconds_since(start) < (double)up->seconds)) {
+        if (!up->idle)
+            pay_somebody(up);
+        pause_for(PAUSE_MS);
+        if (up->quiet || seconds_since(start) < next)
+            continue;
+        next = seconds_since(start) + 5;
+        print_events(up);
+        printf("  %" PRIu64 " payments were made.\n", up->paid);
+        fflush(stdout);
+    }
+}
+
+static int run(up_Network *up)
+{
+    struct timespec start;
+    const up_Process *leader = NULL;
+    char http[80];
+    clock_gettime(CLOCK_MONOTONIC, &start);
+    if (!up_write_nodes(up))
+        return ENR_USAGE;
+    for (uint64_t i = 0; i < up->count; i++)
+        if (!up_start(&up->nodes[i]))
+            return enr_error("a node cannot start: %s", strerror(errno));
+    while (!up_interrupted && !leader && seconds_since(&start) < START_SECONDS) {
+        pause_for(PAUSE_MS);
+        leader = find_leader(up);
+    }
+    if (up_interrupted)
+        return ENR_EXIT_OK;
+    if (!leader)
+        return enr_error("no node leads after %d seconds; the journals in their folders tell "
+                         "more",
+                         START_SECONDS);
+    node_show_address(&leader->http, http, sizeof http);
+    if (up->kills)
+        return up_crash_test(up);
+    printf("%" PRIu64 " nodes run, %.1f s after the start. The network's page: http://%s/\n"
+           "Ctrl-C ends it. What they keep is in %s\n",
+           up->count, seconds_since(&start), http, up->directory);
+    fflush(stdout);
+    live(up, &start);
+    printf("%" PRIu64 " payments were made, %" PRIu64 " were not.\n", up->paid, up->unpaid);
+    return ENR_EXIT_OK;
+}
+
+/* ---- the command line ---- */
+
+static int read_options(int argc, char **argv, up_Network *up, bool *keep)
+{
+    enum { KEEP = 256, KILL, IDLE, BALANCE };
+    static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
+                                          {"regions", required_argument, NULL, 'r'},
+                                          {"seconds", required_argument, NULL, 't'},
+                                          {"port", required_argument, NULL, 'p'},
+                                          {"quiet", no_argument, NULL, 'q'},
+                                          {"kill", required_argument, NULL, KILL},
+                                          {"keep", no_argument, NULL, KEEP},
+                                          {"idle", no_argument, NULL, IDLE},
+                                          {"balance", required_argument, NULL, BALANCE},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    int c;
+    while ((c = getopt_long(argc, argv, "n:r:t:p:qh", names, NULL)) != -1) {
+        bool good = true;
+        switch (c) {
+        case 'n': good = enr_read_number(optarg, UP_NODES, &up->count) && up->count > 1; break;
+        case 'r': good = enr_read_number(optarg, UP_NODES, &up->regions) && up->regions; break;
+        case 't': good = enr_read_number(optarg, UINT32_MAX, &up->seconds); break;
+        case 'p': good = enr_read_number(optarg, 65000, &up->port) && up->port; break;
+        case 'q': up->quiet = true; break;
+        case KILL: good = enr_read_number(optarg, 1000000, &up->kills); break;
+        case KEEP: *keep = true; break;
+        case BALANCE: good = enr_read_number(optarg, UINT64_C(1) << 40, &up->balance); break;
+        case IDLE: up->idle = true; break;
+        case 'h': fputs(usage, stdout); return -1;
+        default: return ENR_USAGE;
+        }
+        if (!good)
+            return enr_error("'%s' is no whole number, or out of range; 'enr up --help' tells more",
+                             optarg);
+    }
+    if (up->regions > up->count)
+        return enr_error("there cannot be more regions than nodes");
+    if (up->kills && up->regions > 1)
+        return enr_error("--kill compares the books of a single region");
+    return optind < argc ? enr_error("'%s' is no option; 'enr up --help' lists them", argv[optind])
+                         : ENR_EXIT_OK;
+}
+
+int enr_up(int argc, char **argv)
+{
+    up_Network *up = node_alloc(1, sizeof *up);
+    bool keep = false;
+    up->count = 5;
+    up->regions = 1;
+    up->port = 7950;
+    up->balance = 100000;
+    int code = read_options(argc, argv, up, &keep);
+    if (code || sodium_init() < 0) {
+        free(up);
+        return code == -1 ? ENR_EXIT_OK : ENR_USAGE;
+    }
+    up_catch_interrupts();
+    if (!up_make_directory(up)) {
+        code = ENR_USAGE;
+    } else {
+        code = run(up);
+        up_end_nodes(up);
+        if (keep || code != ENR_EXIT_OK) /* the journals tell what went wrong */
+            printf("Their folders stay in %s\n", up->directory);
+        else
+            up_remove_directory(up);
+    }
+    free(up);
+    return code;
+}

@@ -1,0 +1,24 @@
+enr_SOURCES += \
+    runtime/enr/cli/cli.h \
+    runtime/enr/cli/cmd_chaos.c \
+    runtime/enr/cli/cmd_criteria.c \
+    runtime/enr/cli/cmd_route.c \
+    runtime/enr/cli/cmd_sim.c \
+    runtime/enr/cli/faults.c \
+    runtime/enr/cli/main.c \
+    runtime/enr/cli/user_module.c
+if NODE
+enr_SOURCES += \
+    runtime/enr/cli/cmd_backup.c \
+    runtime/enr/cli/cmd_node.c \
+    runtime/enr/cli/cmd_pay.c \
+    runtime/enr/cli/cmd_status.c \
+    runtime/enr/cli/cmd_trade.c \
+    runtime/enr/cli/cmd_up.c runtime/enr/cli/cmd_up.h \
+    runtime/enr/cli/http.c runtime/enr/cli/http.h \
+    runtime/enr/cli/node_commands.h
+endif
+if GATEWAY
+enr_SOURCES += \
+    runtime/enr/cli/cmd_gateway.c
+endif

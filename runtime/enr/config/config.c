@@ -1,0 +1,388 @@
+#include "enr/config/config.h"
+
+#include "util/toml.h"
+
+#include <assert.h>
+#include <dol/dol.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MAX_BYTES = 1 << 20, NESTING = 32 };
+
+/* The content of enr.toml, converted to JSON for libdol. Each value is on its own line, so that the
+   place of an error in the JSON leads back to its place in the file. */
+typedef struct Reading {
+    const char *path;
+    node_Bytes text, json, places; /* places: for each line of json, its offset in text */
+    node_config_EnrConfig config;
+    enr_types_NodeRecord record;
+    dol_List_Violation violations;
+    Arena *arena;
+    const JsonValue *tree;
+    bool good;
+} Reading;
+
+static void complain(const Reading *r, uint32_t offset, const char *key, const char *why)
+{
+    unsigned line = 1;
+    for (uint32_t i = 0; i < offset && i < r->text.len; i++)
+        line += r->text.data[i] == '\n';
+    fprintf(stderr, "%s:%u: %s%s%s\n", r->path, line, key, *key ? ": " : "", why);
+}
+
+/* ---- JSON ---- */
+
+static void put(Reading *r, const char *text, size_t len)
+{
+    node_bytes_append(&r->json, text, len);
+}
+
+static void put_string(Reading *r, const JsonValue *v)
+{
+    static const char hex[] = "0123456789abcdef";
+    put(r, "\"", 1);
+    for (uint32_t i = 0; i < v->len; i++) {
+        unsigned char c = (unsigned char)v->text[i];
+        char escape[6] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15]};
+        if (c < 0x20 || c == '"' || c == '\\')
+            put(r, escape, sizeof escape);
+        else
+            put(r, (const char *)&c, 1);
+    }
+    put(r, "\"", 1);
+}
+
+static const dol_Type *type_of_member(const dol_Type *type, const JsonValue *key)
+{
+    for (uint32_t i = 0; type && type->kind == DOL_KIND_RECORD && i < type->count; i++)
+        if (type->fields[i].name_len == key->len &&
+            !memcmp(type->fields[i].name, key->text, key->len))
+            return type->fields[i].type;
+    return NULL;
+}
+
+static void put_value(Reading *r, const JsonValue *v, const dol_Type *type);
+
+static void put_members(Reading *r, const JsonValue *v, const dol_Type *type)
+{
+    bool object = v->kind == JSON_OBJECT;
+    put(r, object ? "{" : "[", 1);
+    for (uint32_t i = 0; i < v->len << object; i++) {
+        bool value = object && i % 2;
+        if (i)
+            put(r, value ? ":" : ",", 1);
+        put_value(r, &v->items[i], value ? type_of_member(type, &v->items[i - 1]) : NULL);
+    }
+    put(r, object ? "}" : "]", 1);
+}
+
+/* Writes a value as JSON. `type` is NULL if it does not matter. */
+static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
+{
+    static const char *const words[] = {
+        [JSON_NULL] = "null", [JSON_FALSE] = "false", [JSON_TRUE] = "true"};
+    if (type && type->kind == DOL_KIND_OPTION)
+        type = type->elem;
+    /* A plain 1000 stands for { amount = 1000 }. */
+    bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD && type->count == 1;
+    if (bare) {
+        put(r, "{\"", 2);
+        put(r, type->fields->name, type->fields->name_len);
+        put(r, "\":", 2);
+    }
+    put(r, "\n", 1);
+    node_bytes_append(&r->places, &v->offset, sizeof v->offset);
+    switch (v->kind) {
+    case JSON_NULL:
+    case JSON_FALSE:
+    case JSON_TRUE: put(r, words[v->kind], strlen(words[v->kind])); break;
+    case JSON_NUMBER: put(r, v->text, v->len); break;
+    case JSON_STRING: put_string(r, v); break;
+    case JSON_ARRAY:
+    case JSON_OBJECT: put_members(r, v, type); break;
+    }
+    if (bare)
+        put(r, "}", 1);
+}
+
+/* ---- reporting errors ---- */
+
+/* Returns the place of the value at a path such as "entropy.network_weight". If the file lacks it,
+   returns the place of the innermost value around it. */
+static uint32_t place_of(const Reading *r, dol_String path)
+{
+    const JsonValue *v = r->tree;
+    uint32_t offset = 0;
+    for (size_t at = 0; at < path.len;) {
+        size_t len = 0;
+        while (at + len < path.len && path.data[at + len] != '.')
+            len++;
+        v = v ? json_member(v, path.data + at, len) : NULL;
+        if (!v)
+            break;
+        offset = v->offset;
+        at += len + 1;
+    }
+    return offset;
+}
+
+static void read_value(dol_Context *ctx, void *data)
+{
+    Reading *r = data;
+    dol_String json = {(const char *)r->json.data, r->json.len};
+    dol_json_read(ctx, &node_config_EnrConfig_type, json, &r->config);
+    r->violations = dol_violations(ctx, &node_config_EnrConfig_type, &r->config);
+    for (uint32_t i = 0; i < r->violations.len; i++) {
+        const dol_Violation *v = &r->violations.data[i];
+        char key[200], why[400];
+        snprintf(key, sizeof key, "%.*s", (int)v->path.len, v->path.data);
+        int n = snprintf(why, sizeof why, "breaks the rule '%.*s': %.*s", (int)v->constraint.len,
+                         v->constraint.data, (int)v->conjunct.len, v->conjunct.data);
+        for (uint32_t k = 0; k < v->values.len && n > 0 && (size_t)n < sizeof why; k++)
+            n += snprintf(why + n, sizeof why - (size_t)n, "%s%.*s", k ? ", " : "; here ",
+                          (int)v->values.data[k].len, v->values.data[k].data);
+        complain(r, place_of(r, v->path), key, why);
+    }
+    r->good = r->violations.len == 0;
+    if (r->good)
+        r->record = node_settings_record_of(ctx, &r->config, (enr_types_NodeId){dol_str("node")},
+                                            &(prelude_Timestamp){0});
+}
+
+/* Stores the path of the last member that begins before an offset, such as "node.region". */
+static void key_at(const Reading *r, uint32_t offset, char *key, size_t room)
+{
+    const JsonValue *v = r->tree;
+    size_t len = 0;
+    *key = 0;
+    while (v && v->kind == JSON_OBJECT && len < room) {
+        const JsonValue *inner = NULL;
+        for (uint32_t i = 0; i < v->len; i++)
+            if (v->items[2 * i].offset <= offset &&
+                (!inner || v->items[2 * i].offset >= inner->offset))
+                inner = &v->items[2 * i];
+        if (inner)
+            len += (size_t)snprintf(key + len, room - len, "%s%s", len ? "." : "", inner->text);
+        v = inner ? inner + 1 : NULL;
+        if (v && v->kind == JSON_OBJECT && inner->offset == offset)
+            return;
+    }
+}
+
+/* Reports an error of libdol. Its place in the JSON is translated into a place in the file. */
+static void explain(const Reading *r, const dol_Error *error)
+{
+    unsigned line = 0, column;
+    int rest = 0;
+    uint32_t offset = 0;
+    char why[400], key[200];
+    snprintf(why, sizeof why, "%.*s", (int)error->message.len, error->message.data);
+    if (sscanf(why, "line %u, column %u: %n", &line, &column, &rest) == 2 && line >= 2 &&
+        (line - 1) * sizeof offset <= r->places.len)
+        memcpy(&offset, r->places.data + (line - 2) * sizeof offset, sizeof offset);
+    key_at(r, offset, key, sizeof key);
+    complain(r, offset, key, why + rest);
+}
+
+/* ---- the settings ---- */
+
+/* The keys that a node uses, with all below them. The rest of node.config holds for a whole
+   network, whose nodes have to agree on it. */
+static const char *const used[] = {"node",
+                                   "septal",
+                                   "gateway",
+                                   "services",
+                                   "gossip.listen_address",
+                                   "gossip.seed_addresses",
+                                   "gossip.bus",
+                                   "gossip.critical_ttl",
+                                   "gossip.market_ttl",
+                                   "gossip.background_ttl",
+                                   "credits.initial_reputation",
+                                   "entropy.default_budget"};
+
+static bool is_used(const char *key)
+{
+    for (size_t i = 0; i < sizeof used / sizeof *used; i++) {
+        size_t len = strlen(used[i]);
+        if (!strncmp(key, used[i], len) && (!key[len] || key[len] == '.'))
+            return true;
+    }
+    return false;
+}
+
+/* Reports the keys below a value that would have no effect. Returns whether there are none. */
+static bool refuse_unused(const Reading *r, const JsonValue *v, const char *path)
+{
+    char key[200];
+    bool good = true;
+    for (uint32_t i = 0; i < v->len; i++) {
+        const JsonValue *name = &v->items[2 * i], *value = name + 1;
+        snprintf(key, sizeof key, "%s%s%.*s", path, *path ? "." : "", (int)name->len, name->text);
+        if (is_used(key))
+            continue;
+        if (value->kind == JSON_OBJECT) {
+            good &= refuse_unused(r, value, key);
+        } else {
+            complain(r, name->offset, key,
+                     "the network decides this, not a single node; remove it");
+            good = false;
+        }
+    }
+    return good;
+}
+
+static bool take_address(const Reading *r, const char *key, dol_String text,
+                         struct sockaddr_in6 *address)
+{
+    char copy[100];
+    snprintf(copy, sizeof copy, "%.*s", (int)text.len, text.data);
+    if (node_read_address(copy, address))
+        return true;
+    complain(r, place_of(r, dol_str(key)), key,
+             "this is not an address; one is written \"10.0.0.1:7946\" or \"[::1]:7946\"");
+    return false;
+}
+
+static bool take_directory(const Reading *r, node_Config *config)
+{
+    const char *slash = strrchr(r->path, '/');
+    size_t len = !slash || slash == r->path ? 1 : (size_t)(slash - r->path);
+    if (len >= sizeof config->directory) {
+        fprintf(stderr, "enr: the path of %s is too long\n", r->path);
+        return false;
+    }
+    memcpy(config->directory, slash ? r->path : ".", len);
+    config->directory[len] = 0;
+    return true;
+}
+
+static bool take_key_file(const Reading *r, node_Config *config)
+{
+    static const char key[] = "node.key_file";
+    dol_String file = r->config.node.key_file;
+    bool whole = file.len && *file.data == '/';
+    char name[NODE_PATH];
+    if (file.len >= (whole ? NODE_PATH : NODE_FILE)) {
+        complain(r, place_of(r, dol_str(key)), key, "this path is too long");
+        return false;
+    }
+    memcpy(name, file.data, file.len);
+    name[file.len] = 0;
+    if (whole)
+        memcpy(config->key_file, name, file.len + 1);
+    else
+        node_data_path(config, name, config->key_file);
+    return true;
+}
+
+static bool take_bus(const Reading *r, node_Config *config)
+{
+    static const char key[] = "gossip.bus", scheme[] = "nats://";
+    dol_String bus = r->config.gossip.bus;
+    size_t len = strlen(scheme);
+    bool good = !bus.len ||
+                (bus.len > len && bus.len < sizeof config->bus && !memcmp(bus.data, scheme, len));
+    if (!good)
+        complain(r, place_of(r, dol_str(key)), key,
+                 "this is not the address of a message bus, such as \"nats://10.0.0.1:4222\"");
+    else
+        snprintf(config->bus, sizeof config->bus, "%.*s", (int)bus.len, bus.data);
+    return good;
+}
+
+static bool take_seeds(const Reading *r, node_Config *config)
+{
+    static const char key[] = "gossip.seed_addresses";
+    dol_List_String seeds = r->config.gossip.seed_addresses;
+    bool good = true;
+    if (seeds.len > NODE_SEEDS) {
+        complain(r, place_of(r, dol_str(key)), key, "at most 16 addresses are possible");
+        return false;
+    }
+    for (uint32_t i = 0; i < seeds.len; i++)
+        good &= take_address(r, key, seeds.data[i], &config->seeds[config->seed_count++]);
+    return good;
+}
+
+static bool take_settings(const Reading *r, node_Config *config)
+{
+    const node_config_EnrConfig *from = &r->config;
+    config->record = r->record;
+    bool good = take_directory(r, config) && take_key_file(r, config);
+    good &= take_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
+    good &= take_address(r, "node.http_address", from->node.http_address, &config->http);
+    good &= refuse_unused(r, r->tree, "") && take_seeds(r, config) && take_bus(r, config);
+    config->gates = from->septal;
+    config->ttl[NODE_CRITICAL] = from->gossip.critical_ttl.ms;
+    config->ttl[NODE_MARKET] = from->gossip.market_ttl.ms;
+    config->ttl[NODE_BACKGROUND] = from->gossip.background_ttl.ms;
+    config->budget = from->entropy.default_budget;
+    config->history = from->node.history_mb * 1000000;
+    if (from->gateway.some)
+        good &= take_address(r, "gateway.address", from->gateway.value.address, &config->gateway);
+    return good;
+}
+
+/* Reads and checks a whole file. Its values live in the context. */
+static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
+{
+    JsonError error;
+    *config = (node_Config){0};
+    if (!node_read_file(r->path, MAX_BYTES, &r->text)) {
+        fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
+        return false;
+    }
+    r->tree = r->arena && ctx
+                  ? toml_parse(r->arena, (char *)r->text.data, r->text.len, NESTING, &error)
+                  : NULL;
+    if (!r->arena || !ctx)
+        return false;
+    if (!r->tree) {
+        complain(r, error.offset, "", error.message);
+        return false;
+    }
+    put_value(r, r->tree, &node_config_EnrConfig_type);
+    if (!dol_call(ctx, NULL, read_value, r))
+        explain(r, dol_error(ctx));
+    return r->good && take_settings(r, config);
+}
+
+static void drop(Reading *r)
+{
+    arena_free(r->arena);
+    node_bytes_free(&r->text);
+    node_bytes_free(&r->json);
+    node_bytes_free(&r->places);
+}
+
+bool node_read_config(const char *path, node_Config *config)
+{
+    Reading r = {.path = path, .arena = arena_new(0, NULL, NULL)};
+    dol_Context *ctx = dol_context_new(NULL);
+    bool good = read_whole(&r, ctx, config);
+    dol_context_free(ctx);
+    drop(&r);
+    return good;
+}
+
+bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
+                        node_config_EnrConfig *settings)
+{
+    Reading r = {.path = path, .arena = arena_new(0, NULL, NULL)};
+    bool good = read_whole(&r, ctx, config);
+    *settings = r.config;
+    drop(&r);
+    return good;
+}
+
+void node_data_path(const node_Config *config, const char *name, char path[NODE_PATH])
+{
+    size_t directory = strlen(config->directory), len = strlen(name);
+    assert(len < NODE_FILE);
+    memcpy(path, config->directory, directory);
+    path[directory] = '/';
+    memcpy(path + directory + 1, name, len + 1);
+}

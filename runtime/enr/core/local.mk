@@ -1,0 +1,7 @@
+libsim_la_SOURCES += \
+    runtime/enr/core/core.c runtime/enr/core/core.h \
+    runtime/enr/core/entry_cache.c runtime/enr/core/entry_cache.h
+if CONSENSUS
+libsim_la_SOURCES += \
+    runtime/enr/core/voter.c runtime/enr/core/voter.h
+endif

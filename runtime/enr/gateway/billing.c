@@ -1,0 +1,345 @@
+/* The keys and budgets of clients, and payments to the nodes that answer requests.
+
+   What clients have spent is stored in a file every ten seconds. Payments are requests to the node
+   of this machine, which makes them from its own purse. */
+#include "enr/gateway/inner.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    MAX_BYTES = 1 << 20, /* size of a file */
+    EVERY = 10000,       /* ms between two payments, and between two writes of the file */
+    TIMEOUT = 60000,     /* most ms until the node answers */
+    GIVE_UP = 86400000   /* ms for which a payment is repeated */
+};
+
+static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
+
+/* ---- keys ---- */
+
+static bool is_local(const struct sockaddr_in6 *address)
+{
+    const uint8_t *bytes = address->sin6_addr.s6_addr;
+    return IN6_IS_ADDR_LOOPBACK(&address->sin6_addr) ||
+           (IN6_IS_ADDR_V4MAPPED(&address->sin6_addr) && bytes[12] == 127);
+}
+
+/* Reads a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
+static bool read_client(char *line, Client *client)
+{
+    char credits[24] = "", more, *end = credits;
+    int words = sscanf(line, "%63s %199s %23s %c", client->name, client->key, credits, &more);
+    errno = 0;
+    client->limited = words == 3;
+    client->budget = client->limited && *credits != '-' ? strtoull(credits, &end, 10) : 0;
+    return (words == 2 || words == 3) && !*end && !errno;
+}
+
+static bool read_clients(Gateway *gateway, char *text, const char *path)
+{
+    unsigned number = 0;
+    for (char *line = text, *end; line; line = end) {
+        Client *client = &gateway->clients[gateway->client_count];
+        end = strchr(line, '\n');
+        if (end)
+            *end++ = 0;
+        number++;
+        if (*line == '#' || !line[strspn(line, " \t\r")])
+            continue;
+        if (!read_client(line, client)) {
+            fprintf(stderr,
+                    "%s:%u: a line has a name, a key, and perhaps a number of credits: "
+                    "ada 6f1c… 1000\n",
+                    path, number);
+            return false;
+        }
+        gateway->client_count++;
+    }
+    if (!gateway->client_count)
+        fprintf(stderr, "%s: there is no key in it; a line has a name and a key\n", path);
+    return gateway->client_count != 0;
+}
+
+static void read_spent(Gateway *gateway)
+{
+    char path[NODE_PATH], name[64], *rest = NULL;
+    node_Bytes text;
+    uint64_t credits;
+    node_data_path(&gateway->node, spent_file, path);
+    if (!node_read_file(path, MAX_BYTES, &text))
+        return;
+    for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
+         line = strtok_r(NULL, "\n", &rest))
+        for (size_t i = 0; i < gateway->client_count; i++)
+            if (sscanf(line, "%63s %" SCNu64, name, &credits) == 2 &&
+                !strcmp(name, gateway->clients[i].name))
+                gateway->clients[i].spent = credits;
+    node_bytes_free(&text);
+}
+
+/* Notes that a node has earned credits. */
+static void owe(Gateway *gateway, const char *node, uint64_t credits)
+{
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        if (dol_string_equal(gateway->providers[i].config->node, dol_str(node))) {
+            gateway->providers[i].owed += credits;
+            return;
+        }
+    gateway_log("%s works for this gateway no more. It was not paid %" PRIu64 " credits.", node,
+                credits);
+}
+
+/* Reads a line of the file that write_owed writes. */
+static bool read_owed_line(Gateway *gateway, const char *line)
+{
+    char node[NODE_NAME + 1], more;
+    uint64_t credits;
+    if (sscanf(line, "pay %32s %" SCNu64 " %c", node, &credits, &more) == 2)
+        gateway_appendf(&gateway->payments, "%s %" PRIu64 "\n", node, credits);
+    else if (sscanf(line, "owe %32s %" SCNu64 " %c", node, &credits, &more) == 2)
+        owe(gateway, node, credits);
+    else
+        return sscanf(line, "number %" SCNu64 " %c", &gateway->number, &more) == 1;
+    return true;
+}
+
+static void read_owed(Gateway *gateway)
+{
+    char path[NODE_PATH], *rest = NULL;
+    node_Bytes text;
+    unsigned number = 0;
+    node_data_path(&gateway->node, owed_file, path);
+    if (!node_read_file(path, MAX_BYTES, &text))
+        return;
+    for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
+         line = strtok_r(NULL, "\n", &rest)) {
+        number++;
+        if (!read_owed_line(gateway, line))
+            gateway_log("%s:%u: this line is damaged, so what it says is not paid", path, number);
+    }
+    node_bytes_free(&text);
+    gateway->doubtful = gateway->payments.len != 0; /* it may have been sent */
+}
+
+bool billing_begin(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    node_Bytes text;
+    bool local = is_local(&gateway->node.gateway);
+    read_owed(gateway);
+    if (!gateway->config.keys_file.len) {
+        if (!local)
+            fputs("enr: gateway.address: everybody in the network could use the gateway; give "
+                  "gateway.keys_file, too\n",
+                  stderr);
+        return local;
+    }
+    gateway_data_path(gateway, gateway->config.keys_file, path);
+    if (!node_read_file(path, MAX_BYTES, &text)) {
+        fprintf(stderr, "enr: gateway.keys_file: %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    size_t lines = 1;
+    for (size_t i = 0; i < text.len; i++)
+        lines += text.data[i] == '\n';
+    gateway->clients = node_alloc(lines + 1, sizeof *gateway->clients);
+    bool good = read_clients(gateway, (char *)text.data, path);
+    sodium_memzero(text.data, text.len);
+    node_bytes_free(&text);
+    read_spent(gateway);
+    return good;
+}
+
+/* ---- what is spent ---- */
+
+void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits)
+{
+    provider->credits += credits;
+    if (provider->config->node.len)
+        provider->owed += credits;
+    if (client) {
+        client->spent += credits;
+        gateway->spent = true;
+    }
+}
+
+static void write_spent(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    node_Bytes text = {0};
+    if (!gateway->spent)
+        return;
+    for (size_t i = 0; i < gateway->client_count; i++)
+        gateway_appendf(&text, "%s %" PRIu64 "\n", gateway->clients[i].name,
+                        gateway->clients[i].spent);
+    node_data_path(&gateway->node, spent_file, path);
+    gateway->spent = !node_write_file(path, text.data, text.len, 0600);
+    if (gateway->spent)
+        gateway_log("%s: %s", path, strerror(errno));
+    node_bytes_free(&text);
+}
+
+/* ---- payments ----
+
+   A payment is stored before the node is asked for it. The books know it by its number: if it is
+   ordered again, it still counts only once. So it is repeated until its end is known, even if this
+   process or the leader of the region has died meanwhile. */
+
+static bool on_data(void *user, const char *data, size_t len)
+{
+    Gateway *gateway = user;
+    if (gateway->receipt.len < MAX_BYTES)
+        node_bytes_append(&gateway->receipt, data, len);
+    return true;
+}
+
+/* Stores the number of the latest payment, what it contains if it is under way, and what was earned
+   since. */
+static bool write_owed(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    node_Bytes text = {0};
+    gateway_appendf(&text, "number %" PRIu64 "\n", gateway->number);
+    for (size_t at = 0, len; at < gateway->payments.len; at += len + 1) {
+        const char *line = (const char *)gateway->payments.data + at;
+        len = strcspn(line, "\n");
+        gateway_appendf(&text, "pay %.*s\n", (int)len, line);
+    }
+    for (size_t i = 0; i < gateway->provider_count; i++) {
+        const Provider *provider = &gateway->providers[i];
+        dol_String node = provider->config->node;
+        if (provider->owed)
+            gateway_appendf(&text, "owe %.*s %" PRIu64 "\n", (int)node.len, node.data,
+                            provider->owed);
+    }
+    node_data_path(&gateway->node, owed_file, path);
+    bool good = node_write_file(path, text.data, text.len, 0600);
+    if (!good)
+        gateway_log("%s: %s", path, strerror(errno));
+    node_bytes_free(&text);
+    return good;
+}
+
+/* The payment was not made, so its credits belong to the next one. */
+static void owe_again(Gateway *gateway)
+{
+    char node[NODE_NAME + 1], *rest = NULL;
+    uint64_t credits;
+    node_bytes_append(&gateway->payments, "", 1);
+    for (char *line = strtok_r((char *)gateway->payments.data, "\n", &rest); line;
+         line = strtok_r(NULL, "\n", &rest))
+        if (sscanf(line, "%32s %" SCNu64, node, &credits) == 2)
+            owe(gateway, node, credits);
+    node_bytes_free(&gateway->payments);
+}
+
+/* Makes a payment of everything that is owed, and stores it. */
+static void begin_payment(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway);
+    for (size_t i = 0; i < gateway->provider_count; i++) {
+        Provider *provider = &gateway->providers[i];
+        dol_String node = provider->config->node;
+        if (provider->owed)
+            gateway_appendf(&gateway->payments, "%.*s %" PRIu64 "\n", (int)node.len, node.data,
+                            provider->owed);
+        provider->owed = 0;
+    }
+    if (!gateway->payments.len)
+        return;
+    /* The books forget low numbers first, and the clock may have been set back. */
+    gateway->number = now > gateway->number ? now : gateway->number + 1;
+    gateway->doubtful = false;
+    if (!write_owed(gateway))
+        owe_again(gateway);
+}
+
+static void end_payment(Gateway *gateway)
+{
+    node_bytes_free(&gateway->payments);
+    write_owed(gateway);
+}
+
+static void on_end(void *user, CURLcode code)
+{
+    Gateway *gateway = user;
+    long status = transfer_status(&gateway->payment);
+    transfer_stop(gateway, &gateway->payment);
+    node_bytes_append(&gateway->receipt, "", 1);
+    const char *text = (const char *)gateway->receipt.data;
+    /* The node answers with an error only if it has not tried to pay. */
+    bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
+    bool refused = code == CURLE_OK && status == 200 && strstr(text, "\"refused\"");
+    if (refused || (!tried && !gateway->doubtful)) {
+        gateway_log("The nodes that work for the gateway are not paid yet: %.*s",
+                    (int)strcspn(text, "\n"), status ? text : "this node does not run");
+        owe_again(gateway);
+        end_payment(gateway);
+    } else if (strstr(text, "\"paid\"")) {
+        end_payment(gateway);
+    } else if (gateway_now(gateway) > gateway->number + GIVE_UP) {
+        gateway_log("For a day, nobody could tell whether the nodes that work for the gateway were "
+                    "paid. They are not paid again for the same work.");
+        end_payment(gateway);
+    } else if (!gateway->doubtful) {
+        gateway_log("It is not known yet whether the nodes that work for the gateway were paid.");
+        gateway->doubtful = true;
+    }
+}
+
+static void pay(Gateway *gateway)
+{
+    char path[NODE_PATH], address[80], url[150], authorization[100];
+    node_Bytes token;
+    if (!gateway->payments.len)
+        begin_payment(gateway);
+    else
+        write_owed(gateway); /* more was earned meanwhile */
+    node_data_path(&gateway->node, "api.token", path);
+    if (!gateway->payments.len || !node_read_file(path, 100, &token))
+        return;
+    node_show_address(&gateway->node.http, address, sizeof address);
+    snprintf(url, sizeof url, "http://%s/v1/payments?id=%" PRIu64, address, gateway->number);
+    snprintf(authorization, sizeof authorization, "Authorization: Bearer %s", (char *)token.data);
+    node_bytes_free(&token);
+    const char *const headers[] = {authorization, "Content-Type: text/plain", "Expect:", NULL};
+    gateway->receipt.len = 0;
+    gateway->payment.user = gateway;
+    gateway->payment.on_data = on_data;
+    gateway->payment.on_end = on_end;
+    transfer_start(gateway, &gateway->payment,
+                   &(Sending){url, (const char *)gateway->payments.data, gateway->payments.len,
+                              TIMEOUT, headers});
+}
+
+void billing_tick(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway);
+    if (gateway->settled + EVERY > now)
+        return;
+    gateway->settled = now;
+    write_spent(gateway);
+    if (!gateway->payment.easy)
+        pay(gateway);
+}
+
+void billing_end(Gateway *gateway)
+{
+    bool sent = gateway->doubtful || gateway->payment.easy;
+    write_spent(gateway);
+    transfer_stop(gateway, &gateway->payment);
+    if (!sent)
+        owe_again(gateway);
+    /* The gateway pays these debts when it starts again. If it could not start, it has no new
+       debts, and may not have read the old ones from the file. */
+    if (gateway->settled)
+        write_owed(gateway);
+    node_bytes_free(&gateway->payments);
+    node_bytes_free(&gateway->receipt);
+    if (gateway->clients)
+        sodium_memzero(gateway->clients, gateway->client_count * sizeof *gateway->clients);
+    free(gateway->clients);
+}

@@ -1,0 +1,293 @@
+/* Starts and ends the gateway, and has the small functions that all of its files use. */
+#include "enr/gateway/inner.h"
+#include "enr/identity/rekey.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+
+enum {
+    TICK = 250,      /* ms between two calls of on_tick */
+    FAREWELL = 30000 /* ms that running requests get when the gateway is told to end */
+};
+
+/* ---- used by all files ---- */
+
+uint64_t gateway_now(const Gateway *gateway)
+{
+    return gateway->base + uv_hrtime() / 1000000 - gateway->started;
+}
+
+static void start_clock(Gateway *gateway)
+{
+    struct timeval now;
+    gettimeofday(&now, NULL);
+    gateway->base = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_usec / 1000;
+    gateway->started = uv_hrtime() / 1000000;
+}
+
+void gateway_log(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vfprintf(stderr, format, args);
+    va_end(args);
+    putc('\n', stderr);
+}
+
+void gateway_appendf(node_Bytes *text, const char *format, ...)
+{
+    char room[1000];
+    va_list args;
+    va_start(args, format);
+    int len = vsnprintf(room, sizeof room, format, args);
+    va_end(args);
+    node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
+}
+
+void gateway_add_string(node_Bytes *text, const char *value, size_t len)
+{
+    node_bytes_append(text, "\"", 1);
+    for (size_t i = 0; i < len; i++) {
+        unsigned char c = (unsigned char)value[i];
+        if (c < 0x20 || c == '"' || c == '\\')
+            gateway_appendf(text, "\\u%04x", c);
+        else
+            node_bytes_append(text, &c, 1);
+    }
+    node_bytes_append(text, "\"", 1);
+}
+
+uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
+{
+    for (at++; text->data[at] != '"'; at++)
+        at += text->data[at] == '\\';
+    return at + 1;
+}
+
+/* ---- files that the configuration names ---- */
+
+void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH])
+{
+    char text[NODE_FILE]; /* the configuration allows no longer names */
+    snprintf(text, sizeof text, "%.*s", (int)name.len, name.data);
+    node_data_path(&gateway->node, text, path);
+}
+
+static bool load_rule(Gateway *gateway, gateway_Load *load)
+{
+    char path[NODE_PATH];
+    gateway_data_path(gateway, gateway->config.rule_file, path);
+    return !gateway->config.rule_file.len || load(path, &gateway->rule);
+}
+
+/* Reads the key of the node. A gateway without a node may have none. */
+static bool read_identity(Gateway *gateway)
+{
+    gateway->identity = node_alloc(1, sizeof *gateway->identity);
+    if (node_own_key(&gateway->node, gateway->identity))
+        return true;
+    int why = errno;
+    free(gateway->identity);
+    gateway->identity = NULL;
+    if (why != ENOENT)
+        fprintf(stderr, "enr: %s: %s\n", gateway->node.key_file,
+                why == EINVAL ? "this is not a key" : strerror(why));
+    return why == ENOENT;
+}
+
+static bool open_record(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    if (!gateway->config.record_file.len)
+        return true;
+    gateway_data_path(gateway, gateway->config.record_file, path);
+    gateway->record = fopen(path, "a");
+    if (!gateway->record)
+        fprintf(stderr, "enr: gateway.record_file: %s: %s\n", path, strerror(errno));
+    return gateway->record && read_identity(gateway);
+}
+
+/* ---- the loop ---- */
+
+static void publish(Gateway *gateway)
+{
+    node_Bytes text = {0};
+    status_json(gateway, &text);
+    uv_mutex_lock(&gateway->lock);
+    node_Bytes old = gateway->shown;
+    gateway->shown = text;
+    uv_mutex_unlock(&gateway->lock);
+    node_bytes_free(&old);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    Gateway *gateway = timer->data;
+    server_tick(gateway);
+    requests_tick(gateway);
+    providers_tick(gateway);
+    billing_tick(gateway);
+    publish(gateway);
+    if (gateway->leaving && (!gateway->first || gateway_now(gateway) - gateway->leaving > FAREWELL))
+        uv_stop(&gateway->loop);
+}
+
+/* Waits for running requests. The second call ends the gateway at once. */
+static void leave(Gateway *gateway)
+{
+    if (gateway->leaving || !gateway->first)
+        uv_stop(&gateway->loop);
+    else
+        MHD_quiesce_daemon(gateway->daemon);
+    gateway->leaving = gateway_now(gateway);
+}
+
+static void on_signal(uv_signal_t *signal, int number)
+{
+    (void)number;
+    leave(signal->data);
+}
+
+static void on_leave(uv_async_t *async)
+{
+    leave(async->data);
+}
+
+static void close_handle(uv_handle_t *handle, void *user)
+{
+    (void)user;
+    if (!uv_is_closing(handle))
+        uv_close(handle, NULL);
+}
+
+/* ---- beginning and end ---- */
+
+static bool begin(Gateway *gateway, gateway_Load *load)
+{
+    char address[80];
+    if (!load_rule(gateway, load) || !open_record(gateway) || !transfers_begin(gateway) ||
+        !providers_begin(gateway) || !billing_begin(gateway) || !server_begin(gateway))
+        return false;
+    cache_begin(gateway);
+    uv_timer_init(&gateway->loop, &gateway->ticker);
+    uv_async_init(&gateway->loop, &gateway->leave, on_leave);
+    gateway->ticker.data = gateway->leave.data = gateway;
+    uv_timer_start(&gateway->ticker, on_tick, 0, TICK);
+    /* Gateways begin with different numbers, so that they do not take turns in step. */
+    randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
+    node_show_address(&gateway->node.gateway, address, sizeof address);
+    gateway_log("The gateway answers at http://%s/v1", address);
+    return true;
+}
+
+static void end(Gateway *gateway)
+{
+    server_end(gateway);
+    billing_end(gateway);
+    cache_end(gateway);
+    providers_end(gateway);
+    transfers_end(gateway);
+    uv_walk(&gateway->loop, close_handle, NULL);
+    uv_run(&gateway->loop, UV_RUN_DEFAULT);
+    uv_loop_close(&gateway->loop);
+    if (gateway->record)
+        fclose(gateway->record);
+    if (gateway->identity)
+        sodium_memzero(gateway->identity, sizeof *gateway->identity);
+    free(gateway->identity);
+    node_bytes_free(&gateway->shown);
+    uv_mutex_destroy(&gateway->lock);
+    dol_context_free(gateway->settings);
+    dol_context_free(gateway->rules);
+    free(gateway);
+}
+
+/* Reads the configuration. Returns NULL after reporting an error. */
+static Gateway *new_gateway(const char *path)
+{
+    Gateway *gateway = node_alloc(1, sizeof *gateway);
+    gateway->settings = dol_context_new(NULL);
+    gateway->rules = dol_context_new(NULL);
+    if (!gateway->settings || !gateway->rules || sodium_init() < 0 ||
+        uv_loop_init(&gateway->loop) < 0 || uv_mutex_init(&gateway->lock) < 0)
+        abort(); /* there is no memory, as in node_alloc */
+    signal(SIGPIPE, SIG_IGN);
+    start_clock(gateway);
+    node_config_EnrConfig settings;
+    if (node_read_settings(path, gateway->settings, &gateway->node, &settings)) {
+        if (settings.gateway.some)
+            gateway->config = settings.gateway.value;
+        return gateway;
+    }
+    end(gateway);
+    return NULL;
+}
+
+int gateway_run(const char *config_path, gateway_Load *load)
+{
+    static const int numbers[] = {SIGTERM, SIGINT};
+    Gateway *gateway = new_gateway(config_path);
+    if (!gateway)
+        return 2;
+    bool good = gateway->config.providers.len != 0;
+    if (!good)
+        fprintf(stderr, "%s: there is no [gateway] in it; docs/gateway.md shows one\n",
+                config_path);
+    good = good && begin(gateway, load);
+    for (int i = 0; good && i < 2; i++) {
+        uv_signal_init(&gateway->loop, &gateway->signals[i]);
+        gateway->signals[i].data = gateway;
+        uv_signal_start(&gateway->signals[i], on_signal, numbers[i]);
+    }
+    if (good)
+        uv_run(&gateway->loop, UV_RUN_DEFAULT);
+    end(gateway);
+    return good ? 0 : 2;
+}
+
+/* ---- the gateway in a thread of a node ---- */
+
+static void run(void *user)
+{
+    Gateway *gateway = user;
+    uv_run(&gateway->loop, UV_RUN_DEFAULT);
+}
+
+bool gateway_start(const char *config_path, gateway_Load *load, gateway_Gateway **gateway)
+{
+    Gateway *made = new_gateway(config_path);
+    *gateway = NULL;
+    if (!made)
+        return false;
+    bool wanted = made->config.providers.len != 0;
+    if (wanted && begin(made, load) && uv_thread_create(&made->thread, run, made) == 0) {
+        *gateway = made;
+        return true;
+    }
+    end(made);
+    return !wanted;
+}
+
+void gateway_show(void *gateway, node_Bytes *text)
+{
+    Gateway *from = gateway;
+    uv_mutex_lock(&from->lock);
+    if (from->shown.len)
+        node_bytes_append(text, from->shown.data, from->shown.len);
+    else
+        node_bytes_append(text, "null", 4);
+    uv_mutex_unlock(&from->lock);
+}
+
+void gateway_stop(gateway_Gateway *gateway)
+{
+    if (!gateway)
+        return;
+    uv_async_send(&gateway->leave);
+    uv_thread_join(&gateway->thread);
+    end(gateway);
+}

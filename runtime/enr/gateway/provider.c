@@ -1,0 +1,287 @@
+/* Asks the providers regularly for their models, and notices which of them do not answer. */
+#include "enr/gateway/inner.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    PROBE_MS = 5000,      /* most ms that a provider takes to list its models */
+    UNWELL_MS = 2000,     /* pause between the probes of a provider that does not answer */
+    MAX_ANSWER = 8 << 20, /* most bytes in the answer to a probe */
+    NESTING = 100
+};
+
+/* ---- names ---- */
+
+/* Ollama calls a model "llama3:latest" that its clients call "llama3". */
+static bool is_name(const Provider *provider, const char *own, const char *asked)
+{
+    size_t len = strlen(asked);
+    return !strcmp(own, asked) || (provider->config->kind == gateway_config_ProviderKind_Ollama &&
+                                   !strncmp(own, asked, len) && !strcmp(own + len, ":latest"));
+}
+
+const Model *provider_find(const Provider *provider, const char *name)
+{
+    for (size_t i = 0; i < provider->model_count; i++)
+        if (is_name(provider, provider->models[i].name, name))
+            return &provider->models[i];
+    return NULL;
+}
+
+const char *provider_model(const Provider *provider, const char *name)
+{
+    if (provider_find(provider, name))
+        return name;
+    return *provider->fallback_model ? provider->fallback_model : NULL;
+}
+
+/* ---- what they answer ---- */
+
+static void add_model(Model **models, size_t *count, const char *name, bool loaded, uint64_t size)
+{
+    if (!*name || strlen(name) >= GATEWAY_MODEL)
+        return;
+    Model *more = node_alloc(*count + 1, sizeof *more);
+    if (*count)
+        memcpy(more, *models, *count * sizeof *more);
+    free(*models);
+    *models = more;
+    Model *model = &more[(*count)++];
+    snprintf(model->name, sizeof model->name, "%s", name);
+    model->loaded = loaded;
+    model->size = size;
+}
+
+static const char *text_of(const JsonValue *v, const char *key)
+{
+    const JsonValue *found = json_get(v, key);
+    return found && found->kind == JSON_STRING ? found->text : "";
+}
+
+static uint64_t number_of(const JsonValue *v, const char *key)
+{
+    const JsonValue *found = json_get(v, key);
+    return found && found->kind == JSON_NUMBER ? strtoull(found->text, NULL, 10) : 0;
+}
+
+/* Reads {"data": [{"id": "llama3"}, …]}. exo also tells the size of each model, and a gateway
+   whether the model is in memory. */
+static bool take_list(Provider *provider, const JsonValue *answer)
+{
+    gateway_config_ProviderKind kind = provider->config->kind;
+    const JsonValue *list = json_get(answer, "data");
+    Model *models = NULL;
+    size_t count = 0;
+    if (!list || list->kind != JSON_ARRAY)
+        return false;
+    for (uint32_t i = 0; i < list->len; i++) {
+        const JsonValue *one = &list->items[i], *loaded = json_get(one, "loaded");
+        bool asks =
+            kind == gateway_config_ProviderKind_Exo || kind == gateway_config_ProviderKind_Ollama;
+        const Model *known = provider_find(provider, text_of(one, "id"));
+        add_model(&models, &count, text_of(one, "id"),
+                  asks ? known && known->loaded : !loaded || loaded->kind != JSON_FALSE,
+                  number_of(one, "storage_size_megabytes"));
+    }
+    free(provider->models);
+    provider->models = models;
+    provider->model_count = count;
+    return true;
+}
+
+/* Reads which models are in memory. */
+static bool take_loaded(Provider *provider, const JsonValue *answer)
+{
+    bool exo = provider->config->kind == gateway_config_ProviderKind_Exo;
+    const JsonValue *list = json_get(answer, exo ? "instances" : "models");
+    if (!list || (list->kind != JSON_ARRAY && list->kind != JSON_OBJECT))
+        return false;
+    for (size_t k = 0; k < provider->model_count; k++) {
+        Model *model = &provider->models[k];
+        model->loaded = exo && exo_has_loaded(answer, model->name);
+        for (uint32_t i = 0; !exo && list->kind == JSON_ARRAY && i < list->len; i++)
+            model->loaded |= !strcmp(text_of(&list->items[i], "name"), model->name);
+    }
+    if (exo)
+        provider->seen.memory = exo_free_memory(answer);
+    return true;
+}
+
+/* ---- probes ---- */
+
+static void set_well(Provider *provider, bool well, const char *why)
+{
+    dol_String name = provider->config->name;
+    if (well != provider->seen.well || !provider->known)
+        gateway_log("%.*s %s%s", (int)name.len, name.data,
+                    well ? "is there" : "does not answer: ", well ? "." : why);
+    provider->seen.well = well;
+    provider->known = true;
+}
+
+static bool on_data(void *user, const char *data, size_t len)
+{
+    Provider *provider = user;
+    if (provider->answer.len + len <= MAX_ANSWER)
+        node_bytes_append(&provider->answer, data, len);
+    return true;
+}
+
+static bool ask(Provider *provider);
+
+static void on_end(void *user, CURLcode code)
+{
+    Provider *provider = user;
+    Gateway *gateway = provider->gateway;
+    long status = transfer_status(&provider->probe);
+    char why[100];
+    JsonError error;
+    transfer_stop(gateway, &provider->probe);
+    Arena *arena = arena_new(0, NULL, NULL);
+    const JsonValue *answer = code == CURLE_OK && status == 200 && arena
+                                  ? json_parse(arena, (char *)provider->answer.data,
+                                               provider->answer.len, NESTING, &error)
+                                  : NULL;
+    bool good = answer && (provider->second               ? take_loaded(provider, answer)
+                           : provider->config->models.len ? true
+                                                          : take_list(provider, answer));
+    arena_free(arena);
+    snprintf(why, sizeof why, "%s",
+             code != CURLE_OK ? curl_easy_strerror(code)
+             : status != 200  ? "its list of models is refused"
+                              : "its list of models makes no sense");
+    /* Some servers have no list of models. They are well if the configuration lists the models. */
+    bool well = good || provider->second || (code == CURLE_OK && provider->config->models.len);
+    gateway_config_ProviderKind kind = provider->config->kind;
+    bool more =
+        kind == gateway_config_ProviderKind_Exo || kind == gateway_config_ProviderKind_Ollama;
+    if (good && !provider->second && more) {
+        provider->second = true;
+        if (ask(provider))
+            return;
+    }
+    set_well(provider, well, why);
+    if (well)
+        requests_retry(gateway, provider);
+}
+
+static bool ask(Provider *provider)
+{
+    char url[600];
+    const char *const headers[] = {"Accept: application/json", "X-Enr-Gateway: 1", provider->key,
+                                   NULL};
+    bool exo = provider->config->kind == gateway_config_ProviderKind_Exo;
+    snprintf(url, sizeof url, "%s%s", provider->second ? provider->root : provider->url,
+             !provider->second ? "/models"
+             : exo             ? "/state"
+                               : "/api/ps");
+    provider->probe.user = provider;
+    provider->probe.on_data = on_data;
+    provider->probe.on_end = on_end;
+    provider->answer.len = 0;
+    return transfer_start(provider->gateway, &provider->probe,
+                          &(Sending){url, NULL, 0, PROBE_MS, headers});
+}
+
+void provider_probe(Provider *provider)
+{
+    if (provider->probe.easy)
+        return;
+    provider->second = false;
+    provider->asked = gateway_now(provider->gateway);
+    ask(provider);
+}
+
+void providers_tick(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway), every = gateway->config.check_interval.ms;
+    for (size_t i = 0; i < gateway->provider_count; i++) {
+        Provider *provider = &gateway->providers[i];
+        uint64_t pause = provider->seen.well || every < UNWELL_MS ? every : UNWELL_MS;
+        if (now - provider->asked >= pause)
+            provider_probe(provider);
+    }
+}
+
+/* ---- beginning and end ---- */
+
+static bool read_key(const Gateway *gateway, Provider *provider)
+{
+    char path[NODE_PATH];
+    node_Bytes text;
+    if (!provider->config->key_file.len)
+        return true;
+    gateway_data_path(gateway, provider->config->key_file, path);
+    if (!node_read_file(path, 1000, &text)) {
+        fprintf(stderr, "enr: the key of %.*s: %s: %s\n", (int)provider->config->name.len,
+                provider->config->name.data, path, strerror(errno));
+        return false;
+    }
+    size_t len = strcspn((char *)text.data, "\r\n");
+    provider->key = node_alloc(len + 30, 1);
+    snprintf(provider->key, len + 30, "Authorization: Bearer %.*s", (int)len, (char *)text.data);
+    sodium_memzero(text.data, text.len);
+    node_bytes_free(&text);
+    return true;
+}
+
+static void read_url(Provider *provider)
+{
+    dol_String url = provider->config->url;
+    size_t len = url.len;
+    while (len && url.data[len - 1] == '/')
+        len--;
+    snprintf(provider->url, sizeof provider->url, "%.*s", (int)len, url.data);
+    if (len > 3 && !memcmp(url.data + len - 3, "/v1", 3))
+        len -= 3;
+    snprintf(provider->root, sizeof provider->root, "%.*s", (int)len, url.data);
+}
+
+static void set_initial(dol_Context *ctx, void *user)
+{
+    Provider *provider = user;
+    provider->seen = gateway_balancer_at_first(ctx, provider->config);
+}
+
+bool providers_begin(Gateway *gateway)
+{
+    size_t count = gateway->provider_count = gateway->config.providers.len;
+    gateway->providers = node_alloc(count, sizeof *gateway->providers);
+    gateway->asked = node_alloc(count, sizeof *gateway->asked);
+    for (size_t i = 0; i < count; i++) {
+        Provider *provider = &gateway->providers[i];
+        const gateway_config_ProviderConfig *config = &gateway->config.providers.data[i];
+        provider->gateway = gateway;
+        provider->config = config;
+        snprintf(provider->fallback_model, sizeof provider->fallback_model, "%.*s",
+                 (int)config->fallback_model.len, config->fallback_model.data);
+        read_url(provider);
+        if (!read_key(gateway, provider) || !dol_call(gateway->rules, NULL, set_initial, provider))
+            return false;
+        for (uint32_t k = 0; k < config->models.len; k++) {
+            char name[GATEWAY_MODEL];
+            snprintf(name, sizeof name, "%.*s", (int)config->models.data[k].len,
+                     config->models.data[k].data);
+            add_model(&provider->models, &provider->model_count, name, true, 0);
+        }
+        provider_probe(provider);
+    }
+    return true;
+}
+
+void providers_end(Gateway *gateway)
+{
+    for (size_t i = 0; gateway->providers && i < gateway->provider_count; i++) {
+        Provider *provider = &gateway->providers[i];
+        transfer_stop(gateway, &provider->probe);
+        if (provider->key)
+            sodium_memzero(provider->key, strlen(provider->key));
+        free(provider->key);
+        free(provider->models);
+        node_bytes_free(&provider->answer);
+    }
+    free(gateway->providers);
+    free(gateway->asked);
+}

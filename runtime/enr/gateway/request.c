@@ -1,0 +1,333 @@
+/* Checks requests, sends them to the providers that the rules choose, and keeps them in a queue
+   while all providers are busy. */
+#include "enr/gateway/inner.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    NESTING = 200,
+    BYTES_PER_TOKEN = 4, /* in English; texts in other languages have more tokens */
+    RETRY_MS = 1000      /* time between two decisions about a request in the queue */
+};
+
+/* ---- answers of the gateway itself ---- */
+
+void request_end(Request *request, unsigned status)
+{
+    request->status = status;
+    request->stage = ENDED;
+    server_wake(request);
+}
+
+void request_break(Request *request, const char *why)
+{
+    attempts_stop(request);
+    request->broken = !gateway_is_stream(request->type);
+    gateway_appendf(&request->answer, "data: {\"error\": {\"message\": ");
+    gateway_add_string(&request->answer, why, strlen(why));
+    gateway_appendf(&request->answer,
+                    ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
+                    "\n\n");
+    request_end(request, request->status);
+}
+
+void request_fail(Request *request, unsigned status, const char *type, const char *format, ...)
+{
+    char why[500];
+    if (*request->broken_why) {
+        request_break(request, request->broken_why);
+        return;
+    }
+    va_list args;
+    va_start(args, format);
+    vsnprintf(why, sizeof why, format, args);
+    va_end(args);
+    attempts_stop(request);
+    request->answer.len = 0;
+    snprintf(request->type, sizeof request->type, "application/json");
+    gateway_appendf(&request->answer, "{\"error\": {\"message\": ");
+    gateway_add_string(&request->answer, why, strlen(why));
+    gateway_appendf(&request->answer, ", \"type\": \"%s\", \"param\": null, \"code\": %u}}\n", type,
+                    status);
+    request->gateway->refused++;
+    request_end(request, status);
+}
+
+/* ---- what the request wants ---- */
+
+static uint64_t whole_number(const JsonValue *v)
+{
+    return v && v->kind == JSON_NUMBER && *v->text != '-' ? strtoull(v->text, NULL, 10) : 0;
+}
+
+static bool read_body(Request *request, const JsonValue *body)
+{
+    const JsonValue *model = json_get(body, "model"), *stream = json_get(body, "stream");
+    const JsonValue *most = json_get(body, "max_completion_tokens");
+    if (body->kind != JSON_OBJECT || !model || model->kind != JSON_STRING || !model->len ||
+        model->len >= GATEWAY_MODEL) {
+        request_fail(request, 400, "invalid_request_error",
+                     "'model' must be the name of a model; GET /v1/models lists them");
+        return false;
+    }
+    memcpy(request->model, model->text, model->len + 1);
+    request->model_at = model->offset;
+    request->stream = stream && stream->kind == JSON_TRUE;
+    uint64_t answer = whole_number(most ? most : json_get(body, "max_tokens"));
+    request->tokens = request->body.len / BYTES_PER_TOKEN + (answer < UINT32_MAX ? answer : 0);
+    return true;
+}
+
+/* ---- the decision ---- */
+
+typedef struct Asking {
+    Request *request;
+    gateway_balancer_RoutingInput question;
+    gateway_balancer_Decision decision;
+    node_Bytes line;
+    dol_String words;
+} Asking;
+
+static void fill_question(Asking *asking)
+{
+    Request *request = asking->request;
+    Gateway *gateway = request->gateway;
+    uint64_t now = gateway_now(gateway), draw;
+    randombytes_buf(&draw, sizeof draw);
+    size_t count = gateway->provider_count;
+    for (size_t i = 0; i < count; i++) {
+        const Provider *provider = &gateway->providers[i];
+        const Model *model = provider_find(provider, request->model);
+        gateway_balancer_Provider *seen = &gateway->asked[i];
+        *seen = provider->seen;
+        seen->offers =
+            provider_model(provider, request->model) &&
+            !(request->forwarded && provider->config->kind == gateway_config_ProviderKind_Gateway);
+        seen->loaded = model ? model->loaded : seen->offers;
+        seen->size = model ? model->size : 0;
+        seen->tried = request->tried[i];
+    }
+    asking->question =
+        (gateway_balancer_RoutingInput){.at = {now},
+                                        .strategy = gateway->config.strategy,
+                                        .shared = gateway->config.shared,
+                                        .request = {.model = dol_str(request->model),
+                                                    .tokens = request->tokens,
+                                                    .waited = {now - request->arrived}},
+                                        .overflow = gateway->config.overflow,
+                                        .turn = request->turn,
+                                        .draw = draw,
+                                        .providers = {gateway->asked, (uint32_t)count, 0}};
+}
+
+static void decide(dol_Context *ctx, void *data)
+{
+    Asking *asking = data;
+    const Gateway *gateway = asking->request->gateway;
+    asking->decision = gateway_decide(ctx, gateway->rule, &asking->question);
+    if (!asking->decision.provider.some)
+        asking->words = gateway_balancer_in_words(ctx, &asking->question, &asking->decision);
+    if (gateway->record) {
+        gateway_Digits digits;
+        gateway_balancer_Record record = {.question = asking->question,
+                                          .decision = asking->decision};
+        if (gateway->identity)
+            gateway_seal(ctx, gateway->identity, &digits, &record);
+        dol_String line = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
+        fwrite(line.data, 1, line.len, gateway->record);
+        putc('\n', gateway->record);
+        fflush(gateway->record);
+    }
+}
+
+/* ---- who answers ---- */
+
+static void refuse(Request *request, const Asking *asking)
+{
+    bool unknown = asking->decision.reason == gateway_balancer_Reason_NobodyHasTheModel;
+    bool wrong = asking->decision.reason == gateway_balancer_Reason_ContextTooLong;
+    /* The client receives the error of the last provider, which tells more than the gateway knows.
+       Errors about the gateway's own key are not passed on. */
+    if (request->status && request->status != 401 && request->status != 403 &&
+        request->answer.len && !*request->broken_why) {
+        request_end(request, request->status);
+        return;
+    }
+    request_fail(request,
+                 unknown ? 404
+                 : wrong ? 400
+                         : 503,
+                 unknown || wrong ? "invalid_request_error" : "server_error", "%.*s",
+                 (int)asking->words.len, asking->words.data);
+}
+
+static bool all_known(const Gateway *gateway)
+{
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        if (!gateway->providers[i].known)
+            return false;
+    return true;
+}
+
+static void wait_in_queue(Request *request)
+{
+    uint32_t most = request->gateway->config.queue;
+    if (request->stage != QUEUED && requests_waiting(request->gateway) >= most)
+        request_fail(request, 429, "rate_limit_error",
+                     "%" PRIu32 " requests wait already, and everybody is busy", most);
+    else
+        request->stage = QUEUED;
+}
+
+/* Returns NULL, or the reason why there is no decision. */
+static const char *ask_rules(Asking *asking)
+{
+    const Request *request = asking->request;
+    const Gateway *gateway = request->gateway;
+    dol_context_reset(gateway->rules);
+    fill_question(asking);
+    if (!dol_call(gateway->rules, NULL, decide, asking)) {
+        dol_String why = dol_error_json(gateway->rules);
+        gateway_log("the rules have failed: %.*s", (int)why.len, why.data);
+        return "the gateway's rules have failed";
+    }
+    dol_Option_UInt64 chosen = asking->decision.provider;
+    /* A wrong rule of the user must not send a request to the same providers for ever. */
+    return chosen.some && (chosen.value >= gateway->provider_count || request->tried[chosen.value])
+               ? "the gateway's rule has chosen a provider that has failed already"
+               : NULL;
+}
+
+static void send_to(Request *request, uint64_t provider)
+{
+    if (!attempt_start(request, &request->gateway->providers[provider]))
+        request_fail(request, 500, "server_error", "the gateway has no memory");
+}
+
+void request_route(Request *request)
+{
+    Gateway *gateway = request->gateway;
+    Asking asking = {.request = request};
+    uint64_t seconds = gateway->config.deadline.ms / 1000;
+    request->tried_at = gateway_now(gateway);
+    if (request->tried_at - request->arrived >= gateway->config.deadline.ms) {
+        request_fail(request, 504, "server_error",
+                     "nobody has answered within %" PRIu64 " s, the gateway's deadline", seconds);
+        return;
+    }
+    if (!all_known(gateway)) {
+        /* The gateway has just started. If it decided now, it might choose the last resort, only
+           because that has listed its models first. */
+        wait_in_queue(request);
+        request->tried_at = 0;
+        return;
+    }
+    const char *why = ask_rules(&asking);
+    if (why)
+        request_fail(request, 500, "server_error", "%s", why);
+    else if (asking.decision.provider.some)
+        send_to(request, asking.decision.provider.value);
+    else if (asking.decision.reason == gateway_balancer_Reason_AllBusy)
+        wait_in_queue(request);
+    else
+        refuse(request, &asking);
+}
+
+/* Asks a second provider because the first one is slow. */
+static void hedge(Request *request)
+{
+    Asking asking = {.request = request};
+    request->hedged = true;
+    if (!ask_rules(&asking) && asking.decision.provider.some)
+        send_to(request, asking.decision.provider.value);
+}
+
+/* ---- from the beginning to the end ---- */
+
+/* Returns whether the cache has the answer. */
+static bool answer_from_cache(Request *request)
+{
+    crypto_generichash_state hash;
+    Gateway *gateway = request->gateway;
+    if (!gateway->cache.buckets)
+        return false;
+    crypto_generichash_init(&hash, NULL, 0, CACHE_KEY);
+    crypto_generichash_update(&hash, (const uint8_t *)request->path, strlen(request->path) + 1);
+    crypto_generichash_update(&hash, request->body.data, request->body.len);
+    crypto_generichash_final(&hash, request->key, CACHE_KEY);
+    const Cached *cached = cache_get(gateway, request->key);
+    if (!cached)
+        return false;
+    node_bytes_append(&request->answer, cached->answer.data, cached->answer.len);
+    memcpy(request->type, cached->type, sizeof request->type);
+    request->cached = true;
+    request_end(request, 200);
+    return true;
+}
+
+void request_begin(Request *request)
+{
+    JsonError error;
+    const Client *client = request->client;
+    Arena *arena = arena_new(0, NULL, NULL);
+    const JsonValue *body =
+        arena ? json_parse(arena, (char *)request->body.data, request->body.len, NESTING, &error)
+              : NULL;
+    bool good = body && read_body(request, body);
+    if (!body)
+        request_fail(request, 400, "invalid_request_error",
+                     "the body is no JSON: %s, at byte %" PRIu32,
+                     arena ? error.message : "no memory", arena ? error.offset : 0);
+    arena_free(arena);
+    request->turn = request->gateway->turns++;
+    if (!good || answer_from_cache(request))
+        return;
+    if (client && client->limited && client->spent >= client->budget)
+        request_fail(request, 429, "insufficient_quota", "%s has spent all of %" PRIu64 " credits",
+                     client->name, client->budget);
+    else
+        request_route(request);
+}
+
+void request_cancel(Request *request)
+{
+    attempts_stop(request);
+    request->broken = true;
+    request_end(request, request->status);
+}
+
+/* ---- those that wait ---- */
+
+uint32_t requests_waiting(const Gateway *gateway)
+{
+    uint32_t count = 0;
+    for (const Request *request = gateway->first; request; request = request->next)
+        count += request->stage == QUEUED;
+    return count;
+}
+
+void requests_retry(Gateway *gateway, const Provider *provider)
+{
+    for (Request *request = gateway->first; request; request = request->next) {
+        if (provider->seen.busy >= provider->seen.slots)
+            return;
+        if (request->stage == QUEUED && provider_model(provider, request->model))
+            request_route(request);
+    }
+}
+
+void requests_tick(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge.ms;
+    for (Request *request = gateway->first; request; request = request->next) {
+        attempts_tick(request);
+        if (request->stage == ASKED && timeout && !request->hedged &&
+            request->tried_at + timeout <= now)
+            hedge(request);
+        if (request->stage == QUEUED && request->tried_at + RETRY_MS <= now)
+            request_route(request);
+    }
+}

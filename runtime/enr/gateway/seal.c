@@ -1,0 +1,38 @@
+#include "enr/gateway/seal.h"
+
+static const char purpose[] = "decision";
+
+/* Returns what is signed: the packed record without its seal. */
+static dol_String sealed_part(dol_Context *ctx, const gateway_balancer_Record *record)
+{
+    gateway_balancer_Record bare = {.question = record->question, .decision = record->decision};
+    return dol_pack(ctx, &gateway_balancer_Record_type, &bare);
+}
+
+void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digits *digits,
+                  gateway_balancer_Record *record)
+{
+    uint8_t signature[NODE_SIGNATURE];
+    dol_String part = sealed_part(ctx, record);
+    node_sign(identity, purpose, (const uint8_t *)part.data, part.len, signature);
+    sodium_bin2hex(digits->key, sizeof digits->key, identity->key, NODE_KEY);
+    sodium_bin2hex(digits->signature, sizeof digits->signature, signature, NODE_SIGNATURE);
+    record->seal.some = true;
+    record->seal.value = (gateway_balancer_Seal){dol_str(digits->key), dol_str(digits->signature)};
+}
+
+gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record,
+                              char name[NODE_NAME + 1])
+{
+    uint8_t key[NODE_KEY], signature[NODE_SIGNATURE];
+    const gateway_balancer_Seal *seal = &record->seal.value;
+    if (!record->seal.some)
+        return SEAL_MISSING;
+    dol_String part = sealed_part(ctx, record);
+    if (!node_from_hex(seal->key.data, seal->key.len, key, NODE_KEY) ||
+        !node_from_hex(seal->signature.data, seal->signature.len, signature, NODE_SIGNATURE) ||
+        !node_signed(key, purpose, (const uint8_t *)part.data, part.len, signature))
+        return SEAL_WRONG;
+    node_name(key, name);
+    return SEAL_GOOD;
+}

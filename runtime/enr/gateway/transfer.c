@@ -1,0 +1,181 @@
+/* libcurl in the event loop of libuv, as described in https://curl.se/libcurl/c/multi-uv.html. */
+#include "enr/gateway/inner.h"
+
+#include <stdlib.h>
+
+enum { CONNECTING = 3000 /* most ms until a connection is established */ };
+
+/* A socket of libcurl. */
+typedef struct Socket {
+    uv_poll_t poll;
+    curl_socket_t fd;
+    Gateway *gateway;
+} Socket;
+
+/* ---- callbacks of libcurl ---- */
+
+static void end_transfers(Gateway *gateway)
+{
+    int left;
+    CURLMsg *message;
+    while ((message = curl_multi_info_read(gateway->multi, &left))) {
+        Transfer *transfer = NULL;
+        CURLcode code = message->data.result;
+        if (message->msg != CURLMSG_DONE)
+            continue;
+        curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, (char **)&transfer);
+        transfer->on_end(transfer->user, code);
+    }
+}
+
+static void on_socket(uv_poll_t *poll, int status, int events)
+{
+    const Socket *socket = poll->data;
+    Gateway *gateway = socket->gateway;
+    int flags = (events & UV_READABLE ? CURL_CSELECT_IN : 0) |
+                (events & UV_WRITABLE ? CURL_CSELECT_OUT : 0);
+    int running;
+    curl_multi_socket_action(gateway->multi, socket->fd, status < 0 ? CURL_CSELECT_ERR : flags,
+                             &running);
+    end_transfers(gateway);
+}
+
+static void on_time(uv_timer_t *timer)
+{
+    Gateway *gateway = timer->data;
+    int running;
+    curl_multi_socket_action(gateway->multi, CURL_SOCKET_TIMEOUT, 0, &running);
+    end_transfers(gateway);
+}
+
+static int set_time(CURLM *multi, long ms, void *user)
+{
+    Gateway *gateway = user;
+    (void)multi;
+    if (ms < 0)
+        uv_timer_stop(&gateway->curl_timer);
+    else
+        uv_timer_start(&gateway->curl_timer, on_time, (uint64_t)ms, 0);
+    return 0;
+}
+
+static void free_socket(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void *known)
+{
+    Gateway *gateway = user;
+    Socket *socket = known;
+    (void)easy;
+    if (action == CURL_POLL_REMOVE) {
+        if (socket) {
+            uv_poll_stop(&socket->poll);
+            uv_close((uv_handle_t *)&socket->poll, free_socket);
+            curl_multi_assign(gateway->multi, fd, NULL);
+        }
+        return 0;
+    }
+    if (!socket) {
+        socket = node_alloc(1, sizeof *socket);
+        socket->fd = fd;
+        socket->gateway = gateway;
+        uv_poll_init_socket(&gateway->loop, &socket->poll, fd);
+        socket->poll.data = socket;
+        curl_multi_assign(gateway->multi, fd, socket);
+    }
+    int events =
+        (action & CURL_POLL_IN ? UV_READABLE : 0) | (action & CURL_POLL_OUT ? UV_WRITABLE : 0);
+    uv_poll_start(&socket->poll, events, on_socket);
+    return 0;
+}
+
+static size_t take(char *data, size_t size, size_t count, void *user)
+{
+    const Transfer *transfer = user;
+    size_t len = size * count;
+    return transfer->on_data(transfer->user, data, len) ? len : CURL_WRITEFUNC_PAUSE;
+}
+
+/* ---- interface ---- */
+
+static void drop(Transfer *transfer)
+{
+    curl_easy_cleanup(transfer->easy);
+    curl_slist_free_all(transfer->headers);
+    transfer->easy = NULL;
+    transfer->headers = NULL;
+}
+
+bool transfer_start(Gateway *gateway, Transfer *transfer, const Sending *sending)
+{
+    transfer_stop(gateway, transfer);
+    CURL *easy = transfer->easy = curl_easy_init();
+    if (!easy)
+        return false;
+    for (const char *const *header = sending->headers; *header; header++) {
+        struct curl_slist *longer = curl_slist_append(transfer->headers, *header);
+        transfer->headers = longer ? longer : transfer->headers;
+    }
+    curl_easy_setopt(easy, CURLOPT_URL, sending->url);
+    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECTING);
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)sending->deadline);
+    if (sending->body) {
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, sending->body);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)sending->len);
+    }
+    if (curl_multi_add_handle(gateway->multi, easy) == CURLM_OK)
+        return true;
+    drop(transfer);
+    return false;
+}
+
+void transfer_resume(Transfer *transfer)
+{
+    if (transfer->easy)
+        curl_easy_pause(transfer->easy, CURLPAUSE_CONT);
+}
+
+void transfer_stop(Gateway *gateway, Transfer *transfer)
+{
+    if (!transfer->easy)
+        return;
+    curl_multi_remove_handle(gateway->multi, transfer->easy);
+    drop(transfer);
+}
+
+long transfer_status(const Transfer *transfer)
+{
+    long status = 0;
+    if (transfer->easy)
+        curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    return status;
+}
+
+bool transfers_begin(Gateway *gateway)
+{
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK || !(gateway->multi = curl_multi_init()))
+        return false;
+    uv_timer_init(&gateway->loop, &gateway->curl_timer);
+    gateway->curl_timer.data = gateway;
+    curl_multi_setopt(gateway->multi, CURLMOPT_SOCKETFUNCTION, set_socket);
+    curl_multi_setopt(gateway->multi, CURLMOPT_SOCKETDATA, gateway);
+    curl_multi_setopt(gateway->multi, CURLMOPT_TIMERFUNCTION, set_time);
+    curl_multi_setopt(gateway->multi, CURLMOPT_TIMERDATA, gateway);
+    return true;
+}
+
+void transfers_end(Gateway *gateway)
+{
+    if (gateway->multi)
+        curl_multi_cleanup(gateway->multi);
+    gateway->multi = NULL;
+    curl_global_cleanup();
+}

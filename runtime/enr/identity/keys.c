@@ -1,0 +1,98 @@
+#include "enr/identity/keys.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { SEED = crypto_sign_SEEDBYTES, DIGITS = 2 * SEED };
+
+void node_name(const uint8_t key[NODE_KEY], char name[NODE_NAME + 1])
+{
+    uint8_t hash[NODE_NAME / 2];
+    crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
+    sodium_bin2hex(name, NODE_NAME + 1, hash, sizeof hash);
+}
+
+bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size)
+{
+    size_t got;
+    return len == 2 * size && sodium_hex2bin(bytes, size, text, len, NULL, &got, NULL) == 0 &&
+           got == size;
+}
+
+static void from_seed(node_Identity *identity, uint8_t seed[SEED])
+{
+    crypto_sign_seed_keypair(identity->key, identity->secret, seed);
+    sodium_memzero(seed, SEED);
+    node_name(identity->key, identity->name);
+}
+
+bool node_new_key(const char *path, node_Identity *identity)
+{
+    uint8_t seed[SEED];
+    char text[DIGITS + 2];
+    randombytes_buf(seed, sizeof seed);
+    sodium_bin2hex(text, sizeof text, seed, sizeof seed);
+    text[DIGITS] = '\n';
+    int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (file < 0)
+        return false;
+    bool good = write(file, text, DIGITS + 1) == DIGITS + 1 && fsync(file) == 0;
+    close(file);
+    sodium_memzero(text, sizeof text);
+    from_seed(identity, seed);
+    if (good && node_sync_directory(path))
+        return true;
+    int why = errno;
+    unlink(path); /* half a key would be in the way for ever */
+    errno = why;
+    return false;
+}
+
+bool node_read_key(const char *path, node_Identity *identity)
+{
+    uint8_t seed[SEED];
+    node_Bytes text;
+    if (!node_read_file(path, DIGITS + 1, &text)) {
+        errno = errno == EFBIG ? EINVAL : errno;
+        return false;
+    }
+    bool good = text.len >= DIGITS && node_from_hex((char *)text.data, DIGITS, seed, sizeof seed);
+    sodium_memzero(text.data, text.len);
+    node_bytes_free(&text);
+    if (good)
+        from_seed(identity, seed);
+    else
+        errno = EINVAL;
+    return good;
+}
+
+/* Computes the hash that is signed, since the data may be long. The purpose is used as the key of
+   the hash. */
+static void digest(const char *purpose, const uint8_t *data, size_t len, uint8_t hash[64])
+{
+    crypto_generichash_state state;
+    uint8_t size = (uint8_t)strlen(purpose);
+    crypto_generichash_init(&state, NULL, 0, 64);
+    crypto_generichash_update(&state, &size, 1);
+    crypto_generichash_update(&state, (const uint8_t *)purpose, size);
+    crypto_generichash_update(&state, data, len);
+    crypto_generichash_final(&state, hash, 64);
+}
+
+void node_sign(const node_Identity *identity, const char *purpose, const uint8_t *data, size_t len,
+               uint8_t signature[NODE_SIGNATURE])
+{
+    uint8_t hash[64];
+    digest(purpose, data, len, hash);
+    crypto_sign_detached(signature, NULL, hash, sizeof hash, identity->secret);
+}
+
+bool node_signed(const uint8_t key[NODE_KEY], const char *purpose, const uint8_t *data, size_t len,
+                 const uint8_t signature[NODE_SIGNATURE])
+{
+    uint8_t hash[64];
+    digest(purpose, data, len, hash);
+    return crypto_sign_verify_detached(signature, hash, sizeof hash, key) == 0;
+}

@@ -1,0 +1,94 @@
+#include "enr/net/datagram.h"
+
+#include <string.h>
+
+enum { MAGIC = 4, NUMBER = MAGIC + NODE_KEY };
+
+static const uint8_t magic[MAGIC] = {'E', 'N', 'F', MESH_FORMAT};
+static const char purpose[] = "enr: frame", order_purpose[] = "enr: order";
+
+/* Stores the signed text. It begins with the name of the network, which is not sent. */
+static size_t signed_text(const node_Network *network, const uint8_t *datagram, size_t len,
+                          uint8_t text[NODE_NETWORK + NODE_DATAGRAM])
+{
+    memcpy(text, network->id, NODE_NETWORK);
+    memcpy(text + NODE_NETWORK, datagram, len);
+    return NODE_NETWORK + len;
+}
+
+size_t node_datagram_sign(const node_Identity *me, const node_Network *network, uint64_t number,
+                          const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM])
+{
+    uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
+    size_t size = NODE_FRAME_HEAD + len;
+    memcpy(datagram, magic, MAGIC);
+    memcpy(datagram + MAGIC, me->key, NODE_KEY);
+    node_store_le(datagram + NUMBER, number, 8);
+    memcpy(datagram + NODE_FRAME_HEAD, frame, len);
+    size_t text_len = signed_text(network, datagram, size, text);
+    node_sign(me, purpose, text, text_len, datagram + size);
+    return size + NODE_SIGNATURE;
+}
+
+/* Returns what is signed: the name of the network, and the order. */
+static node_Bytes order_text(const node_Network *network, dol_String order)
+{
+    node_Bytes text = {0};
+    node_bytes_append(&text, network->id, NODE_NETWORK);
+    node_bytes_append(&text, order.data, order.len);
+    return text;
+}
+
+void node_sign_order(const node_Identity *me, const node_Network *network, dol_String order,
+                     uint8_t proof[CORE_PROOF_BYTES])
+{
+    node_Bytes text = order_text(network, order);
+    memcpy(proof, me->key, NODE_KEY);
+    node_sign(me, order_purpose, text.data, text.len, proof + NODE_KEY);
+    node_bytes_free(&text);
+}
+
+bool node_verify_order(const node_Network *network, dol_String by, dol_String order,
+                       const uint8_t proof[CORE_PROOF_BYTES])
+{
+    char name[NODE_NAME + 1];
+    node_name(proof, name);
+    if (!dol_string_equal(by, dol_str(name)))
+        return false;
+    node_Bytes text = order_text(network, order);
+    bool good = node_signed(proof, order_purpose, text.data, text.len, proof + NODE_KEY);
+    node_bytes_free(&text);
+    return good;
+}
+
+bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, size_t len)
+{
+    return len > 2 * (NODE_NAME + 1) && frame[0] == NODE_NAME &&
+           !memcmp(frame + 1, from, NODE_NAME) && frame[NODE_NAME + 1] == NODE_NAME &&
+           !memcmp(frame + NODE_NAME + 2, to, NODE_NAME);
+}
+
+node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram,
+                                         size_t len, node_Peer **from, const uint8_t **frame,
+                                         size_t *frame_len)
+{
+    uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
+    if (len < NODE_FRAME_HEAD + NODE_SIGNATURE || len > NODE_DATAGRAM ||
+        memcmp(datagram, magic, MAGIC - 1) != 0)
+        return NODE_MALFORMED;
+    if (datagram[MAGIC - 1] != MESH_FORMAT)
+        return NODE_VERSION_MISMATCH;
+    *from = node_peer_with(peers, datagram + MAGIC);
+    if (!*from || (*from)->revoked)
+        return NODE_UNKNOWN_PEER;
+    len -= NODE_SIGNATURE;
+    if (!node_signed((*from)->key, purpose, text, signed_text(peers->network, datagram, len, text),
+                     datagram + len))
+        return NODE_BAD_SIGNATURE;
+    if (!node_replay_window_accept(*from, node_load_le(datagram + NUMBER, 8)))
+        return NODE_REPLAYED;
+    *frame = datagram + NODE_FRAME_HEAD;
+    *frame_len = len - NODE_FRAME_HEAD;
+    return node_frame_matches((*from)->name, peers->me->name, *frame, *frame_len) ? NODE_VALID
+                                                                                  : NODE_MALFORMED;
+}

@@ -1,0 +1,94 @@
+#include "enr/net/inbox.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Of seven datagrams that are taken while all classes wait, so many are of each class. */
+static const int shares[NODE_PRIORITIES] = {4, 2, 1};
+
+node_Priority node_priority(const uint8_t *datagram, size_t len)
+{
+    /* A frame begins with two names, and then has the kind of its message. */
+    enum { KIND = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) };
+    switch (len > KIND ? datagram[KIND] : mesh_wire_Message_Digest) {
+    case mesh_wire_Message_Ping:
+    case mesh_wire_Message_PingFor:
+    case mesh_wire_Message_Ack:
+    case mesh_wire_Message_Gossip:
+    case mesh_wire_Message_NotNexus:
+    case mesh_wire_Message_AskVoters:
+    case mesh_wire_Message_Denied:
+    case mesh_wire_Message_Voters:
+    case mesh_wire_Message_Moved:
+    case mesh_wire_Message_Accused: return NODE_CRITICAL;
+    case mesh_wire_Message_Ask:
+    case mesh_wire_Message_Answer:
+    case mesh_wire_Message_Job:
+    case mesh_wire_Message_Delivered:
+    case mesh_wire_Message_Filled:
+    case mesh_wire_Message_Deliver:
+    case mesh_wire_Message_Arrived:
+    case mesh_wire_Message_Handoff: return NODE_MARKET;
+    default: return NODE_BACKGROUND;
+    }
+}
+
+/* Takes the oldest datagram of a class. */
+static node_Datagram take_oldest(node_Inbox *inbox, node_Priority class)
+{
+    return inbox->classes[class].letters[inbox->classes[class].first++ % NODE_WAITING];
+}
+
+void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len)
+{
+    node_Priority class = node_priority(datagram, len);
+    node_Datagram letter = {now, len, node_alloc(len, 1)};
+    memcpy(letter.data, datagram, len);
+    if (inbox->classes[class].end - inbox->classes[class].first == NODE_WAITING) {
+        free(take_oldest(inbox, class).data);
+        inbox->full++;
+    }
+    inbox->classes[class].letters[inbox->classes[class].end++ % NODE_WAITING] = letter;
+}
+
+static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
+{
+    while (inbox->classes[class].first < inbox->classes[class].end) {
+        const node_Datagram *oldest =
+            &inbox->classes[class].letters[inbox->classes[class].first % NODE_WAITING];
+        if (now - oldest->at <= inbox->classes[class].ttl)
+            return;
+        free(take_oldest(inbox, class).data);
+        inbox->stale++;
+    }
+}
+
+/* Each turn, every class that waits gains its share, and the one that is taken pays for all. So the
+   classes alternate evenly, and none has to wait for more than seven turns. */
+bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *letter)
+{
+    int next = -1, total = 0;
+    for (int i = 0; i < NODE_PRIORITIES; i++) {
+        drop_stale(inbox, now, (node_Priority)i);
+        if (inbox->classes[i].first == inbox->classes[i].end) {
+            inbox->classes[i].turn = 0;
+            continue;
+        }
+        inbox->classes[i].turn += shares[i];
+        total += shares[i];
+        if (next < 0 || inbox->classes[i].turn > inbox->classes[next].turn)
+            next = i;
+    }
+    if (next < 0)
+        return false;
+    inbox->classes[next].turn -= total;
+    *letter = take_oldest(inbox, (node_Priority)next);
+    return true;
+}
+
+void node_inbox_clear(node_Inbox *inbox)
+{
+    for (int i = 0; i < NODE_PRIORITIES; i++)
+        while (inbox->classes[i].first < inbox->classes[i].end)
+            free(take_oldest(inbox, (node_Priority)i).data);
+}

@@ -1,0 +1,10 @@
+if NODE
+libnode_la_SOURCES += \
+    runtime/enr/net/datagram.c runtime/enr/net/datagram.h \
+    runtime/enr/net/inbox.c runtime/enr/net/inbox.h \
+    runtime/enr/net/stream.c runtime/enr/net/stream.h
+if NATS
+libnode_la_SOURCES += \
+    runtime/enr/net/nats.c runtime/enr/net/nats.h
+endif
+endif

@@ -1,0 +1,30 @@
+/* News of programs: a program gives some bytes to its node, and the programs of all other nodes can
+   read them there. */
+#include "enr/node/node.h"
+
+#include <string.h>
+
+static void keep(node_Node *node, const char *from, const uint8_t *data, size_t len)
+{
+    node_Broadcast *item = &node->broadcasts[node->broadcast_count++ % NODE_BROADCAST_HISTORY];
+    memcpy(item->from, from, sizeof item->from);
+    memcpy(item->data, data, len);
+    item->len = len;
+}
+
+bool node_broadcast(node_Node *node, const uint8_t *data, size_t len)
+{
+    if (!len || len > NODE_BROADCAST_MAX_BYTES)
+        return false;
+    for (size_t i = 0; i < node->peers.count; i++)
+        if (node->peers.list[i]->stream)
+            node_send_stream(node, node->peers.list[i], NODE_BROADCAST, data, len);
+    keep(node, node->me.name, data, len);
+    return true;
+}
+
+void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+{
+    if (len && len <= NODE_BROADCAST_MAX_BYTES)
+        keep(node, from->name, data, len);
+}

@@ -1,0 +1,74 @@
+/* The clock of a node. It begins with the time of the machine, and then advances evenly. */
+#include "enr/node/node.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+enum { WRONG = 60000 /* ms by which a clock may differ from the others */ };
+
+uint64_t node_now(const node_Node *node)
+{
+    return node->base + uv_hrtime() / 1000000 - node->started;
+}
+
+void node_start_clock(node_Node *node)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    uint64_t ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+    const node_Peer *me = node_peer_with(&node->peers, node->me.key);
+    uint64_t last = node_raft_time(node);
+    if (me && me->stamp > last)
+        last = me->stamp;
+    node->base = ms > last ? ms : last + 1;
+    node->started = uv_hrtime() / 1000000;
+    node->number = node->base * 1000;
+}
+
+/* ---- the clocks of others ---- */
+
+void node_send_clock(node_Node *node, node_Stream *stream)
+{
+    uint8_t message[9] = {NODE_CLOCK};
+    node_store_le(message + 1, node_now(node), 8);
+    node_stream_send(stream, message, sizeof message);
+}
+
+void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
+{
+    if (len != 8)
+        return;
+    peer->has_clock = true;
+    peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
+}
+
+/* A single other node may be the one that is wrong, so at least two must agree. */
+void node_check_clock(node_Node *node)
+{
+    size_t told = 0, differ = 0;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        if (!peer->stream || !peer->has_clock)
+            continue;
+        told++;
+        differ += peer->ahead > WRONG || peer->ahead < -WRONG;
+    }
+    bool wrong = differ > 1 && differ * 2 > told;
+    if (wrong == node->wrong_clock)
+        return;
+    node->wrong_clock = wrong;
+    if (wrong)
+        node_log_event(node,
+                       "The clock of this node was wrong when it started. It neither leads nor "
+                       "keeps the books.");
+    else
+        node_log_event(node, "The clocks of the others agree with this node's again.");
+    node_update_drain(node);
+}
+
+void node_update_drain(node_Node *node)
+{
+    mesh_wire_Message message = {.tag = mesh_wire_Message_Drain};
+    message.as.Drain.on = node->drained || node->wrong_clock;
+    node_submit(node, message);
+}

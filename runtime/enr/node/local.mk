@@ -1,0 +1,36 @@
+if NODE
+libnode_la_SOURCES += \
+    runtime/enr/node/broadcast.c \
+    runtime/enr/node/clock.c \
+    runtime/enr/node/events.c \
+    runtime/enr/node/node.c runtime/enr/node/node.h \
+    runtime/enr/node/raft.c \
+    runtime/enr/node/receive.c \
+    runtime/enr/node/resources.c runtime/enr/node/resources.h
+
+unit_programs += tests/runtime/enr/node/byzantine
+tests_runtime_enr_node_byzantine_SOURCES = tests/runtime/enr/node/byzantine.c
+tests_runtime_enr_node_byzantine_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_node_byzantine_LDADD = $(node_libs) $(CMOCKA_LIBS)
+tests_runtime_enr_node_byzantine_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=consensus_propose
+enr_objects += $(tests_runtime_enr_node_byzantine_OBJECTS)
+unit_programs += tests/runtime/enr/node/format
+tests_runtime_enr_node_format_SOURCES = tests/runtime/enr/node/format.c
+tests_runtime_enr_node_format_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_node_format_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_node_format_OBJECTS)
+unit_programs += tests/runtime/enr/node/member
+tests_runtime_enr_node_member_SOURCES = tests/runtime/enr/node/member.c
+tests_runtime_enr_node_member_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_node_member_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_node_member_OBJECTS)
+unit_programs += tests/runtime/enr/node/node
+tests_runtime_enr_node_node_SOURCES = tests/runtime/enr/node/node.c
+tests_runtime_enr_node_node_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_node_node_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_node_node_OBJECTS)
+if NATS
+libnode_la_SOURCES += \
+    runtime/enr/node/nats_transport.c
+endif
+endif

@@ -1,0 +1,873 @@
+/* The main loop of a node, with its sockets and clocks. It connects them with the core. */
+#include "enr/node/node.h"
+#include "enr/node/resources.h"
+#include "enr/identity/rekey.h"
+#include "enr/identity/setup.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+    CALL_AGAIN = 1000, /* ms until a node that did not answer is called again */
+    MEASURE_EVERY = 5, /* s */
+    HAND_OVER = 2000,  /* ms that a leader waits for its successor */
+    FORMER_NAMES = 8   /* the most that a node remembers */
+};
+
+/* ---- events ---- */
+
+void node_log_event(node_Node *node, const char *format, ...)
+{
+    node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(event->text, sizeof event->text, format, args);
+    va_end(args);
+    event->at = node->base ? node_now(node) : 0;
+    time_t seconds = event->at ? (time_t)(event->at / 1000) : time(NULL);
+    struct tm utc;
+    char when[32];
+    gmtime_r(&seconds, &utc);
+    strftime(when, sizeof when, "%Y-%m-%dT%H:%M:%SZ", &utc);
+    fprintf(stderr, "%s %.8s %s\n", when, node->me.name, event->text);
+}
+
+/* ---- frames ---- */
+
+static void call_peer(node_Node *node, node_Peer *peer)
+{
+    uint64_t now = node_now(node);
+    if (peer->stream || peer->revoked || !peer->address.sin6_port || now < peer->tried + CALL_AGAIN)
+        return;
+    peer->tried = now;
+    peer->stream = node->listener.carrier ? node_stream_connect_bus(&node->listener, peer->name)
+                                          : node_stream_connect(&node->listener, &peer->address);
+}
+
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word,
+                      const void *data, size_t len)
+{
+    node_Bytes message = {0};
+    uint8_t first = (uint8_t)word;
+    call_peer(node, peer);
+    if (!peer->stream)
+        return;
+    node_bytes_append(&message, &first, 1);
+    node_bytes_append(&message, data, len);
+    node_stream_send(peer->stream, message.data, message.len);
+    node_bytes_free(&message);
+}
+
+static void send_datagram(node_Node *node, const node_Peer *peer, dol_String frame)
+{
+    uint8_t datagram[NODE_DATAGRAM];
+    size_t len = node_datagram_sign(&node->me, &node->network, ++node->number, frame.data,
+                                    frame.len, datagram);
+    const node_Transport *carrier = node->listener.carrier;
+    if (carrier) {
+        carrier->datagram(carrier->user, peer->name, datagram, len);
+        return;
+    }
+    uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)len);
+    /* The datagram may be lost here, just as it may be lost in the network. */
+    uv_udp_try_send(&node->udp, &buffer, 1, (const struct sockaddr *)&peer->address);
+}
+
+static void on_send(void *user, dol_String to, dol_String frame)
+{
+    node_Node *node = user;
+    if (to.len == NODE_NAME && !memcmp(to.data, node->me.name, NODE_NAME)) {
+        uint8_t size[4];
+        node_store_le(size, frame.len, 4);
+        node_bytes_append(&node->echoes, size, 4);
+        node_bytes_append(&node->echoes, frame.data, frame.len);
+        return;
+    }
+    node_Peer *peer = node_peer_named(&node->peers, to.data, to.len);
+    if (!peer)
+        return;
+    node->counts.frames_out++;
+    node->counts.bytes_out += frame.len;
+    if (frame.len > NODE_FRAME_MAX_BYTES)
+        node_send_stream(node, peer, NODE_FRAME, frame.data, frame.len);
+    else if (peer->address.sin6_port)
+        send_datagram(node, peer, frame);
+}
+
+void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
+{
+    node->counts.frames_in++;
+    node->counts.bytes_in += len;
+    bool good = node_input(node, NODE_IN_FRAME, 0, (dol_String){(const char *)frame, len});
+    node->counts.refused += !good;
+    node_process_pending(node);
+}
+
+/* ---- streams ---- */
+
+static void add_records(const node_Node *node, node_Bytes *bytes)
+{
+    for (size_t i = 0; i < node->peers.count; i++)
+        if (node->peers.list[i]->stamp)
+            node_bytes_append(bytes, node->peers.list[i]->record, NODE_RECORD);
+}
+
+static void add_revocations(const node_Node *node, node_Bytes *bytes)
+{
+    for (size_t i = 0; i < node->peers.count; i++)
+        if (node->peers.list[i]->revoked)
+            node_bytes_append(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
+}
+
+/* Sends all records that this node has to a node that may not know them. The revocations come
+   later, because they can be verified only with the records. */
+static void tell_peers(node_Node *node, node_Stream *stream)
+{
+    node_Bytes records = {0}, revocations = {0};
+    node_bytes_append(&records, &(uint8_t){NODE_PEERS}, 1);
+    add_records(node, &records);
+    node_stream_send(stream, records.data, records.len);
+    node_bytes_append(&revocations, &(uint8_t){NODE_REVOKED}, 1);
+    add_revocations(node, &revocations);
+    if (revocations.len > 1)
+        node_stream_send(stream, revocations.data, revocations.len);
+    node_bytes_free(&records);
+    node_bytes_free(&revocations);
+}
+
+static void save(node_Node *node, const char *name, node_Bytes *bytes)
+{
+    char path[NODE_PATH];
+    node_data_path(&node->config, name, path);
+    if (!node_write_file(path, bytes->data, bytes->len, 0600))
+        node_log_event(node, "%s cannot be written: %s", path, strerror(errno));
+    node_bytes_free(bytes);
+}
+
+static void save_peers(node_Node *node)
+{
+    node_Bytes records = {0};
+    add_records(node, &records);
+    save(node, "peers", &records);
+}
+
+/* Stores records from another node, and passes new ones on to all others, so that they spread
+   quickly. */
+static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
+{
+    bool updated = false;
+    for (; len >= NODE_RECORD; data += NODE_RECORD, len -= NODE_RECORD) {
+        size_t count = node->peers.count;
+        node_UpdateResult what = node_peers_update(&node->peers, data);
+        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
+        if (what != NODE_UPDATED)
+            continue;
+        updated = true;
+        if (node->peers.count > count) {
+            node->told[count].state = mesh_wire_MemberState_Dead; /* until it answers */
+            node_log_event(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
+        }
+        for (size_t i = 0; i < node->peers.count; i++)
+            if (node->peers.list[i]->stream)
+                node_send_stream(node, node->peers.list[i], NODE_PEERS, data, NODE_RECORD);
+    }
+    if (updated)
+        save_peers(node);
+}
+
+static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
+{
+    for (; len >= NODE_REVOCATION; data += NODE_REVOCATION, len -= NODE_REVOCATION) {
+        node_UpdateResult what = node_learn_revocation(&node->peers, data);
+        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
+        if (what != NODE_UPDATED)
+            continue;
+        node_Peer *gone = node_peer_with(&node->peers, data);
+        node_log_event(node,
+                       "The key of %.8s was revoked. It does not belong to the network any more.",
+                       gone->name);
+        for (size_t i = 0; i < node->peers.count; i++)
+            if (node->peers.list[i]->stream)
+                node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
+        if (gone->stream)
+            node_stream_close(gone->stream);
+        node_Bytes revocations = {0};
+        add_revocations(node, &revocations);
+        save(node, "revoked", &revocations);
+    }
+}
+
+bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor)
+{
+    uint8_t revocation[NODE_REVOCATION];
+    if (!node_may_revoke(peer, node->me.key))
+        return false;
+    node_sign_revocation(&node->me, &node->network, peer->key, successor, revocation);
+    learn_revoked(node, revocation, sizeof revocation);
+    return true;
+}
+
+static void refuse(node_Stream *stream, const char *why)
+{
+    uint8_t message[200] = {NODE_REFUSED};
+    size_t len = strlen(why);
+    memcpy(message + 1, why, len);
+    node_stream_send(stream, message, 1 + len);
+}
+
+/* Whether a node may found this region. If it may, nobody else can for an hour: the node has not
+   started yet, so other members do not know it. */
+static bool grant_region(node_Node *node, uint64_t region)
+{
+    char name[60], path[NODE_PATH], until[32];
+    node_Bytes text;
+    snprintf(name, sizeof name, "invitations/region-%" PRIu64, region);
+    node_data_path(&node->config, name, path);
+    bool granted = false;
+    if (node_read_file(path, 100, &text)) {
+        granted = strtoull((char *)text.data, NULL, 10) >= (uint64_t)time(NULL);
+        node_bytes_free(&text);
+    }
+    int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + 3600);
+    return !granted && !core_has_region(node->mesh, region) &&
+           node_write_file(path, until, (size_t)len, 0600);
+}
+
+/* Admits a node that has an invitation. The message also names the region that it founds. An
+   invitation is a file that contains its time of expiry and is named by a hash of its secret.
+   Removing the file uses it up, so it works only once. */
+static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
+{
+    char name[100] = "invitations/", path[NODE_PATH];
+    uint8_t hash[16], admission[NODE_SIGNATURE], word = NODE_WELCOME;
+    node_Bytes text, message = {0};
+    if (len != NODE_INVITATION && len != NODE_INVITATION + 8)
+        return;
+    crypto_generichash(hash, sizeof hash, data, NODE_INVITATION, NULL, 0);
+    sodium_bin2hex(name + strlen(name), sizeof name - strlen(name), hash, sizeof hash);
+    node_data_path(&node->config, name, path);
+    if (!node_read_file(path, 100, &text)) {
+        refuse(stream, "nobody has been invited with this token, or it was used already");
+        return;
+    }
+    uint64_t until = strtoull((char *)text.data, NULL, 10);
+    node_bytes_free(&text);
+    if (len > NODE_INVITATION && !grant_region(node, node_load_le(data + NODE_INVITATION, 8))) {
+        refuse(stream, "another node has founded this region; without --found, yours joins it");
+        return;
+    }
+    if (unlink(path) != 0 || until < (uint64_t)time(NULL)) {
+        refuse(stream, "the token has expired; 'enr invite' makes another");
+        return;
+    }
+    node_admit(&node->me, &node->network, node_stream_peer_key(stream), admission);
+    node_bytes_append(&message, &word, 1);
+    node_bytes_append(&message, admission, sizeof admission);
+    node_write_network(&node->network, &message);
+    node_stream_send(stream, message.data, message.len);
+    node_bytes_free(&message);
+}
+
+static void welcome(node_Node *node, node_Stream *stream)
+{
+    node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
+    node_Stream *old = peer->stream;
+    node_stream_set_member(stream);
+    if (!old || !node_stream_is_initiator(stream))
+        peer->stream = stream;
+    node_send_clock(node, stream);
+    /* If both nodes have called each other, the peer uses the old stream. If it has started again,
+       it does not know that stream, and the answer to this message closes it. */
+    if (old && old != stream)
+        node_send_clock(node, old);
+    tell_peers(node, stream);
+}
+
+static bool on_ready(void *user, node_Stream *stream)
+{
+    node_Node *node = user;
+    const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
+    bool is_self =
+        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may lead here */
+    if (is_self || (peer && peer->revoked))
+        return false;
+    if (!peer)
+        return !node_stream_is_initiator(stream); /* a stranger that has called may want to join */
+    welcome(node, stream);
+    return true;
+}
+
+static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
+{
+    node_Node *node = user;
+    node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
+    if (peer && peer->revoked) { /* it may have had several streams */
+        node_stream_close(stream);
+        return;
+    }
+    if (!len)
+        return;
+    switch ((node_StreamMessageType)data[0]) {
+    case NODE_PEERS:
+        learn_peers(node, data + 1, len - 1);
+        if (!peer && node_peer_with(&node->peers, node_stream_peer_key(stream)))
+            welcome(node, stream); /* it has just been admitted, and has already proved its
+                                      identity */
+        break;
+    case NODE_JOIN: take_join(node, stream, data + 1, len - 1); break;
+    case NODE_FRAME:
+        if (peer && node_frame_matches(peer->name, node->me.name, data + 1, len - 1))
+            node_take_frame(node, data + 1, len - 1);
+        break;
+    case NODE_RAFT:
+        if (peer)
+            node_raft_message(node, peer, data + 1, len - 1);
+        break;
+    case NODE_SERVICE:
+        if (peer)
+            node_services_message(node, peer, data + 1, len - 1);
+        break;
+    case NODE_REVOKED:
+        if (peer)
+            learn_revoked(node, data + 1, len - 1);
+        break;
+    case NODE_PRICE:
+        if (peer)
+            node_on_price_request(node, peer, data + 1, len - 1);
+        break;
+    case NODE_PRICED:
+        if (peer)
+            node_on_price_response(node, peer, data + 1, len - 1);
+        break;
+    case NODE_CLOCK:
+        if (peer)
+            node_on_clock(node, peer, data + 1, len - 1);
+        break;
+    case NODE_BROADCAST:
+        if (peer)
+            node_on_broadcast(node, peer, data + 1, len - 1);
+        break;
+    case NODE_WELCOME:
+    case NODE_REFUSED: break;
+    }
+    node_process_pending(node);
+}
+
+static void on_stream_closed(void *user, node_Stream *stream)
+{
+    node_Node *node = user;
+    for (size_t i = 0; i < node->peers.count; i++)
+        if (node->peers.list[i]->stream == stream)
+            node->peers.list[i]->stream = NULL;
+}
+
+static void on_caller(uv_stream_t *server, int status)
+{
+    node_Node *node = server->data;
+    if (status == 0)
+        node_stream_accept(&node->listener, server);
+}
+
+/* ---- the core ---- */
+
+static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+{
+    node_on_payment_result(user, request, end);
+}
+
+static void on_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+{
+    node_raft_request(user, proposal, entry);
+}
+
+static void on_tamper(void *user, mesh_wire_Message *message)
+{
+    const node_Plugin *companion = ((node_Node *)user)->companion;
+    companion->tamper(companion->user, message);
+}
+
+static void on_sign(void *user, dol_String order, uint8_t proof[CORE_PROOF_BYTES])
+{
+    const node_Node *node = user;
+    node_sign_order(&node->me, &node->network, order, proof);
+}
+
+static bool on_verify(void *user, dol_String by, dol_String order,
+                      const uint8_t proof[CORE_PROOF_BYTES])
+{
+    node_Node *node = user;
+    if (node_verify_order(&node->network, by, order, proof))
+        return true;
+    node->counts.verdicts[NODE_BAD_SIGNATURE]++;
+    node_log_event(node, "%.*s has not signed an order or report in its name. It does not count.",
+                   by.len < 8 ? (int)by.len : 8, by.data);
+    return false;
+}
+
+bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes)
+{
+    node_Input input = {kind, node_now(node), number, bytes};
+    if (node->record)
+        node_write_input(node->record, &input);
+    if (node_apply(node->mesh, &input))
+        return true;
+    dol_String why = core_error(node->core);
+    node->counts.faults++;
+    node_log_event(node, "The node has a fault: %.*s", (int)why.len, why.data);
+    return false;
+}
+
+static bool take_echoes(node_Node *node)
+{
+    node_Bytes echoes = node->echoes;
+    node->echoes = (node_Bytes){0};
+    for (size_t at = 0; at < echoes.len;) {
+        size_t len = node_load_le(echoes.data + at, 4);
+        dol_String frame = {(const char *)echoes.data + at + 4, len};
+        node_input(node, NODE_IN_FRAME, 0, frame);
+        at += 4 + len;
+    }
+    bool any = echoes.len > 0;
+    node_bytes_free(&echoes);
+    return any;
+}
+
+static void on_wake(uv_timer_t *timer);
+static void leave(node_Node *node);
+
+static void see_to_wake(node_Node *node)
+{
+    uint64_t now = node_now(node), core = core_next_deadline(node->mesh),
+             raft = node_raft_due(node);
+    uint64_t at = core < raft ? core : raft;
+    if (at != UINT64_MAX)
+        uv_timer_start(&node->waker, on_wake, at > now ? at - now : 0, 0);
+}
+
+void node_process_pending(node_Node *node)
+{
+    if (node->settling || node->ending)
+        return;
+    node->settling = true;
+    for (bool more = true; more;) {
+        more = node_raft_work(node);
+        more |= take_echoes(node);
+    }
+    node->settling = false;
+    if (node->leaving)
+        leave(node);
+    uv_update_time(&node->loop);
+    see_to_wake(node);
+}
+
+static void on_wake(uv_timer_t *timer)
+{
+    node_Node *node = timer->data;
+    if (core_next_deadline(node->mesh) <= node_now(node))
+        node_input(node, NODE_IN_TIME, 0, (dol_String){NULL, 0});
+    node_process_pending(node);
+}
+
+/* Passes what the core knows on to the journal and to the file for queries. */
+static void look_at_core(node_Node *node)
+{
+    node_status_NodeStatus node_status;
+    node_watch_peers(node);
+    if (!core_status(node->mesh, &node_status))
+        return;
+    node_watch_ledger(node, &node_status);
+    if (node_status.applied != node->viewed && node_sql_export_update(node->view, &node_status))
+        node->viewed = node_status.applied;
+}
+
+/* Tells the core how much of the machine is free, for the reports that it sends. */
+static void measure(node_Node *node)
+{
+    mesh_wire_Message message = {.tag = mesh_wire_Message_Machine};
+    if (node->seconds++ % MEASURE_EVERY)
+        return;
+    message.as.Machine.gradient = node_measure(node->config.directory);
+    node_submit(node, message);
+}
+
+static bool open_view(node_Node *node)
+{
+    char path[NODE_PATH];
+    const char *why;
+    node_data_path(&node->config, "books.sqlite", path);
+    node->view = node_sql_export_open(&node->loop, path, node->config.history, &why);
+    if (!node->view)
+        fprintf(stderr, "enr: %s: %s; it can be removed, and is made anew\n", path, why);
+    return node->view != NULL;
+}
+
+/* Whether the other side of the stream has proved that it is this node. */
+static bool is_connected(const node_Peer *peer)
+{
+    return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key, NODE_KEY);
+}
+
+static void on_second(uv_timer_t *timer)
+{
+    node_Node *node = timer->data;
+    bool alone = true;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        if (memcmp(node->peers.list[i]->key, node->me.key, NODE_KEY) != 0)
+            call_peer(node, node->peers.list[i]);
+        alone &= !is_connected(node->peers.list[i]);
+    }
+    for (size_t i = 0; alone && i < node->config.seed_count; i++)
+        node_stream_connect(&node->listener, &node->config.seeds[i]);
+    if (node_peer_with(&node->peers, node->me.key)->revoked && !node->leaving) {
+        node_log_event(node, "The key of this node was revoked, so it ends.");
+        uv_stop(&node->loop);
+    }
+    node_expire_requests(node);
+    node_check_clock(node);
+    measure(node);
+    node_api_second(node);
+    node_services_second(node);
+    node_process_pending(node);
+    look_at_core(node);
+}
+
+/* Ends the node. A leader first hands over to another node, so that no election is needed. A second
+   signal ends the node at once. */
+static void on_signal(uv_signal_t *signal, int number)
+{
+    node_Node *node = signal->data;
+    (void)number;
+    if (node->leaving || !node_raft_transfer_leader(node))
+        uv_stop(&node->loop);
+    node->leaving = node_now(node);
+    node_process_pending(node);
+}
+
+static void leave(node_Node *node)
+{
+    node_RaftStatus status;
+    node_raft_status(node, &status);
+    if (!status.leads || node_now(node) - node->leaving > HAND_OVER)
+        uv_stop(&node->loop);
+}
+
+/* ---- beginning and end ---- */
+
+static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
+{
+    enr_types_NodeRecord record = node->config.record;
+    record.id.value = dol_str(name);
+    return record;
+}
+
+/* Finds the names that this node had before it got new keys, the latest first. Returns how many
+   there are, at most FORMER_NAMES. */
+static uint32_t former_names(const node_Node *node, enr_types_NodeId names[FORMER_NAMES])
+{
+    const uint8_t *key = node->me.key;
+    uint32_t count = 0;
+    for (size_t i = 0; i < node->peers.count && count < FORMER_NAMES;) {
+        const node_Peer *peer = node->peers.list[i++];
+        if (!node_is_successor(peer, key))
+            continue;
+        names[count++].value = dol_str(peer->name);
+        key = peer->key;
+        i = 0;
+    }
+    return count;
+}
+
+static bool start_core(node_Node *node)
+{
+    bool lies = node->companion && node->companion->tamper;
+    const core_Effects effects = {on_send, on_propose, on_ended, lies ? on_tamper : NULL,
+                                  on_sign, on_verify,  NULL};
+    size_t count = node->network.count;
+    enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
+    for (size_t i = 0; i < count; i++) {
+        known[i] = record_of(node, node->peers.list[i]->name); /* founders are first in the list */
+        known[i].region.value = node->network.founders[i].region;
+    }
+    /* A region that is founded later begins without credits. They come from other regions. */
+    bool late = node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key);
+    if (late)
+        known[count++] = record_of(node, node->me.name);
+    enr_types_NodeId former[FORMER_NAMES];
+    node_node_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
+                                     .record = record_of(node, node->me.name),
+                                     .known = {known, (uint32_t)count, 0},
+                                     .balance = {node->network.balance},
+                                     .reserve = {node->network.reserve},
+                                     .late = late,
+                                     .gates = {true, node->config.gates}};
+    randombytes_buf(&genesis.seed, sizeof genesis.seed);
+    node->core = core_context_new(&effects, NULL);
+    uint64_t now = node_now(node);
+    if (node->core && node->record) {
+        dol_String bytes = core_pack(node->core, &node_node_NodeOptions_type, &genesis);
+        node_write_input(node->record, &(node_Input){NODE_IN_GENESIS, now, 0, bytes});
+    }
+    if (node->core)
+        node->mesh = core_node_new(node->core, &genesis, now, node);
+    free(known);
+    if (node->mesh)
+        return true;
+    dol_String why = node->core ? core_error(node->core) : dol_str("out of memory");
+    fprintf(stderr, "enr: the node cannot begin: %.*s\n", (int)why.len, why.data);
+    return false;
+}
+
+/* The region of a founder is that of its first books, so its configuration cannot change it. */
+static bool is_at_home(const node_Node *node)
+{
+    uint64_t region = node->config.record.region.value;
+    for (size_t i = 0; i < node->network.count; i++) {
+        const node_Founder *founder = &node->network.founders[i];
+        if (memcmp(founder->key, node->me.key, NODE_KEY) != 0 || founder->region == region)
+            continue;
+        fprintf(stderr,
+                "enr: enr.toml says that this node belongs to region %" PRIu64 ", but it "
+                "has founded region %" PRIu64 "\n",
+                region, founder->region);
+        return false;
+    }
+    return true;
+}
+
+static bool read_files(node_Node *node)
+{
+    char path[NODE_PATH];
+    node_Bytes text;
+    unsigned line;
+    if (!node_own_key(&node->config, &node->me)) {
+        fprintf(stderr, "enr: %s: %s\n", node->config.key_file,
+                errno == EINVAL ? "this is not a key of enr" : strerror(errno));
+        return false;
+    }
+    node_data_path(&node->config, "network", path);
+    if (!node_read_file(path, 1 << 20, &text)) {
+        fprintf(stderr, "enr: %s: %s; 'enr init' and 'enr join' write it\n", path, strerror(errno));
+        return false;
+    }
+    bool good = node_read_network((char *)text.data, &node->network, &line);
+    node_bytes_free(&text);
+    if (!good) {
+        fprintf(stderr, "%s:%u: this line is not one that enr writes\n", path, line);
+        return false;
+    }
+    node_peers_begin(&node->peers, &node->network, &node->me);
+    node_data_path(&node->config, "peers", path);
+    if (node_read_file(path, NODE_MAX_PEERS * NODE_RECORD, &text)) {
+        for (size_t at = 0; at + NODE_RECORD <= text.len; at += NODE_RECORD)
+            node_peers_update(&node->peers, text.data + at);
+        node_bytes_free(&text);
+    }
+    node_data_path(&node->config, "revoked", path);
+    if (node_read_file(path, NODE_MAX_PEERS * NODE_REVOCATION, &text)) {
+        for (size_t at = 0; at + NODE_REVOCATION <= text.len; at += NODE_REVOCATION)
+            node_learn_revocation(&node->peers, text.data + at);
+        node_bytes_free(&text);
+    }
+    if (!is_at_home(node))
+        return false;
+    const node_Peer *me = node_peer_with(&node->peers, node->me.key);
+    if (!me || !me->revoked)
+        return true;
+    fputs("enr: the key of this node was revoked; 'enr join' with another folder makes a new one\n",
+          stderr);
+    return false;
+}
+
+static bool listens_everywhere(const struct sockaddr_in6 *address)
+{
+    static const uint8_t anywhere[4];
+    return IN6_IS_ADDR_V4MAPPED(&address->sin6_addr) &&
+           !memcmp(address->sin6_addr.s6_addr + 12, anywhere, sizeof anywhere);
+}
+
+/* Returns an address at which others can reach this node. If it listens on all addresses, this is
+   one of the machine. */
+static struct sockaddr_in6 own_address(const node_Node *node)
+{
+    struct sockaddr_in6 address = node->config.address;
+    char text[100], host[80];
+    if (!listens_everywhere(&address))
+        return address;
+    node_own_host(host);
+    snprintf(text, sizeof text, "%s:%u", host, ntohs(address.sin6_port));
+    node_read_address(text, &address);
+    return address;
+}
+
+static bool introduce(node_Node *node)
+{
+    char path[NODE_PATH];
+    node_Bytes admission = {0};
+    struct sockaddr_in6 address = own_address(node);
+    node_data_path(&node->config, "admission", path);
+    bool invited = node_read_file(path, NODE_KEY + NODE_SIGNATURE, &admission) &&
+                   admission.len == NODE_KEY + NODE_SIGNATURE;
+    node_sign_own_record(&node->peers, invited ? admission.data : NULL,
+                         invited ? admission.data + NODE_KEY : NULL, &address,
+                         node_raft_generation(node), node_now(node));
+    node_bytes_free(&admission);
+    if (node_peer_with(&node->peers, node->me.key))
+        return true;
+    fputs("enr: this node does not belong to the network: it is no founder, and the file admission "
+          "is missing or wrong\n",
+          stderr);
+    return false;
+}
+
+static bool failed(const char *what, const struct sockaddr_in6 *address, int code)
+{
+    char text[80];
+    node_show_address(address, text, sizeof text);
+    fprintf(stderr, "enr: %s %s: %s\n", what, text, uv_strerror(code));
+    return false;
+}
+
+static bool open_sockets(node_Node *node)
+{
+    struct sockaddr_in6 where = node->config.address;
+    const struct sockaddr *address = (const struct sockaddr *)&where;
+    uv_udp_init(&node->loop, &node->udp);
+    uv_tcp_init(&node->loop, &node->tcp);
+    node->udp.data = node->tcp.data = node;
+    if (listens_everywhere(&where))
+        where.sin6_addr = in6addr_any;
+    int code = uv_udp_bind(&node->udp, address, 0);
+    if (!code)
+        code = node_receive(node);
+    if (!code)
+        code = uv_tcp_bind(&node->tcp, address, 0);
+    if (!code)
+        code = uv_listen((uv_stream_t *)&node->tcp, 128, on_caller);
+    return !code || failed("cannot listen at", &node->config.address, code);
+}
+
+/* Connects with the message bus, if there is one. */
+static bool find_bus(node_Node *node)
+{
+    if (!*node->config.bus)
+        return true;
+#ifdef ENR_NATS
+    return node_open_bus(node);
+#else
+    fputs("enr: this build has no client for NATS: configure says what it needs\n", stderr);
+    return false;
+#endif
+}
+
+static void start_timers(node_Node *node)
+{
+    uv_timer_init(&node->loop, &node->waker);
+    uv_timer_init(&node->loop, &node->second);
+    node->waker.data = node->second.data = node;
+    uv_timer_start(&node->second, on_second, 0, 1000);
+    static const int numbers[] = {SIGTERM, SIGINT};
+    for (int i = 0; i < 2; i++) {
+        uv_signal_init(&node->loop, &node->signals[i]);
+        node->signals[i].data = node;
+        uv_signal_start(&node->signals[i], on_signal, numbers[i]);
+    }
+}
+
+static bool begin(node_Node *node, const char *path)
+{
+    if (!node_read_config(path, &node->config) || !read_files(node) || !node_raft_begin(node))
+        return false;
+    node_start_clock(node);
+    node->listener = (node_Listener){
+        node, &node->loop, &node->me, on_ready, on_message, on_stream_closed, 0, NULL, NULL};
+    node->told = node_alloc(NODE_MAX_PEERS, sizeof *node->told);
+    if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
+        !node_api_begin(node) || !open_view(node) || !node_services_begin(node, path))
+        return false;
+    node_raft_start(node);
+    start_timers(node);
+    save_peers(node);
+    return true;
+}
+
+static void close_handle(uv_handle_t *handle, void *user)
+{
+    (void)user;
+    if (!uv_is_closing(handle))
+        uv_close(handle, NULL);
+}
+
+/* Ends the node after the writes that have begun, so that nothing acknowledged is lost. */
+static void end(node_Node *node)
+{
+    node->ending = true;
+    node_api_end(node);
+    node_services_end(node);
+    node_stream_close_all(&node->listener);
+    const node_Transport *carrier = node->listener.carrier;
+    if (carrier)
+        carrier->close(carrier->user);
+    uv_walk(&node->loop, close_handle, NULL);
+    uv_run(&node->loop, UV_RUN_DEFAULT);
+    uv_loop_close(&node->loop);
+    if (carrier)
+        carrier->free(carrier->user);
+    free(node->api); /* libuv had handles in them */
+    free(node->services);
+    if (node->raft)
+        node_raft_end(node);
+    node_sql_export_close(node->view);
+    if (node->record && node->mesh)
+        node_write_input(node->record,
+                         &(node_Input){NODE_IN_END, 0, core_hash(node->mesh), {NULL, 0}});
+    if (node->record)
+        fclose(node->record);
+    core_node_free(node->mesh);
+    core_context_free(node->core);
+    while (node->payments) {
+        node_Payment *next = node->payments->next;
+        free(node->payments);
+        node->payments = next;
+    }
+    node_peers_end(&node->peers);
+    free(node->network.founders);
+    free(node->told);
+    node_bytes_free(&node->echoes);
+    node_inbox_clear(&node->inbox);
+    sodium_memzero(&node->me, sizeof node->me);
+}
+
+int node_run(const char *config_path, const char *record, const node_Plugin *companion)
+{
+    node_Node *node = node_alloc(1, sizeof *node);
+    node->companion = companion;
+    if (record && !(node->record = fopen(record, "wb"))) {
+        fprintf(stderr, "enr: %s: %s\n", record, strerror(errno));
+        return 2;
+    }
+    if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
+        return 2;
+    signal(SIGPIPE, SIG_IGN);
+    signal(SIGXFSZ, SIG_IGN); /* a limit for the size of files is treated like a full disk */
+    bool good = begin(node, config_path);
+    if (good) {
+        char address[80], http[80];
+        node_show_address(&node->config.address, address, sizeof address);
+        node_show_address(&node->config.http, http, sizeof http);
+        node_log_event(node, "This node runs at %s. Its page is http://%s/", address, http);
+        node_process_pending(node);
+        uv_run(&node->loop, UV_RUN_DEFAULT);
+        node_log_event(node, "This node ends, as it was told.");
+    }
+    end(node);
+    free(node);
+    return good ? 0 : 2;
+}

@@ -1,0 +1,509 @@
+/* Gives the voter of a real node what it needs (mesh/voter.h): messages over streams, and a log on
+   the disk. */
+#include "enr/core/voter.h"
+#include "enr/node/node.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { RETRY = 1000 }; /* ms until a failed write is repeated */
+
+/* A record that is waiting to be written to the disk. */
+typedef struct Write {
+    uint64_t number;
+    bool replace;
+    node_Bytes bytes;
+    struct Write *next;
+} Write;
+
+struct node_Raft {
+    core_Voter voter;
+    node_Log log;
+    node_LogReport report; /* about the log as it was found at the start */
+    node_Bytes found;      /* the payload of that log, until the member begins */
+    uint32_t life;
+    bool founding, opened;
+    Write *writes, **last_write;
+    /* A separate thread writes to the disk, one write at a time. */
+    uv_work_t work;
+    uv_timer_t retry;
+    Write *writing;
+    uint64_t write_time;
+    int write_error;
+    bool wrote, failing;
+};
+
+/* ---- the disk ---- */
+
+static void begin_write(node_Node *node);
+static void on_written(uv_work_t *work, int status);
+
+static void write_in_thread(uv_work_t *work)
+{
+    node_Raft *raft = ((node_Node *)work->data)->raft;
+    const Write *write = raft->writing;
+    raft->wrote = node_log_write(&raft->log, write->replace, write->bytes.data, write->bytes.len,
+                                 raft->write_time);
+    raft->write_error = errno;
+}
+
+static void on_retry(uv_timer_t *timer)
+{
+    node_Node *node = timer->data;
+    uv_queue_work(&node->loop, &node->raft->work, write_in_thread, on_written);
+}
+
+/* The first books have been written. Makes sure that they are never opened again. */
+static void end_founding(node_Node *node)
+{
+    char path[NODE_PATH];
+    node_data_path(&node->config, "founding", path);
+    if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_directory(path))
+        node_log_event(node, "%s cannot be removed: %s", path, strerror(errno));
+    node->raft->founding = false;
+}
+
+static void on_written(uv_work_t *work, int status)
+{
+    node_Node *node = work->data;
+    node_Raft *raft = node->raft;
+    (void)status;
+    if (!raft->wrote) {
+        if (!raft->failing)
+            node_log_event(node,
+                           "The books cannot be written: %s. This node confirms nothing until "
+                           "they can.",
+                           strerror(raft->write_error));
+        raft->failing = true;
+        uv_timer_start(&raft->retry, on_retry, RETRY, 0);
+        return;
+    }
+    if (raft->failing)
+        node_log_event(node, "The books can be written again.");
+    raft->failing = false;
+    node->counts.written++;
+    if (raft->founding)
+        end_founding(node);
+    Write *write = raft->writing;
+    raft->writing = NULL;
+    if (raft->voter.member)
+        consensus_stored(raft->voter.member, write->number);
+    node_bytes_free(&write->bytes);
+    free(write);
+    begin_write(node);
+    node_process_pending(node);
+}
+
+/* Starts the next write. It combines all waiting records that fit into one, so that many payments
+   need only one sync. */
+static void begin_write(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    if (raft->writing || !raft->writes)
+        return;
+    Write *first = raft->writing = raft->writes;
+    raft->writes = first->next;
+    while (raft->writes && !raft->writes->replace) {
+        Write *next = raft->writes;
+        node_bytes_append(&first->bytes, next->bytes.data, next->bytes.len);
+        first->number = next->number;
+        raft->writes = next->next;
+        node_bytes_free(&next->bytes);
+        free(next);
+    }
+    if (!raft->writes)
+        raft->last_write = &raft->writes;
+    raft->write_time = node_now(node);
+    uv_queue_work(&node->loop, &raft->work, write_in_thread, on_written);
+}
+
+static void store(node_Node *node, const ConsensusReady *work)
+{
+    node_Raft *raft = node->raft;
+    Write *write = node_alloc(1, sizeof *write);
+    *write = (Write){.number = work->write, .replace = work->replace};
+    node_bytes_append(&write->bytes, work->log.data, work->log.size);
+    *raft->last_write = write;
+    raft->last_write = &write->next;
+    begin_write(node);
+}
+
+/* ---- members ---- */
+
+static uint64_t own_id(const node_Node *node)
+{
+    return node_member(node->me.key, node->raft->life);
+}
+
+static uint64_t id_of(void *user, dol_String name)
+{
+    const node_Node *node = user;
+    const node_Peer *peer = node_peer_named(&node->peers, name.data, name.len);
+    ConsensusStatus status;
+    if (!peer)
+        return 0;
+    uint64_t id = node_member(peer->key, peer->life);
+    if (peer->stamp)
+        return id;
+    /* The node has not sent its record yet, so the id that the group uses is more reliable. */
+    consensus_status(node->raft->voter.member, &status);
+    for (size_t i = 0; i < status.voter_count; i++)
+        if (node_is_member(peer->key, status.voters[i]))
+            return status.voters[i];
+    return id;
+}
+
+static dol_String name_of(void *user, uint64_t id)
+{
+    const node_Node *node = user;
+    const node_Peer *peer = node_peer_member(&node->peers, id);
+    return dol_str(peer ? peer->name : "unknown");
+}
+
+/* Lists the first voters. consensus_new must get the same voters in the same order on all nodes. */
+static size_t first_voters(node_Node *node, uint64_t *ids)
+{
+    node_status_NodeStatus node_status;
+    size_t count = 0;
+    if (!core_status(node->mesh, &node_status))
+        return 0;
+    for (uint32_t i = 0; i < node_status.voters.len && i < CONSENSUS_MAX_MEMBERS; i++) {
+        const node_Peer *peer = node_peer_named(&node->peers, node_status.voters.data[i].value.data,
+                                                node_status.voters.data[i].value.len);
+        if (peer)
+            ids[count++] = node_member(peer->key, 0);
+    }
+    return count;
+}
+
+/* ---- what the voter asks for ---- */
+
+/* After a machine has slept, the node's own clock is late, and the machine's is right. */
+static bool objects(void *user, uint64_t doubted, dol_String entry)
+{
+    const node_Node *node = user;
+    struct timespec machine;
+    clock_gettime(CLOCK_REALTIME, &machine);
+    uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
+    return core_rejects_entry(node->mesh, now > other ? now : other, doubted, entry);
+}
+
+static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
+                        const dol_String *voters, uint32_t count)
+{
+    node_Node *node = user;
+    char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_NAME + 1)];
+    if (changed && !leader.len)
+        node_log_event(node, "Nobody leads the region now. An election follows.");
+    else if (changed)
+        node_log_event(node, "%.8s leads the region now, in term %" PRIu64 ".", leader.data, term);
+    size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
+    for (uint32_t i = 0; i < count; i++)
+        len += (size_t)snprintf(names + len, sizeof names - len, "\n%s", voters[i].data);
+    return node_input(node, NODE_IN_LEADER, term, (dol_String){names, len});
+}
+
+static void tell_renewal(void *user, dol_String name)
+{
+    node_log_event(user, "%.8s has lost its books and gets them anew.", name.data);
+}
+
+static bool do_work(void *user, const ConsensusReady *work)
+{
+    node_Node *node = user;
+    const node_Raft *raft = node->raft;
+    for (size_t i = 0; i < work->message_count; i++) {
+        const ConsensusMessage *message = &work->messages[i];
+        node_Peer *peer = node_peer_member(&node->peers, message->to);
+        if (peer)
+            node_send_stream(node, peer, NODE_RAFT, message->bytes.data, message->bytes.size);
+    }
+    if (work->restored &&
+        !node_input(node, NODE_IN_SNAPSHOT, 0,
+                    (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
+        /* Without them, it would begin anew and confirm what contradicts them. */
+        fprintf(stderr,
+                "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
+                "     node that leads the region has sent it. This node ends, and its books stay\n"
+                "     as they are. Start it with the version of enr that the other nodes have.\n",
+                raft->log.path);
+        exit(2);
+    }
+    for (size_t i = 0; i < work->committed_count; i++) {
+        const ConsensusCommand *command = &work->committed[i];
+        dol_String entry = {(const char *)command->bytes.data, command->bytes.size};
+        bool good = core_verify(node->mesh, &entry);
+        if (good) {
+            node_sql_export_entry(node->view, command->place.index, entry);
+            good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
+        } else if (!core_out_of_memory(node->core)) {
+            node_log_event(node,
+                           "Entry %" PRIu64 " of the books cannot be read, so all nodes "
+                           "leave it out. The node that has written it is faulty, or lies.",
+                           command->place.index);
+        }
+        if (!good && core_out_of_memory(node->core)) {
+            /* The books would be wrong from here on. After a restart they are read from the log
+               again. */
+            fputs("enr: there is no memory for the books; the node ends\n", stderr);
+            exit(2);
+        }
+    }
+    if (work->write)
+        store(node, work);
+    return true;
+}
+
+/* Becomes a member of the group, either with the state found in the log or as a new member. */
+static bool join_group(node_Node *node)
+{
+    static const core_VoterDriver driver = {.id_of = id_of,
+                                            .name_of = name_of,
+                                            .objects = objects,
+                                            .work = do_work,
+                                            .leader = tell_leader,
+                                            .renews = tell_renewal,
+                                            .most_entries = 4096,
+                                            .most_bytes = 16 << 20,
+                                            .kept_entries = 256};
+    node_Raft *raft = node->raft;
+    uint64_t founders[CONSENSUS_MAX_MEMBERS];
+    core_VoterStart start = {.group = node->config.record.region.value + 1,
+                             .id = own_id(node),
+                             .seed = node_load_le(node->me.key, 8),
+                             .log = {raft->found.data, raft->found.len},
+                             .founders = founders};
+    if (!raft->opened &&
+        !node_log_open(&raft->log, node->config.directory, &raft->report, own_id(node))) {
+        node_log_event(node, "%s cannot be written: %s", raft->log.path, strerror(errno));
+        return false;
+    }
+    raft->opened = true;
+    start.founder_count = raft->founding ? first_voters(node, founders) : 0;
+    if (start.founder_count)
+        start.snapshot = core_snapshot(node->mesh);
+    ConsensusResult answer = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
+    node_bytes_free(&raft->found);
+    if (answer != CONSENSUS_OK)
+        node_log_event(node, "This node cannot take part in keeping the books: %s.",
+                       consensus_strerror(answer));
+    return answer == CONSENSUS_OK;
+}
+
+/* ---- events ---- */
+
+void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *proposal,
+                       dol_String entry)
+{
+    core_voter_request(&node->raft->voter, proposal, entry);
+}
+
+bool node_raft_transfer_leader(node_Node *node)
+{
+    ConsensusStatus status;
+    Consensus *member = node->raft->voter.member;
+    if (!member)
+        return false;
+    consensus_status(member, &status);
+    for (size_t i = 0; status.role == CONSENSUS_LEADER && i < status.voter_count; i++) {
+        const node_Peer *peer = node_peer_member(&node->peers, status.voters[i]);
+        mesh_wire_MemberState member_state;
+        if (status.voters[i] != own_id(node) && peer &&
+            core_member_state(node->mesh, dol_str(peer->name), &member_state) &&
+            member_state == mesh_wire_MemberState_Alive)
+            return consensus_transfer_leader(member, status.voters[i]) == CONSENSUS_OK;
+    }
+    return false;
+}
+
+void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+{
+    core_Voter *voter = &node->raft->voter;
+    if (!voter->member && !join_group(node))
+        return;
+    core_MessageResult heard = core_voter_message(
+        voter, node_now(node), node_member(from->key, from->life), (ConsensusBytes){data, len});
+    node->counts.verdicts[NODE_MALFORMED] += heard == MESH_MALFORMED;
+    if (heard == MESH_OPPOSED)
+        node_log_event(node,
+                       "%.8s leads the region, but what it wants to write cannot be true. Another "
+                       "node should lead.",
+                       from->name);
+}
+
+/* Ends the membership. Its log is kept, and the node continues from there when it is needed
+   again. */
+static void leave_group(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    core_voter_end(&raft->voter);
+    node_log_close(&raft->log);
+    raft->opened = false;
+    node_log_check(node->config.directory, &raft->report, &raft->found);
+    node_log_event(node, "This node does not keep the books any more.");
+}
+
+bool node_raft_work(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    if (!raft->voter.member)
+        return false;
+    bool more = core_voter_work(&raft->voter, node->mesh, node_now(node));
+    if (raft->voter.left && !raft->writing)
+        leave_group(node);
+    return more;
+}
+
+uint64_t node_raft_due(const node_Node *node)
+{
+    return node->raft->voter.member ? core_voter_due(&node->raft->voter) : UINT64_MAX;
+}
+
+/* ---- beginning and end ---- */
+
+/* Handles a damaged log. The node no longer knows what it has acknowledged, but the others still
+   have everything. */
+static bool survive_damage(node_Node *node)
+{
+    const node_Raft *raft = node->raft;
+    const node_LogReport *report = &raft->report;
+    node_log_event(node,
+                   "The books of this node are damaged: %s, at byte %llu of books.log, after "
+                   "record %llu; records up to %llu were confirmed.",
+                   report->why, (unsigned long long)report->bytes, (unsigned long long)report->last,
+                   (unsigned long long)report->promised);
+    if (node->peers.count < 2) {
+        fputs("enr: this node is alone, so nobody else has its books. It does not start.\n"
+              "     'enr restore FOLDER' takes them from a backup.\n",
+              stderr);
+        return false;
+    }
+    if (!node_log_quarantine(node->config.directory)) {
+        fprintf(stderr, "enr: the damaged log cannot be renamed: %s\n", strerror(errno));
+        return false;
+    }
+    node_log_event(node,
+                   "They are put aside. This node does not vote until it has fetched them from "
+                   "the others.");
+    return true;
+}
+
+/* Puts the books aside that were kept under the former key of this node. It fetches them again from
+   the others, because its new key is a new member of the group. */
+static bool forget_replica(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    if (!node_log_quarantine(node->config.directory)) {
+        fprintf(stderr, "enr: the books of the former key cannot be renamed: %s\n",
+                strerror(errno));
+        return false;
+    }
+    raft->report = (node_LogReport){.state = NODE_LOG_NEW};
+    node_bytes_free(&raft->found);
+    return true;
+}
+
+bool node_raft_begin(node_Node *node)
+{
+    node_Raft *raft = node->raft = node_alloc(1, sizeof *raft);
+    char path[NODE_PATH];
+    raft->log.file = raft->log.mark = -1;
+    raft->last_write = &raft->writes;
+    raft->work.data = raft->retry.data = node;
+    uv_timer_init(&node->loop, &raft->retry);
+    node_log_check(node->config.directory, &raft->report, &raft->found);
+    node_data_path(&node->config, "founding", path);
+    raft->founding = access(path, F_OK) == 0;
+    if (raft->founding && raft->report.state != NODE_LOG_NEW)
+        end_founding(node);
+    if (raft->report.member && !node_is_member(node->me.key, raft->report.member) &&
+        !forget_replica(node))
+        return false;
+    raft->life = (uint32_t)(raft->report.member & 0xffffff);
+    switch (raft->report.state) {
+    case NODE_LOG_UNREADABLE:
+        fprintf(stderr, "enr: the books cannot be read: %s\n", strerror(errno));
+        return false;
+    case NODE_LOG_TORN:
+        node_log_event(node,
+                       "The log ends within a record that nobody was told of; it is cut off.");
+        return true;
+    case NODE_LOG_GOOD: return true;
+    case NODE_LOG_FOREIGN:
+        fprintf(stderr,
+                "enr: another version of enr has written %s/books.log,\n"
+                "     in format %u. This one reads format %d. The node does not start, and its\n"
+                "     books stay as they are. Start it with the version that has written them.\n",
+                node->config.directory, raft->report.format, MESH_FORMAT);
+        return false;
+    case NODE_LOG_DAMAGED:
+        if (!survive_damage(node))
+            return false;
+        raft->report = (node_LogReport){.state = NODE_LOG_NEW, .time = raft->report.time};
+        node_bytes_free(&raft->found);
+        break;
+    case NODE_LOG_NEW: break;
+    }
+    if (!raft->founding && !raft->report.member)
+        raft->life = 1 + randombytes_uniform(0xffffff);
+    return true;
+}
+
+void node_raft_start(node_Node *node)
+{
+    uint64_t voters[CONSENSUS_MAX_MEMBERS];
+    if (node->raft->founding) {
+        bool votes = false;
+        for (size_t i = first_voters(node, voters); i > 0; i--)
+            votes |= voters[i - 1] == own_id(node);
+        if (!votes)
+            end_founding(node); /* other nodes open the books */
+    }
+    if (node->raft->founding || node->raft->found.len)
+        join_group(node);
+}
+
+void node_raft_end(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    core_voter_end(&raft->voter);
+    node_log_close(&raft->log);
+    node_bytes_free(&raft->found);
+    free(raft);
+    node->raft = NULL;
+}
+
+bool node_raft_is_bootstrapping(const node_Node *node)
+{
+    return node->raft->founding;
+}
+uint32_t node_raft_generation(const node_Node *node)
+{
+    return node->raft->life;
+}
+uint64_t node_raft_time(const node_Node *node)
+{
+    return node->raft->report.time;
+}
+
+void node_raft_status(const node_Node *node, node_RaftStatus *status)
+{
+    const node_Raft *raft = node->raft;
+    ConsensusStatus from;
+    *status = (node_RaftStatus){.log_bytes = raft->log.size, .records = raft->log.number};
+    if (!raft->voter.member)
+        return;
+    consensus_status(raft->voter.member, &from);
+    status->leads = from.role == CONSENSUS_LEADER;
+    status->term = from.term;
+    status->committed = from.committed;
+    status->applied = from.applied;
+    status->entries = from.entries;
+    for (size_t i = 0; i < from.voter_count; i++)
+        status->votes |= from.voters[i] == own_id(node);
+}

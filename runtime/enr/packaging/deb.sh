@@ -1,0 +1,64 @@
+#!/bin/sh
+# Makes a Debian package of enr: the program, its manual, a service for systemd, and the files for
+# Prometheus and Grafana. Needs dpkg-dev. Prints the name of the package.
+# usage: deb.sh BUILDDIR SRCDIR VERSION
+set -eu
+build=$(cd "$1" && pwd) src=$(cd "$2" && pwd) version=$3
+arch=$(dpkg --print-architecture)
+file=$build/enr_${version}_$arch.deb
+work=$(mktemp -d "${TMPDIR:-/tmp}/enr-deb.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+root=$work/root
+umask 022
+
+install -D -s -m 755 "$build/enr" "$root/usr/bin/enr"
+install -D -m 644 "$src/docs/operations/enr.service" "$root/lib/systemd/system/enr.service"
+install -D -m 644 "$src/docs/man/enr.1" "$root/usr/share/man/man1/enr.1"
+gzip -9n "$root/usr/share/man/man1/enr.1"
+doc=$root/usr/share/doc/enr
+install -D -m 644 "$src/LICENSE-MIT" "$doc/copyright"
+install -m 644 "$src/LICENSE-APACHE" "$src/docs/operations.md" \
+    "$src/docs/operations/alerts.yml" "$src/docs/operations/dashboard.json" "$doc"
+
+# dpkg-shlibdeps finds the packages of the libraries. It needs a debian/control file.
+mkdir "$work/debian" "$root/DEBIAN"
+printf 'Source: enr\n\nPackage: enr\nArchitecture: any\n' >"$work/debian/control"
+depends=$(cd "$work" && dpkg-shlibdeps -O root/usr/bin/enr 2>/dev/null |
+    sed -n 's/^shlibs:Depends=//p')
+cat >"$root/DEBIAN/control" <<END
+Package: enr
+Version: $version
+Architecture: $arch
+Maintainer: The authors of dolc <enr@localhost>
+Depends: $depends, adduser
+Section: net
+Priority: optional
+Installed-Size: $(du -ks "$root/usr" | cut -f 1)
+Description: network whose nodes keep common books and pay each other for work
+ Each node is a process. Some of them keep the books together: a payment is
+ confirmed when most of these have written it to their disks. 'enr up' starts a
+ small network on this machine.
+END
+cat >"$root/DEBIAN/postinst" <<'END'
+#!/bin/sh
+set -e
+if [ "$1" = configure ]; then
+    adduser --system --group --quiet --home /var/lib/enr enr
+    chmod 700 /var/lib/enr
+    if [ -d /run/systemd/system ]; then
+        systemctl daemon-reload
+        # A node that runs continues with the new version.
+        systemctl try-restart scheduler.config
+    fi
+fi
+END
+cat >"$root/DEBIAN/prerm" <<'END'
+#!/bin/sh
+set -e
+if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
+    systemctl stop scheduler.config
+fi
+END
+chmod 755 "$root/DEBIAN/postinst" "$root/DEBIAN/prerm"
+dpkg-deb --root-owner-group --build "$root" "$file" >/dev/null
+echo "$file"

@@ -1,0 +1,141 @@
+/* Compares the books of the nodes with what the simulator knows. */
+#include "enr/sim/inner.h"
+
+#include <stdlib.h>
+
+struct sim_Auditor {
+    dol_Context *ctx;
+    dol_System *system; /* a system of the type chaos.audit.Auditor */
+};
+
+typedef struct Look {
+    sim_World *world;
+    enr_core_Credits found;
+} Look;
+
+/* Whether a node has books, and has read further than those in the pictures of its region. */
+static bool is_ahead(const node_node_Node *state, dol_List_node_status_NodeStatus others)
+{
+    const ledger_replica_LedgerReplica *replica =
+        state->replica.some ? &state->replica.value : NULL;
+    for (uint32_t i = 0; replica && i < others.len; i++) {
+        const node_status_NodeStatus *other = &others.data[i];
+        if (other->credits.some && other->applied >= replica->applied &&
+            other->region.value == replica->ledger.ledger.terms.region.value)
+            return false;
+    }
+    return replica != NULL;
+}
+
+dol_List_node_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx)
+{
+    dol_List_node_status_NodeStatus statuses = {
+        dol_alloc(ctx, world->count * sizeof *statuses.data), 0, 0};
+    for (uint32_t i = 0; i < world->count; i++) {
+        if (!world->nodes[i].mesh)
+            continue;
+        const node_node_Node *state = core_state(world->nodes[i].mesh);
+        statuses.data[statuses.len] = node_status_outline_of(ctx, state, is_ahead(state, statuses));
+        statuses.len++;
+    }
+    return statuses;
+}
+
+void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Auditor *auditor,
+                      dol_List_node_status_NodeStatus statuses)
+{
+    for (uint32_t i = 0; i < world->count; i++) {
+        const core_Node *remains = world->nodes[i].remains;
+        if (!remains || !is_ahead(core_state(remains), statuses))
+            continue;
+        node_status_NodeStatus *last = dol_alloc(ctx, sizeof *last);
+        *last = node_status_outline_of(ctx, core_state(remains), true);
+        chaos_audit_Auditor_see(ctx, auditor, (dol_List_node_status_NodeStatus){last, 1, 0});
+    }
+}
+
+static void look(dol_Context *ctx, void *data)
+{
+    Look *l = data;
+    chaos_audit_Auditor *auditor = dol_state(ctx);
+    dol_List_node_status_NodeStatus statuses = sim_statuses(l->world, ctx);
+    sim_show_remains(l->world, ctx, auditor, statuses);
+    chaos_audit_Auditor_see(ctx, auditor, statuses);
+    l->found = chaos_audit_Auditor_circulating(ctx, auditor);
+}
+
+static void begin(dol_Context *ctx, void *data)
+{
+    *(chaos_audit_Auditor *)data = chaos_audit_Auditor_new(ctx);
+}
+
+static sim_Auditor *auditor_new(void)
+{
+    sim_Auditor *auditor = sim_alloc(1, sizeof *auditor);
+    chaos_audit_Auditor state;
+    auditor->ctx = dol_context_new(NULL);
+    if (auditor->ctx && dol_call(auditor->ctx, NULL, begin, &state))
+        auditor->system = dol_system_new(auditor->ctx, &chaos_audit_Auditor_type, &state);
+    return auditor;
+}
+
+void sim_auditor_free(sim_Auditor *auditor)
+{
+    if (!auditor)
+        return;
+    if (auditor->system)
+        dol_system_free(auditor->system);
+    dol_context_free(auditor->ctx);
+    free(auditor);
+}
+
+uint64_t sim_circulating(sim_World *world)
+{
+    Look l = {world, {0}};
+    if (!world->auditor)
+        world->auditor = auditor_new();
+    bool good =
+        world->auditor->system && dol_call(world->auditor->ctx, world->auditor->system, look, &l);
+    return good ? l.found.amount : UINT64_MAX;
+}
+
+typedef struct Search {
+    const sim_Node *node;
+    dol_Option_enr_core_Credits owned;
+} Search;
+
+static void search(dol_Context *ctx, void *data)
+{
+    Search *s = data;
+    s->owned =
+        chaos_audit_Auditor_owned(ctx, dol_state(ctx), (enr_types_NodeId){dol_str(s->node->name)});
+}
+
+bool sim_owned(sim_World *world, const sim_Node *node, uint64_t *amount)
+{
+    Search s = {.node = node};
+    bool good = world->auditor && world->auditor->system &&
+                dol_call(world->auditor->ctx, world->auditor->system, search, &s);
+    *amount = s.owned.value.amount;
+    return good && s.owned.some;
+}
+
+uint64_t sim_supply(const sim_World *world)
+{
+    return world->plan.balance * world->count + world->plan.reserve * world->plan.nexuses;
+}
+
+/* Surcharges and a tax of two percent go to the pool, which may return them. The tax on a sale in
+   the market is often less than a credit, and a later purchase may have to pay it. */
+bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance)
+{
+    uint64_t maybe_spent = node->maybe_spent, maybe_earned = node->maybe_earned;
+    if (node->touched)
+        return true;
+    sim_open_deals(world, node, &maybe_spent, &maybe_earned);
+    sim_open_trades(world, node, &maybe_spent, &maybe_earned);
+    uint64_t in = world->plan.balance + node->earned, out = node->spent + maybe_spent;
+    uint64_t tax = (out + node->earned) / 50 + 1;
+    return balance + node->spent <= in + node->surcharges + maybe_earned &&
+           balance + out + tax >= in;
+}

@@ -1,0 +1,262 @@
+/* Faults: the actions of specs/chaos/scenarios.dol. Each fault counts its effects. This shows when
+   the fault of a scenario has done nothing. */
+#include "enr/sim/inner.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
+
+enum {
+    SLOW = 200 * SIM_MS, /* the greatest delay of an event on a slow machine */
+    BUSY = 50 * SIM_MS,  /* the same on a machine whose processor is busy with other work */
+    SCARCE = 100,        /* when memory is scarce, one in this many calls on a node fails */
+    DRAINS = 10          /* attempts to empty a wallet, a second apart */
+};
+
+static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_FaultKind kind)
+{
+    return node->faults[kind] ? &world->faults[node->faults[kind]] : NULL;
+}
+
+/* ---- beginning and end ---- */
+
+/* Tells a node the free resources of its machine, which depend on its faults. */
+static void measure(sim_World *world, sim_Node *node)
+{
+    mesh_wire_Frame frame = {.from = {dol_str(node->name)},
+                             .to = {dol_str(node->name)},
+                             .message = {.tag = mesh_wire_Message_Machine}};
+    frame.message.as.Machine.gradient = (enr_core_ResourceGradient){
+        .cpu_available = node->faults[KIND(SpikeCpu)] ? 0 : 1,
+        .memory_available = node->faults[KIND(ExhaustMemory)] ? 0 : 1,
+        .storage_available = node->faults[KIND(FillDisk)] ? 0 : 1,
+        .bandwidth_available = node->faults[KIND(SaturateBandwidth)] ? 0 : 1,
+        .credit_balance = 0.5};
+    if (!node->mesh)
+        return;
+    dol_String bytes = core_pack(world->core, &mesh_wire_Frame_type, &frame);
+    sim_after(world, node, core_frame(node->mesh, sim_clock(world, node), bytes));
+}
+
+/* Kills a node and damages its log. Returns whether all of that has happened. */
+static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
+{
+    bool done = sim_is_alive(node);
+    sim_kill(world, node);
+    node->reboots = false;
+    for (uint64_t i = 0; i < bits && done; i++)
+        done = world->consensus_mode->flip_bit && world->consensus_mode->flip_bit(world, node);
+    return done;
+}
+
+static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time until)
+{
+    sim_Fault *fault = &world->faults[number];
+    switch (fault->kind) {
+    case KIND(KillNode): fault->effects += crash(world, node, fault->strength); break;
+    case KIND(PauseNode): node->paused_until = until; break;
+    case KIND(PartitionNetwork): node->side = number; break;
+    case KIND(DrainCredits):
+        sim_schedule(world, world->now, SIM_DRAIN, node)->from = number;
+        return;
+    default: break;
+    }
+    node->faults[fault->kind] = number;
+    measure(world, node);
+}
+
+static void forget_traffic(sim_World *world)
+{
+    world->cut_at = world->now;
+    memset(world->traffic, 0, sizeof world->traffic);
+    for (uint32_t i = 0; i < world->count; i++)
+        world->nodes[i].traffic = (sim_Traffic){0};
+}
+
+uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
+                          uint32_t count, uint64_t strength, uint64_t variance, sim_Time until)
+{
+    if (world->fault_count == world->fault_cap) {
+        uint32_t cap = world->fault_cap * 2 + 16;
+        sim_Fault *faults = sim_alloc(cap, sizeof *faults);
+        if (world->fault_count)
+            memcpy(faults, world->faults, world->fault_count * sizeof *faults);
+        else
+            world->fault_count = 1; /* index 0 means no fault */
+        free(world->faults);
+        world->faults = faults;
+        world->fault_cap = cap;
+    }
+    uint32_t number = world->fault_count++;
+    if (kind == KIND(PartitionNetwork))
+        forget_traffic(world);
+    world->faults[number] = (sim_Fault){.kind = kind, .strength = strength, .variance = variance};
+    for (uint32_t i = 0; i < count; i++)
+        hit(world, number, &world->nodes[nodes[i]], until);
+    return number;
+}
+
+void sim_heal(sim_World *world, uint32_t number)
+{
+    sim_FaultKind kind = world->faults[number].kind;
+    for (uint32_t i = 0; i < world->count; i++) {
+        sim_Node *node = &world->nodes[i];
+        if (node->faults[kind] != number)
+            continue;
+        node->faults[kind] = 0;
+        if (kind == KIND(PartitionNetwork))
+            node->side = 0;
+        if (kind == KIND(KillNode))
+            sim_start(world, node);
+        measure(world, node);
+    }
+}
+
+uint64_t sim_effects(const sim_World *world, uint32_t fault)
+{
+    assert(fault < world->fault_count);
+    return world->faults[fault].effects;
+}
+
+/* ---- machines ---- */
+
+sim_Time sim_delay(sim_World *world, const sim_Node *node)
+{
+    sim_Fault *slow = fault_at(world, node, KIND(SlowNode));
+    sim_Fault *busy = fault_at(world, node, KIND(SpikeCpu));
+    sim_Time delay = 0;
+    if (slow) {
+        slow->effects++;
+        delay += sim_below(&world->disks, SLOW);
+    }
+    if (busy) {
+        busy->effects++;
+        delay += sim_below(&world->disks, BUSY);
+    }
+    return delay;
+}
+
+bool sim_starves(sim_World *world, const sim_Node *node)
+{
+    sim_Fault *scarce = fault_at(world, node, KIND(ExhaustMemory));
+    /* Chance alone might spare a node, so the first call always fails. */
+    if (!scarce || (scarce->effects && sim_below(&world->disks, SCARCE)))
+        return false;
+    scarce->effects++;
+    return true;
+}
+
+bool sim_disk_is_full(sim_World *world, const sim_Node *node)
+{
+    sim_Fault *full = fault_at(world, node, KIND(FillDisk));
+    if (full)
+        full->effects++;
+    return full != NULL;
+}
+
+uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
+{
+    sim_Fault *jump = fault_at(world, node, KIND(JumpClock));
+    if (jump)
+        jump->effects++;
+    return sim_clock(world, node) + (jump ? jump->strength * 1000 : 0);
+}
+
+void sim_reboot(sim_World *world, sim_Node *node)
+{
+    /* A slow machine does not delay this, or the node would go on with books that are wrong. */
+    sim_schedule(world, world->now, SIM_REBOOT, node)->late = true;
+}
+
+/* ---- credits ---- */
+
+/* Lets the region's nexus write an order that is allowed only in tests. The simulator does not know
+   whether the order reaches the log, so it is repeated. Its number prevents it from being applied
+   twice. */
+void sim_drain(sim_World *world, const sim_Event *event)
+{
+    sim_Node *node = &world->nodes[event->node];
+    sim_Fault *fault = &world->faults[event->from];
+    sim_Node *nexus = world->consensus_mode->leader(world, node->region);
+    uint64_t attempt = event->len;
+    if (nexus && nexus->mesh) {
+        enr_accounts_LedgerCommand command = {.tag = enr_accounts_LedgerCommand_DrainTo};
+        command.as.DrainTo._0.value = dol_str(node->name);
+        command.as.DrainTo._1.amount = fault->strength;
+        static uint8_t proof[CORE_PROOF_BYTES]; /* see on_sign in world.c */
+        mesh_wire_LedgerRequest order = {.by = {dol_str("chaos")},
+                                         .number = (uint64_t)event->from << 32 | (node->index + 1),
+                                         .region = core_state(nexus->mesh)->record.region,
+                                         .authority = {.tag = enr_accounts_Authority_Chaos},
+                                         .command = command,
+                                         .proof = {proof, CORE_PROOF_BYTES, 0}};
+        mesh_wire_ConsensusRequest proposal = {.tag = mesh_wire_ConsensusRequest_Write};
+        proposal.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
+        dol_String entry = core_pack(world->core, &mesh_wire_Batch_type, &proposal.as.Write);
+        world->consensus_mode->proposal(world, nexus, &proposal, entry);
+        world->consensus_mode->settle(world, nexus);
+        fault->effects += !node->touched;
+        node->touched = true;
+    }
+    if (attempt + 1 < DRAINS) {
+        sim_Event *again = sim_schedule(world, world->now + SIM_SECOND, SIM_DRAIN, node);
+        again->from = event->from;
+        again->len = attempt + 1;
+    }
+}
+
+/* ---- false messages ---- */
+
+void sim_invert(enr_core_ResourceGradient *gradient)
+{
+    gradient->cpu_available = 1 - gradient->cpu_available;
+    gradient->memory_available = 1 - gradient->memory_available;
+    gradient->gpu_available = 1 - gradient->gpu_available;
+    gradient->storage_available = 1 - gradient->storage_available;
+    gradient->bandwidth_available = 1 - gradient->bandwidth_available;
+}
+
+bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_MemberUpdate *rumour,
+                mesh_wire_MemberUpdate room[SIM_RUMOURS])
+{
+    uint32_t others = 0;
+    if (updates->len + 1u >= SIM_RUMOURS)
+        return false;
+    for (; others < updates->len; others++)
+        room[others] = updates->data[others];
+    room[others] = *rumour;
+    *updates = (dol_List_mesh_wire_MemberUpdate){room, others + 1, 0};
+    return true;
+}
+
+/* Colluding nodes claim that another node, which does not collude, is silent. */
+static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
+                    dol_List_mesh_wire_MemberUpdate *updates)
+{
+    const sim_Node *victim = NULL;
+    for (uint32_t i = 0; i < world->count && !victim; i++)
+        if (world->nodes[(node->index + i) % world->count].faults[KIND(ColludeNodes)] == 0)
+            victim = &world->nodes[(node->index + i) % world->count];
+    if (!victim)
+        return;
+    const mesh_wire_MemberUpdate rumour = {.record = world->records[victim->index],
+                                           .state = mesh_wire_MemberState_Suspect,
+                                           .incarnation = world->now / SIM_SECOND};
+    fault->effects += sim_spread(updates, &rumour, world->rumours);
+}
+
+void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message)
+{
+    sim_Fault *liar = fault_at(world, node, KIND(SendFalseGradients));
+    sim_Fault *full = fault_at(world, node, KIND(FillDisk));
+    sim_Fault *colluding = fault_at(world, node, KIND(ColludeNodes));
+    if (liar && message->tag == mesh_wire_Message_Claimed) {
+        sim_invert(&message->as.Claimed.gradient);
+        liar->effects++;
+    }
+    if (full && message->tag == mesh_wire_Message_Report)
+        full->effects++; /* the node reports that its disk is full */
+    if (colluding && message->tag == mesh_wire_Message_Ack)
+        slander(world, node, colluding, &message->as.Ack.updates);
+}

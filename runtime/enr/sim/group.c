@@ -1,0 +1,514 @@
+/* Consensus groups: the voters of each region keep its log together. Their messages travel over the
+   same network as frames, and their disks lose whatever was not synced. */
+#include "enr/core/voter.h"
+#include "enr/sim/inner.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+enum {
+    SYNC = 2 * SIM_MS,
+    RETRY = SIM_SECOND, /* delay before a failed write is repeated */
+    NODE_BITS = 16      /* the low bits of a member's id tell its node */
+};
+
+typedef struct Buffer {
+    unsigned char *data;
+    size_t len, cap;
+} Buffer;
+
+/* A write to a disk that has not been confirmed yet. */
+typedef struct Write {
+    uint64_t number;
+    bool replace;
+    Buffer bytes; /* its memory is used again for later writes */
+} Write;
+
+/* A log on a node's disk that belongs to a region which the node has left. */
+typedef struct OldLog {
+    uint32_t region;
+    Buffer log;
+} OldLog;
+
+/* The member of a consensus group that runs on a node. */
+typedef struct RaftMember {
+    core_Voter voter;
+    uint32_t region; /* the region that the member and the log belong to */
+    uint32_t losses; /* how often the node has lost its logs; each time it gets a new id */
+    sim_Time due;    /* time of its next tick event */
+    uint64_t term;   /* the latest that the node was told */
+    uint64_t applied;
+    bool leads;
+    bool busy;  /* settle() is running */
+    bool given; /* the member began with the books of the node, and will return them first */
+    uint64_t founders[SIM_VOTERS]; /* first voters of a new group, which the node shall begin */
+    size_t founder_count;
+    Buffer log;    /* the content of the disk that survives a crash */
+    uint64_t mark; /* the hash of the log when the node stopped, like books.mark of a real node */
+    OldLog *old;
+    uint32_t old_count, old_cap;
+    Write *writes;
+    uint32_t write_count, write_cap;
+} RaftMember;
+
+static RaftMember *raft_of(const sim_World *world, const sim_Node *node)
+{
+    return (RaftMember *)world->kept + node->index;
+}
+
+static void append(Buffer *buffer, const void *data, size_t len)
+{
+    if (buffer->cap - buffer->len < len) {
+        buffer->cap += buffer->cap / 16 + len;
+        buffer->data = sim_resize(buffer->data, buffer->cap);
+    }
+    if (len)
+        memcpy(buffer->data + buffer->len, data, len);
+    buffer->len += len;
+}
+
+static void drop(Buffer *buffer)
+{
+    free(buffer->data);
+    *buffer = (Buffer){0};
+}
+
+/* Makes room for one more element of an array. */
+static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
+{
+    if (count < *cap)
+        return array;
+    *cap = *cap * 2 + 4;
+    void *new = sim_alloc(*cap, size);
+    if (count)
+        memcpy(new, array, count * size);
+    free(array);
+    return new;
+}
+
+/* ---- the disk ---- */
+
+static void store(sim_World *world, const sim_Node *node, RaftMember *raft,
+                  const ConsensusReady *work)
+{
+    raft->writes = grow(raft->writes, raft->write_count, &raft->write_cap, sizeof *raft->writes);
+    Write *write = &raft->writes[raft->write_count++];
+    write->number = work->write;
+    write->replace = work->replace;
+    write->bytes.len = 0;
+    append(&write->bytes, work->log.data, work->log.size);
+    sim_schedule(world, world->now + SYNC, SIM_STORED, node);
+}
+
+/* Completes the earliest write, or only its first bytes. */
+static uint64_t finish_write(RaftMember *raft, size_t bytes)
+{
+    Write *write = raft->writes;
+    uint64_t number = write->number;
+    if (!write->replace || bytes == write->bytes.len) {
+        raft->log.len = write->replace ? 0 : raft->log.len;
+        append(&raft->log, write->bytes.data, bytes);
+    }
+    if (write->replace)
+        drop(&write->bytes); /* it is large */
+    if (--raft->write_count) {
+        Write done = *write;
+        memmove(write, write + 1, raft->write_count * sizeof done);
+        write[raft->write_count] = done;
+    }
+    return number;
+}
+
+/* Simulates a power failure: some of the unconfirmed writes are complete, and one may be
+   incomplete. */
+static void lose_writes(sim_World *world, RaftMember *raft)
+{
+    while (raft->write_count && sim_below(&world->disks, 2))
+        finish_write(raft, raft->writes[0].bytes.len);
+    if (raft->write_count)
+        finish_write(raft, sim_below(&world->disks, raft->writes[0].bytes.len + 1));
+    raft->write_count = 0;
+    for (uint32_t i = 0; i < raft->write_cap; i++)
+        drop(&raft->writes[i].bytes);
+}
+
+static bool flip_bit(sim_World *world, const sim_Node *node)
+{
+    Buffer *log = &raft_of(world, node)->log;
+    if (!log->len)
+        return false;
+    uint64_t bit = sim_below(&world->disks, log->len * 8);
+    log->data[bit / 8] ^= (unsigned char)(1u << bit % 8);
+    return true;
+}
+
+static void drop_logs(RaftMember *raft)
+{
+    drop(&raft->log);
+    while (raft->old_count)
+        drop(&raft->old[--raft->old_count].log);
+}
+
+/* ---- what a voter asks for; `user` is its node ---- */
+
+static uint64_t id_of(const sim_Node *node)
+{
+    return (uint64_t)raft_of(node->world, node)->losses << NODE_BITS | (node->index + 1);
+}
+
+static sim_Node *node_of(sim_World *world, uint64_t id)
+{
+    return sim_node(world, (uint32_t)(id % (1u << NODE_BITS)) - 1);
+}
+
+static uint64_t id_named(void *user, dol_String name)
+{
+    const sim_Node *node = user, *other = sim_find(node->world, name);
+    return other ? id_of(other) : 0;
+}
+
+static dol_String name_of(void *user, uint64_t id)
+{
+    const sim_Node *node = user;
+    return dol_str(node_of(node->world, id)->name);
+}
+
+static bool objects(void *user, uint64_t doubted, dol_String entry)
+{
+    const sim_Node *node = user;
+    return core_rejects_entry(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
+}
+
+static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
+                        const dol_String *voters, uint32_t count)
+{
+    sim_Node *node = user;
+    sim_World *world = node->world;
+    RaftMember *raft = raft_of(world, node);
+    if (raft->region != node->region)
+        return true;
+    raft->leads = sim_find(world, leader) == node;
+    raft->term = term;
+    if (raft->leads && changed && world->listener.leader)
+        world->listener.leader(world->listener.user, world, node->region, node->index, term);
+    bool good = core_leader(node->mesh, sim_clock(world, node), leader, term, voters, count);
+    sim_after(world, node, good);
+    return good;
+}
+
+/* Handles the result of passing an entry to the node. Returns false if there was no memory for the
+   entry. The node's books are wrong from then on, so it restarts and reads its log again. */
+static bool take(sim_World *world, sim_Node *node, bool good)
+{
+    bool lost = !good && core_out_of_memory(world->core);
+    if (lost)
+        sim_reboot(world, node);
+    sim_after(world, node, good);
+    return !lost;
+}
+
+static bool do_work(void *user, const ConsensusReady *work)
+{
+    sim_Node *node = user;
+    sim_World *world = node->world;
+    RaftMember *raft = raft_of(world, node);
+    uint64_t clock = sim_clock(world, node);
+    for (size_t i = 0; i < work->message_count; i++) {
+        const ConsensusMessage *message = &work->messages[i];
+        dol_String bytes = {(const char *)message->bytes.data, message->bytes.size};
+        sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
+    }
+    /* After a move, the node has no use for the books of its old region. */
+    bool follows = raft->region == node->region;
+    if (work->restored && follows && !raft->given) {
+        dol_String snapshot = {(const char *)work->snapshot.data, work->snapshot.size};
+        follows = take(world, node, core_restore(node->mesh, clock, snapshot));
+    }
+    raft->given = raft->given && !work->restored;
+    for (size_t i = 0; i < work->committed_count && follows; i++) {
+        const ConsensusCommand *command = &work->committed[i];
+        dol_String bytes = {(const char *)command->bytes.data, command->bytes.size};
+        sim_read(world, raft->region, command->place.index, bytes);
+        follows = take(world, node,
+                       core_verify(node->mesh, &bytes) &&
+                           core_committed(node->mesh, clock, command->place.index, bytes));
+    }
+    raft->applied = work->applied;
+    if (work->write)
+        store(world, node, raft, work);
+    return follows;
+}
+
+/* Most messages fit into a datagram. Logs are short, so that short runs use snapshots, too. */
+static const core_VoterDriver driver = {.id_of = id_named,
+                                        .name_of = name_of,
+                                        .objects = objects,
+                                        .work = do_work,
+                                        .leader = tell_leader,
+                                        .message_bytes = 1100,
+                                        .most_entries = 96,
+                                        .most_bytes = UINT64_MAX,
+                                        .kept_entries = 32};
+
+/* ---- members ---- */
+
+static void see_to_tick(sim_World *world, const sim_Node *node, RaftMember *raft)
+{
+    sim_Time at = core_voter_due(&raft->voter) * SIM_MS;
+    if (at >= raft->due)
+        return;
+    raft->due = at;
+    sim_schedule(world, at, SIM_TICK, node);
+}
+
+/* Stops the member. Its disk keeps its content. */
+static void leave_group(sim_World *world, RaftMember *raft)
+{
+    core_voter_end(&raft->voter);
+    raft->leads = false;
+    lose_writes(world, raft);
+}
+
+/* Finds the log of a region on the disk. It is empty if the node has not voted there. */
+static void find_log(RaftMember *raft, uint32_t region)
+{
+    if (raft->region == region)
+        return;
+    if (raft->log.len) {
+        raft->old = grow(raft->old, raft->old_count, &raft->old_cap, sizeof *raft->old);
+        raft->old[raft->old_count++] = (OldLog){raft->region, raft->log};
+    }
+    raft->log = (Buffer){0};
+    raft->region = region;
+    for (uint32_t i = 0; i < raft->old_count; i++)
+        if (raft->old[i].region == region) {
+            raft->log = raft->old[i].log;
+            raft->old[i] = raft->old[--raft->old_count];
+        }
+}
+
+static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
+                       dol_String snapshot)
+{
+    RaftMember *raft = raft_of(world, node);
+    find_log(raft, node->region);
+    const core_VoterStart start = {.group = node->region + 1,
+                                   .id = id_of(node),
+                                   .seed = world->plan.seed,
+                                   .log = {raft->log.data, raft->log.len},
+                                   .founders = voters,
+                                   .founder_count = count,
+                                   .snapshot = snapshot};
+    ConsensusResult answer =
+        core_voter_begin(&raft->voter, &driver, node, &start, world->now / SIM_MS);
+    raft->due = SIM_NEVER;
+    raft->term = raft->applied = 0;
+    raft->given = !raft->log.len && snapshot.len;
+    if (answer != CONSENSUS_OK)
+        fprintf(stderr, "enr: %s: %s\n", node->name, consensus_strerror(answer));
+    return answer == CONSENSUS_OK;
+}
+
+/* Begins the group of a new region with the books that the node has. If there is no memory for
+   them, the node gets them from the other founders. An earlier message of another founder may have
+   made a member without voters, which has stored nothing of value. */
+static void found(sim_World *world, sim_Node *node, RaftMember *raft)
+{
+    size_t count = raft->founder_count;
+    raft->founder_count = 0;
+    if (raft->voter.member) {
+        ConsensusStatus status;
+        consensus_status(raft->voter.member, &status);
+        leave_group(world, raft);
+        if (raft->region == node->region && !status.voter_count)
+            drop(&raft->log);
+    }
+    dol_String snapshot = core_snapshot(node->mesh);
+    if (snapshot.len)
+        join_group(world, node, raft->founders, count, snapshot);
+}
+
+/* Does all pending work of the member, and carries out what the node requests meanwhile. */
+static void settle(sim_World *world, sim_Node *node)
+{
+    RaftMember *raft = raft_of(world, node);
+    if (raft->founder_count && !raft->busy)
+        found(world, node, raft);
+    if (!raft->voter.member || raft->busy)
+        return;
+    raft->busy = true;
+    while (core_voter_work(&raft->voter, node->mesh, world->now / SIM_MS))
+        continue;
+    raft->busy = false;
+    if (raft->voter.left || raft->region != node->region)
+        leave_group(world, raft);
+    else
+        see_to_tick(world, node, raft);
+}
+
+/* After a call on a node, its member has something to do only if the node has asked for it. */
+static void settle_requests(sim_World *world, sim_Node *node)
+{
+    const RaftMember *raft = raft_of(world, node);
+    if (raft->voter.requests || raft->founder_count)
+        settle(world, node);
+}
+
+static void proposal(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+                     dol_String entry)
+{
+    RaftMember *raft = raft_of(world, node);
+    if (what->tag == mesh_wire_ConsensusRequest_Found)
+        for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
+            raft->founders[raft->founder_count++] = id_named(node, what->as.Found.data[i].value);
+    else
+        core_voter_request(&raft->voter, what, entry);
+}
+
+/* ---- beginning and end ---- */
+
+static bool begin(sim_World *world)
+{
+    assert(world->count < 1u << NODE_BITS);
+    world->kept = sim_alloc(world->count, sizeof(RaftMember));
+    for (uint32_t region = 0; region < world->plan.nexuses; region++) {
+        uint32_t nodes[SIM_VOTERS];
+        uint64_t ids[SIM_VOTERS];
+        uint32_t count = sim_voters(world, region, nodes);
+        for (uint32_t i = 0; i < count; i++)
+            ids[i] = id_of(&world->nodes[nodes[i]]);
+        for (uint32_t i = 0; i < count; i++) {
+            sim_Node *node = &world->nodes[nodes[i]];
+            if (!join_group(world, node, ids, count, core_snapshot(node->mesh)))
+                return false;
+        }
+        for (uint32_t i = 0; i < count; i++)
+            settle(world, &world->nodes[nodes[i]]);
+        if (!count)
+            return false;
+    }
+    return true;
+}
+
+static void start(sim_World *world, sim_Node *node)
+{
+    RaftMember *raft = raft_of(world, node);
+    if (sim_digest(raft->log.data, raft->log.len) != raft->mark) {
+        /* The node no longer knows what it has confirmed, so it has to join as a new member. */
+        drop_logs(raft);
+        raft->losses++;
+    }
+    find_log(raft, node->region);
+    if (raft->log.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
+        settle(world, node);
+}
+
+static void stop(sim_World *world, sim_Node *node)
+{
+    RaftMember *raft = raft_of(world, node);
+    leave_group(world, raft);
+    raft->mark = sim_digest(raft->log.data, raft->log.len);
+}
+
+static void happen(sim_World *world, const sim_Event *event)
+{
+    sim_Node *node = &world->nodes[event->node];
+    RaftMember *raft = raft_of(world, node);
+    if (event->kind == SIM_GROUP &&
+        raft_of(world, &world->nodes[event->from])->region != node->region)
+        return; /* a group that the node has left, or does not belong to yet */
+    if (!raft->voter.member) {
+        /* The node has no member yet, but the leader wants to add it to the group. */
+        if (event->kind != SIM_GROUP || !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
+            return;
+    }
+    switch (event->kind) {
+    case SIM_GROUP:
+        if (core_voter_message(&raft->voter, world->now / SIM_MS, id_of(&world->nodes[event->from]),
+                               (ConsensusBytes){event->data, event->len}) == MESH_MALFORMED)
+            world->counts.damaged++;
+        break;
+    case SIM_STORED:
+        if (!raft->write_count)
+            break; /* the member that requested the write has left */
+        if (sim_disk_is_full(world, node)) {
+            sim_postpone(&world->events, event, event->at + RETRY);
+            break;
+        }
+        consensus_stored(raft->voter.member, finish_write(raft, raft->writes[0].bytes.len));
+        break;
+    case SIM_TICK:
+        if (raft->due <= world->now) /* the events of a slow machine may come late */
+            raft->due = SIM_NEVER;
+        if (core_voter_due(&raft->voter) * SIM_MS <= world->now)
+            break;
+        see_to_tick(world, node, raft); /* messages have put it off */
+        return;
+    default: assert(false && "an event of a single writer"); break;
+    }
+    world->counts.steps++;
+    settle(world, node);
+}
+
+static sim_Node *leader(sim_World *world, uint32_t region)
+{
+    /* Several nodes may claim to lead; the one with the latest term does. */
+    sim_Node *found = NULL;
+    uint64_t term = 0;
+    for (uint32_t i = 0; i < world->count; i++) {
+        const RaftMember *raft = (const RaftMember *)world->kept + i;
+        if (raft->region == region && raft->leads && raft->term > term) {
+            found = &world->nodes[i];
+            term = raft->term;
+        }
+    }
+    return found;
+}
+
+static bool has_majority(sim_World *world, const sim_Node *node)
+{
+    const RaftMember *newest = NULL;
+    ConsensusStatus status;
+    size_t there = 0;
+    for (uint32_t i = 0; i < world->count; i++) {
+        const RaftMember *raft = (const RaftMember *)world->kept + i;
+        if (raft->region == node->region && raft->voter.member &&
+            (!newest || raft->term > newest->term ||
+             (raft->term == newest->term && raft->applied > newest->applied)))
+            newest = raft;
+    }
+    if (!newest)
+        return false;
+    consensus_status(newest->voter.member, &status);
+    for (size_t i = 0; i < status.voter_count; i++) {
+        const sim_Node *voter = node_of(world, status.voters[i]);
+        there += sim_is_alive(voter) && id_of(voter) == status.voters[i] &&
+                 voter->paused_until <= world->now && sim_reaches(voter, node);
+    }
+    return there * 2 > status.voter_count;
+}
+
+static void end(sim_World *world)
+{
+    for (uint32_t i = 0; world->kept && i < world->count; i++) {
+        RaftMember *raft = (RaftMember *)world->kept + i;
+        if (raft->voter.member)
+            stop(world, &world->nodes[i]);
+        drop_logs(raft);
+        free(raft->old);
+        free(raft->writes);
+    }
+    free(world->kept);
+}
+
+const sim_ConsensusMode sim_consensus = {"a consensus group for each region",
+                                         begin,
+                                         start,
+                                         stop,
+                                         proposal,
+                                         happen,
+                                         settle_requests,
+                                         leader,
+                                         has_majority,
+                                         flip_bit,
+                                         end};

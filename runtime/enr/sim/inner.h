@@ -1,0 +1,216 @@
+/* Declarations that the files of sim share. */
+#ifndef ENR_SIM_INNER_H
+#define ENR_SIM_INNER_H
+
+#include "enr/sim/sim.h"
+
+typedef enum sim_Kind {
+    SIM_FRAME,  /* a frame arrives */
+    SIM_WAKE,   /* the timers of a node are due */
+    SIM_BUY,    /* the next purchase of a node */
+    SIM_TRADE,  /* the next order of a node for the market */
+    SIM_DRAIN,  /* a wallet is emptied */
+    SIM_REBOOT, /* a node that reboots is stopped or restarted */
+    SIM_GROUP,  /* a message of a consensus group arrives */
+    SIM_TICK,   /* time passes for a member of a group */
+    SIM_STORED, /* a disk has finished a write */
+    SIM_LEDGER, /* single writer: entries of the log reach a voter */
+    SIM_LEADER, /* single writer: a voter learns who leads */
+    SIM_REVIEW  /* single writer: a region checks whether its writer still runs */
+} sim_Kind;
+
+typedef struct sim_Event {
+    sim_Time at;
+    sim_Kind kind;
+    uint32_t node; /* or the index of a region */
+    uint32_t from;
+    uint64_t life;       /* the node's `lives`; the event is void after a restart */
+    bool late;           /* a slow machine has already delayed it */
+    bool damaged;        /* the signature is invalid */
+    unsigned char *data; /* the bytes of a frame or message, from sim_keep_bytes; or NULL */
+    size_t len;
+} sim_Event;
+
+/* A binary heap of tickets, the earliest one first. */
+typedef struct sim_Heap {
+    struct sim_Ticket *tickets;
+    size_t len;
+} sim_Heap;
+
+/* The events that have not happened yet. Those of one time happen in the order in which they were
+   added. All zeros is an empty queue. */
+typedef struct sim_Events {
+    /* Most events are frames, which arrive soon. Most of those that wait are timers. With a heap
+       for each, the frames need not pass the timers. */
+    sim_Heap soon, later;
+    sim_Time latest; /* of the event that was taken last */
+    sim_Event *slots;
+    uint32_t *unused; /* a stack of the slots that hold no event */
+    size_t cap;       /* of each of these arrays */
+    uint64_t added;
+    void *spare; /* a list of free blocks for bytes */
+} sim_Events;
+
+/* Adds an event. The caller may set its other members until it adds the next one. */
+sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node);
+/* Adds an event again that was taken, for a later time. */
+void sim_postpone(sim_Events *events, const sim_Event *event, sim_Time at);
+/* Takes the earliest event. Returns false if there is none up to the time `until`. */
+bool sim_take(sim_Events *events, sim_Time until, sim_Event *event);
+/* Copies bytes for an event. sim_drop_bytes frees them after it has happened. */
+unsigned char *sim_keep_bytes(sim_Events *events, dol_String bytes);
+void sim_drop_bytes(sim_Events *events, const sim_Event *event);
+void sim_events_free(sim_Events *events);
+
+/* The implementation of the log of each region: by a consensus group, or by a single writer. */
+typedef struct sim_ConsensusMode {
+    const char *name;
+    bool (*begin)(sim_World *world);                 /* called when all nodes have started */
+    void (*start)(sim_World *world, sim_Node *node); /* called when a node has restarted */
+    void (*stop)(sim_World *world, sim_Node *node);  /* called when a node was killed */
+    void (*proposal)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *proposal,
+                     dol_String entry);
+    void (*happen)(sim_World *world, const sim_Event *event);
+    /* Called after every call on a node, to carry out what the node has asked for. */
+    void (*settle)(sim_World *world, sim_Node *node);
+    sim_Node *(*leader)(sim_World *world, uint32_t region);
+    /* Whether the region's log can be written now and this node can reach the writers. */
+    bool (*writes)(sim_World *world, const sim_Node *node);
+    /* Flips a random bit in the log of a node that does not run. Returns false if it has no log.
+       NULL if nodes have no disks. */
+    bool (*flip_bit)(sim_World *world, const sim_Node *node);
+    void (*end)(sim_World *world);
+} sim_ConsensusMode;
+
+extern const sim_ConsensusMode sim_writer;
+#ifdef SIM_CONSENSUS
+extern const sim_ConsensusMode sim_consensus;
+#endif
+
+enum { SIM_VOTERS = 5 };
+
+/* A purchase that has not ended. */
+typedef struct sim_Purchase {
+    sim_Time at;
+    uint32_t buyer, seller;
+    uint64_t amount;
+    double most;     /* the greatest multiple of the base price that the buyer pays */
+    uint32_t serial; /* increases each time this element of `deals` is reused */
+    bool inside;     /* buyer and seller were on the same side of a partition */
+    uint32_t next;   /* if this element is free: index of the next free one */
+    bool open;
+} sim_Purchase;
+
+typedef struct sim_Fault {
+    sim_FaultKind kind;
+    uint64_t strength, variance, effects;
+    bool over;
+} sim_Fault;
+
+/* Hashes of the entries in the log of a region, by index, to check whether all nodes have read the
+   same. */
+typedef struct sim_Log {
+    uint64_t id; /* the number of the region in the specifications */
+    uint64_t *hashes;
+    uint64_t len;
+} sim_Log;
+
+struct sim_World {
+    sim_Config plan;
+    sim_Listener listener;
+    core_Context *core;
+    sim_Time now;
+    sim_Events events;
+    sim_Node *nodes;
+    const sim_ConsensusMode *consensus_mode;
+    void *kept; /* private data of the keeper */
+    enr_types_NodeRecord *records;
+    uint32_t count;
+    sim_Random network, customers, births, disks, traders;
+    sim_Counts counts;
+    sim_Fault *faults; /* the first element is unused, since index 0 means no fault */
+    uint32_t fault_count, fault_cap;
+    sim_Log *logs; /* one for each region, in the order in which the regions began */
+    uint32_t region_count;
+    uint64_t contradictions;
+    sim_Traffic traffic[2];
+    sim_Time cut_at; /* when the latest partition began */
+    struct sim_Auditor *auditor;
+    uint64_t drains;
+    mesh_wire_MemberUpdate rumours[SIM_RUMOURS]; /* see sim_spread */
+    sim_Purchase *deals;
+    uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
+};
+
+/* Adds an event that is void if the node restarts before it. */
+static inline sim_Event *sim_schedule(sim_World *world, sim_Time at, sim_Kind kind,
+                                      const sim_Node *node)
+{
+    sim_Event *event = sim_add(&world->events, at, kind, node->index);
+    event->life = node->lives;
+    return event;
+}
+
+/* Returns a fault of this kind that affects one of two nodes, or NULL. */
+static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind, const sim_Node *a,
+                                     const sim_Node *b)
+{
+    if (!(a->faults[kind] | b->faults[kind]))
+        return NULL;
+    return &world->faults[a->faults[kind] ? a->faults[kind] : b->faults[kind]];
+}
+void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message);
+bool sim_starves(sim_World *world, const sim_Node *node); /* see core_Effects */
+bool sim_disk_is_full(sim_World *world, const sim_Node *node);
+/* The time in ms that the machine's clock shows, which may have jumped ahead of the node's. */
+uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
+void sim_drain(sim_World *world, const sim_Event *event);
+/* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
+sim_Time sim_delay(sim_World *world, const sim_Node *node);
+/* A quick hash, to find out whether bytes are still the same. It is 0 if there are none. It depends
+   on the machine's order of bytes, so it must not influence a run otherwise. */
+uint64_t sim_digest(const void *bytes, size_t len);
+/* A node has read an entry of a region's log. */
+void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
+/* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */
+void sim_reboot(sim_World *world, sim_Node *node);
+
+/* The workload: nodes buy from each other. */
+void sim_buy(sim_World *world, sim_Node *node);
+void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_PaymentResult end);
+void sim_abandon(sim_World *world, const sim_Node *buyer);
+/* Adds what the node may have spent and earned in purchases that have not ended. */
+void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
+                    uint64_t *earned);
+
+/* The market. sim_traded returns false if the request was not for the market. */
+void sim_trade(sim_World *world, sim_Node *node);
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
+                const mesh_wire_PaymentResult *end);
+void sim_abandon_trade(sim_World *world, sim_Node *node);
+void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spent,
+                     uint64_t *earned);
+bool sim_has_led(const sim_Node *node);
+
+typedef struct sim_Auditor sim_Auditor;
+void sim_auditor_free(sim_Auditor *auditor); /* NULL is fine */
+
+uint64_t sim_clock(const sim_World *world, const sim_Node *node); /* in ms */
+/* Must be called after every call on a node. Reports a failure and schedules the node's next
+   wake. */
+void sim_after(sim_World *world, sim_Node *node, bool good);
+
+/* Sends bytes through the simulated network, which may lose or duplicate them. */
+void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,
+              dol_String bytes);
+bool sim_reaches(const sim_Node *a, const sim_Node *b); /* in both directions */
+sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
+
+/* Finds the first voters of a region, as one of its nodes reports them, and returns their
+   number. */
+uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTERS]);
+/* These two end the program if there is no memory. */
+void *sim_alloc(size_t count, size_t size); /* zeros */
+void *sim_resize(void *block, size_t size); /* like realloc; cheaper than zeros for a new block */
+
+#endif

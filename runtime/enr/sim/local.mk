@@ -1,0 +1,57 @@
+libsim_la_SOURCES += \
+    runtime/enr/sim/audit.c \
+    runtime/enr/sim/events.c \
+    runtime/enr/sim/faults.c \
+    runtime/enr/sim/inner.h \
+    runtime/enr/sim/market.c \
+    runtime/enr/sim/network.c \
+    runtime/enr/sim/sim.h \
+    runtime/enr/sim/trade.c \
+    runtime/enr/sim/world.c \
+    runtime/enr/sim/writer.c
+
+unit_programs += tests/runtime/enr/sim/gossip
+tests_runtime_enr_sim_gossip_SOURCES = tests/runtime/enr/sim/gossip.c
+tests_runtime_enr_sim_gossip_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_gossip_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_gossip_OBJECTS)
+unit_programs += tests/runtime/enr/sim/network
+tests_runtime_enr_sim_network_SOURCES = tests/runtime/enr/sim/network.c \
+    tests/runtime/enr/sim/settings.h
+tests_runtime_enr_sim_network_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_network_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_network_OBJECTS)
+unit_programs += tests/runtime/enr/sim/single
+tests_runtime_enr_sim_single_SOURCES = tests/runtime/enr/sim/single.c
+tests_runtime_enr_sim_single_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_single_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_single_OBJECTS)
+
+if CONSENSUS
+libsim_la_SOURCES += \
+    runtime/enr/sim/group.c
+
+unit_programs += tests/runtime/enr/sim/disks
+tests_runtime_enr_sim_disks_SOURCES = tests/runtime/enr/sim/disks.c
+tests_runtime_enr_sim_disks_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_disks_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_disks_OBJECTS)
+unit_programs += tests/runtime/enr/sim/partition
+tests_runtime_enr_sim_partition_SOURCES = tests/runtime/enr/sim/partition.c \
+    tests/runtime/enr/sim/settings.h
+tests_runtime_enr_sim_partition_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_partition_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_partition_OBJECTS)
+unit_programs += tests/runtime/enr/sim/regions
+tests_runtime_enr_sim_regions_SOURCES = tests/runtime/enr/sim/regions.c \
+    tests/runtime/enr/sim/settings.h
+tests_runtime_enr_sim_regions_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_regions_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_regions_OBJECTS)
+unit_programs += tests/runtime/enr/sim/storms
+tests_runtime_enr_sim_storms_SOURCES = tests/runtime/enr/sim/storms.c \
+    tests/runtime/enr/sim/settings.h
+tests_runtime_enr_sim_storms_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_storms_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_storms_OBJECTS)
+endif

@@ -1,0 +1,140 @@
+/* The workload of the market: now and then, every node gives an order to the market of its region,
+   or withdraws its last one. The simulator records what has been traded. */
+#include "enr/sim/inner.h"
+
+#include <assert.h>
+
+enum {
+    LOWEST = 8,
+    PRICES = 5,          /* prices are LOWEST or up to PRICES - 1 more */
+    MAX_UNITS = 5,       /* so that one sale does not refill a wallet that a fault has emptied */
+    RESOURCES = 2,       /* only some of the resources are traded, so that orders meet */
+    LONGEST = 60 * 1000, /* ms that an order waits */
+    FICKLE = 5           /* one in this many orders is withdrawn */
+};
+
+/* The numbers of these requests have the highest bit, which purchases never have. */
+#define MARKET (UINT64_C(1) << 63)
+
+static uint64_t request_of(const sim_Node *node)
+{
+    return MARKET | (uint64_t)node->bid.serial << 32 | node->index;
+}
+
+void sim_trade(sim_World *world, sim_Node *node)
+{
+    sim_Random *random = &world->traders;
+    sim_Bid *bid = &node->bid;
+    sim_Time pause = world->plan.trade_every / 2 + sim_below(random, world->plan.trade_every + 1);
+    mesh_wire_Frame frame = {.from = {dol_str(node->name)}, .to = {dol_str(node->name)}};
+    sim_schedule(world, world->now + pause, SIM_TRADE, node);
+    if (bid->open)
+        return;
+    bid->open = true;
+    bid->serial = (bid->serial + 1) & INT32_MAX;
+    bid->region = node->region;
+    bid->worst = 0;
+    if (bid->order && !sim_below(random, FICKLE)) {
+        frame.message.tag = mesh_wire_Message_Cancel;
+        frame.message.as.Cancel.request = request_of(node);
+        frame.message.as.Cancel.order.value = bid->order;
+        bid->order = 0;
+    } else {
+        enr_accounts_MarketOrder offer = {.id = {sim_draw(random) >> 1},
+                                          .node = {dol_str(node->name)},
+                                          .resource =
+                                              (enr_types_ResourceType)sim_below(random, RESOURCES),
+                                          .buys = sim_below(random, 2),
+                                          .price = {LOWEST + sim_below(random, PRICES)},
+                                          .quantity = 1 + sim_below(random, MAX_UNITS),
+                                          .ttl = {1 + sim_below(random, LONGEST)}};
+        frame.message.tag = mesh_wire_Message_Trade;
+        frame.message.as.Trade.request = request_of(node);
+        frame.message.as.Trade.offer = offer;
+        bid->order = offer.id.value;
+        bid->worst = (LOWEST + PRICES - 1) * offer.quantity;
+        world->counts.offers++;
+    }
+    dol_String bytes = core_pack(world->core, &mesh_wire_Frame_type, &frame);
+    sim_after(world, node, core_frame(node->mesh, sim_clock(world, node), bytes));
+}
+
+/* The buyer has paid the price; the seller has paid the fee and the tax out of it. The pool may
+   return the tax. */
+static void note_fill(sim_World *world, sim_Node *node, const enr_accounts_Fill *fill)
+{
+    sim_Node *other = sim_find(world, fill->with.value);
+    uint64_t price = fill->price.amount * fill->quantity;
+    assert(other);
+    sim_Node *buyer = fill->bought ? node : other, *seller = fill->bought ? other : node;
+    buyer->spent += price;
+    seller->earned += price;
+    seller->spent += fill->fee.amount + fill->tax.amount;
+    seller->surcharges += fill->tax.amount;
+    world->counts.fees += fill->fee.amount;
+    world->counts.traded += price;
+    world->counts.fills++;
+}
+
+/* Whether a node may have traded with an order. */
+static bool concerns(const sim_Bid *bid, const sim_Node *owner, const sim_Node *node)
+{
+    return bid->worst && (node->region == bid->region || node->region == owner->region);
+}
+
+/* Nobody knows whether the order was carried out, and with whom. */
+static void leave_open(sim_World *world, const sim_Node *owner)
+{
+    for (uint32_t i = 0; i < world->count; i++)
+        if (concerns(&owner->bid, owner, &world->nodes[i])) {
+            world->nodes[i].maybe_spent += owner->bid.worst;
+            world->nodes[i].maybe_earned += owner->bid.worst;
+        }
+}
+
+bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
+                const mesh_wire_PaymentResult *end)
+{
+    if (!request) /* another node has traded with an order that waited; its receipt counts */
+        return true;
+    if (!(request & MARKET))
+        return false;
+    assert(node->bid.open && request == request_of(node));
+    node->bid.open = false;
+    if (end->tag == mesh_wire_PaymentResult_Traded)
+        for (uint32_t i = 0; i < end->as.Traded.receipt.fills.len; i++)
+            note_fill(world, node, &end->as.Traded.receipt.fills.data[i]);
+    else if (end->tag != mesh_wire_PaymentResult_Refused &&
+             end->tag != mesh_wire_PaymentResult_Declined)
+        leave_open(world, node);
+    return true;
+}
+
+void sim_abandon_trade(sim_World *world, sim_Node *node)
+{
+    node->has_led |= sim_has_led(node);
+    if (node->bid.open)
+        leave_open(world, node);
+    node->bid.open = false;
+    node->bid.order = 0;
+}
+
+void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spent,
+                     uint64_t *earned)
+{
+    for (uint32_t i = 0; i < world->count; i++) {
+        const sim_Node *owner = &world->nodes[i];
+        if (owner->bid.open && concerns(&owner->bid, owner, node)) {
+            *spent += owner->bid.worst;
+            *earned += owner->bid.worst;
+        }
+    }
+    /* Whoever leads a region gets its fees. */
+    if (sim_has_led(node))
+        *earned += world->counts.fees;
+}
+
+bool sim_has_led(const sim_Node *node)
+{
+    return node->has_led || (node->mesh && core_state(node->mesh)->leadership.began > 0);
+}

@@ -1,0 +1,107 @@
+/* How frames travel: they can be delayed, lost, damaged or duplicated. */
+#include "enr/sim/inner.h"
+
+#define MILLION 1000000u
+#define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
+
+enum {
+    SIGNATURE = 64,        /* bytes of a signature; frames have only its length */
+    QUEUE = 500 * SIM_MS,  /* the longest time that a frame waits for a saturated line */
+    OVERFLOW_PARTS = 50000 /* parts per million that a saturated line drops */
+};
+
+bool sim_reaches(const sim_Node *a, const sim_Node *b)
+{
+    bool down = a->faults[KIND(TakeLinkDown)] || b->faults[KIND(TakeLinkDown)];
+    return a == b || (a->side == b->side && !down);
+}
+
+static bool happens(sim_World *world, uint64_t parts)
+{
+    return parts && sim_below(&world->network, MILLION) < parts;
+}
+
+sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to)
+{
+    const sim_Link *link = &world->plan.link;
+    sim_Time time = link->latency + sim_below(&world->network, link->jitter + 1);
+    sim_Fault *latency = sim_suffers(world, KIND(AddLatency), from, to);
+    sim_Fault *full = sim_suffers(world, KIND(SaturateBandwidth), from, to);
+    sim_Fault *slow = from->faults[KIND(DelayResponses)]
+                          ? &world->faults[from->faults[KIND(DelayResponses)]]
+                          : NULL;
+    if (latency) {
+        sim_Time variance = latency->variance * SIM_MS;
+        time += latency->strength * SIM_MS + sim_below(&world->network, 2 * variance + 1);
+        time -= time > variance ? variance : time;
+        latency->effects++;
+    }
+    if (full) {
+        time += sim_below(&world->network, QUEUE);
+        full->effects++;
+    }
+    if (slow) {
+        time += slow->strength * SIM_MS;
+        slow->effects++;
+    }
+    return time;
+}
+
+/* Returns the partition that stops frames of a node in this direction, or NULL. */
+static sim_Fault *cut_at(sim_World *world, const sim_Node *node, sim_Direction direction)
+{
+    sim_Fault *cut = node->side ? &world->faults[node->side] : NULL;
+    return cut && (cut->strength == SIM_BOTH_WAYS || cut->strength == direction) ? cut : NULL;
+}
+
+/* Whether a frame is lost on its way. Counts the effect of the fault that causes this. */
+static bool loses(sim_World *world, const sim_Node *from, const sim_Node *to)
+{
+    sim_Fault *drop = sim_suffers(world, KIND(DropPackets), from, to);
+    sim_Fault *full = sim_suffers(world, KIND(SaturateBandwidth), from, to);
+    sim_Fault *cut = sim_suffers(world, KIND(TakeLinkDown), from, to);
+    cut = cut ? cut : cut_at(world, from, SIM_OUTGOING);
+    cut = cut ? cut : cut_at(world, to, SIM_INCOMING);
+    if (cut && !sim_reaches(from, to)) {
+        cut->effects++;
+        return true;
+    }
+    if (drop && happens(world, drop->strength)) {
+        drop->effects++;
+        return true;
+    }
+    return (full && happens(world, OVERFLOW_PARTS)) || happens(world, world->plan.link.loss);
+}
+
+static void deliver(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,
+                    dol_String bytes)
+{
+    sim_Fault *corrupt = sim_suffers(world, KIND(CorruptMessages), from, to);
+    bool damaged = corrupt && happens(world, corrupt->strength);
+    unsigned char *data = sim_keep_bytes(&world->events, bytes);
+    if (damaged)
+        corrupt->effects++;
+    sim_Event *event = sim_schedule(world, world->now + sim_travel(world, from, to), kind, to);
+    event->from = from->index;
+    event->damaged = damaged;
+    event->data = data;
+    event->len = bytes.len;
+}
+
+void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,
+              dol_String bytes)
+{
+    sim_Counts *counts = &world->counts;
+    counts->frames++;
+    counts->bytes += bytes.len + SIGNATURE;
+    /* Messages of the groups travel on streams, and may be longer. */
+    if (kind == SIM_FRAME && bytes.len + SIGNATURE > counts->largest)
+        counts->largest = bytes.len + SIGNATURE;
+    if (loses(world, from, to)) {
+        counts->lost++;
+        return;
+    }
+    deliver(world, kind, from, to, bytes);
+    if (happens(world, world->plan.link.twice))
+        deliver(world, kind, from, to, bytes);
+}

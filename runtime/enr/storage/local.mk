@@ -1,0 +1,12 @@
+if NODE
+libnode_la_SOURCES += \
+    runtime/enr/storage/recorder.c runtime/enr/storage/recorder.h \
+    runtime/enr/storage/sql_export.c runtime/enr/storage/sql_export.h \
+    runtime/enr/storage/wal.c runtime/enr/storage/wal.h
+
+unit_programs += tests/runtime/enr/storage/sql_export
+tests_runtime_enr_storage_sql_export_SOURCES = tests/runtime/enr/storage/sql_export.c
+tests_runtime_enr_storage_sql_export_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_storage_sql_export_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_storage_sql_export_OBJECTS)
+endif

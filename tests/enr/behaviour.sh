@@ -1,7 +1,0 @@
-#!/bin/sh
-# RUN
-# Tests the ENR specifications in the situations of cases.dol. The expected results were worked out
-# by hand.
-set -u
-. "$srcdir/tests/harness/values.sh"
-values "$srcdir/tests/enr/behaviour.tsv" enr "$srcdir/specs/enr" "$srcdir/tests/enr/cases.dol"

@@ -1,7 +1,0 @@
-#!/bin/sh
-# RUN
-# Tests the numbers of the ENR specifications. Every expression of vectors.tsv must have the value
-# beside it. Where the listing in the architecture document gives another value, that one is wrong.
-set -u
-. "$srcdir/tests/harness/values.sh"
-values "$srcdir/tests/enr/vectors.tsv" enr "$srcdir/specs/enr"

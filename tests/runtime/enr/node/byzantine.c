@@ -1,0 +1,338 @@
+/* A network of three nodes whose leader lies, whichever it is. In the first test, it puts orders in
+   the name of another node into each entry of the log: one with a signature of its own, a genuine
+   one that it has changed, and a genuine one that has been carried out already. Only what the other
+   node has ordered may count. In the other tests, the first entry that a node wants to write is
+   dated a month ahead, freezes the credits of a node that answers, or brings credits from another
+   region that nobody has sent. The others must not let it write that. The program is linked with
+   --wrap=consensus_propose. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/node/node.h"
+#include "enr/identity/setup.h"
+#include "port.h"
+
+#include <signal.h>
+#include <sqlite3.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, TIMEOUT = 40 /* s */ };
+enum { VICTIM, PAYEE, THIEF };
+#define MONTH (UINT64_C(30) * 24 * 3600 * 1000) /* ms */
+
+static enum { FORGE, HURRY, FREEZE, INVENT } habit;
+
+typedef struct Member {
+    char directory[60], config[80];
+    node_Identity me;
+    struct sockaddr_in6 http;
+    pid_t pid;
+} Member;
+
+static Member members[NODES];
+static node_Network network;
+
+/* ---- the lies ---- */
+
+ConsensusResult __real_consensus_propose(Consensus *member, const void *bytes, size_t size,
+                                         ConsensusPlace *place);
+ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
+                                         ConsensusPlace *place);
+
+typedef struct Lie {
+    dol_String entry;
+    node_Bytes genuine; /* an order of the victim, packed */
+} Lie;
+
+static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
+                                      enr_accounts_Payment *payment,
+                                      uint8_t proof[CORE_PROOF_BYTES])
+{
+    enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
+    mesh_wire_LedgerRequest order = {.by = victim,
+                                     .number = number,
+                                     .authority = {.tag = enr_accounts_Authority_Owner},
+                                     .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
+    order.authority.as.Owner = victim;
+    order.command.as.PayAll._0 = victim;
+    order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
+    node_sign_order(&members[THIEF].me, &network,
+                    dol_pack(ctx, &mesh_wire_LedgerRequest_type, &order), proof);
+    order.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
+    return order;
+}
+
+static void lie(dol_Context *ctx, void *data)
+{
+    Lie *lie = data;
+    mesh_wire_Batch batch;
+    mesh_wire_LedgerRequest orders[20], old;
+    uint8_t proof[CORE_PROOF_BYTES];
+    uint32_t count = 0;
+    enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.name)}, {100}};
+    dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
+    assert_true(batch.orders.len < 10);
+    for (uint32_t i = 0; i < batch.orders.len; i++) {
+        const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
+        orders[count++] = *order;
+        if (!lie->genuine.len && order->command.tag == enr_accounts_LedgerCommand_PayAll) {
+            dol_String bytes = dol_pack(ctx, &mesh_wire_LedgerRequest_type, order);
+            node_bytes_append(&lie->genuine, bytes.data, bytes.len);
+        }
+    }
+    orders[count++] = forged(ctx, batch.at.ms * 1000, &stolen, proof);
+    if (lie->genuine.len) {
+        dol_unpack(ctx, &mesh_wire_LedgerRequest_type,
+                   (dol_String){(char *)lie->genuine.data, lie->genuine.len}, &old);
+        orders[count++] = old;
+        old.number = batch.at.ms * 1000 + 1;
+        orders[count++] = old;
+    }
+    batch.orders = (dol_List_mesh_wire_LedgerRequest){orders, count, 0};
+    lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+}
+
+static void abuse_leadership(dol_Context *ctx, void *data)
+{
+    Lie *lie = data;
+    mesh_wire_Batch batch;
+    mesh_wire_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
+                                     .authority = {.tag = enr_accounts_Authority_Septal},
+                                     .command = {.tag = enr_accounts_LedgerCommand_Isolate}};
+    abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
+    dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
+    if (habit == INVENT) { /* it is its own witness */
+        static uint8_t proof[CORE_PROOF_BYTES];
+        static mesh_wire_Attestation attestation = {.proof = {proof, CORE_PROOF_BYTES, 0}};
+        attestation.by = abuse.by;
+        abuse.authority.tag = enr_accounts_Authority_Writer;
+        abuse.command = (enr_accounts_LedgerCommand){.tag = enr_accounts_LedgerCommand_Accept};
+        abuse.command.as.Accept = (enr_accounts_RegionTransfer){
+            .from = abuse.by, .from_region = {7}, .to = abuse.by, .amount = {500}};
+        abuse.evidence = (dol_List_mesh_wire_Attestation){&attestation, 1, 0};
+    }
+    if (habit == HURRY)
+        batch.at.ms += MONTH;
+    else
+        batch.orders = (dol_List_mesh_wire_LedgerRequest){&abuse, 1, 0};
+    lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+}
+
+ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,
+                                         ConsensusPlace *place)
+{
+    static dol_Context *ctx;
+    static Lie told;
+    static unsigned count;
+    if (!ctx)
+        ctx = dol_context_new(NULL);
+    dol_context_reset(ctx);
+    told.entry = (dol_String){bytes, size};
+    if ((habit == FORGE || !count++) &&
+        !dol_call(ctx, NULL, habit == FORGE ? lie : abuse_leadership, &told))
+        abort();
+    return __real_consensus_propose(member, told.entry.data, told.entry.len, place);
+}
+
+/* ---- the network ---- */
+
+static void write_members(const char *directory)
+{
+    static node_Founder founders[NODES];
+    unsigned port = first_port();
+    network = (node_Network){.balance = BALANCE, .founders = founders, .count = NODES};
+    for (unsigned i = 0; i < NODES; i++) {
+        Member *one = &members[i];
+        char address[40], http[40];
+        snprintf(one->directory, sizeof one->directory, "%s/%u", directory, i);
+        snprintf(one->config, sizeof one->config, "%s/%u/enr.toml", directory, i);
+        snprintf(address, sizeof address, "127.0.0.1:%u", port + 2 * i);
+        snprintf(http, sizeof http, "127.0.0.1:%u", port + 2 * i + 1);
+        assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
+        memcpy(founders[i].key, one->me.key, NODE_KEY);
+        node_read_address(address, &founders[i].address);
+        node_read_address(http, &one->http);
+    }
+    node_Bytes text = {0};
+    unsigned line;
+    node_write_network(&network, &text);
+    node_bytes_append(&text, "", 1);
+    assert_true(node_read_network((char *)text.data, &network, &line)); /* computes its name */
+    node_bytes_free(&text);
+    for (unsigned i = 0; i < NODES; i++)
+        assert_true(node_write_founding(members[i].directory, &network, true));
+}
+
+static void start(Member *member)
+{
+    member->pid = fork();
+    if (member->pid)
+        return;
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (!freopen("/dev/null", "w", stderr))
+        _exit(2);
+    _exit(node_run(member->config, NULL, NULL));
+}
+
+/* Sends a request to a node. Returns whether the answer contains a text. */
+static bool answers(const Member *member, const char *method, const char *path, const char *body,
+                    const char *text)
+{
+    static char answer[1 << 16];
+    char file[100];
+    size_t len = 0;
+    ssize_t n = 0;
+    node_Bytes token;
+    snprintf(file, sizeof file, "%s/api.token", member->directory);
+    int node = socket(AF_INET6, SOCK_STREAM, 0);
+    if (connect(node, (const struct sockaddr *)&member->http, sizeof member->http) == 0 &&
+        node_read_file(file, 100, &token)) {
+        dprintf(node,
+                "%s %s HTTP/1.1\r\nHost: localhost:%u\r\nConnection: close\r\n"
+                "Authorization: Bearer %.*s\r\nContent-Length: %zu\r\n\r\n%s",
+                method, path, ntohs(member->http.sin6_port), (int)token.len, (char *)token.data,
+                strlen(body), body);
+        node_bytes_free(&token);
+        while ((n = read(node, answer + len, sizeof answer - 1 - len)) > 0)
+            len += (size_t)n;
+    }
+    close(node);
+    answer[len] = 0;
+    return strstr(answer, text) != NULL;
+}
+
+/* Asks again and again, for some seconds. */
+static bool will_answer(const Member *member, const char *method, const char *path,
+                        const char *body, const char *text)
+{
+    for (int i = 0; i < TIMEOUT * 5; i++) {
+        if (answers(member, method, path, body, text))
+            return true;
+        usleep(200000);
+    }
+    return false;
+}
+
+static void expect_credits(const Member *owner, unsigned credits)
+{
+    char text[100];
+    snprintf(text, sizeof text, "\"%s\":{\"amount\":%u}", owner->me.name, credits);
+    for (int i = 0; i < NODES; i++)
+        assert_true(will_answer(&members[i], "GET", "/v1/status", "", text));
+}
+
+static void begin(char *directory)
+{
+    assert_non_null(mkdtemp(directory));
+    write_members(directory);
+    for (int i = 0; i < NODES; i++)
+        start(&members[i]);
+    assert_true(will_answer(&members[VICTIM], "GET", "/v1/status", "", "\"nexus\":\""));
+}
+
+static void end(const char *directory)
+{
+    char command[60];
+    for (int i = 0; i < NODES; i++)
+        kill(members[i].pid, SIGTERM);
+    for (int i = 0; i < NODES; i++)
+        waitpid(members[i].pid, NULL, 0);
+    free(network.founders);
+    snprintf(command, sizeof command, "rm -r %s", directory);
+    assert_int_equal(system(command), 0);
+}
+
+static void test_forged_orders(void **state)
+{
+    char directory[] = "/tmp/enr-test-XXXXXX", body[60];
+    (void)state;
+    habit = FORGE;
+    begin(directory);
+    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
+    for (int i = 0; i < PAYMENTS; i++)
+        assert_true(answers(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
+    /* The tax is 2 %. */
+    expect_credits(&members[VICTIM], BALANCE - PAYMENTS * PRICE * 102 / 100);
+    expect_credits(&members[PAYEE], BALANCE + PAYMENTS * PRICE);
+    expect_credits(&members[THIEF], BALANCE);
+    for (int i = 0; i < NODES; i++)
+        assert_true(answers(&members[i], "GET", "/v1/status", "", "has not signed"));
+    end(directory);
+}
+
+/* Counts the lies in the books of a node, and stores the number of all orders. */
+static int count_lies(const Member *member, int *orders)
+{
+    char path[90], question[200];
+    sqlite3 *snapshot;
+    sqlite3_stmt *statement;
+    snprintf(path, sizeof path, "%s/books.sqlite", member->directory);
+    snprintf(question, sizeof question,
+             "SELECT count(*) FILTER (WHERE command LIKE '%%Isolate%%' "
+             "OR command LIKE '%%Accept%%' OR at > %lld), count(*) FROM orders",
+             ((long long)time(NULL) + 3600) * 1000);
+    assert_int_equal(sqlite3_open(path, &snapshot), SQLITE_OK);
+    assert_int_equal(sqlite3_prepare_v2(snapshot, question, -1, &statement, NULL), SQLITE_OK);
+    assert_int_equal(sqlite3_step(statement), SQLITE_ROW);
+    int lies = sqlite3_column_int(statement, 0);
+    *orders = sqlite3_column_int(statement, 1);
+    sqlite3_finalize(statement);
+    sqlite3_close(snapshot);
+    return lies;
+}
+
+static void expect_objection(void)
+{
+    char directory[] = "/tmp/enr-test-XXXXXX", body[60];
+    int orders = 0;
+    bool noticed = false;
+    begin(directory);
+    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
+    assert_true(will_answer(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
+    for (int i = 0; i < NODES; i++)
+        noticed |= answers(&members[i], "GET", "/v1/status", "", "cannot be true");
+    assert_true(noticed);
+    for (int i = 0; i < 50 && !orders; i++, usleep(200000)) /* the file follows within a second */
+        assert_int_equal(count_lies(&members[VICTIM], &orders), 0);
+    assert_true(orders > 0);
+    end(directory);
+}
+
+static void test_wrong_time(void **state)
+{
+    (void)state;
+    habit = HURRY;
+    expect_objection();
+}
+
+static void test_needless_isolation(void **state)
+{
+    (void)state;
+    habit = FREEZE;
+    expect_objection();
+}
+
+static void test_invented_credits(void **state)
+{
+    (void)state;
+    habit = INVENT;
+    expect_objection();
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_forged_orders), cmocka_unit_test(test_wrong_time),
+        cmocka_unit_test(test_needless_isolation), cmocka_unit_test(test_invented_credits)};
+    return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,304 @@
+/* Tests how a node protects itself from other members of its network, and its credits while it gets
+   a new key. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/node/node.h"
+#include "enr/identity/rekey.h"
+#include "enr/identity/setup.h"
+#include "port.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* ---- prices ---- */
+
+/* An answer has the number of a question, and then 17 bytes: see buy.c. */
+static void answer(node_Node *node, const node_Peer *from, uint64_t number)
+{
+    uint8_t data[25] = {0};
+    node_store_le(data, number, 8);
+    node_on_price_response(node, from, data, sizeof data);
+}
+
+static bool waits(const node_Node *node, uint64_t request)
+{
+    const node_Payment *payment = node->payments;
+    while (payment && payment->request != request)
+        payment = payment->next;
+    return payment != NULL;
+}
+
+/* Only the node that was asked for a price can answer, and nobody can answer a payment. */
+static void test_price_answers(void **state)
+{
+    node_Node *node = node_alloc(1, sizeof *node);
+    node_Peer asked = {0}, other = {0};
+    node_Payment *payment = node_alloc(1, sizeof *payment);
+    node_Payment *price = node_alloc(1, sizeof *price);
+    (void)state;
+    *payment = (node_Payment){.request = 1, .next = price};
+    *price = (node_Payment){.request = 2, .asked = &asked, .until = 1};
+    node->payments = payment;
+    answer(node, &asked, 1);
+    answer(node, &other, 1);
+    answer(node, &other, 2);
+    assert_true(waits(node, 1) && waits(node, 2));
+    answer(node, &asked, 2);
+    assert_true(waits(node, 1) && !waits(node, 2));
+    free(payment);
+    free(node);
+}
+
+/* ---- a network of two founders ---- */
+
+typedef struct Place {
+    char directory[100], config_path[120];
+    node_Identity us, them;
+    node_Founder founders[2];
+    node_Network network;
+    node_Config config;
+} Place;
+
+/* Makes the folder of the node `us`. The other founder has no folder. */
+static void make_place(Place *place, unsigned port)
+{
+    char address[40], http[40];
+    node_Bytes text = {0};
+    unsigned line;
+    *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
+    assert_non_null(mkdtemp(place->directory));
+    snprintf(address, sizeof address, "127.0.0.1:%u", port);
+    snprintf(http, sizeof http, "127.0.0.1:%u", port + 1);
+    assert_true(node_write_directory(place->directory, address, http, 0, &place->us));
+    crypto_sign_keypair(place->them.key, place->them.secret);
+    node_name(place->them.key, place->them.name);
+    memcpy(place->founders[0].key, place->us.key, NODE_KEY);
+    memcpy(place->founders[1].key, place->them.key, NODE_KEY);
+    node_read_address(address, &place->founders[0].address);
+    node_read_address("127.0.0.1:1", &place->founders[1].address);
+    node_Network network = {.balance = 5, .founders = place->founders, .count = 2};
+    node_write_network(&network, &text);
+    node_bytes_append(&text, "", 1);
+    assert_true(node_read_network((char *)text.data, &place->network, &line));
+    node_bytes_free(&text);
+    assert_true(node_write_founding(place->directory, &place->network, true));
+    snprintf(place->config_path, sizeof place->config_path, "%s/enr.toml", place->directory);
+    assert_true(node_read_config(place->config_path, &place->config));
+}
+
+static void remove_place(Place *place)
+{
+    char command[120];
+    snprintf(command, sizeof command, "rm -r %s", place->directory);
+    assert_int_equal(system(command), 0);
+    free(place->network.founders);
+}
+
+/* ---- a core that fails ---- */
+
+static void on_frame(void *user, dol_String to, dol_String frame)
+{
+    (void)user;
+    (void)to;
+    (void)frame;
+}
+
+static void on_request(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+{
+    (void)user;
+    (void)proposal;
+    (void)entry;
+}
+
+static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+{
+    node_on_payment_result(user, request, end);
+}
+
+/* A call that fails changes nothing, so the core will never say how the payment has ended. */
+static void test_failed_payment(void **state)
+{
+    static const core_Effects effects = {
+        .send = on_frame, .propose = on_request, .ended = on_ended};
+    static Place place;
+    node_Node *node = node_alloc(1, sizeof *node);
+    (void)state;
+    make_place(&place, 1000);
+    enr_types_NodeRecord record = place.config.record;
+    record.id.value = dol_str(place.us.name);
+    const node_node_NodeOptions genesis = {.record = record,
+                                           .known = {&record, 1, 0},
+                                           .balance = {5},
+                                           .gates = {true, place.config.gates}};
+    node->me = place.us;
+    node->settling = true; /* nothing else is to happen */
+    node->core = core_context_new(&effects, NULL);
+    assert_non_null(node->core);
+    node->mesh = core_node_new(node->core, &genesis, 1, node);
+    assert_non_null(node->mesh);
+    node_pay(node, dol_str("\xff"), 5, false, NULL); /* no text, so the core refuses it */
+    assert_int_equal(node->counts.faults, 1);
+    assert_int_equal(node->counts.unpaid, 1);
+    assert_null(node->payments);
+    core_node_free(node->mesh);
+    core_context_free(node->core);
+    free(node);
+    remove_place(&place);
+}
+
+/* ---- a revoked key ---- */
+
+enum { STREAMS = 2, MAX_SECONDS = 20 };
+
+/* The other founder, who has opened two streams before its key is revoked. */
+typedef struct Intruder {
+    const Place *place;
+    uv_loop_t loop;
+    uv_timer_t second;
+    node_Listener listener;
+    unsigned welcome, seconds, closed;
+    bool revoked;
+} Intruder;
+
+static bool on_ready(void *user, node_Stream *stream)
+{
+    Intruder *intruder = user;
+    node_stream_set_member(stream);
+    intruder->welcome++;
+    return true;
+}
+
+static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
+{
+    (void)user;
+    (void)stream;
+    (void)data;
+    (void)len;
+}
+
+static void on_closed(void *user, node_Stream *stream)
+{
+    Intruder *intruder = user;
+    (void)stream;
+    intruder->closed += intruder->revoked;
+}
+
+static void on_second(uv_timer_t *timer)
+{
+    Intruder *intruder = timer->data;
+    node_Listener *listener = &intruder->listener;
+    uint8_t message[1 + NODE_REVOCATION] = {NODE_REVOKED}, clock[9] = {NODE_CLOCK};
+    intruder->seconds++;
+    if (!listener->streams && !intruder->revoked) { /* the node may not listen yet */
+        struct sockaddr_in6 address = intruder->place->founders[0].address;
+        for (int i = 0; i < STREAMS; i++)
+            node_stream_connect(listener, &address);
+    } else if (intruder->welcome >= STREAMS && !intruder->revoked) {
+        const Place *place = intruder->place;
+        intruder->revoked = true;
+        node_sign_revocation(&place->them, &place->network, place->them.key, NULL, message + 1);
+        node_stream_send(listener->streams, message, sizeof message);
+    } else if (listener->streams && intruder->revoked) {
+        node_stream_send(listener->streams, clock, sizeof clock);
+    }
+    if (intruder->closed == STREAMS || intruder->seconds == MAX_SECONDS) {
+        uv_close((uv_handle_t *)timer, NULL);
+        node_stream_close_all(listener);
+    }
+}
+
+static void test_revoked_streams(void **state)
+{
+    static Place place;
+    Intruder intruder = {.place = &place};
+    (void)state;
+    make_place(&place, first_port());
+    pid_t node = fork();
+    if (!node) {
+        if (!freopen("/dev/null", "w", stderr))
+            _exit(2);
+        _exit(node_run(place.config_path, NULL, NULL));
+    }
+    assert_int_equal(uv_loop_init(&intruder.loop), 0);
+    intruder.listener = (node_Listener){
+        &intruder, &intruder.loop, &place.them, on_ready, on_message, on_closed, 0, NULL, NULL};
+    uv_timer_init(&intruder.loop, &intruder.second);
+    intruder.second.data = &intruder;
+    uv_timer_start(&intruder.second, on_second, 0, 1000);
+    uv_run(&intruder.loop, UV_RUN_DEFAULT);
+    uv_loop_close(&intruder.loop);
+    kill(node, SIGTERM);
+    waitpid(node, NULL, 0);
+    remove_place(&place);
+    assert_true(intruder.revoked);
+    assert_true(intruder.seconds < MAX_SECONDS);
+}
+
+/* ---- a new key ---- */
+
+static void test_new_key(void **state)
+{
+    static Place place;
+    node_Identity new, found;
+    char name[150], old[150], change[150];
+    node_Bytes kept, admission;
+    (void)state;
+    make_place(&place, 1000);
+    snprintf(name, sizeof name, "%s/node.key", place.directory);
+    snprintf(old, sizeof old, "%s/node.key.revoked", place.directory);
+    snprintf(change, sizeof change, "%s/node.key.change", place.directory);
+    assert_false(node_find_new_key(&place.config, &new));
+    assert_true(node_make_new_key(&place.config, &new));
+    assert_true(node_make_new_key(&place.config, &found)); /* an attempt is repeated */
+    assert_string_equal(found.name, new.name);
+    /* The new key may have no credits yet. */
+    assert_true(node_own_key(&place.config, &found));
+    assert_string_equal(found.name, place.us.name);
+    assert_true(node_decide_change(&place.config, &place.network, &place.us, new.key));
+    assert_true(node_read_file(change, 1000, &kept));
+    /* A crash after the first half of the change. */
+    assert_int_equal(rename(name, old), 0);
+    assert_true(node_own_key(&place.config, &found));
+    assert_string_equal(found.name, new.name);
+    assert_int_not_equal(access(change, F_OK), 0);
+    /* A crash before the last step. The change is not repeated. */
+    assert_true(node_write_file(change, kept.data, kept.len, 0600));
+    assert_true(node_own_key(&place.config, &found));
+    assert_string_equal(found.name, new.name);
+    assert_true(node_read_key(old, &found));
+    assert_string_equal(found.name, place.us.name);
+    /* Others accept the new key, and not the old one. */
+    node_Peers peers;
+    struct sockaddr_in6 address = place.founders[0].address;
+    node_peers_begin(&peers, &place.network, &new);
+    snprintf(name, sizeof name, "%s/revoked", place.directory);
+    node_bytes_free(&kept);
+    assert_true(node_read_file(name, 1000, &kept));
+    assert_int_equal(kept.len, NODE_REVOCATION);
+    assert_int_equal(node_learn_revocation(&peers, kept.data), NODE_UPDATED);
+    snprintf(name, sizeof name, "%s/admission", place.directory);
+    assert_true(node_read_file(name, 1000, &admission));
+    node_sign_own_record(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
+    assert_non_null(node_peer_with(&peers, new.key));
+    node_peers_end(&peers);
+    node_bytes_free(&kept);
+    node_bytes_free(&admission);
+    remove_place(&place);
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_price_answers), cmocka_unit_test(test_failed_payment),
+        cmocka_unit_test(test_revoked_streams), cmocka_unit_test(test_new_key)};
+    return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
+}

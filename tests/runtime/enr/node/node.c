@@ -1,0 +1,566 @@
+/* Tests how a real node protects itself: it detects damage to its log, and refuses datagrams from
+   strangers.
+
+   tests/runtime/enr/node/node 1000000 sends this many hostile datagrams, and prints how fast they
+   are refused. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/net/datagram.h"
+#include "enr/net/inbox.h"
+#include "enr/storage/wal.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+static uint64_t hostile = 20000;
+
+/* ---- the log ---- */
+
+enum { RECORDS = 6 };
+
+typedef struct Place {
+    char directory[100], log[120], mark[120];
+    node_Bytes truth;          /* the payloads of all records */
+    size_t ends[RECORDS + 1];  /* where each record ends in the file */
+    size_t parts[RECORDS + 1]; /* where each payload ends in `truth` */
+    node_Bytes file, first_marks, last_marks;
+} Place;
+
+static void write_records(node_Log *log, Place *place, int from, int to)
+{
+    for (int i = from; i < to; i++) {
+        char payload[40];
+        int len = snprintf(payload, sizeof payload, "record %d pays %d", i, i * 1000);
+        assert_true(node_log_write(log, false, payload, (size_t)len, 1000 + (uint64_t)i));
+        node_bytes_append(&place->truth, payload, (size_t)len);
+        place->ends[i + 1] = log->size;
+        place->parts[i + 1] = place->truth.len;
+    }
+}
+
+/* Makes a log of six records. Keeps the marks that it had after the fourth record and after the
+   last. */
+static void make_log(Place *place)
+{
+    node_LogReport report;
+    node_Log log;
+    *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
+    assert_non_null(mkdtemp(place->directory));
+    snprintf(place->log, sizeof place->log, "%s/books.log", place->directory);
+    snprintf(place->mark, sizeof place->mark, "%s/books.mark", place->directory);
+    node_log_check(place->directory, &report, NULL);
+    assert_int_equal(report.state, NODE_LOG_NEW);
+    assert_true(node_log_open(&log, place->directory, &report, 7));
+    write_records(&log, place, 0, 4);
+    assert_true(node_read_file(place->mark, 4096, &place->first_marks));
+    write_records(&log, place, 4, RECORDS);
+    node_log_close(&log);
+    assert_true(node_read_file(place->mark, 4096, &place->last_marks));
+    assert_true(node_read_file(place->log, 4096, &place->file));
+}
+
+static void remove_log(Place *place)
+{
+    unlink(place->log);
+    unlink(place->mark);
+    assert_int_equal(rmdir(place->directory), 0);
+    node_bytes_free(&place->truth);
+    node_bytes_free(&place->file);
+    node_bytes_free(&place->first_marks);
+    node_bytes_free(&place->last_marks);
+}
+
+static void put_file(const char *path, const node_Bytes *bytes, size_t len)
+{
+    FILE *file = fopen(path, "wb");
+    assert_non_null(file);
+    assert_int_equal(fwrite(bytes->data, 1, len, file), len);
+    assert_int_equal(fclose(file), 0);
+}
+
+/* Expects that the first `good` records are valid and that only their payloads are returned. */
+static void expect(const Place *place, node_LogState state, int good)
+{
+    node_LogReport report;
+    node_Bytes payload = {0};
+    node_log_check(place->directory, &report, &payload);
+    assert_int_equal(report.state, state);
+    assert_int_equal(report.records, good);
+    assert_int_equal(report.bytes, place->ends[good]);
+    assert_int_equal(payload.len, place->parts[good]);
+    if (payload.len)
+        assert_memory_equal(payload.data, place->truth.data, payload.len);
+    node_bytes_free(&payload);
+}
+
+static int record_at(const Place *place, size_t byte)
+{
+    int record = 0;
+    while (place->ends[record + 1] <= byte)
+        record++;
+    return record;
+}
+
+static void test_flipped_bits(void **state)
+{
+    Place place;
+    (void)state;
+    make_log(&place);
+    expect(&place, NODE_LOG_GOOD, RECORDS);
+    for (size_t byte = 0; byte < place.file.len; byte++) {
+        int record = record_at(&place, byte);
+        place.file.data[byte] ^= (uint8_t)(1 << byte % 8);
+        put_file(place.log, &place.file, place.file.len);
+        place.file.data[byte] ^= (uint8_t)(1 << byte % 8);
+        put_file(place.mark, &place.last_marks, place.last_marks.len);
+        expect(&place, NODE_LOG_DAMAGED, record);
+        /* The last two records were never acknowledged. */
+        put_file(place.mark, &place.first_marks, place.first_marks.len);
+        expect(&place, record < 4 ? NODE_LOG_DAMAGED : NODE_LOG_TORN, record);
+    }
+    remove_log(&place);
+}
+
+/* A crash leaves the zeros at the end of the file, into which records are written. */
+static void test_zeros(void **state)
+{
+    static const uint8_t zeros[3000];
+    Place place;
+    (void)state;
+    make_log(&place);
+    node_Bytes file = {0};
+    node_bytes_append(&file, place.file.data, place.file.len);
+    node_bytes_append(&file, zeros, sizeof zeros);
+    for (size_t extra = 1; extra <= sizeof zeros; extra += 97) {
+        put_file(place.log, &file, place.file.len + extra);
+        expect(&place, NODE_LOG_GOOD, RECORDS);
+    }
+    file.data[place.file.len + 5] = 1; /* the beginning of a record that was not synced */
+    put_file(place.log, &file, file.len);
+    expect(&place, NODE_LOG_TORN, RECORDS);
+    /* The last two records have vanished. */
+    memset(file.data + place.ends[4], 0, file.len - place.ends[4]);
+    put_file(place.log, &file, file.len);
+    expect(&place, NODE_LOG_DAMAGED, 4);
+    put_file(place.mark, &place.first_marks, place.first_marks.len);
+    expect(&place, NODE_LOG_GOOD, 4);
+    node_bytes_free(&file);
+    remove_log(&place);
+}
+
+/* Another process that reads the log while it is open must find the same records. */
+static void test_open_log(void **state)
+{
+    Place place;
+    node_LogReport report;
+    node_Log log;
+    (void)state;
+    make_log(&place);
+    node_log_check(place.directory, &report, NULL);
+    assert_true(node_log_open(&log, place.directory, &report, 7));
+    assert_true(node_log_write(&log, false, "more", 4, 5000));
+    node_log_check(place.directory, &report, NULL);
+    assert_int_equal(report.state, NODE_LOG_GOOD);
+    assert_int_equal(report.records, RECORDS + 1);
+    assert_int_equal(report.bytes, log.size);
+    assert_true(log.room > log.size);
+    node_log_close(&log);
+    remove_log(&place);
+}
+
+static void test_truncated(void **state)
+{
+    Place place;
+    (void)state;
+    make_log(&place);
+    for (size_t len = 0; len < place.file.len; len++) {
+        int records = record_at(&place, len);
+        put_file(place.log, &place.file, len);
+        put_file(place.mark, &place.last_marks, place.last_marks.len);
+        expect(&place, NODE_LOG_DAMAGED, records);
+        put_file(place.mark, &place.first_marks, place.first_marks.len);
+        bool whole = len == place.ends[records];
+        expect(&place,
+               records < 4 ? NODE_LOG_DAMAGED
+               : whole     ? NODE_LOG_GOOD
+                           : NODE_LOG_TORN,
+               records);
+    }
+    unlink(place.log);
+    expect(&place, NODE_LOG_DAMAGED, 0);
+    remove_log(&place);
+}
+
+/* A snapshot replaces all records. A crash may happen before its mark is written. */
+static void test_replaced(void **state)
+{
+    Place place;
+    node_LogReport report;
+    node_Log log;
+    node_Bytes payload = {0};
+    (void)state;
+    make_log(&place);
+    node_log_check(place.directory, &report, NULL);
+    assert_true(node_log_open(&log, place.directory, &report, 7));
+    assert_true(node_log_write(&log, true, "books", 5, 2000));
+    put_file(place.mark, &place.last_marks, place.last_marks.len);
+    node_log_close(&log);
+    node_log_check(place.directory, &report, &payload);
+    assert_int_equal(report.state, NODE_LOG_GOOD);
+    assert_int_equal(report.first, RECORDS + 1);
+    assert_int_equal(payload.len, 5);
+    /* Once a new file has been confirmed, finding the old one in its place means damage. */
+    assert_true(node_log_open(&log, place.directory, &report, 7));
+    assert_true(node_log_write(&log, false, "more", 4, 2001));
+    node_log_close(&log);
+    put_file(place.log, &place.file, place.file.len);
+    expect(&place, NODE_LOG_DAMAGED, RECORDS);
+    node_bytes_free(&payload);
+    remove_log(&place);
+}
+
+/* A crash may leave one mark incomplete. The previous mark is still valid. */
+static void test_torn_mark(void **state)
+{
+    Place place;
+    node_LogReport report;
+    (void)state;
+    make_log(&place);
+    place.last_marks.data[RECORDS % 2 * 512 + 3] ^= 1;
+    put_file(place.mark, &place.last_marks, place.last_marks.len);
+    node_log_check(place.directory, &report, NULL);
+    assert_int_equal(report.promised, RECORDS - 1);
+    expect(&place, NODE_LOG_GOOD, RECORDS);
+    remove_log(&place);
+}
+
+/* ---- messages from the network ---- */
+
+typedef struct Pair {
+    node_Identity us, them, stranger;
+    node_Founder founders[2];
+    node_Network network;
+    node_Peers peers;
+} Pair;
+
+static void draw(node_Identity *identity)
+{
+    crypto_sign_keypair(identity->key, identity->secret);
+    node_name(identity->key, identity->name);
+}
+
+static void make_pair(Pair *pair)
+{
+    node_Bytes text = {0};
+    unsigned line;
+    draw(&pair->us);
+    draw(&pair->them);
+    draw(&pair->stranger);
+    memcpy(pair->founders[0].key, pair->us.key, NODE_KEY);
+    memcpy(pair->founders[1].key, pair->them.key, NODE_KEY);
+    node_read_address("10.0.0.1:7946", &pair->founders[0].address);
+    node_read_address("[::1]:7946", &pair->founders[1].address);
+    node_Network network = {.balance = 5, .founders = pair->founders, .count = 2};
+    node_write_network(&network, &text);
+    node_bytes_append(&text, "", 1);
+    assert_true(node_read_network((char *)text.data, &pair->network, &line));
+    node_bytes_free(&text);
+    node_peers_begin(&pair->peers, &pair->network, &pair->us);
+}
+
+static void end_pair(Pair *pair)
+{
+    node_peers_end(&pair->peers);
+    free(pair->network.founders);
+}
+
+/* Makes a frame with the usual beginning, and returns its length. */
+static size_t frame_between(const char *from, const char *to, char frame[200])
+{
+    return (size_t)snprintf(frame, 200, "%c%s%c%s, and then the message", NODE_NAME, from,
+                            NODE_NAME, to);
+}
+
+static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, size_t len)
+{
+    node_Peer *from;
+    const uint8_t *frame;
+    size_t frame_len;
+    return node_datagram_verify(&pair->peers, datagram, len, &from, &frame, &frame_len);
+}
+
+/* ---- more datagrams than the node can process ---- */
+
+enum { TTL = 5000 /* ms that a critical one waits; the others 2 and 3 times as long */ };
+
+/* A datagram with a message of this kind, as the core packs it. */
+static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
+{
+    static const core_Effects none;
+    static const char name[] = "0123456789abcdef0123456789abcdef";
+    core_Context *core = core_context_new(&none, NULL);
+    mesh_wire_Frame frame = {{dol_str(name)}, {dol_str(name)}, {.tag = tag}};
+    dol_String bytes = core_pack(core, &mesh_wire_Frame_type, &frame);
+    assert_in_range(bytes.len, 1, NODE_FRAME_MAX_BYTES);
+    memset(datagram, 0, NODE_FRAME_HEAD);
+    memcpy(datagram + NODE_FRAME_HEAD, bytes.data, bytes.len);
+    core_context_free(core);
+    return NODE_FRAME_HEAD + bytes.len;
+}
+
+static const uint32_t kinds[NODE_PRIORITIES] = {mesh_wire_Message_Ping, mesh_wire_Message_Delivered,
+                                                mesh_wire_Message_Machine};
+
+static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
+{
+    uint8_t datagram[NODE_DATAGRAM];
+    for (int i = 0; i < NODE_PRIORITIES; i++) {
+        size_t len = write_message(kinds[i], datagram);
+        inbox->classes[i].ttl = (uint64_t)(i + 1) * TTL;
+        for (int k = 0; k < count; k++)
+            node_inbox_push(inbox, now, datagram, len);
+    }
+}
+
+/* Ten times as many arrive as can be processed. Each class gets its share: 4, 2 and 1 of 7. */
+static void test_no_class_starves(void **state)
+{
+    node_Inbox *inbox = calloc(1, sizeof *inbox);
+    node_Datagram letter;
+    int taken[NODE_PRIORITIES] = {0}, waited = 0;
+    (void)state;
+    assert_non_null(inbox);
+    for (uint64_t now = 1; now <= 100; now++) {
+        fill_inbox(inbox, now, 23);
+        for (int i = 0; i < 7; i++) {
+            assert_true(node_inbox_pop(inbox, now, &letter));
+            node_Priority class = node_priority(letter.data, letter.len);
+            taken[class]++;
+            waited = class == NODE_BACKGROUND ? 0 : waited + 1;
+            assert_true(waited < 7);
+            free(letter.data);
+        }
+    }
+    assert_int_equal(taken[NODE_CRITICAL], 400);
+    assert_int_equal(taken[NODE_MARKET], 200);
+    assert_int_equal(taken[NODE_BACKGROUND], 100);
+    /* All classes were full before the last seven were taken. */
+    assert_int_equal(inbox->full, NODE_PRIORITIES * (2300 - NODE_WAITING) - 693);
+    node_inbox_clear(inbox);
+    free(inbox);
+}
+
+/* Each class is dropped when its own time is over. */
+static void test_stale_datagrams(void **state)
+{
+    node_Inbox *inbox = calloc(1, sizeof *inbox);
+    node_Datagram letter;
+    (void)state;
+    assert_non_null(inbox);
+    fill_inbox(inbox, 1000, 2);
+    assert_true(node_inbox_pop(inbox, 1000 + TTL, &letter)); /* still in time */
+    assert_int_equal(node_priority(letter.data, letter.len), NODE_CRITICAL);
+    free(letter.data);
+    for (int i = 0; i < 2; i++) {
+        assert_true(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
+        assert_int_equal(node_priority(letter.data, letter.len), NODE_BACKGROUND);
+        free(letter.data);
+    }
+    assert_false(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
+    assert_int_equal(inbox->stale, 3);
+    free(inbox);
+}
+
+static void test_hostile_datagrams(void **state)
+{
+    Pair pair;
+    char frame[200];
+    uint8_t datagram[NODE_DATAGRAM], copy[NODE_DATAGRAM + 1] = {0};
+    struct timespec begin, end;
+    (void)state;
+    make_pair(&pair);
+    size_t frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    size_t len = node_datagram_sign(&pair.them, &pair.network, 1000, frame, frame_len, datagram);
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &begin);
+    for (uint64_t i = 0; i < hostile; i++) {
+        memcpy(copy, datagram, len);
+        for (uint32_t flips = 1 + randombytes_uniform(3); flips > 0; flips--)
+            copy[randombytes_uniform((uint32_t)len)] ^= (uint8_t)(1 + randombytes_uniform(255));
+        if (memcmp(copy, datagram, len) != 0)
+            assert_int_not_equal(open_one(&pair, copy, len), NODE_VALID);
+    }
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &end);
+    if (hostile > 20000)
+        printf("# %.0f hostile datagrams a second of one core\n",
+               (double)hostile / ((double)(end.tv_sec - begin.tv_sec) +
+                                  (double)(end.tv_nsec - begin.tv_nsec) / 1e9));
+    for (size_t part = 0; part < len; part++)
+        assert_int_not_equal(open_one(&pair, datagram, part), NODE_VALID);
+    assert_int_equal(open_one(&pair, copy, sizeof copy), NODE_MALFORMED);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_VALID);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_REPLAYED);
+    end_pair(&pair);
+}
+
+static void test_forged_datagrams(void **state)
+{
+    Pair pair;
+    char frame[200];
+    uint8_t datagram[NODE_DATAGRAM];
+    (void)state;
+    make_pair(&pair);
+    /* The signer does not belong to the network. */
+    size_t frame_len = frame_between(pair.stranger.name, pair.us.name, frame);
+    size_t len = node_datagram_sign(&pair.stranger, &pair.network, 1, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
+    /* The frame names another sender and another receiver. */
+    frame_len = frame_between(pair.us.name, pair.us.name, frame);
+    len = node_datagram_sign(&pair.them, &pair.network, 1, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
+    frame_len = frame_between(pair.them.name, pair.stranger.name, frame);
+    len = node_datagram_sign(&pair.them, &pair.network, 2, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
+    /* Another version has sent it. */
+    frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    len = node_datagram_sign(&pair.them, &pair.network, 3, frame, frame_len, datagram);
+    datagram[3]--;
+    assert_int_equal(open_one(&pair, datagram, len), NODE_VERSION_MISMATCH);
+    /* The datagram comes from another network with the same nodes. */
+    node_Network other = pair.network;
+    other.id[0] ^= 1;
+    frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    len = node_datagram_sign(&pair.them, &other, 3, frame, frame_len, datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_BAD_SIGNATURE);
+    end_pair(&pair);
+}
+
+/* Datagrams may arrive in another order, and each counts only once. */
+static void test_numbers(void **state)
+{
+    static const struct {
+        uint64_t number;
+        bool is_new;
+    } steps[] = {{100, true},  {100, false}, {102, true},  {101, true},  {101, false}, {102, false},
+                 {163, true},  {100, false}, {101, false}, {103, true},  {103, false}, {227, true},
+                 {163, false}, {164, true},  {164, false}, {1000, true}, {999, true},  {937, true},
+                 {936, false}, {227, false}, {1000, false}};
+    node_Peer peer = {0};
+    (void)state;
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
+        assert_int_equal(node_replay_window_accept(&peer, steps[i].number), steps[i].is_new);
+}
+
+static void test_records(void **state)
+{
+    Pair pair;
+    node_Peers theirs;
+    struct sockaddr_in6 address;
+    uint8_t record[NODE_RECORD], admission[NODE_SIGNATURE];
+    (void)state;
+    make_pair(&pair);
+    node_read_address("10.0.0.9:7000", &address);
+    /* The stranger is not a founder, so admitting itself has no effect. */
+    node_peers_begin(&theirs, &pair.network, &pair.stranger);
+    node_admit(&pair.stranger, &pair.network, pair.stranger.key, admission);
+    node_sign_own_record(&theirs, pair.stranger.key, admission, &address, 3, 50);
+    assert_null(node_peer_with(&theirs, pair.stranger.key));
+    /* A member admits it. */
+    node_admit(&pair.them, &pair.network, pair.stranger.key, admission);
+    node_sign_own_record(&theirs, pair.them.key, admission, &address, 3, 50);
+    const node_Peer *peer = node_peer_with(&theirs, pair.stranger.key);
+    assert_non_null(peer);
+    memcpy(record, peer->record, sizeof record);
+    for (size_t byte = 0; byte < sizeof record; byte++) {
+        record[byte] ^= 0x10;
+        assert_int_not_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
+        record[byte] ^= 0x10;
+    }
+    assert_int_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
+    assert_int_equal(node_peers_update(&pair.peers, record), NODE_OLD);
+    node_peers_end(&theirs);
+    end_pair(&pair);
+}
+
+/* Lets a node introduce itself to all that know its admission, and returns what they say. */
+static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
+                                      uint64_t now)
+{
+    node_Peers theirs;
+    struct sockaddr_in6 address;
+    uint8_t admission[NODE_SIGNATURE];
+    node_read_address("10.0.0.9:7000", &address);
+    node_peers_begin(&theirs, &pair->network, who);
+    node_admit(by, &pair->network, who->key, admission);
+    node_sign_own_record(&theirs, by->key, admission, &address, 3, now);
+    node_UpdateResult updated =
+        node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
+    node_peers_end(&theirs);
+    return updated;
+}
+
+static void test_revocations(void **state)
+{
+    Pair pair;
+    node_Identity new, other;
+    char frame[200];
+    uint8_t revocation[NODE_REVOCATION], datagram[NODE_DATAGRAM];
+    (void)state;
+    make_pair(&pair);
+    draw(&new);
+    draw(&other);
+    const node_Peer *them = node_peer_with(&pair.peers, pair.them.key);
+    /* The stranger is admitted by `them`, so `us` cannot revoke it. */
+    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 50), NODE_UPDATED);
+    node_sign_revocation(&pair.us, &pair.network, pair.stranger.key, NULL, revocation);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_FORGED);
+    node_sign_revocation(&pair.them, &pair.network, pair.stranger.key, NULL, revocation);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_OLD);
+    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 60), NODE_OLD);
+    /* A founder revokes itself, and names its new key. */
+    node_sign_revocation(&pair.them, &pair.network, pair.them.key, new.key, revocation);
+    for (size_t byte = 0; byte < sizeof revocation; byte++) {
+        revocation[byte] ^= 0x10;
+        assert_int_not_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
+        revocation[byte] ^= 0x10;
+    }
+    assert_false(them->revoked);
+    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
+    assert_true(them->revoked);
+    size_t len = node_datagram_sign(&pair.them, &pair.network, 9, frame,
+                                    frame_between(pair.them.name, pair.us.name, frame), datagram);
+    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
+    /* The old key can admit nobody but the new one. */
+    assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);
+    assert_int_equal(introduce_to(&pair, &new, &pair.them, 70), NODE_UPDATED);
+    end_pair(&pair);
+}
+
+int main(int argc, char **argv)
+{
+    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
+                                              cmocka_unit_test(test_truncated),
+                                              cmocka_unit_test(test_replaced),
+                                              cmocka_unit_test(test_torn_mark),
+                                              cmocka_unit_test(test_zeros),
+                                              cmocka_unit_test(test_open_log),
+                                              cmocka_unit_test(test_hostile_datagrams),
+                                              cmocka_unit_test(test_forged_datagrams),
+                                              cmocka_unit_test(test_numbers),
+                                              cmocka_unit_test(test_records),
+                                              cmocka_unit_test(test_revocations),
+                                              cmocka_unit_test(test_no_class_starves),
+                                              cmocka_unit_test(test_stale_datagrams)};
+    if (argc > 1)
+        hostile = strtoull(argv[1], NULL, 10);
+    return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
+}

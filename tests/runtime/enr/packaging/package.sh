@@ -1,0 +1,40 @@
+# RUN
+# WAITS
+# SLOW
+# NEEDS: dpkg-shlibdeps debootstrap
+# The Debian package, in a new system that contains only what the package asks for: the base of the
+# container image. MIRROR may name another mirror of Debian.
+set -u
+enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
+[ "$(id -u)" = 0 ] || { echo "debootstrap needs root"; exit 77; }
+root=$scratch/root
+trap 'umount "$root/proc" 2>/dev/null' EXIT
+verdict() { # name, whether it is so
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
+}
+package=$(sh "$srcdir/runtime/enr/packaging/deb.sh" "$builddir" "$srcdir" 0.1.0 2>"$scratch/out")
+verdict "make deb" $?
+sh "$srcdir/docs/operations/base.sh" "$package" "$scratch/image" >"$scratch/out" 2>&1
+code=$?
+if [ $code != 0 ] && grep -q 'Failed getting\|Unable to connect' "$scratch/out"; then
+    echo "ok no mirror of Debian can be reached"
+    exit 0
+fi
+verdict "the base of the container image" $code
+rm -f "$package"
+
+# What the Containerfile does.
+mkdir "$root"
+tar -C "$root" -xf "$scratch/image/base.tar"
+mount -t proc proc "$root/proc"
+cp "$scratch/image/enr.deb" "$root/tmp/enr.deb"
+chroot "$root" sh -c 'dpkg -i /tmp/enr.deb' >"$scratch/out" 2>&1
+verdict "the package can be installed" $?
+chroot "$root" su -s /bin/sh enr -c 'enr init --folder /var/lib/enr && enr status --help' \
+    >"$scratch/out" 2>&1
+verdict "its user founds a network" $?
+chroot "$root" sh -c 'enr up --nodes 3 --port 9100 --seconds 4' >"$scratch/out" 2>&1
+grep -q '3 nodes run' "$scratch/out"
+verdict "enr runs with the packages that it names" $?
+chroot "$root" dpkg --purge enr >"$scratch/out" 2>&1 && [ ! -e "$root/usr/bin/enr" ]
+verdict "the package can be removed" $?

@@ -1,0 +1,99 @@
+# RUN
+# LONG
+# Tests the command line of enr. A run must be the same in every process, with every optimisation
+# level of the node.
+set -u
+verdict() { # name, whether it is so
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
+}
+
+run() {
+    "$1" sim --seconds 60 --kill nexus@20 --part 50%@30+10 --seed 7 2>"$scratch/faults"
+}
+run enr >"$scratch/first"
+verdict "a network lives and keeps its credits" $?
+tail -n 1 "$scratch/first" | grep -q '^state     [0-9a-f]\{16\}$'
+verdict "the run ends with its state" $?
+grep -q 'follow' "$scratch/first"
+verdict "a nexus is replaced" $?
+run enr | cmp -s - "$scratch/first"
+verdict "a fresh process gives the same run" $?
+enr sim --seconds 20 --kill n03@0+4 --damage nexus@8+2 --deaf n05@12+3 >"$scratch/more" &&
+    [ "$(grep -cE 'is killed|starts again|are damaged|n05 is unable to hear' "$scratch/more")" = 6 ]
+verdict "faults at second 0, restarts, damaged logs and one-way cuts" $?
+
+# The same node, compiled with another optimisation level.
+flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"
+others=$(find "$builddir/runtime" -path '*/.libs' -prune -o -name 'libsim_la-*.o' -print -o \
+    -name 'enr-*.o' -print)
+engine=$(find "$builddir/runtime/enr/consensus" -maxdepth 1 -name 'libconsensus.a' 2>/dev/null)
+if [ -f "$builddir/.libs/libnode.a" ]; then
+    engine="$builddir/.libs/libnode.a $builddir/.libs/libdolc-core.a $engine"
+    engine="$engine $(sed -n 's/^NODE_LIBS = //p' "$builddir/Makefile")"
+    enr gateway --help >/dev/null && engine="$engine -lcurl"
+fi
+for level in -O0 -O2; do
+    # shellcheck disable=SC2086
+    ${CC:-cc} $flags $level -o "$scratch/enr$level" "$builddir/enr.gen/node/node.c" $others \
+        $engine "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
+        run "$scratch/enr$level" | cmp -s - "$scratch/first"
+    verdict "the node compiled with $level gives the same run" $?
+done
+
+# Expects an error message and exit status 2 for a wrong command line.
+refused() { # words of the message, arguments...
+    words=$1
+    label=$(basename "$(eval "printf '%s' \"\${$#}\"")")
+    shift
+    enr "$@" >"$scratch/out" 2>"$scratch/err"
+    code=$?
+    [ "$code" = 2 ] && [ ! -s "$scratch/out" ] && grep -q "$words" "$scratch/err"
+    verdict "refused: $words ($label)" $?
+}
+refused 'usage: enr'
+refused "there is no command 'simulate'" simulate
+refused 'whole number' sim --nodes many
+refused 'too few for 9 regions' sim --nodes 10 --regions 9
+refused "'--kill nexus' is no fault" sim --kill nexus
+refused 'such as n07@60+10' sim --pause n07@60
+refused "'n99' means no nodes of this network; give a name from n00 to n23" sim --kill n99@5
+refused "'3x' means no nodes" sim --pause 3x@5+1
+refused "'101%' means no nodes" sim --part 101%@5+1
+refused "'1%' means no nodes" sim --kill 1%@5
+refused "'25' means no nodes" sim --kill 25@5
+refused "the name of no scenario" chaos nothing
+refused "more than one scenario" chaos failure
+refused 'seeds is a whole number from 1 to 1000000' chaos --seeds 0
+
+# Scenarios that a user has written.
+export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
+enr chaos --seeds 2 "$srcdir/docs/examples/chaos/deaths.dol" >"$scratch/own" 2>&1 &&
+    grep -q '^Two Deaths: 2 of 2 runs passed$' "$scratch/own"
+verdict "scenarios of a file" $?
+if [ -n "$engine" ]; then # without consensus groups, nodes have no logs
+    enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
+        grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
+    verdict "a scenario with a damaged log and one-way cuts" $?
+fi
+sed 's/"out"/"sideways"/' "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/returns.dol"
+refused 'parameters_are_valid' chaos "$scratch/returns.dol"
+refused 'cannot read' chaos "$scratch/nothing.dol"
+echo 'module empty' >"$scratch/empty.dol"
+refused 'does not contain .const SCENARIOS' chaos "$scratch/empty.dol"
+
+# The manual must describe every option.
+plain=$(sed 's/\\-/-/g' "$srcdir/docs/man/enr.1")
+for command in sim chaos criteria; do
+    missing=
+    for option in $(enr "$command" --help | grep -oE '^  .*' | cut -c1-24 | grep -oE -- '--[a-z-]+'); do
+        printf '%s\n' "$plain" | grep -qE -- "^\.B.*$option( |\"|$)" || missing="$missing $option"
+    done
+    [ -z "$missing" ] || echo "missing:$missing"
+    [ -z "$missing" ]
+    verdict "the manual has the options of $command" $?
+done
+
+enr chaos --list | grep -q '^1  Nexus Node Failure (600 s)$'
+verdict "the scenarios are listed" $?
+enr sim --seconds 1 >/dev/full 2>"$scratch/err"
+verdict "a full disk is told" $(($? != 2))

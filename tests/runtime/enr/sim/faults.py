@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""Plants faults in the specifications and in the simulator's runtime, one at a time, and shows
+whether the simulator notices them.
+
+usage: faults.py --source DIR --build DIR --work DIR [--jobs N] [--fit] [NAME]...
+
+The faults are in faults.txt beside this program. --fit only checks that each still fits the source.
+Prints a line for each fault, and a summary. Exit status: 0 if at least 95 % were noticed.
+"""
+import argparse
+import concurrent.futures
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+
+ROOTS = ["node", "picture", "audit", "scrutiny", "settings", "watch"]
+ROUTING = ["agent", "breaker", "choice", "estimate", "presence"]
+MESH = ["entries", "mesh", "voter"]
+SIM = ["audit", "events", "faults", "market", "network", "trade", "world", "writer", "group"]
+ENR = ["chaos", "criteria", "faults", "main", "page", "report", "route", "sim", "trial", "user"]
+TESTS = ["single", "network", "partition", "regions"]
+LIMIT = 300  # seconds for one judge
+# The tests have few seeds here, and the scenarios one.
+JUDGES = TESTS + [f"chaos {n}" for n in range(1, 9)]
+EXPECTED = 0.95
+
+
+class Fault:
+    """One block of faults.txt: a name with its first judge, a file, and lines to replace."""
+
+    def __init__(self, text):
+        head, self.file, *lines = text.splitlines()
+        self.name, self.judge = (part.strip() for part in head.split("|"))
+        self.why = None
+        if lines and lines[-1].startswith("missed: "):
+            self.why = lines.pop()[8:]
+        self.old = "".join(line[1:] + "\n" for line in lines if line[0] in " -")
+        self.new = "".join(line[1:] + "\n" for line in lines if line[0] in " +")
+
+    def fits(self, source):
+        with open(os.path.join(source, self.file), encoding="utf-8") as file:
+            return file.read().count(self.old) == 1
+
+
+def read_faults():
+    path = os.path.join(os.path.dirname(os.path.abspath(__file__)), "faults.txt")
+    with open(path, encoding="utf-8") as file:
+        blocks = re.split(r"^== ", file.read(), flags=re.M)[1:]
+    return [Fault(block.strip("\n")) for block in blocks]
+
+
+def run(command, **options):
+    return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          errors="replace", check=False, **options)
+
+
+class Bench:
+    """A copy of the sources, in which one fault at a time is planted."""
+
+    def __init__(self, arguments, number):
+        self.build = os.path.abspath(arguments.build)
+        self.work = os.path.join(os.path.abspath(arguments.work), f"bench{number}")
+        shutil.rmtree(self.work, ignore_errors=True)
+        os.makedirs(self.work)
+        for part in ["specs", "runtime/enr/core", "runtime/enr/sim", "runtime/enr", "runtime/enr/gateway",
+                     "runtime/enr/consensus", "runtime/dol", "tests/runtime/enr/sim", "stdlib"]:
+            shutil.copytree(os.path.join(arguments.source, part), os.path.join(self.work, part))
+        self.compile_specs()
+        self.compile_c([f"runtime/enr/core/{name}.c" for name in MESH] +
+                       [f"runtime/enr/sim/{name}.c" for name in SIM] +
+                       [f"runtime/enr/{name}.c" for name in ENR] +
+                       [f"tests/runtime/enr/sim/{name}.c" for name in TESTS])
+
+    def must(self, command, **options):
+        done = run(command, cwd=self.work, **options)
+        if done.returncode != 0:
+            raise RuntimeError(" ".join(command[:4]) + ": " + done.stdout[-2000:])
+
+    def compile_specs(self):
+        files = [f"specs/mesh/{name}.dol" for name in ROOTS]
+        files += [f"specs/routing/{name}.dol" for name in ROUTING]
+        self.must([os.path.join(self.build, "dolc"), "compile", *files, "-I", "specs", "--target",
+                   "c", "--single-file", "-o", "gen"], env={**os.environ, "DOLC_STDLIB": "stdlib"})
+        # A compiler that is quick matters more here than quick code.
+        quick = shutil.which("tcc")
+        self.must([*([quick] if quick else ["cc", "-O0"]), "-w", "-c", "-Iruntime", "-Igen",
+                   "gen/mesh/node.c", "-o", "node.o"])
+
+    def compile_c(self, files):
+        defines = ["-DSIM_CONSENSUS", "-D_GNU_SOURCE", '-DENR_VERSION="0"', '-DENR_DATADIR="."',
+                   '-DENR_INCLUDEDIR="."']
+        for file in files:
+            self.must(["cc", "-O1", "-w", "-c", "-Iruntime", "-Igen", *defines, file, "-o",
+                       file.replace("/", "-")[:-2] + ".o"])
+
+    def link(self, program):
+        objects = ["node.o"] + [f"runtime-mesh-{name}.o" for name in MESH]
+        objects += [f"runtime-sim-{name}.o" for name in SIM]
+        objects += ([f"runtime-enr-{name}.o" for name in ENR] if program == "enr"
+                    else [f"tests-sim-{program}.o"])
+        libraries = [os.path.join(self.build, name)
+                     for name in [".libs/libdol.a", "runtime/enr/consensus/libconsensus.a"]]
+        self.must(["cc", "-o", program, *objects, "-rdynamic", *libraries, "-lcmocka", "-lpthread",
+                   "-ldl", "-lm"])
+
+    def notices(self, judge, linked):
+        program = "enr" if judge.startswith("chaos") else judge
+        if program not in linked:
+            self.link(program)
+            linked.add(program)
+        command = ["./" + program]
+        if program == "enr":
+            command += [*judge.split(), "--seeds", "1"]
+        try:
+            return run(command, cwd=self.work, timeout=LIMIT,
+                       env={**os.environ, "SEEDS": "1", "CMOCKA_TEST_ABORT": "1"}).returncode != 0
+        except subprocess.TimeoutExpired:
+            return True
+
+    def complaints(self):
+        """Returns the judges that reject the sources without any fault."""
+        linked = set()
+        return [judge for judge in JUDGES if self.notices(judge, linked)]
+
+    def try_fault(self, fault):
+        """Returns the judge that has noticed the fault, or None."""
+        path = os.path.join(self.work, fault.file)
+        with open(path, encoding="utf-8") as file:
+            good = file.read()
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(good.replace(fault.old, fault.new))
+        try:
+            if fault.file.endswith(".dol"):
+                self.compile_specs()
+            else:
+                self.compile_c([fault.file])
+            linked = set()
+            for judge in [fault.judge] + [judge for judge in JUDGES if judge != fault.judge]:
+                if self.notices(judge, linked):
+                    return judge
+            return None
+        finally:
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(good)
+            if not fault.file.endswith(".dol"):
+                self.compile_c([fault.file])
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.split("\n\n", maxsplit=1)[0])
+    for name in ["source", "build", "work"]:
+        parser.add_argument("--" + name, required=True)
+    parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--fit", action="store_true")
+    parser.add_argument("names", nargs="*")
+    arguments = parser.parse_args()
+    faults = [f for f in read_faults() if not arguments.names or f.name in arguments.names]
+    unfit = [fault.name for fault in faults if not fault.fits(arguments.source)]
+    for name in unfit:
+        print(f"{name}: the lines to replace are not in its file, or more than once")
+    if unfit or arguments.fit:
+        return 1 if unfit else 0
+    queue, missed, wrong, started = list(faults), [], [], time.monotonic()
+
+    def work(number):
+        bench = Bench(arguments, number)
+        if number == 0:
+            wrong.extend(bench.complaints())
+        while queue:
+            fault = queue.pop(0)
+            judge = bench.try_fault(fault)
+            if not judge:
+                missed.append(fault)
+            verdict = f"noticed by {judge}" if judge else f"missed: {fault.why or 'unexplained'}"
+            print(f"{fault.name}: {verdict}", flush=True)
+
+    with concurrent.futures.ThreadPoolExecutor(arguments.jobs) as pool:
+        list(pool.map(work, range(arguments.jobs)))
+    for judge in wrong:
+        print(f"{judge} fails without any fault")
+    noticed = len(faults) - len(missed)
+    print(f"{noticed} of {len(faults)} faults were noticed in {time.monotonic() - started:.0f} s")
+    good = noticed >= EXPECTED * len(faults) and all(fault.why for fault in missed)
+    return 0 if good and not wrong else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,54 @@
+# RUN
+# SLOW
+# Tests how fast news and silence spread: with the module for news alone and many runs, and with whole
+# nodes, of which one that leads its region dies.
+set -u
+verdict() { # name, whether it is so
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
+}
+
+"$builddir/tests/runtime/enr/sim/gossip" all >"$scratch/news" 2>&1
+verdict "news reaches everybody in time" $?
+grep '^[0-9]* nodes:' "$scratch/news" | sed 's/^/# /'
+
+# Prints the greatest time in seconds that a report of enr sim names.
+slowest() { # words before the time, file...
+    words=$1
+    shift
+    sed -n "s/.*$words.*, \([0-9.]*\) s after .*/\1/p" "$@" | sort -n | tail -n 1
+}
+
+# Kills a nexus in several runs. Prints how long it took until all others suspected it, and until
+# its region followed another one.
+kill_nexus() { # nodes, second of the death, seeds, limit for suspicion in s
+    : >"$scratch/runs"
+    seed=0
+    while [ "$seed" -lt "$3" ]; do
+        seed=$((seed + 1))
+        enr sim --nodes "$1" --seconds $(($2 + 12)) --kill "nexus@$2" --seed "$seed" \
+            >>"$scratch/runs" || echo "a run failed" >>"$scratch/runs"
+    done
+    missed=$(slowest 'is missed by all' "$scratch/runs")
+    followed=$(slowest 'nodes follow' "$scratch/runs")
+    echo "# $1 nodes: suspected after $missed s, replaced after $followed s ($3 runs)"
+    [ "$(grep -c 'is missed by all' "$scratch/runs")" = "$3" ] &&
+        [ "$(grep -c 'nodes follow' "$scratch/runs")" = "$3" ] &&
+        awk "BEGIN { exit !($missed <= $4 && $followed <= 8) }"
+    verdict "a silent nexus among $1 nodes is noticed in time" $?
+}
+kill_nexus 24 30 20 5
+kill_nexus 1000 10 2 8
+
+# Prints how often living nodes are suspected when frames are lost and nodes pause.
+alarms() { # label, arguments of enr sim...
+    label=$1
+    shift
+    enr sim --quiet --seconds 600 "$@" >"$scratch/alarms"
+    count=$(sed -n 's/^suspected \([0-9]*\) times .*/\1/p' "$scratch/alarms")
+    echo "# 24 nodes, ten minutes, $label: suspected $count times a node that was alive"
+    [ -n "$count" ]
+    verdict "false suspicions are counted ($label)" $?
+}
+alarms "1 % loss"
+alarms "10 % loss" --loss 10
+alarms "10 % loss and three pauses" --loss 10 --pause 3@100+5 --pause 3@200+10 --pause 3@300+20

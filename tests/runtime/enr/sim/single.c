@@ -1,0 +1,382 @@
+/* Tests of a single node, without a simulator: each test gives it frames and entries by hand. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "enr/core/entry_cache.h"
+#include "enr/core/core.h"
+
+/* ---- an entry of the log ---- */
+
+static size_t blocks = SIZE_MAX; /* how many more blocks of memory there are */
+
+static void *scarce(void *user, size_t size)
+{
+    (void)user;
+    return blocks ? blocks--, malloc(size) : NULL;
+}
+
+static void release(void *user, void *block, size_t size)
+{
+    (void)user, (void)size;
+    blocks += blocks < SIZE_MAX;
+    free(block);
+}
+
+static void ignore(void *user, dol_String to, dol_String frame)
+{
+    (void)user, (void)to, (void)frame;
+}
+
+/* Packs an entry with many orders, each of which the nexus has to answer. */
+static dol_String entry_with_orders(core_Context *core, uint64_t index)
+{
+    enum { ORDERS = 200 };
+    static mesh_wire_LedgerRequest orders[ORDERS];
+    const enr_types_NodeId ada = {dol_str("ada")};
+    for (uint64_t i = 0; i < ORDERS; i++) {
+        orders[i] = (mesh_wire_LedgerRequest){
+            .by = ada,
+            .number = index * ORDERS + i,
+            .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = ada},
+            .command = {.tag = enr_accounts_LedgerCommand_Deposit}};
+        orders[i].command.as.Deposit._0 = ada;
+        orders[i].command.as.Deposit._1.amount = 1;
+    }
+    const mesh_wire_Batch batch = {.at = {1000}, .orders = {orders, ORDERS, 0}};
+    return core_pack(core, &mesh_wire_Batch_type, &batch);
+}
+
+/* If a nexus fails while it answers, its books contain the entry all the same. So they agree with
+   those of the other voters. */
+static void test_failed_answers(void **state)
+{
+    (void)state;
+    const dol_Allocator memory = {scarce, release, NULL};
+    const core_Effects effects = {.send = ignore};
+    core_Context *core = core_context_new(&effects, &memory);
+    enr_types_NodeRecord ada = {.id = {dol_str("ada")},
+                                .role = enr_types_NodeRole_Leaf,
+                                .uptime = 1,
+                                .reputation = 1,
+                                .health_passing = true};
+    const node_node_NodeOptions genesis = {
+        .record = ada, .known = {&ada, 1, 0}, .balance = {1000000}, .seed = 1};
+    core_Node *node = core_node_new(core, &genesis, 1000, NULL);
+    assert_non_null(node);
+    assert_true(core_leader(node, 1000, ada.id.value, 1, &ada.id.value, 1));
+    uint32_t applied = 0, tries = 0;
+    for (bool good = false; !good; tries++) {
+        uint64_t index = core_state(node)->replica.value.applied + 1;
+        dol_String entry = entry_with_orders(core, index);
+        blocks = tries;
+        good = core_committed(node, 1000, index, entry);
+        blocks = SIZE_MAX;
+        applied += !good && core_state(node)->replica.value.applied == index;
+    }
+    assert_in_range(applied, 1, tries - 2); /* sometimes there is too little memory for the books */
+    core_node_free(node);
+    core_context_free(core);
+}
+
+static void count_frame(void *user, dol_String to, dol_String frame)
+{
+    (void)to, (void)frame;
+    ++*(unsigned *)user;
+}
+
+/* A nexus confirms a voucher only if its books have accepted it, because the other region then
+   forgets the credits. These books refuse more than that region can have. */
+static void test_refused_transfer(void **state)
+{
+    (void)state;
+    const core_Effects effects = {.send = count_frame};
+    core_Context *core = core_context_new(&effects, NULL);
+    const enr_types_NodeId ada = {dol_str("ada")}, bo = {dol_str("bo")};
+    enr_types_NodeRecord records[2] = {
+        {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
+        {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}}};
+    const node_node_NodeOptions genesis = {
+        .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
+    unsigned sent = 0;
+    core_Node *node = core_node_new(core, &genesis, 1000, &sent);
+    assert_non_null(node);
+    assert_true(core_leader(node, 1000, ada.value, 1, &ada.value, 1));
+    mesh_wire_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
+    mesh_wire_Frame gossip = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_Gossip}};
+    gossip.message.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&leads, 1, 0};
+    assert_true(core_frame(node, 1000, core_pack(core, &mesh_wire_Frame_type, &gossip)));
+    for (uint64_t index = 1; index <= 2; index++) {
+        bool backed = index == 2;
+        mesh_wire_LedgerRequest order = {.by = ada,
+                                         .authority = {.tag = enr_accounts_Authority_Writer},
+                                         .command = {.tag = enr_accounts_LedgerCommand_Accept}};
+        order.command.as.Accept = (enr_accounts_RegionTransfer){
+            .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
+        const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
+        dol_String entry = core_pack(core, &mesh_wire_Batch_type, &batch);
+        sent = 0;
+        assert_true(core_committed(node, 1000, index, entry));
+        assert_int_equal(sent, backed);
+    }
+    core_node_free(node);
+    core_context_free(core);
+}
+
+/* ---- signatures ---- */
+
+/* In this test, a proof begins with the first letter of its signer. */
+static bool is_letter(void *user, dol_String by, dol_String text,
+                      const uint8_t proof[CORE_PROOF_BYTES])
+{
+    (void)user, (void)text;
+    return proof[0] == (uint8_t)by.data[0];
+}
+
+/* A claim without the signature of its nexus is not examined. So nobody can accuse a nexus of what
+   it never said. */
+static void test_invented_claim(void **state)
+{
+    (void)state;
+    const core_Effects effects = {.send = ignore, .verify = is_letter};
+    core_Context *core = core_context_new(&effects, NULL);
+    const enr_types_NodeId ada = {dol_str("ada")}, bo = {dol_str("bo")};
+    enr_types_NodeRecord records[2] = {
+        {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
+        {.id = bo, .uptime = 1, .reputation = 1, .health_passing = true}};
+    const node_node_NodeOptions genesis = {
+        .record = records[1], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
+    core_Node *node = core_node_new(core, &genesis, 1000, NULL);
+    assert_non_null(node);
+    assert_true(core_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2));
+    static uint8_t proof[CORE_PROOF_BYTES];
+    mesh_wire_ReportRef source = {ada, {900}};
+    mesh_wire_Frame frame = {ada, bo, {.tag = mesh_wire_Message_Claimed}};
+    frame.message.as.Claimed =
+        (mesh_wire_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
+    for (int i = 0; i < 3; i++) {
+        if (i)
+            frame.message.as.Claimed.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
+        proof[0] = i < 2 ? 'b' : 'a';
+        assert_true(core_frame(node, 1000, core_pack(core, &mesh_wire_Frame_type, &frame)));
+        assert_int_equal(core_state(node)->gradients.claimed.len, i == 2);
+    }
+    core_node_free(node);
+    core_context_free(core);
+}
+
+/* ---- probes, voters and orders ---- */
+
+/* The first of two nodes, "bo" and "cy", and what it has done. */
+typedef struct Single {
+    core_Context *core;
+    core_Node *node;
+    char receiver; /* the first letter of the node to which it has sent its latest frame */
+    unsigned entries, orders;
+} Single;
+
+static void note_receiver(void *user, dol_String to, dol_String frame)
+{
+    (void)frame;
+    ((Single *)user)->receiver = to.data[0];
+}
+
+static void note_entry(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+{
+    Single *bo = user;
+    bo->entries += entry.len > 0;
+    bo->orders += entry.len ? proposal->as.Write.orders.len : 0;
+}
+
+/* Starts the node at the time 1000. */
+static int begin_single(void **state)
+{
+    enr_types_NodeRecord records[2] = {
+        {.id = {dol_str("bo")}, .uptime = 1, .reputation = 1, .health_passing = true},
+        {.id = {dol_str("cy")}, .uptime = 1, .reputation = 1, .health_passing = true}};
+    const node_node_NodeOptions genesis = {
+        .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
+    Single *bo = *state = test_calloc(1, sizeof *bo);
+    bo->core =
+        core_context_new(&(core_Effects){.send = note_receiver, .propose = note_entry}, NULL);
+    bo->node = bo->core ? core_node_new(bo->core, &genesis, 1000, bo) : NULL;
+    return !bo->node;
+}
+
+static int end_single(void **state)
+{
+    Single *bo = *state;
+    core_node_free(bo->node);
+    core_context_free(bo->core);
+    test_free(bo);
+    return 0;
+}
+
+static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message message)
+{
+    mesh_wire_Frame frame = {{dol_str(from)}, {dol_str("bo")}, message};
+    assert_true(core_frame(bo->node, now, core_pack(bo->core, &mesh_wire_Frame_type, &frame)));
+}
+
+static void tell_update(Single *bo, uint64_t now, const char *name,
+                        mesh_wire_MemberState member_state)
+{
+    mesh_wire_MemberUpdate update = {
+        .record = {.id = {dol_str(name)}}, .state = member_state, .incarnation = 1};
+    tell(bo, now, name,
+         (mesh_wire_Message){mesh_wire_Message_Gossip, .as.Gossip = {{&update, 1, 0}}});
+}
+
+/* A probe is repeated for its own target, although the positions of the members have changed. */
+static void test_join_during_probe(void **state)
+{
+    Single *bo = *state;
+    uint64_t now = core_state(bo->node)->members.rounds.next.value;
+    assert_true(core_time(bo->node, now));
+    assert_int_equal(bo->receiver, 'c');
+    tell_update(bo, now, "ada", mesh_wire_MemberState_Alive);
+    assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS - 1));
+    bo->receiver = 0;
+    assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS));
+    assert_int_equal(bo->receiver, 'c');
+}
+
+/* After a long cut, the group may have elected a leader with voters that still seem lost. */
+static void test_lost_voter_is_probed(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
+    tell_update(bo, 1000, "cy", mesh_wire_MemberState_Dead);
+    assert_int_equal(bo->receiver, 0);
+    assert_true(core_leader(bo->node, 1000, voters[0], 2, voters, 2));
+    assert_int_equal(bo->receiver, 'c');
+}
+
+/* A voter does not wait until a regular probe finds out whether its nexus is behind a cut, too. */
+static void test_nexus_is_probed(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    tell_update(bo, 1000, "ada", mesh_wire_MemberState_Suspect);
+    assert_int_equal(bo->receiver, 'c');
+}
+
+/* A voter names its nexus to a node that asks who votes. */
+static void test_enquiry_is_answered(void **state)
+{
+    Single *bo = *state;
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    tell(bo, 1000, "ada", (mesh_wire_Message){.tag = mesh_wire_Message_AskVoters});
+    assert_int_equal(bo->receiver, 'a');
+}
+
+/* The group has no leader in term 1, and then the other voter says that `nexus` leads. */
+static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
+{
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
+    tell(bo, 1000, "cy",
+         (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
+                             .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
+}
+
+/* A voter that hears nothing from its group also asks a nexus that was elected without it. */
+static void test_new_nexus_is_asked(void **state)
+{
+    Single *bo = *state;
+    hear_of_nexus(bo, "di", 2);
+    assert_true(core_time(bo->node, 1000));
+    assert_int_equal(bo->receiver, 'd');
+}
+
+/* The other voters may not know yet that a nexus has stepped down. */
+static void test_no_leadership_by_hearsay(void **state)
+{
+    Single *bo = *state;
+    hear_of_nexus(bo, "bo", 1);
+    assert_false(core_state(bo->node)->leadership.nexus.some);
+}
+
+/* An order after a pause is written at once. Those that follow it closely share an entry. */
+static void test_shared_entry(void **state)
+{
+    Single *bo = *state;
+    const enr_types_NodeId me = {dol_str("bo")}, cy = {dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, me.value, 1, &me.value, 1));
+    mesh_wire_Message ask = {.tag = mesh_wire_Message_Ask};
+    for (uint64_t i = 0; i < 4; i++) {
+        ask.as.Ask.order = (mesh_wire_LedgerRequest){
+            .by = cy,
+            .number = i + 1,
+            .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
+            .command = {.tag = enr_accounts_LedgerCommand_Release}};
+        tell(bo, 1000 + 3 * i, "cy", ask);
+        assert_int_equal(bo->orders, 1);
+    }
+    assert_true(core_time(bo->node, 1000 + ledger_batcher_BATCH_DELAY_MS));
+    assert_int_equal(bo->entries, 2);
+    assert_int_equal(bo->orders, 4);
+}
+
+/* ---- the cache of entries ---- */
+
+typedef struct Reading {
+    core_Entries *entries;
+    dol_String bytes;
+    const mesh_wire_Batch *batch;
+} Reading;
+
+static void read_entry(dol_Context *ctx, void *data)
+{
+    Reading *r = data;
+    r->batch = core_entries_read(r->entries, ctx, r->bytes);
+}
+
+/* The cache gives each entry its own orders: when the caller uses its buffer again, after the cache
+   was emptied, and after an entry that was not valid. */
+static void test_entry_cache(void **state)
+{
+    Single *bo = *state;
+    dol_Context *ctx = dol_context_new(NULL);
+    Reading r = {.entries = core_entries_new(NULL)};
+    for (uint64_t i = 0; i < 100; i++) {
+        mesh_wire_LedgerRequest order = {.by = {dol_str("cy")},
+                                         .number = i % 40,
+                                         .authority = {.tag = enr_accounts_Authority_Writer},
+                                         .command = {.tag = enr_accounts_LedgerCommand_Release}};
+        mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};
+        r.bytes = core_pack(bo->core, &mesh_wire_Batch_type, &batch);
+        assert_true(dol_call(ctx, NULL, read_entry, &r));
+        const mesh_wire_Batch *first = r.batch;
+        assert_true(dol_equal(&mesh_wire_Batch_type, first, &batch));
+        assert_true(dol_call(ctx, NULL, read_entry, &r));
+        assert_ptr_equal(r.batch, first); /* it was not unpacked again */
+        r.bytes.len--;
+        assert_false(dol_call(ctx, NULL, read_entry, &r));
+        assert_int_equal(dol_error(ctx)->kind, DOL_TRAP_INPUT);
+    }
+    core_entries_free(r.entries);
+    dol_context_free(ctx);
+}
+
+#define SINGLE_TEST(test) cmocka_unit_test_setup_teardown(test, begin_single, end_single)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_failed_answers), cmocka_unit_test(test_refused_transfer),
+        cmocka_unit_test(test_invented_claim), SINGLE_TEST(test_join_during_probe),
+        SINGLE_TEST(test_shared_entry),        SINGLE_TEST(test_lost_voter_is_probed),
+        SINGLE_TEST(test_nexus_is_probed),     SINGLE_TEST(test_enquiry_is_answered),
+        SINGLE_TEST(test_new_nexus_is_asked),  SINGLE_TEST(test_no_leadership_by_hearsay),
+        SINGLE_TEST(test_entry_cache),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

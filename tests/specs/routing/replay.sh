@@ -1,0 +1,34 @@
+# RUN
+# Recorded decisions of a gateway are made again: by its own rules, which must decide the same, and by
+# the example of docs/gateway.md. The record is written by hand.
+set -u
+export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
+record=$srcdir/tests/specs/routing/record.jsonl
+verdict() { # name, whether it is so
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
+}
+enr route --replay "$record" >"$scratch/out" 2>&1 && grep -q '^0 of 3 decisions' "$scratch/out"
+verdict "the same questions have the same answers" $?
+sed 's/"ModelLoaded"/"LowestLoad"/' "$record" >"$scratch/forged"
+enr route --replay "$scratch/forged" >"$scratch/out" 2>&1
+[ $? = 1 ] && grep -q '^1 of 3 decisions' "$scratch/out"
+verdict "another reason than the true one is noticed" $?
+enr route --replay "$record" --with "$srcdir/docs/examples/routing/thrifty.dol" >"$scratch/out" 2>&1 &&
+    diff - "$scratch/out" <<'O'
+line 3: cloud stands in, because nobody of a lower rank can answer.
+  now: Everybody who has llama3 has failed lately, and rests.
+who answers                       recorded         now
+studio                                   1           1
+cloud                                    2           1
+nobody                                   0           1
+1 of 3 decisions are different.
+O
+verdict "a rule of one's own decides otherwise" $?
+echo '{"question": 5}' >"$scratch/broken"
+enr route --replay "$scratch/broken" >"$scratch/out" 2>&1
+[ $? = 2 ] && grep -q "broken:1: column 14: expected '{'" "$scratch/out"
+verdict "a broken record is refused with its line" $?
+echo 'module other' >"$scratch/other.dol"
+enr route --replay "$record" --with "$scratch/other.dol" >"$scratch/out" 2>&1
+[ $? = 2 ] && grep -q "does not contain 'fun rule(question: Question) -> Decision'" "$scratch/out"
+verdict "a file without a rule is refused" $?
