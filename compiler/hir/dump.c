@@ -1,4 +1,4 @@
-/* Declarations of a program as text. */
+/* Prints the declarations of a program in the HIR text form. */
 #include "hir/dump.h"
 
 #include <string.h>
@@ -210,7 +210,8 @@ static void type_item(Dump *d, const HType *t)
         constraint(o, t, &t->constraints.data[i]);
 }
 
-/* Other types are described by their names. */
+/* Whether the type needs a declaration in the text. Other types are fully described by their
+   names. */
 static bool is_declared(const HType *t)
 {
     return t->kind == HT_RECORD ? t->origin != HR_TUPLE

@@ -6,9 +6,9 @@
 
 typedef struct Dump {
     Out *out;
-    Session *session; /* if NULL, places and numbers are not printed */
+    Session *session; /* if NULL, source locations and local numbers are omitted */
     bool spans;
-    uint32_t *numbers; /* by local index; 0: its name is unique */
+    uint32_t *numbers; /* by local index: the suffix in `x#2`, or 0 if the name is unique */
     uint32_t number_count;
 } Dump;
 
@@ -16,7 +16,7 @@ void hir_out_type(Out *o, const HType *t);
 void hir_number_locals(Dump *d, const HFunc *f);
 void hir_dump_declaration(Dump *d, const HLocal *l);
 void hir_dump_stmt(Dump *d, const HStmt *s, unsigned indent);
-/* Writes the source place as a comment if this was requested, and ends the line. */
+/* Writes the source location as a comment if d->spans is set, and ends the line. */
 void hir_dump_place(Dump *d, Span at);
 
 #endif

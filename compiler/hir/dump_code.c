@@ -1,4 +1,4 @@
-/* Function bodies as text. */
+/* Prints function bodies in the HIR text form. */
 #include "hir/dump.h"
 
 #include <string.h>
@@ -345,7 +345,7 @@ static void optional(Dump *d, const char *before, const HExpr *e)
     expr(d, e);
 }
 
-/* Statements without blocks. */
+/* Prints a statement that has no nested blocks. */
 static void simple(Dump *d, const HStmt *s)
 {
     Out *o = d->out;

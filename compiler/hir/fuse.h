@@ -1,19 +1,20 @@
-/* Shared by pass_fuse.c and fuse_access.c: whether two statements can be exchanged. */
+/* Dependence analysis for loop fusion, shared by pass_fuse.c and fuse_access.c: decides whether two
+   statements can be reordered. */
 #ifndef DOLC_HIR_FUSE_H
 #define DOLC_HIR_FUSE_H
 
 #include "hir/walk.h"
 
-enum { /* FuseAccess.of */
+enum { /* flags of FuseAccess.of */
        FUSE_READS = 1,
-       FUSE_CHANGES = 2, /* it is changed, or may share storage with something that is */
+       FUSE_CHANGES = 2, /* is mutated, or may share storage with something that is */
        FUSE_DECLARES = 4
 };
-enum {                   /* FuseAccess.does */
-       FUSE_ENDS = 1,    /* may trap or never end */
-       FUSE_OUTSIDE = 2, /* the host may notice it */
+enum {                   /* flags of FuseAccess.does */
+       FUSE_ENDS = 1,    /* may trap or fail to terminate */
+       FUSE_OUTSIDE = 2, /* has an effect that the host can observe */
        FUSE_JUMPS = 4,   /* contains a jump or a return */
-       FUSE_RELIES = 8   /* reads a part that exists only because of an earlier test */
+       FUSE_RELIES = 8   /* has an access that is valid only because of an earlier test */
 };
 
 typedef struct FuseAccess {
@@ -22,14 +23,15 @@ typedef struct FuseAccess {
     uint32_t does;
 } FuseAccess;
 
-/* By function id: 1 if a call may trap or not return. Requires HFunc.effects. */
+/* Returns an array indexed by function id: 1 if a call may trap or fail to terminate. Requires
+   HFunc.effects. */
 const uint8_t *fuse_endless(HProgram *p);
 
 void fuse_clear(FuseAccess *a);
 /* Adds the accesses of the statement and of its blocks to `a`. */
 void fuse_gather(FuseAccess *a, HStmt *s, HExpr *const *alias_of, const uint8_t *endless);
 void fuse_unite(FuseAccess *a, const FuseAccess *b);
-/* Whether it makes no observable difference to exchange or interleave the two. */
+/* Whether `a` and `b` can be reordered or interleaved without an observable difference. */
 bool fuse_may_swap(const FuseAccess *a, const FuseAccess *b);
 
 #endif

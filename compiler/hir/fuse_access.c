@@ -1,5 +1,5 @@
-/* Finds out what a statement reads, changes and may do, so that loop fusion knows whether it can
-   move the statement. */
+/* Computes the reads, writes and effects of a statement, so that loop fusion can decide whether the
+   statement may move. */
 #include "hir/fuse.h"
 
 #include <string.h>
@@ -8,7 +8,7 @@ typedef struct Gather {
     FuseAccess *a;
     HExpr *const *alias_of;
     const uint8_t *endless;
-    bool keeps; /* the statement stores what it reads, so storage may be shared from now on */
+    bool keeps; /* the statement stores what it reads, which may create sharing */
 } Gather;
 
 static void add(Gather *g, const HLocal *l, uint8_t flag)
@@ -39,8 +39,8 @@ static bool declared_here(const Gather *g, const HLocal *l)
     return l && g->a->of[l->index] & FUSE_DECLARES;
 }
 
-/* Whether e is a payload, slot or unchecked element of something that existed before the statement.
-   The test that makes the access valid may then come before the statement, too. */
+/* Whether `e` is a payload, slot or unchecked element access on a value declared before the
+   statement. The test that makes such an access valid may precede the statement. */
 static bool relies(const Gather *g, const HExpr *e)
 {
     switch (e->kind) {
@@ -92,7 +92,8 @@ static void gather_expr(void *user, HExpr **slot)
     if (hir_effects_of_node(e) & HE_TRAP)
         g->a->does |= FUSE_ENDS;
     hir_changed_operands(e, changed_place, g);
-    if (hir_is_place(e) && e->kind != HX_LOCAL) { /* only the place as a whole is stored */
+    /* only the whole place is stored, not its bases or indexes */
+    if (hir_is_place(e) && e->kind != HX_LOCAL) {
         Gather inner = *g;
         inner.keeps = false;
         hir_operands(e, gather_expr, &inner);
@@ -111,8 +112,8 @@ static void find_change(void *user, HExpr **e)
     hir_changed_operands(*e, find_changed, user);
 }
 
-/* Whether the statement stores what it reads in another variable. Changes of that variable then
-   count as changes of the original. */
+/* Whether the statement stores what it reads in another variable. Mutations of that variable then
+   count as mutations of the original. */
 static bool keeps_what_it_reads(HStmt *s)
 {
     bool changes = false;

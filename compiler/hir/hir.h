@@ -1,19 +1,19 @@
-/* HIR: the typed, monomorphic, desugared program that the evaluator and every back end consume.
-   It has no pointer width and no target in it. Iterator chains, non-escaping closures, `?`, nested
-   patterns, operators on genes, defaults and derived functions are gone; systems are records whose
-   methods take the state as a REF parameter.
+/* HIR: the typed, monomorphic, desugared program that the evaluator and every back end consume. It
+   is independent of the target and its pointer width. Iterator chains, non-escaping closures, `?`,
+   nested patterns, operators on genes, defaults and derived functions have been lowered away;
+   systems are records whose methods take the state as a REF parameter.
 
    Evaluation. Operands are evaluated left to right, each once; SET evaluates its value first. After
-   the pass `sequence` an expression holds at most one operand that may trap or have an effect, so a
-   back end whose language leaves the order open (C) may print expressions as they are.
+   the pass `sequence`, an expression has at most one operand that may trap or have an effect, so a
+   back end whose language leaves evaluation order unspecified (C) can emit expressions directly.
 
-   Values and places. A place is LOCAL, or FIELD, PAYLOAD, ELEM, SLOT of a place. Reading a place
-   whose type holds a list, map or set gives a value that may share storage with it; lowering puts
-   COPY where the sharing could be observed, so a back end may pass and store such values by
-   handle and change lists, maps and sets in place.
+   Values and places. A place (lvalue) is a LOCAL, or a FIELD, PAYLOAD, ELEM or SLOT of a place.
+   Reading a place whose type contains a list, map or set yields a value that may share storage with
+   the place. Lowering inserts COPY wherever the sharing would be observable, so a back end may pass
+   and store such values by handle and mutate lists, maps and sets in place.
 
-   Traps. Checked arithmetic, ELEM, TRAP, CHECK and prims marked T trap with the node's span as
-   source place. Trap kinds are in trap.def. */
+   Traps. Checked arithmetic, ELEM, TRAP, CHECK and primitives marked T trap with the node's span as
+   the source location. The trap kinds are listed in trap.def. */
 #ifndef DOLC_HIR_HIR_H
 #define DOLC_HIR_HIR_H
 
@@ -45,9 +45,9 @@ typedef struct HProgram HProgram;
 typedef struct HField {
     const char *name; /* tuples: "0", "1" */
     HType *type;
-    const char *doc; /* or NULL */
+    const char *doc; /* documentation, or NULL */
     bool personal;   /* @personal */
-    HConst *absent;  /* its default value, which it gets when data omit it; or NULL */
+    HConst *absent;  /* default used when the input data omits the field, or NULL */
 } HField;
 
 typedef struct HCase {
@@ -58,19 +58,21 @@ typedef struct HCase {
     const char *doc;
 } HCase;
 
-/* One condition of a constraint, as written. Reports of violations name it. */
+/* One conjunct of a constraint, as written in the source. Violation reports name the conjunct that
+   failed. */
 typedef struct HConjunct {
-    const char *text; /* source text, white space folded */
-    const char *path; /* the field it is about ("recycled_credits.amount"), or "" for the whole */
-    HFunc *holds;     /* (value) -> Bool */
-    SLICE(HFunc *) values;      /* (value) -> T: the operands worth showing */
+    const char *text; /* source text with whitespace collapsed */
+    /* the field concerned ("recycled_credits.amount"), or "" for the whole value */
+    const char *path;
+    HFunc *holds;               /* (value) -> Bool */
+    SLICE(HFunc *) values;      /* (value) -> T: operands to show in a report */
     SLICE(const char *) labels; /* their source text, parallel to values */
     Span span;
 } HConjunct;
 typedef struct HConstraint {
     const char *name;
     const char *doc; /* first sentence of the exegesis, or NULL */
-    HFunc *holds;    /* (value) -> Bool: all conjuncts; the fast form */
+    HFunc *holds;    /* (value) -> Bool: all conjuncts at once, the fast path */
     SLICE(HConjunct) conjuncts;
     Span span;
 } HConstraint;
@@ -96,27 +98,27 @@ struct HType {
     HType *result;                  /* FUN */
     uint32_t mut_mask;              /* FUN: parameters that are REF */
     SLICE(HConstraint) constraints; /* RECORD, VARIANT of a gene */
-    bool validated; /* the type or a part of it (except inside FUN) has constraints */
-    bool has_heap;  /* holds a LIST, MAP, SET or FUN somewhere */
+    bool validated; /* the type or a nested type (except inside FUN) has constraints */
+    bool has_heap;  /* contains a LIST, MAP, SET or FUN at any depth */
     bool has_float;
-    bool has_fun; /* holds a FUN somewhere, so it cannot be read from data */
+    bool has_fun; /* contains a FUN at any depth, so it cannot be deserialized */
     bool is_pub;
 };
 
 typedef enum HLocalKind {
     HL_PARAM, /* by value; never assigned */
-    HL_REF,   /* `mut` parameter: names the caller's place */
+    HL_REF,   /* `mut` parameter: an alias of the caller's place */
     HL_VAR,   /* LET, RANGE: may be assigned when `mutable` */
-    HL_ALIAS  /* ALIAS: names a place */
+    HL_ALIAS  /* ALIAS: another name for a place */
 } HLocalKind;
 
 typedef struct HLocal {
     const char *name; /* unique in the function after `sequence`; temporaries are "t1", … */
     HType *type;
     HLocalKind kind;
-    bool mutable_; /* assigned or changed in place after its LET */
-    bool cleared;  /* all zeros until it is assigned, because a loop reads it: see HReuse */
-    bool made;     /* made by the compiler, so passes may rename it or inline its value */
+    bool mutable_; /* assigned or mutated in place after its LET */
+    bool cleared;  /* zero-initialised, because a loop reads it before assignment; see HReuse */
+    bool made;     /* compiler-generated, so passes may rename or inline it */
     uint32_t index;
     Span span;
 } HLocal;
@@ -141,7 +143,7 @@ typedef struct HPrimInfo {
 } HPrimInfo;
 const HPrimInfo *hir_prim(HPrim p);
 typedef struct HTrapInfo {
-    const char *name; /* in JSON */
+    const char *name; /* the name used in JSON */
     const char *text;
 } HTrapInfo;
 const HTrapInfo *hir_trap(HTrap t);
@@ -165,7 +167,7 @@ typedef enum HBinary {
     HB_LT,
     HB_LE,
     HB_GT,
-    HB_GE /* any type for EQ, NE; ordered: all but FUN */
+    HB_GE /* EQ, NE: any type; ordering comparisons: any type but FUN */
 } HBinary;
 
 struct HExpr {
@@ -173,8 +175,9 @@ struct HExpr {
     HType *type;
     Span span;
     union {
-        uint64_t bits; /* CONST: two's complement, sign-extended; F32/F64: bits of the
-                          double (an F32 is kept as the double of equal value) */
+        /* CONST: integers in two's complement, sign-extended; F32 and F64 as the bits of a double
+           (an F32 is widened exactly) */
+        uint64_t bits;
         struct {
             const char *text;
             uint32_t len;
@@ -244,8 +247,7 @@ struct HExpr {
         struct {
             HExpr *operand;
             bool shares;
-        } copy; /* shares: a back end need not copy; set by
-                   the pass "share" */
+        } copy; /* `shares`: the copy may be elided; set by the pass `share` */
     };
 };
 
@@ -255,12 +257,12 @@ typedef enum HStmtKind {
     HS_COUNT
 } HStmtKind;
 
-/* CHECK checks all constraints of a value and of its parts. With `parts`, a list<list<u64>>, it
-   checks only the constraints that the rows of this list select. A row is a path from the value to
-   a part: each number is the index of a field or element, or HIR_PAYLOAD for a payload. The last
-   number is the index of a constraint of that part, or HIR_ALL for all constraints of the part and
-   of all parts in it. Rows are in ascending order. A row is ignored if its part no longer
-   exists. */
+/* CHECK checks all constraints of a value and of its parts. If `parts` (a list<list<u64>>) is
+   given, it checks only the constraints that the rows of that list select. A row is a path from the
+   value to a part: each number is a field index, an element index, or HIR_PAYLOAD for a payload.
+   The last number is the index of a constraint of that part, or HIR_ALL for all constraints of the
+   part and of everything nested in it. Rows are sorted in ascending order. A row is ignored if its
+   part no longer exists. */
 #define HIR_PAYLOAD(case_, index) ((uint64_t)(case_) << 32 | (index))
 #define HIR_ALL UINT64_MAX
 
@@ -270,19 +272,21 @@ typedef struct HBlock {
 
 typedef struct HSwitchCase {
     SLICE(uint64_t) values; /* case positions of a variant, or constant bits */
-    HBlock body;            /* no fall through */
+    HBlock body;            /* does not fall through */
 } HSwitchCase;
 
-/* For a loop that makes values and does not keep them. */
+/* Annotates a loop that allocates short-lived values, so that the runtime can reclaim their memory
+   while the loop runs. */
 typedef struct HReuse {
-    SLICE(HExpr *) live; /* the variables from outside the loop that it changes and that may refer
-                            to new values */
+    /* the roots: outer variables that the loop mutates and that may point to new values */
+    SLICE(HExpr *) live;
 } HReuse;
 
 struct HStmt {
     HStmtKind kind;
     Span span;
-    HReuse *reuse; /* LOOP, RANGE: set by the pass "reuse" if the loop needs it, otherwise NULL */
+    /* LOOP, RANGE: set by the pass `reuse` if the loop produces garbage, otherwise NULL */
+    HReuse *reuse;
     union {
         struct {
             HLocal *local;
@@ -299,7 +303,7 @@ struct HStmt {
         struct {
             HExpr *subject;
             SLICE(HSwitchCase) cases;
-            bool has_default; /* without it the cases are exhaustive */
+            bool has_default; /* if false, the cases are exhaustive */
             HBlock default_;
         } switch_;
         struct {
@@ -328,21 +332,23 @@ struct HStmt {
 };
 
 typedef enum HFuncKind {
-    HF_FUN,        /* free function, `provides` */
-    HF_METHOD,     /* of a gene; parameter 0 is `this` */
-    HF_SYSTEM,     /* method of a system; parameter 0 is the state: HL_REF, HL_PARAM to read */
+    HF_FUN,    /* free function, `provides` */
+    HF_METHOD, /* of a gene; parameter 0 is `this` */
+    /* method of a system; parameter 0 is the state (HL_PARAM if read-only, else HL_REF) */
+    HF_SYSTEM,
     HF_CLOSURE,    /* only called through CLOSURE values; leading parameters are the captures */
     HF_CONSTRAINT, /* the functions of an HConstraint and its HConjuncts */
     HF_LAW,        /* (params…, [old state,] state) -> Bool */
-    /* The parameter of the following functions is a list, set or map, or a tuple whose first
-       element is one (pass_parts.c). */
-    HF_SUM,        /* … -> u64: a sum over its items */
-    HF_SIGNED_SUM, /* … -> (i64, i64, i64): the sum, and the least and greatest partial sum;
-                      a call returns only the sum */
-    HF_LEAST,      /* … -> Option of an integer */
+    /* The following kinds are incrementally computable folds (pass_parts.c). Their parameter is a
+       list, set or map, or a tuple whose first element is such a collection. */
+    HF_SUM, /* … -> u64: a sum over its items */
+    /* … -> (i64, i64, i64): the sum and the minimum and maximum prefix sums; a call returns only
+       the sum */
+    HF_SIGNED_SUM,
+    HF_LEAST, /* … -> Option of an integer: the minimum or maximum */
     HF_MOST,
-    HF_ALL, /* … -> Bool: whether something holds for all items */
-    HF_ANY, /* … -> Bool: whether it holds for some item */
+    HF_ALL, /* … -> Bool: whether a predicate holds for all items */
+    HF_ANY, /* … -> Bool: whether a predicate holds for some item */
     HF_MIGRATE,
     HF_CONST /* initialiser of a constant, no parameters */
 } HFuncKind;
@@ -363,12 +369,11 @@ struct HFunc {
     uint32_t effects;   /* HEFF_* */
     uint64_t unchanged; /* methods: bit i < 63 is set if field i of `this` never changes */
     bool is_pub, is_atomic;
-    bool one_return; /* its body is known to be a single `return`, as in most constraints, so
-                        most passes can skip it. Other functions may have such a body, too
-                        (hir_is_one_return). */
-    bool is_getter;  /* HF_CONSTRAINT that only returns a member of its value; passes can
-                        skip it */
-    bool is_leaf;    /* it calls no other function; set by the pass "effects" */
+    /* The body is known to be a single `return`, as in most constraints, so most passes can skip
+       it. May be false for such a body; hir_is_one_return is exact. */
+    bool one_return;
+    bool is_getter; /* an HF_CONSTRAINT that only returns a field of its value; passes skip it */
+    bool is_leaf;   /* calls no other function; set by the pass `effects` */
     uint32_t next_label;
     Span span;
 };
@@ -385,8 +390,9 @@ struct HConst {
     uint32_t id;
     const char *name, *module, *doc;
     HType *type;
-    HFunc *init;  /* computes it; the const pass replaces it by a value expression */
-    HExpr *value; /* closed: CONST, STRING, RECORD, VARIANT, LIST, MAP, CLOSURE; or NULL */
+    HFunc *init; /* the initialiser; the pass `const` evaluates it into `value` */
+    /* a closed expression (CONST, STRING, RECORD, VARIANT, LIST, MAP, CLOSURE), or NULL */
+    HExpr *value;
     bool is_pub;
     HType *owner;   /* for the default of a field: the record; NULL for other constants */
     uint32_t field; /* for the default of a field: the index of the field */
@@ -398,14 +404,15 @@ struct HHost {
     const char *name, *module, *doc;
     SLICE(HField) params;
     HType *result;
-    bool is_effect; /* its calls are collected and made after the outermost call succeeds */
+    bool is_effect; /* calls are queued and performed after the outermost call succeeds */
     Span span;
 };
 
 typedef struct HLaw {
     const char *name;
-    HFunc *holds; /* parameters: the quantified ones, old state if two_state, state;
-                     NULL for a temporal law (kept as text) */
+    /* Takes the quantified parameters, the old state if two_state, and the state. NULL for a
+       temporal law, which is kept only as text. */
+    HFunc *holds;
     bool two_state, temporal;
     const char *text;
     Span span;
@@ -429,12 +436,12 @@ typedef struct HTrait {
 typedef struct HMigration {
     HType *from, *to;
     const char *type_name, *from_version, *to_version;
-    HFunc *migrate; /* or NULL */
+    HFunc *migrate; /* converts an old value, or NULL */
 } HMigration;
 
 typedef struct HModule {
     const char *name, *version, *doc;
-    bool requested;                /* given by the user: its public functions are roots */
+    bool requested;                /* named by the user: its public functions are roots */
     SLICE(const char *) sentences; /* ontology sentences, canonical text */
 } HModule;
 
@@ -449,24 +456,25 @@ struct HProgram {
     VEC(HSystem *) systems;
     VEC(HTrait *) traits;
     VEC(HMigration *) migrations;
-    VEC(HLaw) laws;   /* laws that belong to no system. Their parameters can only be Bool and
-                         enumerations without payload. The pass `const` checks them and keeps
-                         only the temporal ones. */
+    /* Laws that belong to no system. Their parameters must be Bool or enumerations without payload.
+       The pass `const` checks them and keeps only the temporal laws. */
+    VEC(HLaw) laws;
     HType *violation; /* {gene, constraint, path, conjunct: string, values: list<string>},
                          or NULL */
-    bool sequenced;   /* the pass `sequence` has run, so hir_verify checks its rule, too */
+    bool sequenced;   /* the pass `sequence` has run, so hir_verify also checks its invariant */
     Map type_index;   /* private to hir/types.c */
-    HFunc *func_room; /* private to hir/build.c: contiguous memory for the next functions */
+    HFunc *func_room; /* private to hir/build.c: preallocated block for new functions */
     uint32_t func_left;
 };
 
-/* Whether the result of f for a list can be computed from its results for parts of the list. */
+/* Whether the result of `f` for a list can be combined from its results for segments of the
+   list. */
 static inline bool hir_works_in_parts(const HFunc *f)
 {
     return f->kind >= HF_SUM && f->kind <= HF_ANY;
 }
 
-/* Returns the type of a call of such a function. */
+/* Returns the type of a call of `f`, a function for which hir_works_in_parts is true. */
 static inline HType *hir_part_result(const HFunc *f)
 {
     return f->kind == HF_SIGNED_SUM ? f->result->fields.data[0].type : f->result;
@@ -474,7 +482,7 @@ static inline HType *hir_part_result(const HFunc *f)
 
 /* ---- hir/types.c, hir/build.c: construction ---- */
 /* Every type has a name: scalars "u64", lists "list<u64>", functions "fun(u64, mut T) -> unit".
-   Texts are kept, not copied, except the name given to hir_named. */
+   Strings are borrowed, not copied, except the name passed to hir_named. */
 HProgram *hir_new(Session *s);
 HType *hir_type(HProgram *p, HTypeKind scalar);
 HType *hir_list(HProgram *p, HType *elem);
@@ -483,7 +491,7 @@ HType *hir_map(HProgram *p, HType *key, HType *value);
 HType *hir_tuple(HProgram *p, HType *const *items, uint32_t n);
 HType *hir_option(HProgram *p, HType *value);
 HType *hir_result(HProgram *p, HType *ok, HType *err);
-enum { HIR_REF_PARAMS = 32 }; /* only the first parameters of a FUN can be REF */
+enum { HIR_REF_PARAMS = 32 }; /* only this many leading parameters of a FUN can be REF */
 static inline bool hir_in_mask(uint32_t mut_mask, uint32_t param)
 {
     return param < HIR_REF_PARAMS && (mut_mask >> param & 1);
@@ -494,51 +502,54 @@ static inline bool hir_takes_ref(const HType *t, uint32_t param)
 }
 HType *hir_fun_type(HProgram *p, HType *const *params, uint32_t n, HType *result,
                     uint32_t mut_mask);
-/* Returns the record or variant of this name. It is made on first use, and the caller then fills it
-   in. */
+/* Returns the record or variant type called `name`. The first call creates an empty type and sets
+ *is_new; the caller then fills it in. */
 HType *hir_named(HProgram *p, HTypeKind kind, const char *name, const char *module, bool *is_new);
-HType *hir_find_named(const HProgram *p, const char *name); /* NULL when there is none */
+HType *hir_find_named(const HProgram *p, const char *name); /* NULL if not found */
 const char *hir_type_keyword(HTypeKind kind);               /* "u64", "record" */
-/* The name as DOL writes it, for messages: "shop.Box<UInt8>" of "shop.Box<u8>". */
+/* Returns the type's name in DOL syntax, for messages: "shop.Box<UInt8>" for "shop.Box<u8>". */
 const char *hir_type_spelled(Arena *a, const HType *t);
-/* Once the named types are filled in (and again after more were made): puts definitions before
-   their by-value uses, renumbers, computes validated, has_heap, has_float. hir/layout.c */
+/* Orders the types so that definitions precede their by-value uses, renumbers them, and computes
+   `validated`, `has_heap` and `has_fun`. Call it once the named types are filled in, and again
+   after adding more. (hir/layout.c) */
 void hir_finish_types(HProgram *p);
-/* Computes the same properties for the types from index `first` on, without reordering them. */
+/* Like hir_finish_types for the types from index `first` onwards, but does not reorder them. */
 void hir_finish_new_types(HProgram *p, uint32_t first);
-/* Whether the user gave the module, or `module` is "", as it is for expressions to be evaluated. */
+/* Whether the user named the module, or `module` is "", which denotes an expression to evaluate. */
 bool hir_is_requested(const HProgram *p, const char *module);
 HFunc *hir_func(HProgram *p, HFuncKind kind, const char *name, const char *module);
 HLocal *hir_local(HProgram *p, HFunc *f, HLocalKind kind, const char *name, HType *type, Span at);
 HExpr *hir_expr(HProgram *p, HExprKind kind, HType *type, Span at);
 HStmt *hir_stmt(HProgram *p, HStmtKind kind, Span at);
-/* Grows geometrically; the block must be empty or made by hir_append alone. */
+/* Appends a statement, growing the block geometrically. The block must be empty or built only with
+   hir_append. */
 void hir_append(HProgram *p, HBlock *b, HStmt *s);
 
 /* ---- hir/dump.c, hir/read.c, hir/verify.c ---- */
-/* The text form is described in hir/text.h. `spans` adds source places as comments; a program that
-   is read back has its places in the text that was read. */
+/* Writes the program in the text form described in hir/text.h. `spans` adds source locations as
+   comments. When the text is read back, locations refer to the HIR text instead. */
 void hir_dump(Out *o, const HProgram *p, bool spans);
-/* Write one declaration, as hir_dump does. */
+/* Write a single declaration, in the format of hir_dump. */
 void hir_dump_function(Out *o, const HProgram *p, const HFunc *f);
 void hir_dump_type(Out *o, const HProgram *p, const HType *t);
 void hir_dump_constant(Out *o, const HProgram *p, const HConst *c);
 void hir_dump_system(Out *o, const HSystem *s);
-/* Reads what hir_dump wrote; NULL after a diagnostic. dump(read(dump(p))) == dump(p). */
+/* Parses the output of hir_dump. Returns NULL after reporting a diagnostic. Round-trips:
+   dump(read(dump(p))) == dump(p). */
 HProgram *hir_read(Session *s, SourceFile *f);
-/* Checks the rules of HIR: types agree, locals are declared, labels exist, values are copied where
-   they must not be shared, and so on. If one is broken, reports an internal error with the text in
-   question and returns false. */
+/* Checks the HIR invariants: types agree, locals are declared, labels exist, values are copied
+   where they must not be shared, and so on. On a violation, reports an internal error that quotes
+   the offending HIR, and returns false. */
 bool hir_verify(HProgram *p, const char *after);
 
-/* The pass `const`. It is in eval/const_pass.c, because this folder must not depend on the
-   evaluator. It reports constants that cannot be computed and laws that do not hold. */
+/* The pass `const`: reports constants that cannot be evaluated and laws that do not hold. Defined
+   in eval/const_pass.c, because this directory must not depend on the evaluator. */
 bool eval_const_pass(HProgram *p);
 
 /* ---- hir/passes.c ---- */
 typedef struct HPass {
     const char *name;
-    bool (*run)(HProgram *p); /* false: an error was reported */
+    bool (*run)(HProgram *p); /* returns false after reporting an error */
 } HPass;
 extern const HPass hir_passes[]; /* in order; ends with a NULL name */
 /* Runs all passes, or those up to the pass `after` if it is not NULL. With Session.verify, it calls

@@ -1,6 +1,6 @@
-/* Estimates what it costs to check a law after a call that changes little of a large state. Loops
-   that became functions of a list (pass_parts.c) and laws that are tried only for changed values
-   (law_reads.c) take logarithmic time; any other loop over a list, set or map takes linear time. */
+/* Estimates the cost of checking a law after a call that modifies a small part of a large state.
+   Loops outlined by pass_parts.c, and laws that are checked only for modified keys (law_reads.c),
+   take logarithmic time; any other loop over a list, set or map takes linear time. */
 #include "hir/lower.h"
 #include "hir/order.h"
 #include "hir/walk.h"
@@ -11,7 +11,7 @@ typedef struct Costs {
     HProgram *p;
     Map seen; /* functions that were visited */
     HLawCost cost;
-    bool in_parts; /* in a function whose results are cached, so its loop is not repeated */
+    bool in_parts; /* inside a function whose results are cached, so its loop is not rerun */
 } Costs;
 
 static void cost_of_function(Costs *c, HFunc *f);
@@ -114,7 +114,7 @@ static void note_cost(HProgram *p, const HSystem *s, const HLaw *l)
         return;
     HCost cost = hir_law_cost(p, s, l).kind;
     for (int worse = HC_LINEAR; worse > (int)cost; worse--)
-        if (l->decl->cost == texts[worse]) /* it costs more in another system */
+        if (l->decl->cost == texts[worse]) /* keep the higher cost found for another system */
             return;
     l->decl->cost = texts[cost];
 }
@@ -123,7 +123,8 @@ void hir_note_law_costs(Program *program)
 {
     HProgram *p = lower_program(program);
     for (const HPass *pass = hir_passes; pass->name; pass++) {
-        if (strcmp(pass->name, "const") != 0) /* it would evaluate constants and try laws */
+        /* skip `const`, which would evaluate constants and check laws */
+        if (strcmp(pass->name, "const") != 0)
             pass->run(p);
         if (strcmp(pass->name, "parts") == 0)
             break;

@@ -1,28 +1,29 @@
-/* Finds out what a law with a parameter reads of the state: entries of maps and sets whose key is
-   the parameter, and fixed places. As long as the fixed places do not change, a call can only break
-   the law for values that occur in what the call changed. */
+/* Computes the read set of a law with one parameter: map and set entries keyed by the parameter,
+   and fixed places of the state. As long as the fixed places are unchanged, a call can violate the
+   law only for parameter values that occur in the data that the call modified. */
 #include "hir/order.h"
 #include "hir/reads.h"
 #include "hir/walk.h"
 
 enum { MOST_STEPS = 8, MOST_CALLS = 64 };
 
-/* A part of the state: the fields that lead to it. */
+/* A path of field indexes from the state to one of its parts. */
 typedef struct Route {
     uint32_t n, fields[MOST_STEPS];
 } Route;
 
-/* What a parameter of a function stands for. */
+/* What a function's parameter is bound to in the call being analysed. */
 typedef struct Stands {
     bool key, state;
-    Route route; /* the part of the state that it stands for, if `state` is set */
+    Route route; /* the part of the state that it is bound to, if `state` is set */
 } Stands;
 
 typedef struct Look {
     HProgram *p;
     HFunc *f;
     const Stands *params;
-    HExpr **name_of, **found_by; /* by local: the place that it names; the MAP_FIND that it holds */
+    /* by local: the place that it refers to; the MAP_FIND whose result it stores */
+    HExpr **name_of, **found_by;
     HLawReads *out;
     uint32_t *calls;
     bool *good;
@@ -54,8 +55,8 @@ static bool is_key(const Look *k, const HExpr *e)
     return s && s->key && !way.n;
 }
 
-/* Finds the route of fields that leads from the state to a place. *rest receives the first step
-   that is not a field, or NULL. Returns false if the place is not part of the state. */
+/* Computes the field path from the state to a place. Sets *rest to the first step that is not a
+   field, or to NULL. Returns false if the place is not part of the state. */
 static bool follow(const Look *k, const HExpr *place, Route *r, const HExpr **rest)
 {
     HPath way;
@@ -90,7 +91,7 @@ static bool same_route(const Route *a, const Route *b)
     return i == a->n && i == b->n;
 }
 
-/* Whether `step` leads to the entry whose key is the parameter, in the map at r. */
+/* Whether `step` selects the entry keyed by the law's parameter in the map at `r`. */
 static bool is_entry_of_key(const Look *k, const HExpr *step, const Route *r)
 {
     const HExpr *index = step->kind == HX_SLOT ? step->slot.index : NULL;

@@ -1,4 +1,5 @@
-/* Which laws are checked, and after which functions. The evaluator and the back ends use this. */
+/* Determines which laws are checked, and after which functions. Used by the evaluator and the back
+   ends. */
 #include "hir/order.h"
 
 bool hir_law_is_checked(const HLaw *l)

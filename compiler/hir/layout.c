@@ -1,5 +1,4 @@
-/* Properties of types that depend on other types: their order of definition and what they
-   contain. */
+/* Transitive properties of types: their definition order and what they contain. */
 #include "hir/hir.h"
 
 #include <string.h>
@@ -27,7 +26,7 @@ static HType *next_part(Parts *it)
     return NULL;
 }
 
-/* Searches depth first with an explicit stack, since chains of by-value types may be long. */
+/* Depth-first search with an explicit stack, since chains of by-value types may be long. */
 static void define(HProgram *p, HType *start, bool *seen, Parts *stack, HType **out, uint32_t *n)
 {
     if (seen[start->id])
@@ -89,7 +88,7 @@ static bool gather(HType *t)
 
 void hir_finish_new_types(HProgram *p, uint32_t first)
 {
-    /* Types may contain themselves through lists, so this repeats until nothing changes. */
+    /* Types may be recursive through lists, so iterate to a fixpoint. */
     for (bool changed = first < p->types.len; changed;) {
         changed = false;
         for (uint32_t i = first; i < p->types.len; i++)
@@ -99,6 +98,6 @@ void hir_finish_new_types(HProgram *p, uint32_t first)
 
 void hir_finish_types(HProgram *p)
 {
-    order_types(p); /* by-value parts come first, so that two rounds are usually enough */
+    order_types(p); /* with by-value parts first, two iterations usually suffice */
     hir_finish_new_types(p, 0);
 }

@@ -1,4 +1,4 @@
-/* Lowering: the run over all modules, and the worklist of functions. */
+/* The lowering driver: iterates over all modules and runs the worklist of functions. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -8,7 +8,7 @@ void lower_unsupported(Lower *lw, Span at, const char *what)
     diag_add(lw->s->diags, DIAG_LOWER_UNSUPPORTED, at, what);
 }
 
-/* ---- texts ----------------------------------------------------------------------------------- */
+/* ---- strings --------------------------------------------------------------------------------- */
 
 const char *def_path(Lower *lw, const Def *d)
 {
@@ -36,7 +36,7 @@ static uint32_t skip_comment(const char *s, uint32_t i, uint32_t n)
     return i;
 }
 
-/* Returns the index after the text or character literal at s[i], or i if there is none. */
+/* Returns the index after the string or character literal at s[i], or i if there is none. */
 static uint32_t skip_literal(const char *s, uint32_t i, uint32_t n)
 {
     char quote = s[i];
@@ -173,7 +173,7 @@ HConst *lower_const(Lower *lw, Def *d)
     add_init(lw, c);
     if (lw->later) {
         lower_job(lw, c->init, info->fun, (Subst){0}, lower_init, NULL);
-    } else { /* it is lowered at once, so that the constants that it uses come before it */
+    } else { /* lower it now, so that the constants that it uses precede it */
         Job job = {.fn = c->init, .info = info->fun};
         lower_init(lw, &job);
     }
@@ -182,8 +182,8 @@ HConst *lower_const(Lower *lw, Def *d)
     return c;
 }
 
-/* Whether a default value cannot trap. That is so for literals, and for constants, whose errors are
-   reported at their declaration. */
+/* Whether a default value cannot trap: a literal, or a constant, whose errors are reported at its
+   own declaration. */
 static bool is_safe(const Expr *e)
 {
     if (e->kind == EX_UNARY && e->unary.op == OP_NEG && !e->unary.target)
@@ -194,7 +194,7 @@ static bool is_safe(const Expr *e)
            e->kind == EX_CHAR;
 }
 
-/* The default is lowered later, because the record that it belongs to is not complete yet. */
+/* Lowering of the default is deferred, because its record type is not complete yet. */
 void lower_default(Lower *lw, HType *t, uint32_t field, const FieldInfo *info, Subst subst)
 {
     FunInfo *fun = info->decl ? info->decl->fun : NULL;
@@ -240,9 +240,9 @@ HHost *lower_host(Lower *lw, Def *d)
     return h;
 }
 
-/* ---- the run --------------------------------------------------------------------------------- */
+/* ---- the driver ------------------------------------------------------------------------------ */
 
-/* Sets the type of the record that describes a broken constraint. The prelude declares it. */
+/* Sets the record type that describes a constraint violation. The prelude declares it. */
 static void set_violation(Lower *lw)
 {
     Module *prelude = map_get(&lw->p->by_name, map_key(intern_z(lw->s->names, "prelude")));
@@ -284,8 +284,8 @@ static Lower *open_run(Program *p, HProgram *hp)
     return lw;
 }
 
-/* Drops the defaults of fields that contain functions. They are only needed when data are read, and
-   data cannot contain functions. */
+/* Drops the defaults of fields that contain functions. These defaults are needed only for
+   deserialization, and serialized data cannot contain functions. */
 static void drop_defaults(HProgram *hp)
 {
     uint32_t kept = 0;
@@ -333,7 +333,7 @@ HProgram *lower_program(Program *p)
     return hp;
 }
 
-/* ---- what `check` computes ------------------------------------------------------------------- */
+/* ---- what `dolc check` evaluates ------------------------------------------------------------- */
 
 static void compute_const(Lower *lw, Def *d)
 {

@@ -1,26 +1,27 @@
-/* Lowers the checked program to HIR. This is the only stage that defines what a construct of the
-   language means. */
+/* Lowers the checked program to HIR. This is the only stage that defines the semantics of the
+   language's constructs. */
 #ifndef DOLC_HIR_LOWER_H
 #define DOLC_HIR_LOWER_H
 
 #include "hir/hir.h"
 #include "sema/sema.h"
 
-/* Lowers every non-generic function, the instances they need, constants, constraints, laws,
-   systems. Must only be called on a program without errors. */
+/* Lowers all non-generic functions and the generic instances that they need, plus constants,
+   constraints, laws and systems. The program must be free of errors. */
 HProgram *lower_program(Program *p);
 typedef struct Lower Lower;
 /* Lowers only the constants of the requested modules, the laws that belong to no system, and the
-   functions that these call. Returns NULL when there are no such constants and laws. If `later` is
-   not NULL, functions get no bodies yet and constraints are not split into conjuncts. Since most
-   functions are never called, lower_body(*later, f) then makes each body when it is needed. */
+   functions that they call. Returns NULL if there are no such constants or laws. If `later` is not
+   NULL, lowering is lazy, since most functions are never called: constraints are not split into
+   conjuncts, and each function body is lowered on demand by lower_body(*later, f). */
 HProgram *lower_constants(Program *p, Lower **later);
-/* Makes the body of f, unless it has one. Types that it needs are appended to the program's
+/* Lowers the body of `f` if it does not have one yet. New types are appended to the program's
    types. */
 void lower_body(Lower *later, HFunc *f);
-/* Makes a program without functions. lower_expression adds the functions that expressions need. */
+/* Creates a program with no functions. lower_expression adds functions as expressions need them. */
 HProgram *lower_nothing(Program *p);
-/* Sets Law.cost of the laws that are checked. The program must have no errors. (law_cost.c) */
+/* Sets Law.cost for every law that is checked at run time. The program must be free of errors.
+   (law_cost.c) */
 void hir_note_law_costs(Program *p);
 /* Adds one more function to an already lowered program (dolc eval -e). */
 HFunc *lower_expression(HProgram *hp, Program *p, FunInfo *f);

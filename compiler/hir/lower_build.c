@@ -1,5 +1,4 @@
-/* Lowering: short functions that make HIR nodes and statements, and the block under
-   construction. */
+/* Lowering: builders for HIR expressions and statements, and the block under construction. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -322,7 +321,7 @@ static bool simple_args(HExpr *const *args, uint32_t n, int depth)
     return true;
 }
 
-/* Whether e is arithmetic that cannot trap, as on floats. */
+/* Whether `e` is arithmetic that cannot trap, such as floating-point arithmetic. */
 static bool total(const HExpr *e)
 {
     bool is_float = e->binary.left->type->kind == HT_F32 || e->binary.left->type->kind == HT_F64;
@@ -387,8 +386,8 @@ void fn_emit(Fn *fn, HStmt *s)
         hir_append(fn->hp, fn->block, s);
 }
 
-/* Adds the names of the parameters. This is done only once another local needs a name, since most
-   functions have no other locals. */
+/* Registers the parameter names. Deferred until another local needs a name, since most functions
+   have no other locals. */
 static void read_names(Fn *fn)
 {
     for (uint32_t i = 0; i < fn->f->locals.len; i++)

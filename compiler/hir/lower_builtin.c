@@ -1,11 +1,11 @@
-/* Lowering of built-in functions and methods: most are one primitive. */
+/* Lowering of built-in functions and methods. Most map to a single primitive. */
 #include "hir/lower_impl.h"
 
 /* How an operand of a primitive is used. */
 typedef enum Use {
-    READ, /* a value */
-    OWN,  /* a value that is stored */
-    PLACE /* changed */
+    READ, /* only read */
+    OWN,  /* stored, so it must be owned */
+    PLACE /* mutated in place */
 } Use;
 
 typedef struct Row {
@@ -98,7 +98,7 @@ static const Row *find_row(Builtin b)
     return NULL;
 }
 
-/* Finds the receiver (if any) and the arguments. */
+/* Collects the receiver (if any) and the arguments. Returns their number. */
 static uint32_t operands_of(Fn *fn, Expr *e, Expr ***out)
 {
     uint32_t n = 0;
@@ -138,7 +138,7 @@ static OperandFn *how_to(Use use)
     return use == PLACE ? lw_changed : use == OWN ? lw_owned : NULL;
 }
 
-/* For genes that consist of one number, min and max compare that number. */
+/* Builds a primitive. For a gene that wraps a number, min and max operate on the wrapped number. */
 static HExpr *prim_of(Fn *fn, HPrim op, HType *t, HExpr **out, uint32_t n, Span at)
 {
     if ((op != HP_MIN && op != HP_MAX) || t->kind != HT_RECORD)
@@ -149,8 +149,8 @@ static HExpr *prim_of(Fn *fn, HPrim op, HType *t, HExpr **out, uint32_t n, Span 
     return lw_checked(fn, hx_make(fn, t, &v, 1, at), at);
 }
 
-/* Evaluates the operands in the order written. But a receiver that is changed is a place: it is
-   evaluated first and changed last. */
+/* Lowers a built-in that maps to one primitive. Operands are evaluated in source order; a mutated
+   receiver is a place, which is evaluated first and written last. */
 static HExpr *one_prim(Fn *fn, Expr *e, const Row *row)
 {
     Expr **es;
@@ -285,8 +285,8 @@ static HExpr *lw_assert(Fn *fn, Expr *e)
     return hx_unit(fn, e->span);
 }
 
-/* Converts a value to text. A named type over a plain type is written like that type, and a String
-   is its own text. */
+/* Converts a value to a string. A named type over a plain type is formatted like the underlying
+   type, and a String is returned unchanged. */
 HExpr *lw_text(Fn *fn, HExpr *v, Span at)
 {
     while (v->type->kind == HT_RECORD && v->type->origin == HR_NAMED)
@@ -296,8 +296,8 @@ HExpr *lw_text(Fn *fn, HExpr *v, Span at)
     return hx_prim1(fn, HP_TO_STRING, hir_type(fn->hp, HT_STRING), v, at);
 }
 
-/* Returns the condition that all constraints of a named type hold, those of the type under it
-   first. */
+/* Returns the condition that all constraints of a named type hold, starting with those of its
+   underlying type. */
 static HExpr *holds_all(Fn *fn, HExpr *value, Span at)
 {
     const HType *t = value->type;
@@ -311,7 +311,7 @@ static HExpr *holds_all(Fn *fn, HExpr *value, Span at)
     return all;
 }
 
-/* Lowers parse(). The result is None if the type does not allow the value. */
+/* Lowers parse(). The result is None if the value violates the type's constraints. */
 static HExpr *parse(Fn *fn, Expr *e)
 {
     HType *option = fn_type(fn, e->type);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* ---- which function -------------------------------------------------------------------------- */
+/* ---- resolving the callee -------------------------------------------------------------------- */
 
 /* Finds the implementation of the trait method `sig` for the type `self`, which is concrete now
    that type parameters have been replaced. */
@@ -66,7 +66,7 @@ static Args gather_args(Fn *fn, Expr *e, bool with_receiver)
     return a;
 }
 
-/* Adds the defaults of the parameters that the call leaves out. */
+/* Adds default values for the arguments that the call omits. */
 static void default_args(Fn *fn, Args *a, const FunInfo *info, const Subst *subst, uint32_t skip)
 {
     Subst saved = fn->subst;
@@ -101,8 +101,8 @@ static HExpr *call_function(Fn *fn, Expr *e, bool with_receiver)
     return call;
 }
 
-/* Calls a host function and checks its result. An effect is only sent after the outermost call, so
-   it gets copies of the present values of its arguments. */
+/* Calls a host function and checks its result. An effect is performed only after the outermost call
+   returns, so it receives copies of its arguments' current values. */
 static HExpr *host_result(Fn *fn, HHost *h, HExpr **args, uint32_t n, Span at)
 {
     HExpr *call = hir_expr(fn->hp, HX_CALL_HOST, h->result, at);
@@ -263,7 +263,7 @@ HExpr *lw_closure(Fn *fn, Expr *e)
     return make_closure(fn, f, t, captures, n, e->span);
 }
 
-/* Makes a closure without captures whose body is a single call with its parameters. */
+/* Builds a closure without captures that forwards its parameters to `c`. */
 static HExpr *wrapper(Fn *fn, const char *name, const Callable *c, HType *t, Span at)
 {
     bool is_new;
@@ -359,8 +359,8 @@ static void bind_params(Fn *fn, Expr *closure, Value *const *args, uint32_t n)
     }
 }
 
-/* A `return` in the body leaves only the closure. It breaks out of a labelled block, which is made
-   only if there is a `return`. */
+/* Inlines the body of a closure. A `return` in the body exits only the closure, by breaking out of
+   a labelled block that is created only if needed. */
 static Value *inline_closure(Fn *fn, Expr *closure, Value *const *args, uint32_t n, bool apart)
 {
     Span at = closure->span;

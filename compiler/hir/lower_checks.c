@@ -1,8 +1,8 @@
-/* Adds checks for values that a function changes part by part (language.md, Constraints). All
-   values are valid when a function begins, and what it stores is checked first (lower_stored.c). So
-   a change can only break constraints of the genes that contain the changed place, and only those
-   that read it. They are checked before the changed place goes out of scope. This works on finished
-   bodies. */
+/* Inserts constraint checks for values that a function mutates field by field (language.md,
+   Constraints). All values are valid on entry to a function, and stored values are checked first
+   (lower_stored.c). A mutation can therefore violate only constraints that read the mutated place
+   and belong to a gene that contains it. Those constraints are checked before the place goes out of
+   scope. Runs on fully lowered bodies. */
 #include "hir/lower_checks.h"
 
 #include "hir/reads.h"
@@ -10,16 +10,16 @@
 
 #include <stdlib.h>
 
-/* A value whose constraints are checked, and the part of the body where it is in scope. */
+/* A value whose constraints must be checked, and the region of the body in which it is in scope. */
 typedef struct Watch {
-    HExpr *place;    /* the outermost value: paths of violations start there */
+    HExpr *place;    /* the outermost value; violation paths are relative to it */
     uint32_t depth;  /* steps from the root: the innermost value is checked first */
-    HBlock *scope;   /* the block of the alias that the place starts with, or the body */
+    HBlock *scope;   /* the block of the place's root alias, or the function body */
     HStmt *from;     /* the ALIAS, or NULL if the place is in scope in the whole body */
-    HStmt *until;    /* the last use of the alias if its place may be gone later, or NULL */
-    VEC(HStmt *) by; /* statements with changes */
-    VEC(Risk) fixed; /* constraints of genes whose path is the same everywhere */
-    VEC(Risk) found; /* constraints of genes whose path is known only at the change */
+    HStmt *until;    /* the alias's last use, if its target may disappear afterwards; or NULL */
+    VEC(HStmt *) by; /* the statements that mutate the value */
+    VEC(Risk) fixed; /* constraints of genes whose path is statically known */
+    VEC(Risk) found; /* constraints of genes whose path is known only at run time */
     HLocal *parts;   /* the variable that records `found` (hir.h, CHECK) */
 } Watch;
 
@@ -35,7 +35,7 @@ static bool is_gene(const HType *t)
            (t->kind == HT_VARIANT && t->variant_origin == HV_ENUM);
 }
 
-/* ---- what changes ---------------------------------------------------------------------------- */
+/* ---- mutations ------------------------------------------------------------------------------- */
 
 typedef struct Noting {
     Checks *c;
@@ -71,8 +71,9 @@ static void note_block(void *user, HBlock *b)
     }
 }
 
-/* Finds the constraints that a change may break. The changed value itself is valid: a callee checks
-   what it is given, and a stored value was checked. The genes that contain it may be invalid. */
+/* Finds the constraints that a mutation may violate. The mutated value itself is valid, because a
+   callee checks its `mut` arguments and a stored value has been checked. Only the genes that
+   contain it may be invalid. */
 static void find_risks(Checks *c, const Change *change)
 {
     HPath way;
@@ -109,7 +110,8 @@ static bool moves(const Checks *c, const Change *change, const HExpr *container)
            hir_moves_elements(c->fn->hp, change->by, container->type);
 }
 
-/* Whether the path to the gene still leads to it at the end of the scope. */
+/* Whether the path to the gene is stable: it still denotes the same value at the end of the
+   scope. */
 static bool is_fixed(const Checks *c, HExpr *gene)
 {
     for (const HExpr *e = gene; e; e = hir_base(e)) {
@@ -127,8 +129,8 @@ static bool is_fixed(const Checks *c, HExpr *gene)
 
 /* ---- where constraints are checked ----------------------------------------------------------- */
 
-/* Returns the outermost gene or container around a gene that certainly still exists at the end.
-   Elements may move, and a payload disappears with its case. */
+/* Returns the outermost gene or container around `gene` that is guaranteed to still exist at the
+   end of the scope. Elements may move, and a payload disappears when the case changes. */
 static HExpr *outermost(HExpr *gene)
 {
     HExpr *found = gene;
@@ -141,7 +143,7 @@ static HExpr *outermost(HExpr *gene)
     return found;
 }
 
-/* Whether `place` is a part of the place `outer`, and not all of it. */
+/* Whether `place` is a proper part of the place `outer`. */
 static bool is_inside(const Checks *c, const HExpr *place, const HExpr *outer)
 {
     HPath way, shorter;
@@ -166,7 +168,7 @@ static void find_stmt(void *user, HBlock *b)
     }
 }
 
-/* Whether s, or a statement in it, is one of the wanted statements. */
+/* Whether `s` is or contains one of the `n` statements in `wanted`. */
 static bool holds_stmt(HStmt *s, HStmt *const *wanted, uint32_t n)
 {
     Search f = {wanted, n, false};
@@ -175,8 +177,8 @@ static bool holds_stmt(HStmt *s, HStmt *const *wanted, uint32_t n)
     return f.found;
 }
 
-/* An alias is in scope from its declaration to the end of its block. But after its last use, its
-   element may leave the list, or its payload may be replaced. */
+/* Sets the scope of a watch on an alias. The alias is in scope from its declaration to the end of
+   its block, but after its last use its element may be removed or its payload replaced. */
 static void watch_alias(Watches *w, Watch *watch, const HLocal *alias)
 {
     const LocalUse *use = &w->use.local[alias->index];
@@ -214,7 +216,7 @@ static void add_risk(Watches *w, const Risk *risk)
 {
     Arena *a = w->c->fn->a;
     if (hir_place_root(risk->gene)->kind == HL_VAR)
-        return; /* it is checked when it is stored */
+        return; /* a local variable is checked when it is stored */
     Watch *watch = watch_of(w, outermost(risk->gene));
     vec_push(a, &watch->by, risk->stmt);
     if (!is_fixed(w->c, risk->gene)) {
@@ -254,7 +256,7 @@ static uint32_t steps_between(const HExpr *outer, const HExpr *inner)
     return n;
 }
 
-/* Makes the row that leads from `outer` to its part `inner` and ends with `last`. */
+/* Builds the row for the path from `outer` to its part `inner`, terminated by `last`. */
 static HExpr *row_of(Fn *fn, const HExpr *outer, const HExpr *inner, uint64_t last, Span at)
 {
     uint32_t n = steps_between(outer, inner);
@@ -265,14 +267,14 @@ static HExpr *row_of(Fn *fn, const HExpr *outer, const HExpr *inner, uint64_t la
     return hx_make(fn, hir_list(fn->hp, hir_type(fn->hp, HT_U64)), row, n + 1, at);
 }
 
-/* ---- statements that record changed elements ------------------------------------------------- */
+/* ---- recording mutated elements -------------------------------------------------------------- */
 
-/* A row that is added to the list of the watch before the statement with the change. */
+/* A row to append to a watch's `parts` list just before the mutating statement. */
 typedef struct Note {
     HStmt *before;
     HLocal *parts;
     HExpr *row;
-    bool moved; /* elements may move, which matters only if some were recorded */
+    bool moved; /* elements may move; relevant only if rows were recorded */
 } Note;
 
 typedef struct Notes {
@@ -280,7 +282,7 @@ typedef struct Notes {
     VEC(Note) list;
 } Notes;
 
-/* Adds a row unless it equals the last one, since loops may change one element many times. */
+/* Appends a row unless it equals the last row, since a loop may mutate one element many times. */
 static void add_row(Fn *fn, HBlock *out, const Note *n)
 {
     Span at = n->before->span;
@@ -351,7 +353,8 @@ static bool is_in_sight(const Watch *w, HStmt *s)
     return false;
 }
 
-/* Records the elements that are known only when they change, and the changes that may move them. */
+/* Records the mutated elements whose paths are known only at run time, and the mutations that may
+   move them. */
 static void note_elements(Checks *c, Watch *w, Notes *notes)
 {
     Fn *fn = c->fn;
@@ -375,7 +378,7 @@ static void note_elements(Checks *c, Watch *w, Notes *notes)
 
 /* ---- the checks ------------------------------------------------------------------------------ */
 
-/* Whether the path to a gene consists of members and elements of lists. */
+/* Whether the path to a gene consists only of fields and list elements. */
 static bool is_direct(const HExpr *place)
 {
     for (; place; place = hir_base(place))
@@ -384,7 +387,8 @@ static bool is_direct(const HExpr *place)
     return true;
 }
 
-/* Whether the constraint holds, or the gene has left its list because a shorter one was stored. */
+/* Builds the test for one constraint: true if the constraint holds, or if the gene no longer exists
+   because its list became shorter. */
 static HExpr *test_of(Fn *fn, const Risk *r, Span at)
 {
     HExpr *value = hx_clone(fn, r->gene), *gone = NULL;
@@ -409,7 +413,8 @@ static HStmt *check_of(Fn *fn, HExpr *place, HExpr *parts, Span at)
     return s;
 }
 
-/* Whether all constraints of the value may be broken and its parts have none. */
+/* Whether the watch covers every constraint of the value, and the value's fields have no
+   constraints. */
 static bool is_all(Checks *c, const Watch *w)
 {
     const HType *t = w->place->type;
@@ -440,8 +445,8 @@ static HExpr *rows_of(Fn *fn, const Watch *w, Span at)
     return w->parts ? hx_prim1(fn, HP_LIST_DEDUP, rows, all, at) : all;
 }
 
-/* Makes the check. Constraints of fixed places are called directly, and the CHECK runs only if one
-   of them fails, to report what is broken. */
+/* Builds the check for a watch. Constraints of fixed places are called directly, and the CHECK runs
+   only if one of them fails, to report the violations. */
 static HStmt *check_watch(Checks *c, const Watch *w, Span at)
 {
     Fn *fn = c->fn;
@@ -463,13 +468,13 @@ static HStmt *check_watch(Checks *c, const Watch *w, Span at)
     return s;
 }
 
-/* ---- ways out of a scope --------------------------------------------------------------------- */
+/* ---- scope exits ----------------------------------------------------------------------------- */
 
 /* The state of the walk over the scope of one watch. */
 typedef struct Exits {
     Checks *c;
     Watch *w;
-    bool active;         /* a change may have happened */
+    bool active;         /* a mutation may have happened */
     bool over;           /* the place is out of scope */
     VEC(uint32_t) inner; /* labels inside the scope */
 } Exits;
@@ -502,7 +507,7 @@ static void exits_block(void *user, HBlock *b)
     exits_in(user, b, NULL);
 }
 
-/* Stores the result in a variable, so that it is computed before the check. */
+/* Stores the return value in a variable, so that it is computed before the check. */
 static void split_return(Exits *x, HBlock *out, HStmt *s)
 {
     if (s->kind != HS_RETURN || !s->value || hx_is_simple(s->value))
@@ -582,7 +587,7 @@ static void insert_watches(Checks *c)
 void lower_change_checks(Lower *lw, HFunc *f)
 {
     if (f->kind == HF_CONSTRAINT || f->kind == HF_LAW || !f->body.stmts.len)
-        return; /* these functions change nothing */
+        return; /* these functions mutate nothing */
     Fn fn;
     fn_open(&fn, lw, f, NULL, (Subst){0});
     Checks c = {.fn = &fn, .alias_of = hir_aliases(lw->hp, f)};

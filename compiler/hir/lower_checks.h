@@ -1,22 +1,22 @@
-/* Shared by lower_checks.c and lower_stored.c: the changes that one function makes, and the
-   constraints that they may break. */
+/* Shared by lower_checks.c and lower_stored.c: the mutations in one function, and the constraints
+   that they may violate. */
 #ifndef DOLC_HIR_LOWER_CHECKS_H
 #define DOLC_HIR_LOWER_CHECKS_H
 
 #include "hir/lower_impl.h"
 
-/* A place that changes. */
+/* A mutation of a place. */
 typedef struct Change {
     HExpr *place;
-    HExpr *by; /* the operation that changes it, or NULL for a SET */
+    HExpr *by; /* the mutating operation, or NULL for a SET */
     HStmt *stmt;
 } Change;
 
-/* A constraint that a change may have broken. */
+/* A constraint that a mutation may have violated. */
 typedef struct Risk {
     HExpr *gene; /* the place of the value that has the constraint */
     uint32_t constraint;
-    HStmt *stmt; /* the statement with the change */
+    HStmt *stmt; /* the statement that contains the mutation */
 } Risk;
 
 typedef struct Checks {
@@ -24,7 +24,7 @@ typedef struct Checks {
     HExpr **alias_of;
     VEC(Change) changes;
     VEC(Risk) risks;
-    bool *broken; /* by index of the local: whether it owns a value that may be invalid */
+    bool *broken; /* by local index: whether the local owns a possibly invalid value */
 } Checks;
 
 /* Adds a CHECK wherever a value that may be invalid is stored, returned or passed to the host.

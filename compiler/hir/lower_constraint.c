@@ -1,17 +1,17 @@
-/* Lowering of constraints and laws: one fast function for the whole constraint, and one for each
-   condition that a report may name. */
+/* Lowering of constraints and laws: one fast function for the whole constraint, and one function
+   per conjunct for violation reports. */
 #include "hir/lower_impl.h"
 
 #include "sema/flow.h"
 
 #include <string.h>
 
-/* What a job for a constraint's function needs. */
+/* The input of a job that lowers one function of a constraint. */
 typedef struct Part {
     HType *type;
     HType *base; /* the type that declares it: `type`, or one that `type` extends */
     FunInfo *info;
-    FieldInfo *field; /* the field of a `where` clause, in which its bare name is bound; or NULL */
+    FieldInfo *field; /* the field that owns a `where` clause and is in scope in it, or NULL */
     Expr *body;       /* NULL: all of info->body */
 } Part;
 
@@ -22,7 +22,8 @@ static Expr *inner(Expr *e)
     return e;
 }
 
-/* Returns `this` for a constraint of the base type: a value made of the first fields. */
+/* Converts `this` to the base type for an inherited constraint, by building a value from the
+   leading fields. */
 static HExpr *as_base(Fn *fn, HExpr *self, HType *base)
 {
     if (self->type == base)
@@ -45,7 +46,7 @@ static void run_part(Lower *lw, Job *job)
     fn_close(&fn);
 }
 
-/* Makes a function of the value, with `this` as its parameter. Its body is lowered later. */
+/* Creates a function whose only parameter is `this`. Its body is lowered later. */
 static HFunc *part_fun(Lower *lw, const char *name, Part part, HType *result, Subst subst, Span at)
 {
     HFunc *f = hir_func(lw->hp, HF_CONSTRAINT, name, part.type->module);
@@ -65,7 +66,7 @@ static HFunc *part_fun(Lower *lw, const char *name, Part part, HType *result, Su
 
 typedef VEC(Expr *) Exprs;
 
-/* Whether e is a path of fields that starts at `this`, written or not. */
+/* Whether `e` is a chain of field accesses on `this`, explicit or implicit. */
 static bool is_field_path(const Expr *e)
 {
     while (e->kind == EX_FIELD && !(e->field.def && e->field.def->kind != DEF_FIELD))
@@ -84,7 +85,8 @@ static bool is_own_path(const Expr *e)
            (root->kind == EX_THIS || (root->name.def && root->name.def->kind == DEF_FIELD));
 }
 
-/* `forall x in [width, height]: x > 0` is a condition on each of these fields. */
+/* Whether `e` quantifies over a list of fields, as in `forall x in [width, height]: x > 0`, which
+   is one condition per field. */
 static bool is_over_fields(const Expr *e)
 {
     const Expr *seq = e->kind == EX_QUANT && !e->quant.exists && e->quant.binders.len == 1
@@ -127,7 +129,7 @@ static void split_implied(Lower *lw, Expr *e, Exprs *out)
     }
 }
 
-/* Splits `a and b and c` into its conditions, in order. */
+/* Splits `a and b and c` into its conjuncts, in order. */
 static void split(Lower *lw, Expr *e, Exprs *out)
 {
     e = inner(e);
@@ -146,7 +148,7 @@ static void split(Lower *lw, Expr *e, Exprs *out)
 typedef struct Shown {
     Lower *lw;
     const Subst *subst;
-    bool any_type; /* also values that are too long to be shown */
+    bool any_type; /* include values that are too large to show */
     Exprs list;
 } Shown;
 
@@ -176,7 +178,7 @@ static bool same_text(Lower *lw, const Exprs *list, const Expr *e)
 static void collect_shown(void *user, Expr *e)
 {
     Shown *s = user;
-    bool is_value = e->type && type_resolve(e->type)->kind != TY_FUN; /* not a method's name */
+    bool is_value = e->type && type_resolve(e->type)->kind != TY_FUN; /* excludes method names */
     if (is_own_path(e) && is_value &&
         (s->any_type || is_shown_type(type_here(s->lw, s->subst, e)))) {
         if (!same_text(s->lw, &s->list, e))
@@ -199,15 +201,15 @@ typedef struct Conjuncts {
     const char *name; /* "enr.core.Credits.non_negative" */
 } Conjuncts;
 
-/* Adds the values that a report shows. `shown` contains the paths in e, also those whose values are
-   too long to be shown. */
+/* Adds the values that a violation report shows. `shown` lists the paths in `e`, including those
+   whose values are too large to show. */
 static void add_values(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index, Shown shown)
 {
     Lower *lw = c->lw;
     bool all_short = true;
     for (uint32_t i = 0; i < shown.list.len; i++)
         all_short &= is_shown_type(type_here(lw, &c->subst, shown.list.data[i]));
-    if (!all_short) { /* a value is too long to be shown, but its parts may not be */
+    if (!all_short) { /* a value is too large to show, but its parts may be small enough */
         shown = (Shown){.lw = lw, .subst = &c->subst};
         collect_shown(&shown, e);
     }
@@ -234,9 +236,9 @@ static bool is_denied(Lower *lw, const Expr *e)
            (e->kind == EX_BINARY && e->binary.op == OP_NE && !first_path(lw, e->binary.right));
 }
 
-/* Finds the field that is wrong in an implication, `if` or `match`. A premise is never wrong: in
-   `country == "DE" implies postcode.len() == 5`, also written as `country != "DE" or …`, the
-   postcode is. In `if` and `match` the branches are searched. */
+/* Finds the field to blame in an implication, `if` or `match`. The premise is never blamed: in
+   `country == "DE" implies postcode.len() == 5`, or equivalently `country != "DE" or …`, the result
+   is `postcode`. For `if` and `match`, the branches are searched. */
 static const char *path_in_parts(Lower *lw, Expr *e)
 {
     const char *path = NULL;
@@ -253,7 +255,7 @@ static const char *path_in_parts(Lower *lw, Expr *e)
     return path;
 }
 
-/* Returns the path of the first field in e that can be wrong, or NULL if there is none. */
+/* Returns the path of the first field in `e` that can be blamed for a violation, or NULL. */
 static const char *first_path(Lower *lw, Expr *e)
 {
     e = inner(e);
@@ -269,7 +271,8 @@ static const char *blamed(const Conjuncts *c, Expr *e)
     return path ? path : "";
 }
 
-/* `whole` is the function of the constraint when this is its only condition, else NULL. */
+/* Lowers one conjunct. `whole` is the constraint's function if this is its only conjunct, otherwise
+   NULL. */
 static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index,
                            HFunc *whole)
 {
@@ -325,7 +328,7 @@ static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
 
 typedef VEC(HConstraint) Constraints;
 
-/* Adds the constraints of a type. Those of the type that it extends come first. */
+/* Adds the constraints of a type, starting with those of the type that it extends. */
 static void add_constraints(Lower *lw, Constraints *all, HType *t, HType *base, TypeInfo *info,
                             Subst subst)
 {
@@ -360,8 +363,8 @@ typedef struct LawJob {
     Span at;
 } LawJob;
 
-/* The parameters are the quantified ones, the previous state if the law refers to it, and the
-   state. */
+/* Lowers the body of a law. Its parameters are the quantified variables, the old state if the law
+   refers to it, and the state. */
 static void run_law(Lower *lw, Job *job)
 {
     LawJob *l = job->data;
@@ -492,8 +495,9 @@ static void add_law(Lower *lw, HSystem *sys, LawInfo *law)
     lower_law(lw, sys, NULL, law, &all[sys->laws.len++]);
 }
 
-/* A law that can be tried for all values is checked on its own. Any other law applies to every
-   system whose state can contain the values that it quantifies over. */
+/* Lowers a law that belongs to no type. If its parameters can be enumerated, the law is checked on
+   its own. Otherwise it applies to every system whose state can contain the values that it
+   quantifies over. */
 static void lower_loose_law(Lower *lw, LawInfo *law)
 {
     bool alone = true;

@@ -1,4 +1,4 @@
-/* Lowering of what the compiler derives: T::default() and T::zero(). */
+/* Lowering of the derived functions T::default() and T::zero(). */
 #include "hir/lower_impl.h"
 
 static Def *declared(Type *t, Lower *lw, const char *name)
@@ -82,8 +82,8 @@ static HExpr *each_item(Fn *fn, Type *t, HExpr *(*value)(Fn *, Type *, Span), Sp
     return hx_make(fn, lower_type(fn->lw, t), out, t->args.len, at);
 }
 
-/* A derived value has a function of its own, "T.default", which is made once and called where the
-   value is used. */
+/* Each derived value has its own function, "T.default", which is generated once and called wherever
+   the value is used. */
 typedef struct Derived {
     Type *type;
     FieldValue *value;

@@ -1,5 +1,5 @@
-/* Lowering of expressions. A value is built where it is used; an expression that needs statements
-   puts them into the current block first, or delivers its value to a destination. */
+/* Lowering of expressions. A value is built where it is used. An expression that needs statements
+   either emits them into the current block first, or writes its value to a destination (Dest). */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -20,8 +20,8 @@ static bool is_place_operand(OperandFn *how)
     return how == lw_place || how == lw_stable || how == lw_changed;
 }
 
-/* Operand `n` needs statements, which start at `mark`. Stores earlier operands in temporaries, so
-   that they are still evaluated first. */
+/* Spills the operands before operand `n` to temporaries, so that they are still evaluated before
+   the statements of operand `n`, which start at `mark`. */
 static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, uint32_t mark)
 {
     for (uint32_t i = 0; i < n; i++) {
@@ -31,7 +31,7 @@ static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, 
         uint32_t before = fn->block->stmts.len;
         HExpr *kept = fn_temp(fn, out[i]);
         if (fn->block->stmts.len == before)
-            continue; /* dead code */
+            continue; /* unreachable code: nothing was emitted */
         move_last(fn->block, mark++);
         out[i] = how && how[i] == lw_owned ? hx_own(fn, kept) : kept;
     }
@@ -45,8 +45,8 @@ static bool is_disturbed(Expr *const *es, uint32_t n, uint32_t i)
     return false;
 }
 
-/* Lowers operands of which some change places. Each value is stored at once, so the caller may use
-   the results in any order. */
+/* Lowers an operand list in which some operands mutate places. Each value is spilled immediately,
+   so the caller may use the results in any order. */
 static void changing_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out,
                               OperandFn *const *how)
 {
@@ -264,7 +264,7 @@ HExpr *lw_literal(Fn *fn, Expr *e)
     case EX_BOOL: return hx_bool(fn, e->boolean, at);
     case EX_CHAR: return hx_const(fn, t, e->character, at);
     case EX_STRING: return hx_str(fn, e->string.text, e->string.len, at);
-    default: return hx_none(fn, t, at); /* null */
+    default: return hx_none(fn, t, at); /* the `null` literal */
     }
 }
 
@@ -300,8 +300,7 @@ static HExpr *field_default(Fn *fn, const FieldInfo *f, Type *owner)
     return v;
 }
 
-/* Lowers `G { ...base }`: fields that are not written get their value from `base`, if it has
-   them. */
+/* Lowers `G { ...base }`: omitted fields are taken from `base`, if it has them. */
 static void take_from_base(Fn *fn, const Expr *e, HExpr *base, const FieldInfo *fields, uint32_t n,
                            HExpr **out)
 {
@@ -314,7 +313,7 @@ static void take_from_base(Fn *fn, const Expr *e, HExpr *base, const FieldInfo *
     }
 }
 
-/* Returns the values of the fields in order. Those not written come from the base or from
+/* Returns the field values in declaration order. Omitted fields come from the base or from
    defaults. */
 static HExpr **field_values(Fn *fn, Expr *e, const FieldInfo *fields, uint32_t n, Type *owner)
 {
@@ -405,7 +404,7 @@ static HExpr *lw_map(Fn *fn, Expr *e)
 static HExpr *lw_variant_name(Fn *fn, const Def *d, Expr *e)
 {
     HType *t = fn_type(fn, e->type);
-    if (t->kind == HT_FUN) /* Some, as a function */
+    if (t->kind == HT_FUN) /* `Some` used as a function value */
         return lw_callable_value(fn, &(Callable){.variant = t->result, .case_ = d->variant->index},
                                  t, e->span);
     return hx_case(fn, t, d->variant->index, NULL, 0, e->span);

@@ -35,8 +35,8 @@ void fn_open(Fn *fn, Lower *lw, HFunc *f, FunInfo *info, Subst subst)
     fn->frame = &fn->own;
 }
 
-/* Completes a function. Only the finished body shows which locals are assigned, changed in place or
-   passed as a place. */
+/* Finishes a function. Only the complete body reveals which locals are assigned, mutated in place
+   or passed as `mut` arguments. */
 void fn_close(Fn *fn)
 {
     fn->frame->type = fn->f->result;
@@ -73,7 +73,7 @@ static HType *subst_type(Lower *lw, const Subst *s, Type *t)
         lw, type_subst(lw->p->types, type_zonk(lw->p->types, t), s->params, s->args, s->n));
 }
 
-/* Makes the parameters and the result, so that callers can be lowered before the body is. */
+/* Creates the parameters and the result type, so that callers can be lowered before the body. */
 static void make_signature(Lower *lw, HFunc *f, FunInfo *info, const Subst *s)
 {
     Fn fn;
@@ -95,8 +95,8 @@ static bool is_operator(const FunInfo *info)
     return info->decl && info->decl->flags & FUN_OPERATOR;
 }
 
-/* Returns the name of an operator. It includes the type of the operand, because one gene may have
-   several operators that differ only in that. */
+/* Returns the name of an overloaded operator. The name includes the operand type, because a gene
+   may overload one operator for several operand types. */
 static const char *operator_name(Lower *lw, const Def *d, const Subst *s)
 {
     const char *owner = def_path(lw, d->parent);
@@ -127,11 +127,11 @@ static const char *function_name(Lower *lw, const Def *d, const Subst *s)
     return name;
 }
 
-/* ---- instances without end ------------------------------------------------------------------- */
+/* ---- unbounded instantiation ----------------------------------------------------------------- */
 
 enum { MAX_WEIGHT = 1 << 14, MAX_GROWTH = 100, MUCH_GROWTH = 10, MAX_GROWN = 10000 };
 
-/* Returns the number of types in t, at most MAX_WEIGHT. */
+/* Returns the number of type nodes in `t`, capped at MAX_WEIGHT. */
 static uint32_t weight_of(const Type *t)
 {
     uint32_t n = 1 + (t->result ? weight_of(t->result) : 0);
@@ -140,8 +140,8 @@ static uint32_t weight_of(const Type *t)
     return n < MAX_WEIGHT ? n : MAX_WEIGHT;
 }
 
-/* Whether the instance is one of an endless chain of ever larger ones. The checker finds such
-   chains (sema/growth.c) unless the functions are called through traits. */
+/* Whether the instance belongs to an infinite chain of ever larger instantiations. The checker
+   detects such chains (sema/growth.c) unless the calls go through traits. */
 static bool grows(Lower *lw, Job *j, const Subst *s)
 {
     if (!s->n) { /* the function is not generic */
@@ -186,7 +186,7 @@ HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
 
 /* ---- bodies ---------------------------------------------------------------------------------- */
 
-/* Binds the parameters that make_signature made. */
+/* Binds the parameters that make_signature created. */
 static void bind_signature(Fn *fn)
 {
     FunInfo *info = fn->info;
@@ -208,7 +208,7 @@ static void condition(Fn *fn, Expr *e, HTrap kind)
     fn_trap_unless(fn, c, kind, hx_str(fn, text, (uint32_t)strlen(text), e->span), e->span);
 }
 
-/* Saves the values of old(e) when the function starts. */
+/* Saves the values of old(e) on entry to the function. */
 static void keep_old(void *user, Expr *e)
 {
     Fn *fn = user;
@@ -227,7 +227,7 @@ static bool returns_unit(const Fn *fn)
     return fn->f->result->kind == HT_UNIT;
 }
 
-/* Puts the body into a block that every `return` leaves. The conditions on the result follow it. */
+/* Wraps the body in a block that every `return` breaks out of, followed by the `ensures` checks. */
 static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
 {
     for (uint32_t i = 0; i < d->ensures.len; i++)
@@ -242,7 +242,7 @@ static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
     lw_into(fn, body, (Dest){DEST_RETURN, NULL});
     fn_leave(fn, outer);
     fn->frame->inlined = false;
-    bind_signature(fn); /* promises are about the arguments, not about copies that have changed */
+    bind_signature(fn); /* `ensures` refers to the original arguments, not to mutated copies */
     if (fn->frame->result)
         fn->result = hx_local(fn, fn->frame->result, fn->f->span);
     for (uint32_t i = 0; i < d->ensures.len; i++)

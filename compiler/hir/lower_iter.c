@@ -1,5 +1,5 @@
-/* Lowering of sequences: a chain of iter, map, filter, … becomes one loop whose body runs through
-   the stages, without lists in between. */
+/* Lowering of sequences: a chain of iter, map, filter, … is fused into one loop whose body runs the
+   stages, with no intermediate lists. */
 #include "hir/lower_impl.h"
 
 typedef enum Source { SRC_LIST, SRC_ENTRIES, SRC_KEYS, SRC_VALUES, SRC_SET, SRC_RANGE } Source;
@@ -10,13 +10,13 @@ typedef struct Stage {
     HExpr *count;    /* take, skip */
     HLocal *counter; /* number of elements seen; skip_while: whether it still skips */
     Seq *other;      /* zip */
-    bool in_bounds;  /* take, skip, zip: the bounds of the loop replace the stage */
+    bool in_bounds;  /* take, skip, zip: the stage is folded into the loop bounds */
     Span at;
 } Stage;
 
 struct Seq {
     Source source;
-    HExpr *base;    /* can be evaluated more than once */
+    HExpr *base;    /* safe to re-evaluate */
     HExpr *lo, *hi; /* range */
     bool inclusive, reversed;
     HType *elem; /* the element type of the source */
@@ -93,8 +93,8 @@ static Seq *new_seq(Fn *fn, Source source, HExpr *base, HType *elem, Span at)
     return s;
 }
 
-/* Returns the current value of the source. A place that may change is copied, and the pass `copies`
-   removes the copy if nothing changes the place before the loop ends. */
+/* Returns a snapshot of the source. A mutable place is copied; the pass `copies` removes the copy
+   if nothing mutates the place before the loop ends. */
 static HExpr *source_value(Fn *fn, Expr *e)
 {
     HExpr *v = lw_stable(fn, e);
@@ -147,14 +147,14 @@ static bool takes_function(Builtin b)
     return b != BI_LIST_ENUMERATE && b != BI_LIST_ZIP && b != BI_LIST_TAKE && b != BI_LIST_SKIP;
 }
 
-/* Runs a chain now, and returns the list of its results. */
+/* Evaluates a chain eagerly and returns a sequence over the list of its results. */
 static Seq *collected(Fn *fn, Expr *e)
 {
     HExpr *list = fn_temp(fn, lw_collect(fn, e));
     return new_seq(fn, SRC_LIST, list, list->type->elem, e->span);
 }
 
-/* Returns the second sequence of a zip in a form whose elements can be accessed by index. */
+/* Returns the second sequence of a zip in a form that supports random access. */
 static Seq *zip_partner(Fn *fn, Expr *e)
 {
     if (!seq_is_chain(e) && fn_type(fn, e->type)->kind == HT_LIST)
@@ -229,7 +229,7 @@ Seq *seq_of_loop(Fn *fn, Expr *loop)
             continue;
         if (flow_changes(head))
             return collected(fn, head);
-        lw_early(fn, e->call.args.data[0]); /* a closure that is built has copies of its captures */
+        lw_early(fn, e->call.args.data[0]); /* a materialized closure copies its captures */
     }
     return seq_of(fn, head);
 }
@@ -294,9 +294,8 @@ static bool is_plain_list(const Seq *s)
     return s->source == SRC_LIST && !s->stages.len && !s->reversed;
 }
 
-/* Turns take, skip and zip at the start of a chain into bounds of the loop, if the source has
-   indexes. Returns the number of stages for which the index of the loop is the number of the
-   element. */
+/* Folds leading take, skip and zip stages into the loop bounds, if the source is indexable. Returns
+   the number of leading stages for which the loop index equals the element's ordinal. */
 static uint32_t set_bounds(Fn *fn, Seq *s)
 {
     if (s->source == SRC_RANGE)
@@ -335,7 +334,7 @@ HExpr *seq_length(Fn *fn, Seq *s)
     return source_length(fn, s);
 }
 
-/* Declares counters for the stages from `from` on that cannot use the index of the loop. */
+/* Declares counters for the stages starting at `from`, which cannot use the loop index. */
 static void make_counters(Fn *fn, Seq *s, uint32_t from)
 {
     HType *u64 = hir_type(fn->hp, HT_U64);
@@ -371,7 +370,7 @@ void fn_count_up(Fn *fn, HLocal *counter, Span at)
     fn_set_local(fn, counter, hx_prim2(fn, HP_WRAP_ADD, now->type, now, one, at), at);
 }
 
-/* Returns the number of this element and advances the counter. */
+/* Returns the ordinal of the current element and advances the counter. */
 static HExpr *ordinal(Fn *fn, Rest *r, Stage *st)
 {
     if (!st->counter)
@@ -485,8 +484,8 @@ static void run_inside(Fn *fn, Rest *r, uint32_t i, HExpr *cond, Value *v, Span 
     fn_leave(fn, outer);
 }
 
-/* If the count is a positive constant, the loop ends right after the last element that is taken,
-   not at the next one. */
+/* If the count is a positive constant, the loop exits right after the last element taken, without
+   producing the next one. */
 static void run_taken(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
 {
     Span at = st->at;
@@ -517,7 +516,7 @@ static void run_counted(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
     run_stages(fn, r, i + 1, v);
 }
 
-/* Returns the name that the next stage or the consumer has for an element, or NULL. */
+/* Returns the name that the next stage or the consumer gives to the element, or NULL. */
 static const char *next_name(const Rest *r, uint32_t i)
 {
     for (; i < r->s->stages.len; i++) {
@@ -637,7 +636,8 @@ Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at)
     s->index = fn_let(fn, "index", hir_type(fn->hp, HT_U64), lw_value(fn, index), at);
     HExpr *inside = hx_binary(fn, HB_LT, hx_local(fn, s->index, at), source_length(fn, s), at);
     fn_trap_unless(fn, inside, HTRAP_INDEX, NULL, at);
-    /* If the element were read only in `m.remove(m.keys()[0])` itself, m would need a copy. */
+    /* Read the element into a variable first; otherwise `m.remove(m.keys()[0])` would have to copy
+       m. */
     return settle(fn, element(fn, s), NULL);
 }
 

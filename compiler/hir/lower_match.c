@@ -56,8 +56,7 @@ static uint32_t field_index(const Pat *p, uint32_t i)
     return 0;
 }
 
-/* Returns sub-pattern number `i` of a pattern, and sets *part to the value that it is matched
-   with. */
+/* Returns sub-pattern `i` of a pattern, and sets *part to the value that it is matched against. */
 static Pat *part_of(Fn *fn, Pat *p, Value *v, uint32_t i, Value **part, Def **shorthand)
 {
     *shorthand = NULL;
@@ -167,7 +166,7 @@ static bool binds_anything(const Pat *p)
     return false;
 }
 
-/* What is done with each name that a pattern binds. */
+/* The action to perform for each name that a pattern binds. */
 typedef struct Binding {
     void (*run)(Fn *fn, struct Binding *b, Def *d, Value *v, Span at);
     Map *locals; /* for or-patterns: Sym -> HLocal */
@@ -255,7 +254,7 @@ void pat_bind(Fn *fn, Pat *p, Value *v)
     each_name(fn, p, v, &b);
 }
 
-/* Binds a name for a guard: it stands for the part itself, so no variable is needed. */
+/* Binds a name for use in a guard directly to the matched part, so that no variable is needed. */
 static void stand_for(Fn *fn, Binding *b, Def *d, Value *v, Span at)
 {
     (void)b;
@@ -331,7 +330,7 @@ static bool is_scalar(const HType *t)
     return t->kind == HT_CHAR || (t->kind >= HT_I8 && t->kind <= HT_U64);
 }
 
-/* Whether the pattern always matches once the case is known. */
+/* Whether the pattern is a wildcard or a plain binding, which always matches. */
 static bool is_open(const Pat *p)
 {
     if (p->kind == PAT_WILD || binds_name(p))
@@ -426,7 +425,7 @@ static void lw_switch(Fn *fn, Expr *e, Value *v, Dest d)
         Values own = {0};
         bool rest = !flat_values(fn, arm->pat, &all, &own);
         if (!rest && !own.len)
-            continue; /* this arm is never reached, and a warning says so */
+            continue; /* unreachable arm; the checker has warned about it */
         /* The last arm of an exhaustive match on numbers becomes the default. */
         bool is_last = i + 1 == e->match.arms.len && v->type->kind != HT_VARIANT;
         s->switch_.has_default = rest || is_last;
@@ -452,7 +451,7 @@ typedef struct Chain {
     Expr *match;
     Value *v;
     Dest d;
-    uint32_t label; /* label of the block that an arm with a complex guard leaves */
+    uint32_t label; /* label of the block that an arm with a complex guard breaks out of */
     bool used;
 } Chain;
 

@@ -1,4 +1,4 @@
-/* Lowering of operators, on numbers and on genes that lift or declare them. */
+/* Lowering of operators: on numbers, on genes that wrap a number, and overloaded by genes. */
 #include "hir/lower_impl.h"
 
 /* ---- arithmetic ------------------------------------------------------------------------------ */
@@ -32,7 +32,7 @@ static HBinary binary_of(BinaryOp op)
     }
 }
 
-/* Lowers x == A to a test of the case if A has no payload. */
+/* Lowers `x == A` to a case test if the variant A has no payload. */
 static HExpr *case_test(Fn *fn, HExpr *l, HExpr *r, Span at)
 {
     if (r->kind == HX_VARIANT && !r->make.args.len && hx_is_simple(l))
@@ -119,7 +119,7 @@ static HExpr *short_circuit(Fn *fn, HExprKind kind, HExpr *left, Expr *right, Sp
     return hx_local(fn, l, at);
 }
 
-/* a ?? b */
+/* Lowers `a ?? b`. */
 static HExpr *coalesce(Fn *fn, Expr *e)
 {
     Span at = e->span;
@@ -137,7 +137,7 @@ static HExpr *coalesce(Fn *fn, Expr *e)
 
 /* ---- functions as operands ------------------------------------------------------------------- */
 
-/* x |> f and f @ x */
+/* Lowers `x |> f` and `f @ x`. */
 static HExpr *apply_to(Fn *fn, Expr *f, Expr *x, bool argument_first, Span at)
 {
     Value *arg = argument_first ? value_of(fn, lw_stable(fn, x)) : NULL;
@@ -150,7 +150,7 @@ static HExpr *apply_to(Fn *fn, Expr *f, Expr *x, bool argument_first, Span at)
     return lw_apply(fn, &c, &arg, 1, at);
 }
 
-/* f >> g as a value: a closure over both. */
+/* Lowers `f >> g` as a value: a closure that captures both functions. */
 static HExpr *compose(Fn *fn, Expr *e)
 {
     HType *t = fn_type(fn, e->type);
@@ -219,7 +219,7 @@ static HExpr *lw_contains(Fn *fn, Expr *item, Expr *seq, Span at)
     return hx_binary(fn, HB_GE, index, hx_i64(fn, 0, at), at);
 }
 
-/* ---- the two switches ------------------------------------------------------------------------ */
+/* ---- dispatch -------------------------------------------------------------------------------- */
 
 static HExpr *called_operator(Fn *fn, Expr *e)
 {
@@ -246,7 +246,7 @@ HExpr *lw_binary(Fn *fn, Expr *e)
     case OP_PIPE: return apply_to(fn, e->binary.right, e->binary.left, true, at);
     case OP_APPLY: return apply_to(fn, e->binary.left, e->binary.right, false, at);
     case OP_COMPOSE: return compose(fn, e);
-    case OP_BIND: /* refused by the checker */ return hx_unit(fn, at);
+    case OP_BIND: /* rejected by the checker */ return hx_unit(fn, at);
     case OP_ADD:
     case OP_SUB:
     case OP_MUL:
@@ -305,7 +305,7 @@ HExpr *lw_unary(Fn *fn, Expr *e)
     case OP_DEREF: return lw_value(fn, operand);
     case OP_QUOTE:
     case OP_EVAL:
-    case OP_REFLECT: /* refused by the checker */ break;
+    case OP_REFLECT: /* rejected by the checker */ break;
     }
     return hx_unit(fn, e->span);
 }

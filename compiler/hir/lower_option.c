@@ -1,5 +1,5 @@
-/* Lowering of Option and Result. If a value of these types is taken apart at once, it is never
-   built: a condition and a place stand for it. */
+/* Lowering of Option and Result. A value that is destructured immediately is never materialized: it
+   is represented by a condition and a place. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -16,7 +16,7 @@ static bool is_option(const HType *t)
     return t->variant_origin == HV_OPTION;
 }
 
-/* Returns the index of the case that holds the value. */
+/* Returns the index of the success case, Some or Ok. */
 static uint32_t good_case(const HType *t)
 {
     return is_option(t) ? 1 : 0;
@@ -81,7 +81,7 @@ static Value *list_end(Fn *fn, Expr *e, HType *t, bool last)
     return elem_option(fn, t, has, list, index, at);
 }
 
-/* Stores the position that a search returns, or -1, in a variable. */
+/* Stores the result of a search (an index, or -1) in a variable. */
 static HExpr *found_at(Fn *fn, Expr *e, HPrim op, const char *name)
 {
     Expr *parts[2] = {e->call.receiver, e->call.args.data[0]};
@@ -122,7 +122,7 @@ static Value *option_operand(Fn *fn, Expr *e)
     return value_as_option(fn, lw_virtual(fn, e), e->span);
 }
 
-/* Lowers the receiver of a method whose argument may change it. */
+/* Lowers the receiver of a method whose argument may mutate that receiver. */
 static Value *option_receiver(Fn *fn, Expr *call)
 {
     Expr *receiver = call->call.receiver;
@@ -135,7 +135,7 @@ static Value *option_receiver(Fn *fn, Expr *call)
     return value_as_option(fn, value_of(fn, fn_temp(fn, lw_value(fn, receiver))), receiver->span);
 }
 
-/* Lowers o.ok_or(e) to a Result. The error is an argument, so it is evaluated in any case. */
+/* Lowers o.ok_or(e) to a Result. The error is an argument, so it is always evaluated. */
 static Value *ok_or(Fn *fn, Expr *e, HType *t)
 {
     Value *o = option_receiver(fn, e);
@@ -152,7 +152,8 @@ static Value *result_side(Fn *fn, Expr *e, HType *t, bool ok)
     return value_opt(fn, t, has, &r->parts[ok ? 0 : 1], NULL);
 }
 
-/* Lowers filter and map. The option need not be built if the function is one short expression. */
+/* Lowers filter and map. The Option need not be materialized if the function is one short
+   expression. */
 static Value *short_step(Fn *fn, Expr *e, HType *t, bool filter)
 {
     Value *o = option_receiver(fn, e);
@@ -202,7 +203,7 @@ Value *lw_option(Fn *fn, Expr *e)
     }
 }
 
-/* ---- leaving the function with None or Err --------------------------------------------------- */
+/* ---- propagating None and Err ---------------------------------------------------------------- */
 
 static HExpr *not_found(Fn *fn, HType *error, Expr *operand)
 {
@@ -236,12 +237,13 @@ static void propagate(Fn *fn, Value *o, Expr *operand, Span at)
     fn_leave(fn, outer);
 }
 
-/* Returns the message of the trap in unwrap() or expect(why), or NULL if there is none. For a
-   Result it contains the error. */
+/* Returns the trap message for unwrap() or expect(why), or NULL if there is none. For a Result, the
+   message includes the error. */
 static HExpr *absence(Fn *fn, Value *o, Type *result, HExpr *why, Span at)
 {
     Type *failure = result->kind == TY_RESULT ? type_resolve(result->args.data[1]) : NULL;
-    if (!failure || failure->kind == TY_UNIT || !type_has_eq(failure)) /* functions have no text */
+    /* functions cannot be formatted */
+    if (!failure || failure->kind == TY_UNIT || !type_has_eq(failure))
         return why;
     HExpr *error = lw_text(fn, value_expr(fn, &o->parts[1], at), at);
     if (!why)
@@ -286,7 +288,7 @@ static HExpr *unwrap_or(Fn *fn, Expr *e)
     Value *o = option_receiver(fn, map ? map : e);
     HExpr *other = lw_owned(fn, e->call.args.data[0]);
     if (!hx_is_simple(other))
-        other = fn_temp(fn, other); /* an argument is evaluated in any case */
+        other = fn_temp(fn, other); /* the argument is always evaluated */
     Side have, none;
     side_open(fn, &have);
     if (map) {

@@ -1,5 +1,5 @@
-/* Lowering of places: what a name, a part, an element or an unwrapped entry denotes. Also lowers
-   values that are taken apart at once, so that they are never built. */
+/* Lowering of places: names, fields, elements and unwrapped entries. Also handles values that are
+   destructured immediately and never materialized. */
 #include "hir/lower_impl.h"
 
 Value *value_of(Fn *fn, HExpr *e)
@@ -213,7 +213,7 @@ static HExpr *get_or_create(Fn *fn, Expr *e)
     fn_set_local(fn, slot, hx_prim2(fn, HP_MAP_FIND, i64, hx_clone(fn, map), hx_clone(fn, key), at),
                  at);
     fn_leave(fn, outer);
-    slot->mutable_ = false; /* it does not change from here on */
+    slot->mutable_ = false; /* never assigned after this point */
     return hx_slot(fn, hx_clone(fn, map), hx_local(fn, slot, at), at);
 }
 

@@ -1,5 +1,5 @@
-/* Lowering of the methods that end a chain: sums, folds, searches, collections. Each is the loop of
-   lower_iter.c with an accumulator. */
+/* Lowering of the terminal operations of an iterator chain: sums, folds, searches and collections.
+   Each is a loop from lower_iter.c plus an accumulator. */
 #include "hir/lower_impl.h"
 
 typedef struct Sink {
@@ -8,8 +8,8 @@ typedef struct Sink {
     Callable f;
     HLocal *acc;   /* the result so far */
     HLocal *key;   /* min_by, max_by: the key of the best element */
-    HLocal *count; /* mean; position */
-    HLocal *where; /* min_by, max_by: index of the best element, if it would have to be copied */
+    HLocal *count; /* mean, position: the element count */
+    HLocal *where; /* min_by, max_by: index of the best element, if copying it is expensive */
     HExpr *mean;   /* std_dev */
     HExpr *item;   /* contains: the value to look for */
     Seq *seq;
@@ -37,7 +37,7 @@ static HExpr *done(Fn *fn, Sink *s)
     return acc_of(fn, s);
 }
 
-/* Returns the number in a gene that consists of one number, or the number itself. */
+/* Unwraps a gene that wraps a number. A plain number is returned unchanged. */
 static HExpr *number_in(Fn *fn, HExpr *e)
 {
     return e->type->kind == HT_RECORD ? hx_field(fn, e, 0, e->span) : e;
@@ -86,7 +86,7 @@ static void mean_body(Fn *fn, Value *v, void *data)
         fn_count_up(fn, s->count, s->at);
 }
 
-/* Divides a sum of n floats by n. The mean of no numbers is zero, like their sum. */
+/* Divides a sum of n floats by n. The mean of an empty sequence is zero, like its sum. */
 static HExpr *over_count(Fn *fn, const Sink *s, HExpr *sum, HExpr *n)
 {
     HExpr *count = hx_local(fn, fn_let(fn, "n", n->type, n, s->at), s->at);
@@ -118,7 +118,7 @@ static void deviation_body(Fn *fn, Value *v, void *data)
     fn_set_local(fn, s->acc, hx_binary(fn, HB_ADD, acc_of(fn, s), square, s->at), s->at);
 }
 
-/* Computes the standard deviation of a population, not of a sample. */
+/* Computes the population (not the sample) standard deviation. */
 static HExpr *lw_std_dev(Fn *fn, Sink *s, Expr *receiver)
 {
     HExpr *list = seq_is_chain(receiver) ? fn_temp(fn, lw_collect(fn, receiver)) : NULL;
@@ -155,7 +155,7 @@ static void find_effect(void *user, HExpr **e)
     *(bool *)user |= (hir_effects_of_node(*e) & (HE_TRAP | HE_CHANGE)) != 0;
 }
 
-/* Finds out whether anything in the block may trap or change something. */
+/* Determines whether anything in the block may trap or mutate a place. */
 static void find_effects(void *user, HBlock *b)
 {
     hir_block_exprs(b, find_effect, user);
@@ -166,8 +166,8 @@ static void find_effects(void *user, HBlock *b)
     }
 }
 
-/* Lowers count(). No loop is needed if the length is known and making the elements has no
-   effect. */
+/* Lowers count(). No loop is needed if the length is known and producing the elements has no side
+   effects. */
 static HExpr *lw_count(Fn *fn, Sink *s)
 {
     HExpr *n = seq_length(fn, s->seq);
@@ -187,7 +187,7 @@ static HExpr *lw_count(Fn *fn, Sink *s)
 static void fold_body(Fn *fn, Value *v, void *data)
 {
     Sink *s = data;
-    s->acc->mutable_ = false; /* it does not change while the function runs */
+    s->acc->mutable_ = false; /* constant while the fold function runs */
     Value *args[2] = {value_of(fn, acc_of(fn, s)), v};
     HExpr *next = lw_apply(fn, &s->f, args, 2, s->at);
     if (!fn->dead)
@@ -279,8 +279,8 @@ static HExpr *lw_search(Fn *fn, Sink *s, const char *name)
 
 /* ---- min, max -------------------------------------------------------------------------------- */
 
-/* Whether the element with this key is better than the best so far. A NaN key loses against every
-   other, and of equal keys the first wins. */
+/* Builds the test whether `key` is better than the best key so far. NaN loses to every other key,
+   and on a tie the first element wins. */
 static HExpr *is_better(Fn *fn, const Sink *s, HExpr *key)
 {
     HExpr *best = hx_local(fn, s->key, s->at);
@@ -574,7 +574,7 @@ HExpr *lw_quantifier(Fn *fn, Expr *e)
     return quant_binder(fn, e, 0);
 }
 
-/* ---- the switch ------------------------------------------------------------------------------ */
+/* ---- dispatch -------------------------------------------------------------------------------- */
 
 static HExpr *search(Fn *fn, Sink *s, Expr *e)
 {
@@ -611,8 +611,8 @@ static HExpr *run_sink(Fn *fn, Sink *s, Expr *e)
     }
 }
 
-/* Whether the method is lowered here. For some methods there is a better way if the receiver is a
-   list and not a chain. */
+/* Whether this file lowers the method. Some methods have a faster lowering elsewhere if the
+   receiver is a list rather than a chain. */
 static bool is_sink(Builtin b, bool chain)
 {
     switch ((int)b) {

@@ -26,7 +26,7 @@ static bool branches_are_blocks(Expr *e)
 static HLocal *user_local(Fn *fn, const char *name, HType *t, HExpr *init, Span at)
 {
     HLocal *l = fn_let(fn, name, t, init, at);
-    l->mutable_ = true; /* only until the body is complete: see fn_close */
+    l->mutable_ = true; /* provisional until the body is complete: see fn_close */
     return l;
 }
 
@@ -35,7 +35,7 @@ static void note_variable(void *varies, HExpr **e)
     *(bool *)varies |= (*e)->kind == HX_LOCAL && !hx_is_cheap(*e);
 }
 
-/* Whether a tuple or Option that has not been built reads a place that may still change. */
+/* Whether an unmaterialized tuple or Option reads a place that may still be mutated. */
 static bool may_vary(Value *v)
 {
     bool varies = false;
@@ -57,7 +57,7 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at)
     }
     bool assigned = d->local->is_mut || d->local->is_changed;
     if (v->kind != V_EXPR && !assigned && !may_vary(v)) {
-        bind(fn, d, v); /* its parts are used directly, so it is never built */
+        bind(fn, d, v); /* its parts are used directly, so it is never materialized */
         return;
     }
     HExpr *e = value_expr(fn, v, at);
@@ -115,7 +115,7 @@ static bool is_one_name(const HExpr *place)
     return place->kind == HX_LOCAL;
 }
 
-/* a.b += e */
+/* Lowers a compound assignment such as `a.b += e`. */
 static void lw_compound(Fn *fn, Expr *e)
 {
     Span at = e->span;

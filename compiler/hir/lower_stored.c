@@ -1,20 +1,22 @@
-/* Adds checks for values that leave a function. A value that may be invalid is checked before it is
-   stored in a place that others see, passed to the host, returned, or captured by a closure. */
+/* Inserts constraint checks for values that escape a function. A possibly invalid value is checked
+   before it is stored in a non-local place, passed to the host, returned, or captured by a
+   closure. */
 #include "hir/lower_checks.h"
 
 /* What is known about the validity of a value. */
 typedef enum Trust {
-    SOUND,  /* valid: it was built or checked here, or made from such values */
-    GIVEN,  /* from a caller, who may be changing it part by part */
-    CHANGED /* changed part by part in this function */
+    SOUND,  /* valid: constructed or checked here, or built from such values */
+    GIVEN,  /* received from a caller, which may be in the middle of mutating it */
+    CHANGED /* partially mutated in this function */
 } Trust;
 
 typedef struct Stored {
     Checks *c;
-    uint8_t *trust; /* Trust by index of the local */
+    uint8_t *trust; /* Trust, indexed by local */
     uint32_t nlocals;
     bool grown;
-    bool returning; /* in a `return`: places behind references are checked when the function ends */
+    /* inside a `return`: places behind REF parameters are checked on function exit */
+    bool returning;
 } Stored;
 
 static Trust most(Trust a, Trust b)
@@ -24,7 +26,7 @@ static Trust most(Trust a, Trust b)
 
 /* ---- values that may be invalid -------------------------------------------------------------- */
 
-/* Whether a gene in the place is being changed. */
+/* Whether the place contains a gene that is being mutated. */
 static bool is_changing(const Checks *c, const HExpr *place)
 {
     HPath way, gene;
@@ -58,7 +60,8 @@ static void trust_operand(void *user, HExpr **e)
     m->trust = most(m->trust, trust_of(m->st, *e));
 }
 
-/* A value that is made from others can be trusted as much as the worst of them. */
+/* Returns the trust level of `e`. A compound value is only as trusted as its least trusted
+   operand. */
 static Trust trust_of(const Stored *st, HExpr *e)
 {
     if (e->type->kind != HT_FUN && !has_checks(st->c->fn->lw, e->type))
@@ -66,7 +69,7 @@ static Trust trust_of(const Stored *st, HExpr *e)
     if (hir_is_place(e))
         return trust_place(st, e);
     if (e->kind == HX_CALL_HOST || (e->kind == HX_PRIM && e->prim.op == HP_STR_PARSE))
-        return SOUND; /* their results are checked */
+        return SOUND; /* these results have been checked */
     Most m = {st, e->kind == HX_CALL_VALUE ? GIVEN : SOUND};
     hir_operands(e, trust_operand, &m);
     return m.trust;
@@ -128,7 +131,8 @@ static void add_check(Stored *st, HBlock *out, HExpr *value, Span at)
     hir_append(st->c->fn->hp, out, s);
 }
 
-/* Adds checks for a value that is stored, but only for parts whose trust is `least` or worse. */
+/* Adds checks for a value that is being stored, limited to the parts whose trust level is `least`
+   or worse. */
 static void store(Stored *st, HBlock *out, HExpr **slot, Trust least, Span at)
 {
     HExpr *e = *slot;

@@ -1,4 +1,4 @@
-/* Lowering of types: genes become records, variants and named types, once per type arguments. */
+/* Lowering of types: genes become records, variants and named types, once per instantiation. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -10,8 +10,8 @@ bool is_plain(const HType *t)
     return t->kind <= HT_STRING;
 }
 
-/* Whether the type contains a list, map or set. The recursion ends, because by-value cycles are
-   errors and lists, maps and sets are not searched. */
+/* Whether the type contains a list, map or set. The recursion terminates, because by-value cycles
+   are errors and lists, maps and sets are not searched. */
 bool holds_heap(const HType *t)
 {
     if (t->has_heap)
@@ -67,7 +67,7 @@ static HType *lower_fun_type(Lower *lw, Type *t)
     return hir_fun_type(lw->hp, params, t->args.len, lower_type(lw, t->result), t->mut_mask);
 }
 
-/* "enr.core.Pair<UInt64, String>" */
+/* Returns the name of an instantiation: "enr.core.Pair<UInt64, String>". */
 static const char *instance_name(Lower *lw, const Def *d, const Type *t)
 {
     const char *base = def_path(lw, d);

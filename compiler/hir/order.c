@@ -1,4 +1,4 @@
-/* Order of constant keys. */
+/* The ordering of constant map and set keys. */
 #include "hir/order.h"
 
 #include <string.h>
@@ -54,7 +54,7 @@ int hir_compare_constants(const HExpr *a, const HExpr *b)
     return compare_parts(a, b);
 }
 
-/* This is an insertion sort that searches from the end, because constants are few and often
+/* An insertion sort that searches from the end, because constants are small and often already
    sorted. */
 HExpr **hir_sorted_keys(Arena *a, HExpr *const *items, uint32_t step, uint32_t *n)
 {

@@ -1,23 +1,24 @@
-/* Removes COPYs that make no observable difference. Lowering adds one wherever a value that holds a
-   list, map or set is read from a place and kept. A COPY is removed
-   - if the place is an owned variable at its last use: the storage moves;
-   - if it gives a variable its value, and neither changes while the variable is in use.
-   A large value that is only read gets a name (ALIAS) instead of a copy. */
+/* Copy elision. Lowering inserts a COPY wherever a value that contains a list, map or set is read
+   from a place and retained. This pass removes a COPY
+   - if the place is an owned variable at its last use, which turns the copy into a move;
+   - if it initialises a variable, and neither the variable nor the source is mutated while the
+     variable is live.
+   A large value that is only read becomes an ALIAS instead of a copy. */
 #include "hir/passes.h"
 #include "hir/usage.h"
 
 typedef struct Copies {
     Usage use;
     HExpr **alias_of;   /* the same as use.alias_of */
-    bool *owned;        /* by local: it is the only owner of its storage */
-    bool *moved;        /* by local: another owner has taken over its storage */
-    uint32_t *moved_at; /* by local: the statement of its block that does so, or 0 */
-    HExpr **lender;     /* by local: the expression whose elements it shares, or NULL */
+    bool *owned;        /* by local: the sole owner of its storage */
+    bool *moved;        /* by local: its storage has been moved to another owner */
+    uint32_t *moved_at; /* by local: index of the moving statement in its block, or 0 */
+    HExpr **lender;     /* by local: the expression whose elements it borrows, or NULL */
     uint32_t *seen;     /* by local: uses in the statement so far */
     HStmt *stmt;        /* the current statement */
-    HBlock *block;      /* the block of the statement, and the index in it */
+    HBlock *block;      /* the current statement's block and its index there */
     uint32_t at;
-    bool *has_let; /* by local: a LET declares it */
+    bool *has_let; /* by local: declared by a LET */
 } Copies;
 
 /* ---- owned variables ------------------------------------------------------------------------- */
@@ -78,14 +79,14 @@ static uint32_t family_uses(Copies *c, HStmt *s, const HLocal *root)
 
 /* ---- moves ----------------------------------------------------------------------------------- */
 
-/* Whether nothing reads the variable after this expression has read the place. */
+/* Whether this read of the place is the last use of its root variable. */
 static bool is_last_use(Copies *c, const HExpr *place)
 {
     HLocal *root = hir_true_root(place, c->alias_of);
     if (!root || root->kind != HL_VAR || !c->owned[root->index] || !c->has_let[root->index])
         return false;
     const LocalUse *u = &c->use.local[root->index];
-    bool only = u->count == 1 && !u->aliased; /* this saves two walks over the statement */
+    bool only = u->count == 1 && !u->aliased; /* avoids two walks over the statement */
     if (!only && (family_uses(c, c->stmt, root) != c->seen[root->index] + 1 ||
                   hir_stmt_changes(c->stmt, place, c->alias_of))) /* as in f(mut xs, [xs]) */
         return false;
@@ -141,14 +142,14 @@ static void moves_in(void *user, HBlock *b)
     }
 }
 
-/* ---- aliases for values that do not change --------------------------------------------------- */
+/* ---- aliases for unmodified values ----------------------------------------------------------- */
 
-/* A variable that would share storage instead of copying it. */
+/* A candidate borrow: a variable that would share storage instead of copying it. */
 typedef struct Loan {
     Copies *c;
     HBlock *b;
-    uint32_t at, last; /* the statements of b that declare it and use it last */
-    bool indirect;     /* the storage is being followed to the lender of another variable */
+    uint32_t at, last; /* indexes in `b` of its declaration and its last use */
+    bool indirect;     /* checking the lender's own lender */
     bool changed;
 } Loan;
 
@@ -164,19 +165,19 @@ static void check_loan(void *user, HExpr **e)
     for (uint32_t i = l->at + 1; i <= l->last && i < l->b->stmts.len && !l->changed; i++)
         l->changed = hir_stmt_changes(l->b->stmts.data[i], *e, c->alias_of);
     if (c->use.local[root->index].home != l->b)
-        return; /* the root is in use during all of b, so it is not moved and its own loan holds */
+        return; /* declared outside b: not moved within b, and its own borrow stays valid */
     uint32_t moved = c->moved_at[root->index];
-    l->changed |= moved > l->at && moved <= l->last; /* the new owner may change it */
+    l->changed |= moved > l->at && moved <= l->last; /* the new owner may mutate it */
     if (!c->lender[root->index] || l->changed)
         return;
     Loan further = *l;
     further.indirect = true;
     if (!l->indirect)
         check_loan(&further, &c->lender[root->index]);
-    l->changed = l->indirect || further.changed; /* longer chains are not followed */
+    l->changed = l->indirect || further.changed; /* assume a mutation for longer chains */
 }
 
-/* Whether a statement after number `at` may change what `value` refers to while x is in use. */
+/* Whether a statement after index `at` may mutate what `value` refers to while `x` is live. */
 static bool changed_while_used(Copies *c, HBlock *b, uint32_t at, const HLocal *x, HExpr *value)
 {
     Loan loan = {.c = c, .b = b, .at = at, .last = c->use.local[x->index].last};
@@ -199,8 +200,8 @@ static uint32_t flat_size(const HType *t, uint32_t limit)
     return n;
 }
 
-/* Whether access through a pointer is cheaper than a copy. A value that shares lists always gets an
-   alias, so that later passes know whose lists they are. */
+/* Whether to alias a value of type `t` because access through a pointer is cheaper than a copy. A
+   value that shares lists is always aliased, so that later passes know who owns the lists. */
 static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)
@@ -208,8 +209,8 @@ static bool wants_alias(const HType *t)
     return (t->kind == HT_RECORD || t->kind == HT_VARIANT) && (t->has_heap || flat_size(t, 3) >= 3);
 }
 
-/* In let x = copy(list_sort(xs)), x may share its elements with xs if nothing changes xs while x is
-   in use. */
+/* In `let x = copy(list_sort(xs))`, x may share its elements with xs if nothing mutates xs while x
+   is live. */
 static void borrow_elements(Copies *c, HBlock *b, uint32_t i)
 {
     HStmt *s = b->stmts.data[i];
@@ -220,7 +221,8 @@ static void borrow_elements(Copies *c, HBlock *b, uint32_t i)
     c->lender[s->let.local->index] = made;
 }
 
-/* x is now an alias of a part of root, so its uses are uses of root. */
+/* Extends the live range of `root` to cover that of `x`, which has become an alias of a part of
+   `root`. */
 static void extend_use(Copies *c, const HLocal *root, const HLocal *x)
 {
     LocalUse *r = &c->use.local[root->index], *u = &c->use.local[x->index];

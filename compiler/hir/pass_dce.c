@@ -1,5 +1,5 @@
-/* Removes functions, types, constants, host functions and systems that nothing public in the
-   requested modules reaches. */
+/* Dead code elimination: removes functions, types, constants, host functions and systems that are
+   unreachable from the public declarations of the requested modules. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -86,7 +86,7 @@ static void read_fun(Reach *r, HFunc *f)
     if (f->system)
         reach_system(r, f->system);
     if (f->is_getter && f->owner)
-        return; /* the owner leads to the types of its members */
+        return; /* the field types are reached through the owner */
     for (uint32_t i = 0; i < f->locals.len; i++)
         reach_type(r, f->locals.data[i]->type);
     hir_block_exprs(&f->body, reach_expr, r);
@@ -164,8 +164,8 @@ static void reach_roots(Reach *r)
 
 /* ---- removal --------------------------------------------------------------------------------- */
 
-/* Removes dead items. It only writes to items that move, since most programs keep nearly
-   everything. */
+/* Compacts a list, dropping dead items. Writes only the items that move, since most programs keep
+   nearly everything. */
 #define KEEP_LIVE(list, live)                           \
     do {                                                \
         uint32_t kept_ = 0;                             \
@@ -195,7 +195,7 @@ static void drop_dead(Reach *r)
     HProgram *p = r->p;
     for (uint32_t i = 0; i < p->consts.len; i++)
         if (p->consts.data[i]->init && !r->live_funcs[p->consts.data[i]->init->id])
-            p->consts.data[i]->init = NULL; /* its value is known */
+            p->consts.data[i]->init = NULL; /* already evaluated */
     for (uint32_t i = 0; i < p->systems.len; i++)
         keep_methods(r, p->systems.data[i]);
     KEEP_LIVE(&p->funcs, r->live_funcs);

@@ -1,13 +1,12 @@
-/* Computes from the bodies what a call of each function may do. All consumers of HIR use the
-   result. */
+/* Infers the effects of each function from its body. All consumers of HIR use the result. */
 #include "hir/order.h"
 #include "hir/passes.h"
 #include "hir/walk.h"
 
 typedef struct Gather {
     uint32_t found;
-    bool calls;       /* its effects depend on the functions that it calls */
-    bool runs_others; /* it runs functions without a call: closures, checks */
+    bool calls;       /* its effects depend on its callees */
+    bool runs_others; /* runs functions without a direct call: closures, checks */
     HExpr *const *alias_of;
 } Gather;
 
@@ -16,7 +15,7 @@ static bool is_state(const HLocal *l)
     return l && l->type->kind == HT_RECORD && l->type->origin == HR_SYSTEM;
 }
 
-/* Whether the place is in a list, map or set. If that is shared, it is copied before the change. */
+/* Whether the place is inside a list, map or set, which is copied on write if it is shared. */
 static bool is_in_list(const HExpr *place, HExpr *const *alias_of)
 {
     while (place) {
@@ -64,7 +63,7 @@ static void gather_expr(void *user, HExpr **slot)
     case HX_PRIM:
         g->runs_others |= e->prim.op == HP_VALIDATE;
         if (hir_prim(e->prim.op)->allocates || hir_prim(e->prim.op)->mutates)
-            g->found |= HEFF_ALLOCS; /* the old value may be recorded for undoing the change */
+            g->found |= HEFF_ALLOCS; /* the old value may be saved for rollback */
         hir_changed_operands(e, gather_change, g);
         break;
     case HX_LIST:
@@ -115,8 +114,8 @@ static void gather_stmts(void *user, HBlock *b)
     }
 }
 
-/* `none` is an array of NULLs, as long as the locals of the largest function. It serves as alias_of
-   for functions without aliases. */
+/* Returns the effects of the body of `f`. `none` is an array of NULLs with one entry per local of
+   the largest function; it serves as alias_of for functions without aliases. */
 static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, bool *calls)
 {
     bool simple = hir_is_one_return(f);

@@ -1,6 +1,6 @@
-/* Folds constants where that keeps all bits and all traps: integers if the result is in range,
-   floats by the same IEEE operation, and conditions that are known. Named constants keep their
-   names. Also removes checks of values that always meet their constraints. */
+/* Constant folding that preserves results bit for bit, and all traps: integers if the result is in
+   range, floats with the same IEEE operation, and known conditions. Named constants are not
+   inlined. Also removes checks of values that always satisfy their constraints. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -125,7 +125,7 @@ static HExpr *fold_ints(HProgram *p, HExpr *e)
     return constant(p, e->type, (uint64_t)v, e->span);
 }
 
-/* Returns -1 if c is the least value of its type, 1 if it is the greatest, otherwise 0. */
+/* Returns -1 if `c` is the minimum of its type, 1 if it is the maximum, otherwise 0. */
 static int bound_of(const HExpr *c)
 {
     HTypeKind k = c->type->kind;
@@ -148,8 +148,8 @@ static HBinary mirrored(HBinary op)
     }
 }
 
-/* Folds comparisons with the least or greatest value of a type if they have the same result for
-   every x. C compilers warn about them. */
+/* Folds tautological comparisons with the minimum or maximum of a type, which C compilers warn
+   about. */
 static HExpr *fold_bound(HProgram *p, HExpr *e)
 {
     HExpr *l = e->binary.left, *r = e->binary.right;
@@ -193,7 +193,7 @@ static HExpr *fold_floats(HProgram *p, HExpr *e)
     default: return e;
     }
     if (v != v)
-        return e; /* the target decides which NaN this is */
+        return e; /* the NaN's bit pattern depends on the target */
     uint64_t bits;
     memcpy(&bits, &v, sizeof bits);
     return constant(p, e->type, bits, e->span);

@@ -1,25 +1,25 @@
-/* Fuses neighbouring loops over the same range, such as several sums over one list. This must make
-   no observable difference: the loops share no variable that one of them changes, and at most one
-   of them may trap, reach the host or not end. The steps of each loop keep their order, so sums of
-   floats keep their bits. Statements between two loops move in front of both if they may; otherwise
-   they stay behind. */
+/* Loop fusion: merges adjacent loops over the same range, such as several sums over one list.
+   Fusion must be unobservable: the loops may share no variable that either mutates, and at most one
+   of them may trap, call the host or fail to terminate. Each loop's iterations keep their order, so
+   floating-point sums are bit-identical. Statements between two loops are hoisted above both where
+   that is safe, and otherwise stay after the fused loop. */
 #include "hir/fuse.h"
 #include "hir/passes.h"
 #include "hir/usage.h"
 
 #include <string.h>
 
-enum { REACH = 64 }; /* number of statements after a loop that are examined */
+enum { REACH = 64 }; /* maximum number of statements examined after a loop */
 
 typedef struct Fuse {
     HProgram *p;
-    const uint8_t *endless; /* by function id; NULL until it is needed */
+    const uint8_t *endless; /* by function id; computed lazily */
     HFunc *f;
     HExpr **alias_of;
     Renames renames;
-    FuseAccess loop, behind, next; /* the first loop, the statements that stay behind it, and the
-                                      current statement */
-    bool opened;                   /* the fields above are valid for f */
+    /* accesses of the first loop, the statements left after it, and the current statement */
+    FuseAccess loop, behind, next;
+    bool opened; /* the fields above are valid for f */
 } Fuse;
 
 /* ---- equal expressions ----------------------------------------------------------------------- */
@@ -92,7 +92,7 @@ static bool is_name(const HStmt *s)
     return (s->kind == HS_ALIAS || s->kind == HS_LET) && s->let.init && !s->let.local->mutable_;
 }
 
-/* If the loop already has a name for the value that s names, returns that local, otherwise NULL. */
+/* Returns the local that the loop body already binds to the same value as `s`, or NULL. */
 static HLocal *named_before(Fuse *f, const HBlock *body, HStmt *s)
 {
     if (!is_name(s) || !is_steady(&f->loop, s->let.init))
@@ -147,9 +147,8 @@ static void look_at(Fuse *f, FuseAccess *a, HStmt *s)
     fuse_gather(a, s, f->alias_of, f->endless);
 }
 
-/* Whether the current statement may move in front of the loop, past the statements that stay behind
-   the loop. The loop need not run at all, so a check inside it does not protect later
-   statements. */
+/* Whether the current statement may be hoisted above the loop and the statements left after the
+   loop. The loop may run zero times, so a check inside it does not guard later statements. */
 static bool may_move(const Fuse *f)
 {
     bool loses_test = f->next.does & FUSE_RELIES && f->behind.does & FUSE_ENDS;
@@ -177,11 +176,11 @@ static void take_out(HBlock *b, uint32_t i)
     b->stmts.len--;
 }
 
-/* Fuses as many later loops as possible with the loop at index `i`. Returns its index
-   afterwards. */
+/* Fuses as many later loops as possible into the loop at index `i`. Returns that loop's new
+   index. */
 static uint32_t extend(Fuse *f, HBlock *b, uint32_t i)
 {
-    uint32_t first[REACH], firsts = 0; /* statements that may go before the loop */
+    uint32_t first[REACH], firsts = 0; /* statements that may be hoisted above the loop */
     look_at(f, &f->loop, b->stmts.data[i]);
     fuse_clear(&f->behind);
     for (uint32_t j = i + 1; j < b->stmts.len && j - i < REACH; j++) {

@@ -1,4 +1,4 @@
-/* Sorts functions into the order of the source, and types before their by-value uses. */
+/* Sorts functions into source order, and types before their by-value uses. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 

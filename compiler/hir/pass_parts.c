@@ -1,10 +1,12 @@
-/* Turns loops that laws run over a list, set or map into functions of the list
-   (hir_works_in_parts). Such loops compute sums, counts, extremes and quantifiers, whose results
-   for parts of the list give the result for the whole. A runtime may cache the results for parts
-   that do not change, so that checking a law costs as much as a call changed. The steps of the loop
-   may depend only on the item and on numbers that do not change. Sums of floats are excluded, since
-   they depend on the order.
-   The function has one parameter: the list, or a tuple of the list and of those numbers. */
+/* Incremental law checking: outlines the loops that laws run over a list, set or map into functions
+   of that collection (hir_works_in_parts). The loops compute sums, counts, extrema and quantifiers,
+   whose results for segments of the collection combine into the overall result. A runtime can cache
+   the results of unmodified segments, so that the cost of checking a law depends on how much a call
+   modified.
+
+   An iteration may depend only on the item and on loop-invariant numbers. Floating-point sums are
+   excluded, since they depend on the order. The new function has one parameter: the collection, or
+   a tuple of the collection and the invariant numbers. */
 #include "hir/order.h"
 #include "hir/passes.h"
 #include "hir/place.h"
@@ -18,18 +20,18 @@ typedef struct Parts {
     HProgram *p;
     Map seen; /* functions that laws call */
     VEC(HFunc *) queue;
-    HFunc *f; /* the function with the current loop */
+    HFunc *f; /* the function that contains the current loop */
     HStmt *loop;
-    const HStmt *before; /* the statement before it, or NULL */
+    const HStmt *before; /* the statement before the loop, or NULL */
     HExpr *list;
-    HLocal *acc; /* the variable that the loop computes */
+    HLocal *acc; /* the loop's accumulator */
     HFuncKind kind;
     bool good;
     VEC(HLocal *) inner;          /* variables declared in the loop */
-    HExpr *numbers[MOST_NUMBERS]; /* places outside of the loop that it reads */
+    HExpr *numbers[MOST_NUMBERS]; /* the loop-invariant places that the loop reads */
     uint32_t nnumbers;
     HLocal *given, *result; /* parameter and result of the new function */
-    HLocal *least, *most;   /* HF_SIGNED_SUM: the least and greatest partial sum */
+    HLocal *least, *most;   /* HF_SIGNED_SUM: the minimum and maximum prefix sums */
     uint32_t count;
 } Parts;
 
@@ -76,8 +78,7 @@ static bool is_path(const HExpr *e)
     return e->kind == HX_LOCAL;
 }
 
-/* Returns the index of a place among the numbers from outside, or nnumbers if it is none of
-   them. */
+/* Returns the index of the place `e` in `numbers`, or nnumbers if it is not there. */
 static uint32_t number_at(const Parts *m, const HExpr *e)
 {
     uint32_t at = 0;
@@ -86,7 +87,7 @@ static uint32_t number_at(const Parts *m, const HExpr *e)
     return at;
 }
 
-/* If e is a number from outside of the loop, adds it to `numbers` and returns true. */
+/* If `e` is a loop-invariant number, adds it to `numbers` and returns true. */
 static bool take_number(Parts *m, HExpr *e)
 {
     if (e->type->kind < HT_BOOL || e->type->kind > HT_F64 || !is_path(e))
@@ -139,7 +140,7 @@ static HExpr **added(const HLocal *acc, HExpr *v)
     return NULL;
 }
 
-/* Whether s sets acc to true or false, and `next` ends the loop. */
+/* Whether `s` sets acc to true or false and `next` exits the loop. */
 static bool decides(const Parts *m, const HStmt *s, const HStmt *next)
 {
     return s->set.place->type->kind == HT_BOOL && s->set.value->kind == HX_CONST && next &&
@@ -247,7 +248,7 @@ static bool fits(Parts *m, HStmt *s, const HStmt *before)
     m->inner.len = m->nnumbers = 0;
     m->good = true;
     check_block(m, &s->range.body);
-    for (uint32_t i = 0; i < m->nnumbers; i++) /* acc itself must not be one of them */
+    for (uint32_t i = 0; i < m->nnumbers; i++) /* acc itself is not loop-invariant */
         m->good &= hir_place_root(m->numbers[i]) != m->acc;
     return m->good && m->acc;
 }
@@ -261,7 +262,8 @@ static HExpr *local(Parts *m, HLocal *l)
     return e;
 }
 
-/* Returns the list (index 0) or a number from outside, as the new function accesses it. */
+/* Returns the expression with which the new function accesses the list (index 0) or a
+   loop-invariant number. */
 static HExpr *given(Parts *m, uint32_t index, HType *type)
 {
     if (!m->nnumbers)
@@ -298,7 +300,7 @@ static HStmt *set_local(Parts *m, HLocal *l, HExpr *value)
     return s;
 }
 
-/* Makes: if sum < least { least = sum } */
+/* Builds the update of a prefix-sum bound: `if sum < least { least = sum }`. */
 static HStmt *reach_out(Parts *m, HLocal *bound, HBinary op)
 {
     HStmt *s = hir_stmt(m->p, HS_IF, m->loop->span);

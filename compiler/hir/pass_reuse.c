@@ -1,8 +1,8 @@
-/* Finds the loops that leave memory behind: values which a round makes and the next one does not
-   need. The runtime frees them during the loop. For that it needs all variables from outside the
-   loop through which new values can be reached, which are those that the loop changes.
+/* Finds the loops that produce garbage: values that one iteration allocates and the next does not
+   need. The runtime frees them while the loop runs. Its roots are the outer variables through which
+   new values are reachable, that is, those that the loop mutates.
 
-   Loops that only add to lists keep what they allocate, so they are left as they are. */
+   Loops that only append to lists retain what they allocate, so they are left alone. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -10,12 +10,12 @@
 
 typedef struct Search {
     HProgram *p;
-    const bool *leaves; /* by function: whether a call leaves memory behind */
-    bool checks_leave;  /* whether the check of some constraint does */
+    const bool *leaves; /* by function: whether a call produces garbage */
+    bool checks_leave;  /* whether some constraint check produces garbage */
     HExpr *const *alias_of;
     bool *inside;  /* by local: declared in the loop or function */
-    bool *changed; /* by local */
-    bool *loses;   /* by local: changed in another way than by adding to a list */
+    bool *changed; /* by local: mutated */
+    bool *loses;   /* by local: mutated other than by appending to a list */
     bool found;
 } Search;
 
@@ -30,7 +30,8 @@ bool hir_points(const HType *t)
     return any;
 }
 
-/* Returns the variable that a place belongs to. An alias can also name a value that is no place. */
+/* Returns the variable that a place belongs to. An alias can also refer to a value that is not a
+   place. */
 static HLocal *owner_of(const Search *s, const HExpr *place)
 {
     HLocal *l = hir_place_root(place), *next = l;
@@ -39,7 +40,7 @@ static HLocal *owner_of(const Search *s, const HExpr *place)
     return l;
 }
 
-/* ---- what changes ---- */
+/* ---- mutations ---- */
 
 static bool adds(const HExpr *e)
 {
@@ -79,7 +80,7 @@ static void note_stmts(void *user, HBlock *b)
     }
 }
 
-/* Finds out what the block changes, and which variables it declares. */
+/* Records which variables the block mutates and which it declares. */
 static void note_block(Search *s, const HFunc *f, HBlock *b)
 {
     uint32_t n = f->locals.len;
@@ -95,7 +96,7 @@ static HBlock *body_of(HStmt *loop)
     return loop->kind == HS_LOOP ? &loop->loop.body : &loop->range.body;
 }
 
-/* Returns what the loop changes, after note_block. */
+/* Returns the variables that the loop mutates. Call note_block first. */
 static HReuse *changes(const Search *s, const HFunc *f, Span at)
 {
     VEC(HExpr *) live = {0};
@@ -113,7 +114,7 @@ static HReuse *changes(const Search *s, const HFunc *f, Span at)
     return r;
 }
 
-/* `most` is the greatest number of locals in a function. */
+/* `most` is the maximum number of locals in any function. */
 static Search search_new(HProgram *p, uint32_t most)
 {
     Search s = {.p = p};
@@ -131,11 +132,11 @@ HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop)
     return changes(&s, f, loop->span);
 }
 
-/* ---- what is left behind ---- */
+/* ---- garbage ---- */
 
 static void look(void *user, HExpr **slot);
 
-/* Looks at a value that is added to a list, and so is kept. */
+/* Visits a value that is appended to a list and is therefore retained. */
 static void look_at_kept(void *user, HExpr **slot)
 {
     HExpr *e = *slot;
@@ -198,8 +199,8 @@ static void look_at_stmts(void *user, HBlock *b)
     }
 }
 
-/* Whether running the block, a loop or the body of f, leaves memory behind. Afterwards, `s` tells
-   what the block changes. */
+/* Whether running the block (a loop body or the body of `f`) produces garbage. Afterwards, `s`
+   describes what the block mutates. */
 static bool leaves(Search *s, const HFunc *f, HBlock *b)
 {
     note_block(s, f, b);
@@ -228,7 +229,7 @@ static void find_functions(Search *s, bool *leave)
     }
 }
 
-/* Whether the loop has so few rounds that it cannot leave much. */
+/* Whether the loop has too few iterations to produce much garbage. */
 static bool is_short(const HStmt *s)
 {
     enum { FEW = 16 };

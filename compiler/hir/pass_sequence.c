@@ -1,7 +1,8 @@
-/* Makes the order of evaluation explicit. Afterwards at most one operand of an expression may trap
-   or have an effect, and no other operand reads what it may change. Earlier operands are stored in
-   variables. If a branch of `and`, `or` or a choice needs that, the expression becomes
-   statements. A by-value argument is copied if the call can change it through a REF argument. */
+/* Makes evaluation order explicit. Afterwards, at most one operand of an expression may trap or
+   have an effect, and no other operand reads what that operand may mutate. Earlier operands are
+   spilled to variables. If a branch of `and`, `or` or `?:` needs spilling, the expression is
+   rewritten as statements. A by-value argument is copied if the call can mutate it through a REF
+   argument. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -12,10 +13,10 @@ enum { CRITICAL = HE_TRAP | HE_CHANGE };
 typedef struct Sequence {
     HProgram *p;
     HFunc *f;
-    HBlock *out; /* where statements go */
-    Map names;   /* Sym -> how often used; empty until one is needed */
+    HBlock *out; /* the block that statements are appended to */
+    Map names;   /* Sym -> use count; filled lazily */
     uint32_t temps;
-    HExpr **alias_of; /* of the locals that the function had before this pass */
+    HExpr **alias_of; /* covers only the locals that existed before this pass */
     bool copies;      /* a COPY was added */
 } Sequence;
 
@@ -47,7 +48,7 @@ static const char *fresh_name(Sequence *s, const char *want)
     }
 }
 
-/* Returns the name of the field or parameter that the operand is for, or NULL. */
+/* Returns the name of the field or parameter that operand `i` is passed to, or NULL. */
 static const char *role(const HExpr *e, uint32_t i)
 {
     if (e->kind == HX_RECORD && e->type->origin != HR_TUPLE)
@@ -104,7 +105,7 @@ static HExpr *keep_place(Sequence *s, HExpr *e)
 
 typedef struct Operands {
     VEC(HExpr **) slots;
-    uint32_t *effects; /* the effects of each operand that is in its final form */
+    uint32_t *effects; /* the effects of each operand that has been sequenced */
     Arena *a;
 } Operands;
 
@@ -128,7 +129,7 @@ static bool has_slot(const Operands *o, HExpr **slot)
     return false;
 }
 
-/* Moves the statements from index `from` on in front of those from index `to` on. */
+/* Moves the statements from index `from` to the end so that they start at index `to`. */
 static void rotate(HBlock *b, uint32_t to, uint32_t from)
 {
     while (from < b->stmts.len && to < from) {
@@ -139,8 +140,8 @@ static void rotate(HBlock *b, uint32_t to, uint32_t from)
     }
 }
 
-/* Stores operands before number n in variables if they must be evaluated before the statements of
-   operand n, which start at `mark` and have these effects. */
+/* Spills the operands before operand `n` if they must be evaluated before its statements, which
+   start at `mark` and have the given effects. */
 static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operands *places,
                          uint32_t n, uint32_t mark, uint32_t effects)
 {
@@ -162,8 +163,9 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
     }
 }
 
-/* Operands get statements only if they are critical. If these change nothing, earlier operands that
-   only read need no copy. */
+/* Returns the effects of the statements from `mark` onwards. Only an operand that may trap or
+   mutate produces statements. If they mutate nothing, earlier read-only operands need not be
+   spilled. */
 static uint32_t effects_since(const HBlock *b, uint32_t mark)
 {
     uint32_t all = HE_TRAP;
@@ -174,7 +176,7 @@ static uint32_t effects_since(const HBlock *b, uint32_t mark)
     return all;
 }
 
-/* Stores operands in variables if they must not be evaluated next to a later one. */
+/* Spills each operand whose order relative to a later operand is observable. */
 static void settle(Sequence *s, const HExpr *e, Operands *o, const Operands *places)
 {
     uint32_t n = o->slots.len, last = n, later_read = 0;
@@ -211,7 +213,7 @@ typedef struct Overlap {
     bool found;
 } Overlap;
 
-/* Finds out whether a value may share a list, map or set with a place that the call changes. */
+/* Determines whether a value may share a list, map or set with a place that the call mutates. */
 static void find_overlap(void *user, HExpr **value)
 {
     Overlap *o = user;
@@ -223,7 +225,8 @@ static void find_overlap(void *user, HExpr **value)
         hir_operands(*value, find_overlap, o);
 }
 
-/* In f(xs, mut xs), the first parameter must keep its value while f changes the second. */
+/* Copies by-value arguments that overlap a `mut` argument: in f(xs, mut xs), the first parameter
+   must keep its value while f mutates the second. */
 static void separate_arguments(Sequence *s, HExpr *call, const Operands *o, const Operands *places)
 {
     for (uint32_t i = 0; i < o->slots.len && places->slots.len; i++) {
@@ -241,7 +244,7 @@ static void sequence_operands(Sequence *s, HExpr *e)
     Operands o = {.a = s->p->arena}, places = {.a = s->p->arena};
     hir_operands(e, add_slot, &o);
     hir_changed_operands(e, mark_place, &places);
-    if (e->kind != HX_PRIM) /* lowering has copied what a primitive stores */
+    if (e->kind != HX_PRIM) /* lowering has already copied whatever a primitive stores */
         separate_arguments(s, e, &o, &places);
     o.effects = ARENA_ARRAY(o.a, uint32_t, o.slots.len + 1);
     for (uint32_t i = 0; i < o.slots.len; i++) {

@@ -1,31 +1,34 @@
-/* Finds the COPYs whose result may share its storage with the operand, because neither will change.
+/* Finds the COPYs whose result can share storage with the operand, because neither is mutated.
 
-   The pass `copies` handles a variable that is a copy of one place. This one follows values into
-   Options, records and lists, so that `let all = this.books.values()` does not copy every book.
+   The pass `copies` handles a variable that is a copy of one place. This pass tracks values into
+   Options, records and lists, so that `let all = this.accounts.values()` does not copy every
+   account.
 
-   A variable is a view if the function only reads it, assigns it as a whole or adds items to it,
-   and if all that it holds is steady. A value is steady if nothing changes its storage until the
-   function returns: it is new, or part of a constant, a by-value parameter or a view. The analysis
-   first takes all variables for views, and then removes those that are not.
+   A variable is a view if the function only reads it, assigns it as a whole or appends to it, and
+   everything that it contains is steady. A value is steady if nothing mutates its storage before
+   the function returns: it is fresh, or part of a constant, a by-value parameter or a view. The
+   analysis is optimistic: it assumes that all variables are views and iterates to a fixpoint.
 
-   The COPYs are only marked, because other passes rely on variables owning what is put in them. */
+   The COPYs are marked rather than removed, because other passes rely on variables owning their
+   contents. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
-/* Two or three rounds are usual. The limit keeps the time linear for long chains of variables. */
+/* Two or three iterations are typical. The limit keeps the time linear for long chains of
+   variables. */
 enum { MOST_ROUNDS = 16 };
 
-/* What the function does with a variable. Later roles allow less sharing. */
+/* How the function uses a variable. Later enumerators allow less sharing. */
 typedef enum Role {
     VIEW,
-    GROWING, /* a view that gets more items: it owns its list, but not what the items refer to */
-    OWNER    /* it is changed in place, gives its storage away, or holds what is not steady */
+    GROWING, /* a view that is appended to: owns its list, but not the items' storage */
+    OWNER    /* mutated in place, moved from, or contains a value that is not steady */
 } Role;
 
 typedef struct Share {
     HExpr *const *alias_of;
     Role *role;   /* by local */
-    bool changed; /* a role has changed in this round */
+    bool changed; /* a role has changed in this iteration */
     bool steady;  /* the result of note_steady */
 } Share;
 
@@ -58,7 +61,8 @@ static void note_steady(void *user, HExpr **slot)
 {
     Share *s = user;
     HExpr *e = *slot;
-    /* A COPY is either made or has a steady operand. Functions return values of their own. */
+    /* These values are steady: a COPY is either performed or has a steady operand, and calls return
+       owned values. */
     if (!e->type->has_heap || e->kind == HX_COPY || e->kind == HX_CALL || e->kind == HX_CALL_VALUE)
         return;
     if (hir_is_place(e))
@@ -74,7 +78,7 @@ static bool is_steady(Share *s, HExpr *e)
     return s->steady;
 }
 
-/* ---- where values go ------------------------------------------------------------------------- */
+/* ---- value flow ------------------------------------------------------------------------------ */
 
 static HExprFn read_value, take_value;
 
@@ -84,8 +88,8 @@ static void change_place(void *user, HExpr **place)
     raise_role(s, hir_true_root(*place, s->alias_of), OWNER);
 }
 
-/* `taken` tells whether the receiver of the value may change it, or keep it after the function has
-   returned. */
+/* Tracks the value `e` to its consumer. `taken` is true if the consumer may mutate the value or
+   retain it after the function returns. */
 static void follow(Share *s, HExpr *e, bool taken)
 {
     taken &= e->type->has_heap;
@@ -100,7 +104,7 @@ static void follow(Share *s, HExpr *e, bool taken)
         taken = false;
         break;
     case HX_CALL:
-    case HX_CALL_VALUE: /* a function copies what it keeps of its arguments */ taken = false; break;
+    case HX_CALL_VALUE: /* a callee copies any argument that it retains */ taken = false; break;
     case HX_CALL_HOST:
     case HX_CLOSURE: taken = true; break;
     case HX_PRIM: taken |= hir_prim(e->prim.op)->mutates; break;
@@ -136,7 +140,7 @@ static void take_value(void *user, HExpr **e)
     follow(user, *e, true);
 }
 
-/* Follows a value into a variable, which takes it if its role is at least `takes`. */
+/* Tracks a value into a variable, which takes ownership if its role is at least `takes`. */
 static void put(Share *s, const HLocal *variable, HExpr *value, Role takes)
 {
     if (!is_steady(s, value))

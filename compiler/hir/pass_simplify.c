@@ -1,6 +1,6 @@
-/* Makes bodies look as if written by hand: an accumulator gets the name of the variable that
-   receives its result, a temporary that is used once is replaced by its value, and needless jumps
-   and unread variables are removed. The order of traps and effects does not change. */
+/* Makes bodies read like hand-written code: an accumulator is merged with the variable that
+   receives its result, single-use temporaries are inlined, and redundant jumps and unread variables
+   are removed. The order of traps and effects is preserved. */
 #include "hir/passes.h"
 #include "hir/usage.h"
 
@@ -9,14 +9,14 @@
 typedef struct Simplify {
     HProgram *p;
     HFunc *f;
-    Usage use;       /* uses of locals when the step starts */
+    Usage use;       /* def-use information at the start of the step */
     Renames renames; /* applied at the end of the step */
     bool changed;
 } Simplify;
 
 /* ---- jumps ----------------------------------------------------------------------------------- */
 
-/* Removes a jump at the end of a block if it leads to the end of that block. */
+/* Removes a jump in tail position whose target is where control would fall through anyway. */
 static void trim_tail(Simplify *s, HBlock *b, HStmtKind kind, uint32_t label)
 {
     if (!b->stmts.len)
@@ -91,12 +91,12 @@ static void tidy_block(void *user, HBlock *b)
             hir_append(s->p, &out, st);
         HBlock so_far = {{out.stmts.data, out.stmts.len}};
         if (hir_block_ends(&so_far))
-            break; /* the rest is never reached */
+            break; /* the rest is unreachable */
     }
     *b = out;
 }
 
-/* Whether the compiler made the local. In HIR text, only the name shows that. */
+/* Whether the local is compiler-generated. For HIR read from text, only the name indicates that. */
 static bool is_made(const HLocal *l)
 {
     size_t digits = l->name[0] == 't' ? strspn(l->name + 1, "0123456789") : 0;
@@ -110,7 +110,7 @@ static LocalUse *use_of(Simplify *s, const HLocal *l)
     return &s->use.local[l->index];
 }
 
-/* Replaces `from` by `to` everywhere. */
+/* Replaces `from` with `to` everywhere. */
 static void rename(Simplify *s, HLocal *from, HLocal *to)
 {
     LocalUse *f = use_of(s, from), *t = use_of(s, to);
@@ -123,7 +123,7 @@ static void rename(Simplify *s, HLocal *from, HLocal *to)
     f->count = 0;
 }
 
-/* Merges t and x in: let t …; let x = t */
+/* Coalesces t and x in `let t …; let x = t`. */
 static bool coalesce(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *let = b->stmts.data[i];
@@ -152,7 +152,7 @@ static bool used_between(HBlock *b, uint32_t from, uint32_t to, const HLocal *l)
     return false;
 }
 
-/* Merges t and x in: let t; … t = …; x = t */
+/* Coalesces t and x in `let t; … t = …; x = t`. */
 static bool coalesce_set(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *set = b->stmts.data[i];
@@ -183,14 +183,14 @@ static void coalesce_block(void *user, HBlock *b)
     *b = out;
 }
 
-/* ---- temporaries that are replaced by their value -------------------------------------------- */
+/* ---- inlining temporaries -------------------------------------------------------------------- */
 
-/* The walk over a statement, in order of evaluation, to the only use of a temporary. */
+/* State of the walk over a statement, in evaluation order, up to the only use of a temporary. */
 typedef struct Inline {
     HLocal *t;
     HExpr *value;
     uint32_t effects; /* effects of the value */
-    bool bad;         /* something before the use must not be evaluated before the value */
+    bool bad;         /* the value cannot be reordered past something before the use */
     bool done;
 } Inline;
 
@@ -205,7 +205,8 @@ static bool clash(uint32_t before, uint32_t value)
     return (before & HE_READ) && (value & HE_CHANGE);
 }
 
-/* Visits the right side of `and` or `or`, or a branch of a choice, which may not be evaluated. */
+/* Visits a conditionally evaluated operand: the right side of `and` or `or`, or a branch of
+   `?:`. */
 static void inline_maybe(Inline *in, HExpr **slot)
 {
     if (in->done)
@@ -252,7 +253,7 @@ static void any_changed(void *user, HExpr **e)
     hir_changed_operands(*e, changed_is, user);
 }
 
-/* Whether the temporary is used as a place that is changed. Its value cannot replace it there. */
+/* Whether the temporary is the root of a mutated place, where its value cannot be substituted. */
 static bool place_is_root(HStmt *st, const HLocal *t)
 {
     const HLocal *left = t;
@@ -307,7 +308,7 @@ static bool in_own_exprs(HStmt *st, const HLocal *t)
     }
 }
 
-/* Turns let t = e; S(t) into S(e), if t is used nowhere else and S evaluates nothing before it that
+/* Rewrites `let t = e; S(t)` to `S(e)`, if t has no other use and nothing that S evaluates before t
    must come after e. */
 static bool inline_next(Simplify *s, HBlock *b, uint32_t i)
 {
@@ -327,7 +328,8 @@ static bool inline_next(Simplify *s, HBlock *b, uint32_t i)
     return in.done;
 }
 
-/* If a variable made by the compiler only names another one, replaces it by the other one. */
+/* Copy propagation: replaces a compiler-generated variable that only copies another variable with
+   that variable. */
 static bool propagate(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *let = b->stmts.data[i];

@@ -1,4 +1,4 @@
-/* Places. */
+/* Places and alias analysis: see place.h. */
 #include "hir/walk.h"
 
 HExpr *hir_base(const HExpr *e)

@@ -4,10 +4,11 @@
 
 #include <string.h>
 
-/* Operands, then '>' and the result. Type variables: I integer, F float, N number, E K V any;
-   bound by their first use. Scalars: b bool, c char, s string, u u64, w u32, l i64, y u8,
-   v unit, x i64 or u64 (an index). Prefixes: ! a place, [ list, { set, < map, ? option.
-   Results: X the list of violations, _ given with the node. */
+/* Signature syntax: the operands, then '>' and the result.
+   Type variables, bound by their first use: I integer, F float, N number, E K V any type.
+   Scalars: b bool, c char, s string, u u64, w u32, l i64, y u8, v unit, x i64 or u64 (an index).
+   Prefixes: ! a place, [ list, { set, < map, ? option.
+   Results: X the list of violations, _ the type given in the node. */
 static const char *const signatures[HP_COUNT] = {
     [HP_SQRT] = "F>F",
     [HP_FLOOR] = "F>F",

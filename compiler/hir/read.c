@@ -1,6 +1,6 @@
-/* Reads the declarations of HIR text. Names may be used before their declaration, so there are
-   several rounds: names of types and systems; types, hosts, signatures; what refers to functions;
-   bodies. */
+/* Parses the declarations of HIR text. Names may be used before their declaration, so there are
+   four passes: type and system names; types, hosts and signatures; declarations that refer to
+   functions; bodies. */
 #include "hir/read.h"
 #include "hir/walk.h"
 
@@ -66,7 +66,7 @@ static void find_items(Reader *r, ItemVec *items)
         read_fail(r, r->tokens.data[r->tokens.len - 1].span, "a bracket is not closed");
 }
 
-/* ---- first round: names of types and systems ---- */
+/* ---- first pass: names of types and systems ---- */
 
 static void declare(Reader *r, Item *it)
 {
@@ -90,7 +90,7 @@ static void declare(Reader *r, Item *it)
     }
 }
 
-/* ---- second round: types, hosts, signatures, modules, traits ---- */
+/* ---- second pass: types, hosts, signatures, modules, traits ---- */
 
 static HField field(Reader *r)
 {
@@ -276,7 +276,7 @@ static void signatures(Reader *r, Item *it)
     }
 }
 
-/* ---- third round: what names functions ---- */
+/* ---- third pass: declarations that refer to functions ---- */
 
 static HConjunct conjunct(Reader *r)
 {
@@ -426,7 +426,7 @@ static void references(Reader *r, Item *it)
         vec_push(r->arena, &r->program->laws, law(r, it->span));
 }
 
-/* ---- fourth round: bodies ---- */
+/* ---- fourth pass: bodies ---- */
 
 static void bodies(Reader *r, Item *it)
 {

@@ -1,6 +1,6 @@
-/* Shared by the parts of the reader of HIR text: read_lex.c (tokens), read.c (declarations),
-   read_type.c (types, attributes), read_code.c (bodies). After the first error the token stream is
-   at its end, every function returns a harmless value, and hir_read returns NULL. */
+/* Shared by the files of the HIR text parser: read_lex.c (tokens), read.c (declarations),
+   read_type.c (types, attributes) and read_code.c (bodies). After the first error, the token stream
+   is at end of input, every function returns a dummy value, and hir_read returns NULL. */
 #ifndef DOLC_HIR_READ_H
 #define DOLC_HIR_READ_H
 
@@ -11,8 +11,8 @@ typedef enum TokenKind { T_END, T_NAME, T_NUMBER, T_STRING, T_CHAR, T_PUNCT } To
 typedef struct Token {
     TokenKind kind;
     bool quoted; /* a name in backticks: never a keyword */
-    bool glued;  /* no white space precedes it */
-    bool first;  /* it is the first token on its line */
+    bool glued;  /* not preceded by whitespace */
+    bool first;  /* first token on its line */
     Span span;
     const char *text; /* with escapes decoded */
     uint32_t len;
@@ -39,14 +39,14 @@ const Token *read_next(Reader *r);
 bool read_is(const Reader *r, const char *text); /* punctuation or unquoted word */
 bool read_accept(Reader *r, const char *text);
 bool read_expect(Reader *r, const char *text);
-const char *read_name(Reader *r); /* any name */
+const char *read_name(Reader *r); /* accepts any name, quoted or not */
 const char *read_string(Reader *r, uint32_t *len);
-bool read_number(Reader *r, uint64_t *out); /* plain decimal, maybe with '-' */
+bool read_number(Reader *r, uint64_t *out); /* plain decimal with an optional '-' */
 void read_fail(Reader *r, Span at, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 Span read_since(const Reader *r, Span start);
 
 void *read_lookup(Reader *r, const Map *m, const char *what, const char *name, Span at);
-/* Adds an object to a map by its name. If the name is taken, reports that and returns false. */
+/* Adds an object to a map under `name`. Reports a duplicate name and returns false. */
 bool read_declare(Reader *r, Map *m, const char *what, const char *name, void *object, Span at);
 HType *read_type(Reader *r);
 /* Returns the index of a word in a NULL-terminated table, or -1. */
@@ -61,7 +61,7 @@ typedef struct ReadAttrs {
     HSystem *system;
     HType *owner;
 } ReadAttrs;
-/* Reads "[word, word value, …]", which may be missing. */
+/* Reads an optional attribute list, "[word, word value, …]". */
 ReadAttrs read_attrs(Reader *r);
 HFunc *read_func_ref(Reader *r); /* @name */
 

@@ -1,5 +1,5 @@
-/* Reads function bodies of HIR text. Most types follow from the operands; hir_verify finds wrong
-   types that the text allows. */
+/* Parses function bodies in HIR text. Most types are inferred from the operands; hir_verify catches
+   type errors that the syntax permits. */
 #include "hir/read.h"
 
 #include "util/num.h"
@@ -17,7 +17,7 @@ static HExpr *node(Reader *r, HExprKind k, HType *t, Span at)
     return hir_expr(r->program, k, t, at);
 }
 
-/* Returns a harmless expression after an error. */
+/* Returns a dummy expression after an error. */
 static HExpr *nothing(Reader *r)
 {
     return node(r, HX_CONST, scalar(r, HT_UNIT), read_peek(r)->span);
@@ -51,7 +51,8 @@ static uint64_t double_bits(double v)
 static const char *const number_suffixes[] = {"i8",  "i16", "i32", "i64", "u8", "u16",
                                               "u32", "u64", "f32", "f64", NULL};
 
-/* Splits "42u64"; the kind is HT_COUNT when there is no suffix. */
+/* Splits a literal such as "42u64" into digits and type suffix. Returns HT_COUNT if there is no
+   suffix. */
 static HTypeKind suffix_of(const Token *t, size_t *digits)
 {
     for (int i = 0; number_suffixes[i]; i++) {
@@ -233,7 +234,7 @@ static HExpr *closure(Reader *r, Span at)
     return e;
 }
 
-/* ---- makers ---- */
+/* ---- constructors ---- */
 
 /* Reads "name: value, …". The names must be those of the fields, in order. */
 static ExprVec labelled(Reader *r, const HType *t)
@@ -394,7 +395,7 @@ static HExpr *parenthesized(Reader *r, Span at)
     return e;
 }
 
-/* ---- names and what follows an expression ---- */
+/* ---- names and postfix expressions ---- */
 
 static HExpr *local(Reader *r)
 {

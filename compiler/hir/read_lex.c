@@ -1,4 +1,4 @@
-/* Tokens of HIR text. */
+/* The lexer for HIR text. */
 #include "hir/read.h"
 
 #include "util/utf8.h"
@@ -131,8 +131,8 @@ static void number(Lexer *l)
     push_copy(l, T_NUMBER);
 }
 
-/* Reads a name. It ends before white space or punctuation, but <…> that follows directly is a part
-   of it. */
+/* Reads a name, which ends before whitespace or punctuation. An immediately following <…> is part
+   of the name. */
 static void name(Lexer *l)
 {
     while (l->p < l->end && in_name(*l->p))

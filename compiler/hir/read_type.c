@@ -1,4 +1,4 @@
-/* Names, types and attributes of HIR text. */
+/* Parses the names, types and attributes of HIR text. */
 #include "hir/read.h"
 
 #include "util/num.h"

@@ -1,16 +1,17 @@
-/* Finds out what a function reads of a parameter, and so which constraints must be checked again
-   after a change. */
+/* Determines which parts of a parameter a function reads, and hence which constraints must be
+   rechecked after a mutation. */
 #include "hir/reads.h"
 
 #include "hir/walk.h"
 
-enum { MAX_CALLS = 16 }; /* nesting depth; beyond it, a function is assumed to read everything */
+/* maximum call depth; beyond it, a function is assumed to read everything */
+enum { MAX_CALLS = 16 };
 
 typedef struct Question {
     HProgram *p;
-    HExpr **alias_of; /* also contains names of values that never change */
+    HExpr **alias_of; /* also maps copies of places that are never mutated */
     const HLocal *param;
-    const HExpr *const *steps; /* from the parameter to the changed part, the last step first */
+    const HExpr *const *steps; /* path from the parameter to the mutated part, in reverse order */
     uint32_t n;
     uint32_t calls;
     bool yes;
@@ -22,8 +23,7 @@ static bool asks_length(const HExpr *e)
            (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
-/* Whether `place` is the changed part, a part of it, or contains it. *way receives the steps to
-   `place`. */
+/* Whether `place` overlaps the mutated part. Sets *way to the path of `place`. */
 static bool meets(const Question *q, const HExpr *place, HPath *way)
 {
     hir_path(way, place, q->alias_of);
@@ -141,7 +141,7 @@ bool hir_reads(HProgram *p, HFunc *f, uint32_t param, const HExpr *const *steps,
 typedef struct Moves {
     Arena *arena;
     const HType *container;
-    Map seen; /* HFunc */
+    Map seen; /* the HFuncs visited so far */
     bool yes;
 } Moves;
 
@@ -168,7 +168,7 @@ static void move_expr(void *user, HExpr **slot)
     if (e->kind == HX_PRIM)
         m->yes = moves_elements(e->prim.op) && e->prim.args.data[0]->type == m->container;
     else if (e->kind != HX_CALL || !e->call.fn->body.stmts.len)
-        m->yes = true; /* it is unknown what the call does */
+        m->yes = true; /* unknown callee: assume that it moves elements */
     else if (!map_put(m->arena, &m->seen, map_key(e->call.fn), m))
         hir_block_exprs(&e->call.fn->body, move_expr, m);
 }

@@ -1,8 +1,8 @@
-/* Finds recursive functions: computes the strongly connected components of the call graph (Tarjan)
-   iteratively.
+/* Finds recursive functions by computing the strongly connected components of the call graph with
+   an iterative version of Tarjan's algorithm.
 
-   A node is a function, or it stands for a type: for the closures that a function value of that
-   type may be, or for the constraints that are tried when such a value is checked. */
+   A node is either a function or a summary node for a type: all closures of a function type, or all
+   constraints that run when a value of the type is checked. */
 #include "hir/order.h"
 #include "hir/walk.h"
 
@@ -18,7 +18,7 @@ typedef struct Graph {
     HProgram *p;
     Arena *arena;
     Node *nodes;
-    uint32_t current; /* the node that calls; NOBODY in the value of a constant */
+    uint32_t current; /* the calling node; NOBODY inside the value of a constant */
     bool *recursive;  /* by node */
 } Graph;
 
@@ -95,7 +95,7 @@ static void note_constraint(Graph *gr, uint32_t from, const HConstraint *c)
     for (uint32_t i = 0; i < c->conjuncts.len; i++) {
         const HConjunct *j = &c->conjuncts.data[i];
         edge(gr, from, j->holds->id);
-        for (uint32_t k = 0; k < j->values.len; k++) /* for reports of violations */
+        for (uint32_t k = 0; k < j->values.len; k++) /* called for violation reports */
             edge(gr, from, j->values.data[k]->id);
     }
 }

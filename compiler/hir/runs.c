@@ -1,11 +1,11 @@
-/* Loops over lists, sets and maps. Their items may be in several blocks, so back ends turn a loop
-   that reads them by its counter into two loops: one over the blocks, and in it one over an
-   array. */
+/* Loops over lists, sets and maps. A collection may be stored in several chunks, so back ends split
+   a loop that indexes it with its counter into an outer loop over the chunks and an inner loop over
+   an array. */
 #include "hir/runs.h"
 
 #include "hir/walk.h"
 
-/* Whether e is a variable or a field of one, so that it can be evaluated again. */
+/* Whether e is a variable or a field of one, and thus safe to re-evaluate. */
 static bool is_path(const HExpr *e)
 {
     while (e->kind == HX_FIELD || e->kind == HX_PAYLOAD)

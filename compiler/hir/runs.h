@@ -1,12 +1,12 @@
-/* Which lists a loop reads from start to end. */
+/* Finds the lists that a loop traverses sequentially. */
 #ifndef DOLC_HIR_RUNS_H
 #define DOLC_HIR_RUNS_H
 
 #include "hir/hir.h"
 
 typedef VEC(HExpr *) HRuns;
-/* Returns the lists, sets and maps whose items a RANGE loop reads by its counter, and that it does
-   not change. Each is a variable or a part of one, so it can be evaluated again. */
+/* Returns the lists, sets and maps that a RANGE loop indexes with its counter and does not mutate.
+   Each is a variable or a part of one, so it is safe to re-evaluate. */
 HRuns hir_runs(HProgram *p, HFunc *f, HStmt *range);
 int hir_find_run(const HRuns *runs, const HExpr *list); /* returns the index of the list, or -1 */
 

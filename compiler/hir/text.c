@@ -1,4 +1,4 @@
-/* Words of the text form of HIR, and how names are written in it. */
+/* Keywords and name quoting of the HIR text form. */
 #include "hir/text.h"
 
 #include <string.h>
@@ -67,7 +67,7 @@ static bool in_word(char c)
     return starts_word(c) || (c >= '0' && c <= '9');
 }
 
-/* Whether the word has another meaning where an expression or statement may start. */
+/* Whether the word is a keyword at the start of an expression or statement. */
 static bool is_reserved(const char *w, size_t n)
 {
     static const char *const words[] = {

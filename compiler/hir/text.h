@@ -15,7 +15,7 @@
 
 #include "hir/hir.h"
 
-/* Words of the text form; NULL-terminated tables indexed by the enums of hir.h. */
+/* Keywords of the text form. The tables are NULL-terminated and indexed by the enums of hir.h. */
 const char *hir_expr_keyword(HExprKind kind);
 const char *hir_stmt_keyword(HStmtKind kind);
 extern const char *const hir_binary_text[];    /* HBinary */
@@ -25,7 +25,8 @@ extern const char *const hir_effect_text[]; /* bit numbers of HEFF_* */
 
 /* Writes a dotted name with optional <arguments>, in backticks if it is not a plain word. */
 void hir_out_name(Out *o, const char *name);
-/* Does the same, but always with backticks, because more words with dots follow. */
+/* Like hir_out_name, but always in backticks, for a name that is followed by further dotted
+   words. */
 void hir_out_backticked(Out *o, const char *name);
 /* Writes the name of a local, field or case, which is a single word without dots. */
 void hir_out_word(Out *o, const char *word);
@@ -36,9 +37,9 @@ void hir_dump_expr(Out *o, const HExpr *e);
 /* Writes one statement without its nested blocks, for internal errors. */
 void hir_dump_stmt_head(Out *o, const HStmt *s);
 
-/* Computes the result type of a primitive from the types of its operands (hir/prim_types.c). If
-   they do not fit, it returns NULL and sets *why. `given` is the result type of STR_PARSE; it may
-   be NULL for all other primitives. */
+/* Computes the result type of a primitive from its operand types (hir/prim_types.c). On a type
+   mismatch, returns NULL and sets *why. `given` is the result type of STR_PARSE and may be NULL for
+   all other primitives. */
 HType *hir_prim_type(HProgram *p, HPrim op, HType *const *args, uint32_t n, HType *given,
                      const char **why);
 HPrim hir_find_prim(const char *name); /* HP_COUNT when unknown */

@@ -1,9 +1,9 @@
-/* The type table: structural types are made once per shape, named ones once per name. */
+/* The type table. Structural types are interned by shape, named types by name. */
 #include "hir/hir.h"
 
 #include <string.h>
 
-/* Types with the same hash. The index maps the hash to the first of them. */
+/* A hash chain of types. The index maps a hash to the head of its chain. */
 typedef struct TypeLink {
     HType *type;
     struct TypeLink *next;
@@ -88,7 +88,7 @@ static const TypeLink *type_chain(const HProgram *p, uint64_t hash)
     return map_get(&p->type_index, hash);
 }
 
-/* The parts that identify a structural type, `n` of them in `items`. All are compared. */
+/* The lookup key of a structural type. `items` has `n` elements, and all fields are compared. */
 typedef struct Shape {
     HTypeKind kind;
     uint32_t tag; /* record or variant origin, or mut_mask */
@@ -141,9 +141,8 @@ static bool has_shape(const HType *t, const Shape *s)
     }
 }
 
-/* Returns the type of this shape, or NULL, and always stores the hash of the shape. A chain that
-   contains a structural type contains only shapes made in this file, so the arrays that has_shape
-   reads exist. */
+/* Returns the structural type with this shape, or NULL, and always sets *hash. Named types in the
+   chain are skipped, because they may lack the arrays that has_shape reads. */
 static HType *shape_find(const HProgram *p, const Shape *s, uint64_t *hash)
 {
     *hash = shape_hash(s);
@@ -171,7 +170,7 @@ HProgram *hir_new(Session *s)
 
 HType *hir_type(HProgram *p, HTypeKind scalar)
 {
-    /* hir_new makes the scalar types first, and hir_finish_types keeps them in front. */
+    /* hir_new creates the scalar types first, and hir_finish_types keeps them at the front. */
     return p->types.data[scalar];
 }
 

@@ -1,4 +1,5 @@
-/* Where the locals of a function are declared and used, from one walk. */
+/* Def-use information: where the locals of a function are declared and used, computed in one
+   walk. */
 #ifndef DOLC_HIR_USAGE_H
 #define DOLC_HIR_USAGE_H
 
@@ -6,11 +7,11 @@
 
 typedef struct LocalUse {
     HBlock *home;   /* block of its LET, ALIAS or RANGE; NULL for parameters */
-    uint32_t depth; /* nesting depth of home; the body of the function has depth 0 */
-    uint32_t at;    /* its declaration's position in home */
-    uint32_t last;  /* position in home of the last statement that uses it or an alias of it */
-    uint32_t count; /* number of uses, without the declaration */
-    bool aliased;   /* an alias names it or a part of it */
+    uint32_t depth; /* nesting depth of `home`; the function body has depth 0 */
+    uint32_t at;    /* index of the declaration in `home` */
+    uint32_t last; /* index in `home` of the last statement that uses the local or an alias of it */
+    uint32_t count; /* number of uses, excluding the declaration */
+    bool aliased;   /* an alias refers to the local or to a part of it */
 } LocalUse;
 
 typedef struct Usage {
@@ -20,7 +21,7 @@ typedef struct Usage {
 
 Usage hir_usage(HProgram *p, HFunc *f);
 
-/* Renamings of locals, which are collected first and then applied together. */
+/* A batch of local renamings, collected first and then applied together. */
 typedef struct Renames {
     HLocal **to; /* by index of the old local: the new one, or NULL */
     bool any;

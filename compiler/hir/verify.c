@@ -1,5 +1,4 @@
-/* Checks the rules for every program before and after each pass. A violation is an internal
-   error. */
+/* Verifies the HIR invariants before and after each pass. A violation is an internal error. */
 #include "hir/verify.h"
 #include "hir/walk.h"
 
@@ -85,7 +84,7 @@ static void want_bool(Verify *v, const HStmt *s, const HExpr *e)
         FAIL(v, s, "the condition has type %s", e->type->name);
 }
 
-/* Returns how many values a switch must cover, or 0 if that takes a default. */
+/* Returns the number of values that a switch on `t` must cover, or 0 if it requires a default. */
 static uint64_t values_of(const HType *t)
 {
     switch (t->kind) {

@@ -9,7 +9,7 @@ typedef enum LocalState { LOCAL_UNSEEN, LOCAL_LIVE, LOCAL_ENDED } LocalState;
 
 typedef struct OpenLabel {
     uint32_t label;
-    bool loops; /* CONTINUE may name it */
+    bool loops; /* a loop label, which CONTINUE may target */
 } OpenLabel;
 
 typedef struct Verify {
@@ -20,17 +20,17 @@ typedef struct Verify {
     uint8_t *locals; /* LocalState by index */
     VEC(OpenLabel) open;
     VEC(HLocal *) live; /* in order of declaration */
-    uint8_t *labels;    /* by number: whether the label was used before */
+    uint8_t *labels;    /* by label number: whether the label is already in use */
 } Verify;
 
-/* "internal error: after PASS, in FUNCTION: TEXT: what is wrong"; `e` or `s` give the text. */
+/* Reports "internal error: after PASS, in FUNCTION: TEXT: message", where TEXT is the dump of `e`
+   or `s`. */
 void verify_fail(Verify *v, Span at, const HExpr *e, const HStmt *s, const char *fmt, ...)
     __attribute__((format(printf, 5, 6)));
 void verify_expr(Verify *v, const HExpr *e);
-/* Checks that a place may be changed, that is, that it is not part of a by-value parameter or of an
-   immutable variable. */
+/* Checks that a place is mutable: not part of a by-value parameter or of an immutable variable. */
 void verify_writable(Verify *v, const HExpr *place, const HExpr *user);
-/* Checks the rule that holds after the pass `sequence` (verify_order.c). */
+/* Checks the invariant that the pass `sequence` establishes (verify_order.c). */
 void verify_order(Verify *v, HFunc *f);
 bool verify_is_int(HTypeKind k);
 

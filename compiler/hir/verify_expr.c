@@ -26,7 +26,7 @@ static void want_scalar(Verify *v, const HExpr *e, HTypeKind k, const char *what
     want(v, e, hir_type(v->p, k), what);
 }
 
-/* Checks that the node itself has this type. */
+/* Checks that the node `e` has type `t`. */
 static void gives(Verify *v, const HExpr *e, const HType *t)
 {
     want(v, e, t, "this");
@@ -295,7 +295,7 @@ static void closure(Verify *v, const HExpr *e)
     }
 }
 
-/* ---- makers ---- */
+/* ---- constructors ---- */
 
 static void made_of(Verify *v, const HExpr *e, const HField *fields, uint32_t n)
 {

@@ -1,5 +1,5 @@
-/* Checks the rule that the pass `sequence` establishes: the order of two traps or effects, or of a
-   change and a read, never depends on the order in which the target evaluates operands. */
+/* Checks the invariant that the pass `sequence` establishes: the relative order of two traps or
+   effects, or of a write and a read, never depends on the target's operand evaluation order. */
 #include "hir/verify.h"
 #include "hir/walk.h"
 
@@ -24,8 +24,8 @@ static bool has(const OperandList *l, HExpr **slot)
     return false;
 }
 
-/* Whether e changes something and has a value. Operations of type unit have none, so nothing waits
-   for them. */
+/* Whether `e` both mutates something and produces a value. Operations of type unit are excluded,
+   since nothing consumes their result. */
 static bool changes(HExpr *e, uint32_t effects)
 {
     return (effects & HE_CHANGE) && e->type->kind != HT_UNIT;

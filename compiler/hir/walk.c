@@ -1,4 +1,4 @@
-/* Walking HIR. */
+/* HIR traversals: see walk.h. */
 #include "hir/walk.h"
 
 static void each(HExpr **list, uint32_t n, HExprFn *f, void *user)
@@ -324,7 +324,7 @@ void hir_mark_mutable(HFunc *f)
 typedef struct Order {
     HProgram *p;
     VEC(HConst *) out;
-    Map seen; /* HConst, HFunc */
+    Map seen; /* the HConsts and HFuncs visited so far */
 } Order;
 
 static void order_const(Order *o, HConst *c);
@@ -361,7 +361,7 @@ void hir_order_consts(HProgram *p)
         p->consts.data[i] = o.out.data[i];
 }
 
-/* ---- aliases of items that change by another way --------------------------------------------- */
+/* ---- aliases of items that are mutated through another path ---------------------------------- */
 
 static bool is_in_container(const HExpr *place)
 {

@@ -1,4 +1,4 @@
-/* Facts about expressions and statements that passes ask for. */
+/* Queries about expressions and statements, used by the passes. */
 #include "hir/walk.h"
 
 /* ---- effects --------------------------------------------------------------------------------- */
@@ -130,7 +130,7 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
-    HExpr **spared; /* an operand that does not change the place, or NULL */
+    HExpr **spared; /* an operand known not to mutate the place, or NULL */
 } Change;
 
 static void check_change(void *user, HExpr **place)
@@ -139,7 +139,7 @@ static void check_change(void *user, HExpr **place)
     c->found |= place != c->spared && hir_overlap(*place, c->place, c->alias_of);
 }
 
-/* Whether the place can only be in a field of the receiver that the method does not change. */
+/* Whether the place lies within a field of the receiver that the method never mutates. */
 static bool spares(const HExpr *call, const HExpr *place, HExpr *const *alias_of)
 {
     HPath receiver, part;
@@ -194,7 +194,7 @@ bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of)
 
 /* ---- storage --------------------------------------------------------------------------------- */
 
-/* Whether the primitive returns a part of an operand rather than something new. */
+/* Whether the primitive returns a part of an operand rather than a fresh value. */
 static bool gives_part(HPrim op)
 {
     switch ((int)op) {
@@ -269,8 +269,8 @@ bool hir_is_fresh(const HExpr *e)
 
 /* ---- conditions ------------------------------------------------------------------------------ */
 
-/* Finds the comparison that is true exactly where `op` is false. Floats may have none: with a NaN,
-   a < b and a >= b are both false. */
+/* Finds the comparison that is the exact negation of `op`. Floats may have none: with a NaN, a < b
+   and a >= b are both false. */
 static bool negated(HBinary op, const HType *t, HBinary *out)
 {
     static const HBinary opposite[] = {
