@@ -40,7 +40,7 @@ static const Formula *real(Reading *r, const Term *t)
     memcpy(&bits, &t->real, sizeof bits);
     if (t->kind == TERM_FLOAT)
         return f_number(f, sym_float(bits));
-    type_limits(&(HType){.kind = HT_F64}, &low, &high);
+    type_bounds(&(HType){.kind = HT_F64}, &low, &high);
     return f_symbol(f, arena_printf(r->syms.arena, "real%u", (unsigned)t->id), NULL, 0, low, high);
 }
 

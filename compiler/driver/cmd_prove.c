@@ -14,8 +14,8 @@ static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
 /* One line for each claim: the place, the verdict, the function or gene, and what is claimed. */
 static void list(Session *s, Out *o, const Proof *p)
 {
-    for (uint32_t i = 0; i < p->claims.len; i++) {
-        const Claim *c = &p->claims.data[i];
+    for (uint32_t i = 0; i < p->properties.len; i++) {
+        const Property *c = &p->properties.data[i];
         SourceFile *f = c->span.lo ? sources_find(&s->sources, c->span.lo) : NULL;
         LineCol at = f ? source_linecol(f, c->span.lo) : (LineCol){0};
         out_printf(o, "%s:%u:%u: %s: %s: %s\n", f ? f->path : "", (unsigned)at.line,
@@ -25,7 +25,7 @@ static void list(Session *s, Out *o, const Proof *p)
 
 static void summary(Out *o, const Proof *p)
 {
-    out_printf(o, "%u claim%s:", (unsigned)p->claims.len, p->claims.len == 1 ? "" : "s");
+    out_printf(o, "%u claim%s:", (unsigned)p->properties.len, p->properties.len == 1 ? "" : "s");
     const char *comma = "";
     for (Verdict v = VERDICT_PROVED; v < VERDICT_COUNT; v++) {
         if (!p->count[v])
@@ -62,8 +62,8 @@ static int save_refuted(Driver *d, const Proof *p)
 {
     Arena *a = d->session->arena;
     VEC(SavedTest) found = {0};
-    for (uint32_t i = 0; i < p->claims.len; i++) {
-        const Claim *c = &p->claims.data[i];
+    for (uint32_t i = 0; i < p->properties.len; i++) {
+        const Property *c = &p->properties.data[i];
         bool wanted = c->verdict == VERDICT_REFUTED && c->call.test;
         for (uint32_t k = 0; k < found.len && wanted; k++)
             wanted = strcmp(found.data[k].body, c->call.test) != 0;

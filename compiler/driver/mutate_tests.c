@@ -7,20 +7,20 @@
 #include <unistd.h>
 
 typedef enum Outcome {
-    NOTICED,
-    UNNOTICED,
-    VOID /* the change makes no program: the evaluator crashed */
+    KILLED,
+    SURVIVED,
+    INVALID /* the change makes no program: the evaluator crashed */
 } Outcome;
 
-enum { SECONDS = 20, MOST_PROCESSES = 16 };
+enum { TIMEOUT_SECONDS = 20, MAX_PROCESSES = 16 };
 
 /* A change can make a loop endless. The alarm then ends the process, and that counts as noticed. */
 static pid_t start(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t i)
 {
     pid_t child = fork();
     if (child == 0) {
-        alarm(SECONDS);
-        _exit(mutant_is_noticed(t, options, m, &m->sites.data[i]) ? NOTICED : UNNOTICED);
+        alarm(TIMEOUT_SECONDS);
+        _exit(mutant_is_killed(t, options, m, &m->mutations.data[i]) ? KILLED : SURVIVED);
     }
     return child;
 }
@@ -30,10 +30,10 @@ static Outcome finish(pid_t child)
     int status;
     while (waitpid(child, &status, 0) == -1)
         if (errno != EINTR)
-            return VOID;
+            return INVALID;
     if (WIFEXITED(status))
         return (Outcome)WEXITSTATUS(status);
-    return WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM ? NOTICED : VOID;
+    return WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM ? KILLED : INVALID;
 }
 
 static void report(Tests *t, const Mutation *s)
@@ -42,44 +42,44 @@ static void report(Tests *t, const Mutation *s)
 }
 
 /* Runs the changes in groups of as many processes as there are processors. */
-static void run(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t most,
-                uint32_t *tried, uint32_t *noticed)
+static void run(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t max,
+                uint32_t *tried, uint32_t *killed)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    uint32_t group = processors < 1                ? 1
-                     : processors > MOST_PROCESSES ? MOST_PROCESSES
-                                                   : (uint32_t)processors;
-    for (uint32_t at = 0; at < m->sites.len && *tried < most; at += group) {
-        pid_t children[MOST_PROCESSES];
-        uint32_t n = m->sites.len - at < group ? m->sites.len - at : group;
+    uint32_t group = processors < 1               ? 1
+                     : processors > MAX_PROCESSES ? MAX_PROCESSES
+                                                  : (uint32_t)processors;
+    for (uint32_t at = 0; at < m->mutations.len && *tried < max; at += group) {
+        pid_t children[MAX_PROCESSES];
+        uint32_t n = m->mutations.len - at < group ? m->mutations.len - at : group;
         for (uint32_t i = 0; i < n; i++)
             children[i] = start(t, options, m, at + i);
         for (uint32_t i = 0; i < n; i++) {
             Outcome o = finish(children[i]);
-            if (o == VOID || *tried == most)
+            if (o == INVALID || *tried == max)
                 continue;
             ++*tried;
-            *noticed += o == NOTICED;
-            if (o == UNNOTICED)
-                report(t, &m->sites.data[at + i]);
+            *killed += o == KILLED;
+            if (o == SURVIVED)
+                report(t, &m->mutations.data[at + i]);
         }
     }
 }
 
 bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options)
 {
-    uint64_t most = 100, percent = 0;
-    uint32_t tried = 0, noticed = 0;
+    uint64_t max = 100, percent = 0;
+    uint32_t tried = 0, killed = 0;
     Mutants m = {0};
-    if (!driver_number(d, OPT_MUTATE, 1000000, &most) ||
+    if (!driver_number(d, OPT_MUTATE, 1000000, &max) ||
         !driver_number(d, OPT_AT_LEAST, 100, &percent))
         return false;
     mutants_find(t, options, d->options.given[OPT_CHANGE].values.data,
                  d->options.given[OPT_CHANGE].values.len, &m);
-    run(t, options, &m, (uint32_t)most, &tried, &noticed);
+    run(t, options, &m, (uint32_t)max, &tried, &killed);
     bool text = strcmp(opt_value(&d->options, OPT_FORMAT, "text"), "text") == 0;
     if (text && !opt_given(&d->options, OPT_QUIET))
-        out_printf(&d->out, "%u of %u changes noticed (%.1f %%)\n", (unsigned)noticed,
-                   (unsigned)tried, tried ? 100.0 * noticed / tried : 100.0);
-    return noticed * UINT64_C(100) >= percent * tried;
+        out_printf(&d->out, "%u of %u changes noticed (%.1f %%)\n", (unsigned)killed,
+                   (unsigned)tried, tried ? 100.0 * killed / tried : 100.0);
+    return killed * UINT64_C(100) >= percent * tried;
 }

@@ -23,9 +23,9 @@ static uint32_t write_calls(const Proof *proof, Out *o)
     out_str(o, "\n#include <stdio.h>\n\n"
                "typedef struct Call {\n    const char *function, *state, *args;\n} Call;\n"
                "static const Call calls[] = {\n");
-    for (uint32_t i = 0; i < proof->claims.len; i++) {
-        const Claim *c = &proof->claims.data[i];
-        if (!claim_is_unconfirmed(c))
+    for (uint32_t i = 0; i < proof->properties.len; i++) {
+        const Property *c = &proof->properties.data[i];
+        if (!property_is_unconfirmed(c))
             continue;
         out_str(o, "    {");
         put_text(o, c->call.function);
@@ -80,7 +80,7 @@ static Out run(Arena *a, const EmitFiles *files)
 }
 
 /* Compares how a call has ended with the trap of the evaluator. */
-static void judge(Proof *proof, Claim *c, const char *end, size_t n)
+static void judge(Proof *proof, Property *c, const char *end, size_t n)
 {
     static const char *const unable[] = {"?", "input", "host", "out_of_memory"};
     c->call.is_confirmed = strlen(c->call.trap) == n && memcmp(c->call.trap, end, n) == 0;
@@ -89,7 +89,7 @@ static void judge(Proof *proof, Claim *c, const char *end, size_t n)
             return;
     if (c->call.is_confirmed)
         return;
-    proof_change(proof, c, VERDICT_UNKNOWN);
+    proof_set_verdict(proof, c, VERDICT_UNKNOWN);
     c->reason = "compiled C does something else with the values that were found: please report it";
 }
 
@@ -104,9 +104,9 @@ void replay_confirm(void *user, Proof *proof)
     Out answer = run(a, &files);
     const char *at = answer.data ? strchr(answer.data, '\n') : NULL;
     r->missing = !at;
-    for (uint32_t i = 0; at && i < proof->claims.len; i++) {
-        Claim *c = &proof->claims.data[i];
-        const char *end = claim_is_unconfirmed(c) ? strchr(at + 1, '\n') : at;
+    for (uint32_t i = 0; at && i < proof->properties.len; i++) {
+        Property *c = &proof->properties.data[i];
+        const char *end = property_is_unconfirmed(c) ? strchr(at + 1, '\n') : at;
         if (end && end != at)
             judge(proof, c, at + 1, (size_t)(end - at - 1));
         at = end;

@@ -15,9 +15,9 @@ typedef VEC(HFunc *) EmitFuncs;
 
 /* What the machine code in the memory of this process must be able to do. */
 typedef struct EmitEntry {
-    HType *checked;   /* a type whose values are checked, or NULL */
-    EmitFuncs called; /* functions that are called; none may call the host */
-    size_t most;      /* bytes of LLVM's text; longer code is not made, since that takes too long */
+    HType *checked;      /* a type whose values are checked, or NULL */
+    EmitFuncs called;    /* functions that are called; none may call the host */
+    size_t max_ir_bytes; /* larger LLVM IR is not compiled, because that takes too long */
 } EmitEntry;
 
 /* The data through which that code is used. Its types are those of libdol. */
@@ -43,7 +43,7 @@ typedef struct EmitOptions {
     const char *file;    /* native: name of the file; .o, .s, .bc or .ll tells what it holds.
                             C: name of the single source and its header, without suffix; or NULL */
     const char *triple;  /* native: the machine, as "aarch64-linux-gnu"; NULL for this one */
-    const EmitEntry *entry; /* native: makes an object for jit/memory.h; or NULL */
+    const EmitEntry *entry; /* native: makes an object for jit/loader.h; or NULL */
 } EmitOptions;
 
 enum {

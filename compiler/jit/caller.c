@@ -1,13 +1,14 @@
 #include "jit/caller.h"
 
 #include "dol/dol_inner.h"
-#include "jit/machine.h"
+#include "jit/engine.h"
 
 #include <stdlib.h>
 
 enum {
-    PAYS = 2000000,     /* steps; making the code of a small function takes about as long */
-    MOST_CODE = 1 << 20 /* bytes of LLVM's text, for which it needs about a second */
+    JIT_THRESHOLD_STEPS =
+        2000000,           /* steps; making the code of a small function takes about as long */
+    MAX_IR_BYTES = 1 << 20 /* bytes of LLVM's text, for which it needs about a second */
 };
 
 struct JitCaller {
@@ -15,7 +16,7 @@ struct JitCaller {
     void *user;
     HProgram *program;     /* what it returned */
     const HFunc *function; /* the one that was called last */
-    JitMachine *machine;   /* its code, or NULL if there can be none */
+    JitEngine *engine;     /* its code, or NULL if there can be none */
 };
 
 JitCaller *jit_caller_new(JitProgram *finished, void *user)
@@ -30,7 +31,7 @@ void jit_caller_free(JitCaller *c)
 {
     if (!c)
         return;
-    jit_machine_free(c->machine);
+    jit_engine_free(c->engine);
     free(c);
 }
 
@@ -45,14 +46,14 @@ static bool is_suitable(const HFunc *f)
     return true;
 }
 
-static void choose(JitCaller *c, const HFunc *f)
+static void compile(JitCaller *c, const HFunc *f)
 {
-    EmitEntry entry = {.most = MOST_CODE};
+    EmitEntry entry = {.max_ir_bytes = MAX_IR_BYTES};
     if (f == c->function)
         return;
-    jit_machine_free(c->machine);
+    jit_engine_free(c->engine);
     c->function = f;
-    c->machine = NULL;
+    c->engine = NULL;
     if (c->finished)
         c->program = c->finished(c->user);
     c->finished = NULL;
@@ -61,7 +62,7 @@ static void choose(JitCaller *c, const HFunc *f)
     if (!same || !is_suitable(same))
         return;
     vec_push(p->arena, &entry.called, same);
-    c->machine = jit_machine_new(p, &entry);
+    c->engine = jit_engine_new(p, &entry);
 }
 
 typedef struct Job {
@@ -89,12 +90,12 @@ static void run(dol_Context *ctx, void *data)
 static EvalOutcome call(void *user, const HFunc *f, const Out *args, Out *results)
 {
     JitCaller *c = user;
-    choose(c, f);
-    if (!c->machine)
+    compile(c, f);
+    if (!c->engine)
         return EVAL_CANNOT;
-    Job j = {.function = jit_machine_code(c->machine)->functions, .given = {args->data, args->len}};
-    if (!jit_machine_run(c->machine, run, &j)) {
-        dol_TrapKind why = jit_machine_trap(c->machine);
+    Job j = {.function = jit_engine_code(c->engine)->functions, .given = {args->data, args->len}};
+    if (!jit_engine_run(c->engine, run, &j)) {
+        dol_TrapKind why = jit_engine_trap(c->engine);
         bool limit = why == DOL_TRAP_STEPS || why == DOL_TRAP_MEMORY || why == DOL_TRAP_INPUT;
         return limit ? EVAL_CANNOT : EVAL_TRAPPED;
     }
@@ -109,5 +110,5 @@ static EvalOutcome call(void *user, const HFunc *f, const Out *args, Out *result
 
 EvalFast jit_fast(JitCaller *c)
 {
-    return (EvalFast){.user = c, .steps = PAYS, .call = call};
+    return (EvalFast){.user = c, .steps = JIT_THRESHOLD_STEPS, .call = call};
 }

@@ -1,31 +1,31 @@
 #include "jit/checker.h"
 
-#include "jit/machine.h"
+#include "jit/engine.h"
 
 /* The evaluator checks this many bytes of JSON in the time in which LLVM compiles one byte of its
    text. */
-enum { BYTES_CHECKED = 16 };
+enum { JSON_BYTES_PER_IR_BYTE = 16 };
 
 JitChecker *jit_checker_new(HProgram *p, HType *t, size_t bytes)
 {
-    EmitEntry entry = {.checked = t, .most = bytes / BYTES_CHECKED};
-    return jit_machine_new(p, &entry);
+    EmitEntry entry = {.checked = t, .max_ir_bytes = bytes / JSON_BYTES_PER_IR_BYTE};
+    return jit_engine_new(p, &entry);
 }
 
 void jit_checker_free(JitChecker *c)
 {
-    jit_machine_free(c);
+    jit_engine_free(c);
 }
 
-typedef struct Question {
+typedef struct Check {
     const EmitCode *code;
     dol_String text;
     bool valid;
-} Question;
+} Check;
 
-static void answer(dol_Context *ctx, void *data)
+static void run_check(dol_Context *ctx, void *data)
 {
-    Question *q = data;
+    Check *q = data;
     const dol_Type *type = q->code->type;
     void *value = dol_alloc(ctx, type->size);
     dol_json_read(ctx, type, q->text, value);
@@ -38,6 +38,6 @@ bool jit_accepts(JitChecker *c, const char *text, size_t len)
 {
     if (!c)
         return false;
-    Question q = {jit_machine_code(c), {text, len}, false};
-    return jit_machine_run(c, answer, &q) && q.valid;
+    Check q = {jit_engine_code(c), {text, len}, false};
+    return jit_engine_run(c, run_check, &q) && q.valid;
 }

@@ -5,7 +5,7 @@
 
 #include "hir/hir.h"
 
-typedef struct JitMachine JitChecker;
+typedef struct JitEngine JitChecker;
 
 /* A checker can pay if there are more than these bytes of JSON to check. */
 enum { JIT_MIN_INPUT_BYTES = 1 << 20 };

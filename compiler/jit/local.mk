@@ -2,8 +2,8 @@
 libdolc_sources += \
     compiler/jit/caller.c compiler/jit/caller.h \
     compiler/jit/checker.c compiler/jit/checker.h \
-    compiler/jit/machine.c compiler/jit/machine.h \
-    compiler/jit/memory.c compiler/jit/memory.h \
+    compiler/jit/engine.c compiler/jit/engine.h \
+    compiler/jit/loader.c compiler/jit/loader.h \
     compiler/jit/runtime.c compiler/jit/runtime.def compiler/jit/runtime.h
 
 unit_programs += tests/compiler/jit/test_jit

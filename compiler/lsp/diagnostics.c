@@ -218,7 +218,7 @@ static void prove_snapshot(Server *srv, Snapshot *s)
     const ProveOptions options = {.solver = "", .cache = fs_cache(s->session->arena)};
     if (build_proof(&s->build, &options, &s->proof))
         prove_report(s->session, &s->proof);
-    if (s->proof.claims.len && srv->client.refresh_hints)
+    if (s->proof.properties.len && srv->client.refresh_hints)
         send_request(srv, "workspace/inlayHint/refresh", NULL);
 }
 

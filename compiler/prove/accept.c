@@ -40,15 +40,15 @@ static bool is_lost(void *user, const Sample *old)
 }
 
 /* Tries the value of a model, and random ones if that does not help. */
-static void find_witness(Versions *v, Prover *p, const Model *m)
+static void find_counterexample(Versions *v, Prover *p, const Model *m)
 {
-    enum { TRIALS = 3000 };
+    enum { RANDOM_INPUTS = 3000 };
     EvalOptions limits = {.steps = 1000000};
     p->eval = v->earlier = eval_new(v->before, &limits);
     v->later = eval_new(v->after, &limits);
-    const Sample *old = m ? input_make(v->first, m, v->was) : NULL;
-    if (!old || !make_is_valid(v->earlier, old) || !is_lost(v, old))
-        concrete_value(p, v->old, TRIALS, is_lost, v);
+    const Sample *old = m ? input_from_model(v->first, m, v->was) : NULL;
+    if (!old || !sample_is_valid(v->earlier, old) || !is_lost(v, old))
+        concrete_value(p, v->old, RANDOM_INPUTS, is_lost, v);
     eval_free(v->earlier);
     eval_free(v->later);
 }
@@ -59,12 +59,12 @@ static void compare(void *user)
     v->first = symex_new(v->before, v->arena, 0);
     v->first->syms.version = "old ";
     v->was = sym_new(&v->first->syms, v->old, "$value", NULL, 0, true);
-    const Formula *valid = symex_trusted(v->first, v->was);
+    const Formula *valid = symex_assumptions(v->first, v->was);
     v->second = symex_new(v->after, v->arena, 0);
     v->second->syms = v->first->syms; /* formulas and constant texts have to be the same */
     v->second->syms.program = v->after;
     v->second->syms.version = "new ";
-    v->second->now.when = f_bool(v->second->syms.f, true);
+    v->second->state.path_cond = f_bool(v->second->syms.f, true);
     v->is = sym_new(&v->second->syms, v->new, "$value", NULL, 0, true);
     const Formula *holds = symex_holds(v->second, v->constraint->holds, &v->is);
     v->first->syms = v->second->syms;
@@ -82,7 +82,7 @@ static void compare(void *user)
     if (a == RESULT_UNSAT)
         v->found.kind = ACCEPTS_ALL;
     if (a != RESULT_UNSAT || p.by_solver) /* which may be wrong */
-        find_witness(v, &p, a == RESULT_SAT ? &m : NULL);
+        find_counterexample(v, &p, a == RESULT_SAT ? &m : NULL);
 }
 
 Acceptance prove_acceptance(HProgram *before, HType *old, HProgram *after, HType *new,
@@ -148,7 +148,7 @@ static bool is_refused(void *user, Sample *const *args)
 
 static void look_for_refusal(void *user)
 {
-    enum { TRIALS = 1000 };
+    enum { RANDOM_INPUTS = 1000 };
     Callee *c = user;
     EvalOptions limits = {.steps = 100000};
     const ProveOptions options = {0};
@@ -160,7 +160,7 @@ static void look_for_refusal(void *user)
     p.eval = c->earlier = eval_new(c->before, &limits);
     c->later = eval_new(c->after, &limits);
     c->args = ARENA_ARRAY(a, EvalValue, c->new->nparams);
-    concrete_arguments(&p, c->old, c->new, TRIALS, is_refused, c);
+    concrete_arguments(&p, c->old, c->new, RANDOM_INPUTS, is_refused, c);
     eval_free(c->earlier);
     eval_free(c->later);
     arena_free(a);
@@ -170,7 +170,7 @@ const char *prove_refusal(HProgram *before, HFunc *old, HProgram *after, HFunc *
 {
     Callee c = {.before = before, .after = after, .old = old, .new = new, .requires = requires};
     for (uint32_t i = 0; i < old->nparams; i++)
-        if (!can_make(old->locals.data[i]->type))
+        if (!can_generate(old->locals.data[i]->type))
             return NULL;
     if (old->nparams == new->nparams)
         on_large_stack(look_for_refusal, &c);

@@ -11,11 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MOST_BYTES = 64 << 20 };
+enum { MAX_FILE_BYTES = 64 << 20 };
 
 /* All claims about one function or gene. */
 typedef struct Record {
-    Fingerprint print;
+    Fingerprint fingerprint;
     const char *text; /* the claims, as they are in the file */
     size_t len;
     bool used; /* in this run */
@@ -23,7 +23,7 @@ typedef struct Record {
 
 struct Cache {
     Arena *arena;
-    const char *folder, *path;
+    const char *dir, *path;
     Map records; /* Print.a -> Record */
     bool changed;
 };
@@ -62,32 +62,31 @@ static void read_records(Cache *c, const char *at, const char *end)
 {
     while (at < end) {
         Record *r = ARENA_NEW(c->arena, Record);
-        r->print.a = take_number(&at);
-        r->print.b = take_number(&at);
+        r->fingerprint.a = take_number(&at);
+        r->fingerprint.b = take_number(&at);
         r->len = take_number(&at);
         r->text = at;
         at += r->len;
-        map_put(c->arena, &c->records, r->print.a, r);
+        map_put(c->arena, &c->records, r->fingerprint.a, r);
     }
 }
 
 static const char header[] = "dolc proofs " PROVER_IDENTITY "\n";
 
-Cache *cache_open(Arena *a, const char *folder, const char *module)
+Cache *cache_open(Arena *a, const char *dir, const char *module)
 {
-    enum { SUM = 34 }; /* two numbers of 16 digits, a blank and a newline */
+    enum { CHECKSUM_BYTES = 34 }; /* two numbers of 16 digits, a blank and a newline */
     Cache *c = ARENA_NEW(a, Cache);
-    char *text, sum[SUM + 1];
+    char *text, sum[CHECKSUM_BYTES + 1];
     size_t n, first = sizeof header - 1;
-    *c = (Cache){
-        .arena = a, .folder = folder, .path = arena_printf(a, "%s/%s.proofs", folder, module)};
-    if (fs_read(a, c->path, MOST_BYTES, &text, &n) || n < first + SUM ||
+    *c = (Cache){.arena = a, .dir = dir, .path = arena_printf(a, "%s/%s.proofs", dir, module)};
+    if (fs_read(a, c->path, MAX_FILE_BYTES, &text, &n) || n < first + CHECKSUM_BYTES ||
         memcmp(text, header, first) != 0)
         return c;
-    Fingerprint is = checksum(text, n - SUM);
+    Fingerprint is = checksum(text, n - CHECKSUM_BYTES);
     snprintf(sum, sizeof sum, "%016" PRIx64 " %016" PRIx64 "\n", is.a, is.b);
-    if (memcmp(sum, text + n - SUM, SUM) == 0)
-        read_records(c, text + first, text + n - SUM);
+    if (memcmp(sum, text + n - CHECKSUM_BYTES, CHECKSUM_BYTES) == 0)
+        read_records(c, text + first, text + n - CHECKSUM_BYTES);
     return c;
 }
 
@@ -98,12 +97,12 @@ static Span take_span(const char **at, uint32_t anchor)
     return s;
 }
 
-static void take_claim(Prover *p, const char **at, uint32_t anchor)
+static void take_property(Prover *p, const char **at, uint32_t anchor)
 {
     Verdict v = (Verdict)take_number(at);
     Span span = take_span(at, anchor);
     const char *about = take_text(p->arena, at);
-    Claim *c = claim_add(p, v, span, about, take_text(p->arena, at));
+    Property *c = property_add(p, v, span, about, take_text(p->arena, at));
     c->reason = take_text(p->arena, at);
     for (uint64_t n = take_number(at); n-- > 0;)
         vec_push(p->arena, &c->inputs, take_text(p->arena, at));
@@ -117,14 +116,14 @@ static void take_claim(Prover *p, const char **at, uint32_t anchor)
     c->call.is_confirmed = take_number(at) != 0;
 }
 
-bool cache_find(Cache *c, Prover *p, Fingerprint print, uint32_t anchor)
+bool cache_find(Cache *c, Prover *p, Fingerprint fingerprint, uint32_t anchor)
 {
-    Record *r = c ? map_get(&c->records, print.a) : NULL;
-    if (!r || r->print.b != print.b)
+    Record *r = c ? map_get(&c->records, fingerprint.a) : NULL;
+    if (!r || r->fingerprint.b != fingerprint.b)
         return false;
     r->used = true;
     for (const char *at = r->text; at < r->text + r->len;)
-        take_claim(p, &at, anchor);
+        take_property(p, &at, anchor);
     return true;
 }
 
@@ -143,7 +142,7 @@ static void put_span(Out *o, Span s, uint32_t anchor)
     out_printf(o, "%" PRIx32 " %" PRIx32 " ", s.lo - anchor, s.hi - anchor);
 }
 
-static void put_claim(Out *o, const Claim *c, uint32_t anchor)
+static void put_property(Out *o, const Property *c, uint32_t anchor)
 {
     out_printf(o, "%x ", (unsigned)c->verdict);
     put_span(o, c->span, anchor);
@@ -164,16 +163,17 @@ static void put_claim(Out *o, const Claim *c, uint32_t anchor)
     out_str(o, c->call.is_confirmed ? "1 " : "0 ");
 }
 
-void cache_add(Cache *c, Fingerprint print, uint32_t anchor, const Claim *claims, uint32_t n)
+void cache_add(Cache *c, Fingerprint fingerprint, uint32_t anchor, const Property *properties,
+               uint32_t n)
 {
     if (!c)
         return;
     Out o = {.arena = c->arena};
     for (uint32_t i = 0; i < n; i++)
-        put_claim(&o, &claims[i], anchor);
+        put_property(&o, &properties[i], anchor);
     Record *r = ARENA_NEW(c->arena, Record);
-    *r = (Record){print, o.data, o.len, true};
-    map_put(c->arena, &c->records, print.a, r);
+    *r = (Record){fingerprint, o.data, o.len, true};
+    map_put(c->arena, &c->records, fingerprint.a, r);
     c->changed = true;
 }
 
@@ -184,20 +184,20 @@ static void put_records(const Cache *c, Out *o, bool used, uint32_t *left)
         const Record *r = c->records.entries[i].value;
         if (r->used != used)
             continue;
-        out_printf(o, "%" PRIx64 " %" PRIx64 " %zx ", r->print.a, r->print.b, r->len);
+        out_printf(o, "%" PRIx64 " %" PRIx64 " %zx ", r->fingerprint.a, r->fingerprint.b, r->len);
         out_bytes(o, r->text, r->len);
         --*left;
     }
 }
 
-void cache_close(Cache *c, uint32_t most)
+void cache_close(Cache *c, uint32_t max_records)
 {
-    if (!c->changed || fs_mkdirs(c->folder))
+    if (!c->changed || fs_mkdirs(c->dir))
         return;
     Out o = {0};
     out_str(&o, header);
-    put_records(c, &o, true, &most);
-    put_records(c, &o, false, &most);
+    put_records(c, &o, true, &max_records);
+    put_records(c, &o, false, &max_records);
     Fingerprint sum = checksum(o.data, o.len);
     out_printf(&o, "%016" PRIx64 " %016" PRIx64 "\n", sum.a, sum.b);
     fs_write_output(c->path, o.data, o.len); /* without it, the next run takes longer */

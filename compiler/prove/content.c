@@ -193,7 +193,7 @@ static void search(Contents *c, uint32_t from)
     }
 }
 
-static Fingerprint print_of(Contents *c, uint32_t item)
+static Fingerprint fingerprint_of(Contents *c, uint32_t item)
 {
     Fingerprint all = {0, 0};
     search(c, item);
@@ -204,66 +204,66 @@ static Fingerprint print_of(Contents *c, uint32_t item)
 
 /* ---- places -------------------------------------------------------------------------------- */
 
-typedef struct Places {
-    Fingerprint *print;
+typedef struct SpanHasher {
+    Fingerprint *fingerprint;
     uint32_t anchor;
-} Places;
+} SpanHasher;
 
 /* Claims name places by their distance from the anchor. */
-static void add_place(const Places *p, Span at)
+static void add_span(const SpanHasher *p, Span at)
 {
     const uint32_t distance[2] = {at.lo - p->anchor, at.hi - p->anchor};
-    fingerprint_add(p->print, distance, sizeof distance);
+    fingerprint_add(p->fingerprint, distance, sizeof distance);
 }
 
-static void add_expr_place(void *user, HExpr **slot)
+static void add_expr_span(void *user, HExpr **slot)
 {
-    add_place(user, (*slot)->span);
+    add_span(user, (*slot)->span);
 }
 
-static void add_block_places(void *user, HBlock *b)
+static void add_block_spans(void *user, HBlock *b)
 {
     for (uint32_t i = 0; i < b->stmts.len; i++) {
-        add_place(user, b->stmts.data[i]->span);
-        hir_stmt_blocks(b->stmts.data[i], add_block_places, user);
+        add_span(user, b->stmts.data[i]->span);
+        hir_stmt_blocks(b->stmts.data[i], add_block_spans, user);
     }
 }
 
-static void add_places(Fingerprint *print, HFunc *f, uint32_t anchor)
+static void add_spans(Fingerprint *fingerprint, HFunc *f, uint32_t anchor)
 {
-    Places p = {print, anchor};
-    add_place(&p, f->span);
-    add_block_places(&p, &f->body);
-    hir_block_exprs(&f->body, add_expr_place, &p);
+    SpanHasher p = {fingerprint, anchor};
+    add_span(&p, f->span);
+    add_block_spans(&p, &f->body);
+    hir_block_exprs(&f->body, add_expr_span, &p);
 }
 
 Fingerprint content_of_function(Contents *c, HFunc *f)
 {
     assert(f->id < c->first_type);
-    Fingerprint all = print_of(c, f->id);
-    add_places(&all, f, f->span.lo);
+    Fingerprint all = fingerprint_of(c, f->id);
+    add_spans(&all, f, f->span.lo);
     return all;
 }
 
 Fingerprint content_of_type(Contents *c, HType *t)
 {
     assert(t->id < c->first_const - c->first_type);
-    Fingerprint all = print_of(c, c->first_type + t->id);
-    Places p = {&all, t->span.lo};
-    add_place(&p, t->span);
+    Fingerprint all = fingerprint_of(c, c->first_type + t->id);
+    SpanHasher p = {&all, t->span.lo};
+    add_span(&p, t->span);
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *one = &t->constraints.data[i];
-        add_places(&all, one->holds, t->span.lo);
+        add_spans(&all, one->holds, t->span.lo);
         for (uint32_t k = 0; k < one->conjuncts.len; k++)
-            add_place(&p, one->conjuncts.data[k].span);
+            add_span(&p, one->conjuncts.data[k].span);
     }
     return all;
 }
 
-void content_remember(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m)
+void content_add_constants(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m)
 {
     search(c, f ? f->id : c->first_type + t->id);
     for (uint32_t i = c->found.len; i-- > 0;)
         if (c->found.data[i] < c->first_type)
-            make_remember_function(m, c->program->funcs.data[c->found.data[i]]);
+            generator_add_function(m, c->program->funcs.data[c->found.data[i]]);
 }

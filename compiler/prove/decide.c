@@ -3,36 +3,36 @@
 
 #include "solver/smt.h"
 
-enum { BUILT_IN_STEPS = 200000, PATIENCE = 30000, MOST_FAILURES = 3 };
+enum { BUILT_IN_STEPS = 200000, SOLVER_TIMEOUT_MS = 30000, MAX_FAILURES = 3 };
 /* z3 takes a million steps in some tenths of a second. It gets many for a proof, and few after it
    has failed in this function, or to look for a counterexample. */
 enum { MANY_STEPS = 2000000, FEW_STEPS = 300000 };
 
-SatResult solve_builtin(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why)
+SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why)
 {
     (void)p;
-    *m = (Model){.arena = w->syms.arena};
+    *m = (Model){.arena = ex->syms.arena};
     *why = "it takes a solver such as z3";
-    return solve(w->syms.f, f, BUILT_IN_STEPS, m);
+    return solve(ex->syms.f, f, BUILT_IN_STEPS, m);
 }
 
-SatResult solve_external(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why)
+SatResult solve_external(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why)
 {
     const char *program = p->options->solver ? p->options->solver : "z3";
-    const uint64_t steps = p->asked || w->unroll ? FEW_STEPS : MANY_STEPS;
-    const SmtOptions options = {program, steps, PATIENCE, &p->missed};
-    *m = (Model){.arena = w->syms.arena};
+    const uint64_t steps = p->solver_failures || ex->unroll ? FEW_STEPS : MANY_STEPS;
+    const SmtOptions options = {program, steps, SOLVER_TIMEOUT_MS, &p->solver_unavailable};
+    *m = (Model){.arena = ex->syms.arena};
     *why = "it takes a solver such as z3";
     if (!*program) {
-        p->missed = true;
+        p->solver_unavailable = true;
         return RESULT_UNKNOWN;
     }
     *why = "the function is too hard: the solver has given up on other claims about it";
-    if (p->asked >= MOST_FAILURES)
+    if (p->solver_failures >= MAX_FAILURES)
         return RESULT_UNKNOWN;
-    SatResult a = smt_solve(w->syms.f, f, &options, m, why);
+    SatResult a = smt_solve(ex->syms.f, f, &options, m, why);
     *why = arena_strndup(p->arena, *why, strlen(*why)); /* it outlives the formulas */
-    p->asked += a == RESULT_UNKNOWN;
+    p->solver_failures += a == RESULT_UNKNOWN;
     p->by_solver = p->by_solver || a == RESULT_UNSAT;
     return a;
 }

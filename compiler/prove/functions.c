@@ -10,7 +10,7 @@
 
 /* A function that was walked, with unknown arguments. */
 typedef struct Run {
-    SymExec *walk;
+    SymExec *symex;
     const SVal **inputs;
 } Run;
 
@@ -20,12 +20,12 @@ typedef struct Subject {
     uint32_t constraint; /* fn is this constraint of a gene: only those before it hold; or
                             UINT32_MAX */
     Arena *arena;
-    Run whole;  /* loops are not followed */
-    Run rounds; /* loops are followed for some rounds; made when it is needed */
+    Run unbounded; /* loops are not followed */
+    Run unrolled;  /* loops are followed for some rounds; made when it is needed */
 } Subject;
 
 /* Whether a gene that is the state of a system keeps its laws when f gets it. */
-static bool is_for_lawful(const HFunc *f)
+static bool assumes_laws(const HFunc *f)
 {
     return f->kind == HF_FUN || f->kind == HF_METHOD;
 }
@@ -36,31 +36,31 @@ static Run run(Subject *s, uint32_t unroll)
 {
     HFunc *f = s->fn;
     const HProgram *p = s->prover->program;
-    SymExec *w = symex_new(s->prover->program, s->arena, unroll);
-    Run r = {w, ARENA_ARRAY(s->arena, const SVal *, f->nparams)};
+    SymExec *ex = symex_new(s->prover->program, s->arena, unroll);
+    Run r = {ex, ARENA_ARRAY(s->arena, const SVal *, f->nparams)};
     Arg *args = ARENA_ARRAY(s->arena, Arg, f->nparams);
     const HSystem *lawful = hir_lawful(p, f);
     for (uint32_t i = 0; i < f->nparams; i++) {
         r.inputs[i] =
-            sym_new(&w->syms, f->locals.data[i]->type,
+            sym_new(&ex->syms, f->locals.data[i]->type,
                     arena_printf(s->arena, "$%s", f->locals.data[i]->name), NULL, 0, true);
         if (unroll)
-            symex_limit(w, r.inputs[i]);
-        symex_assume(w, symex_trusted_before(w, r.inputs[i], s->constraint));
+            symex_bound_input(ex, r.inputs[i]);
+        symex_assume(ex, symex_assumptions_before(ex, r.inputs[i], s->constraint));
         args[i].value = r.inputs[i];
         if (f->locals.data[i]->kind == HL_REF)
-            args[i].place = symex_slot(w, r.inputs[i]);
+            args[i].place = symex_slot(ex, r.inputs[i]);
     }
     if (f->kind == HF_SYSTEM)
-        symex_assume_laws(w, f->system, r.inputs[0]);
-    for (uint32_t i = 0; is_for_lawful(f) && i < f->nparams; i++)
-        symex_assume_lawful(w, r.inputs[i]);
-    const SVal *result = symex_call(w, f, args, f->span);
+        symex_assume_laws(ex, f->system, r.inputs[0]);
+    for (uint32_t i = 0; assumes_laws(f) && i < f->nparams; i++)
+        symex_assume_lawful(ex, r.inputs[i]);
+    const SVal *result = symex_call(ex, f, args, f->span);
     if (lawful && result && f->kind == HF_SYSTEM)
-        symex_claim_laws(w, lawful, r.inputs[0], place_read(w, args[0].place));
+        symex_assert_laws(ex, lawful, r.inputs[0], place_read(ex, args[0].place));
     else if (lawful && result)
-        symex_claim_laws(w, lawful, NULL, result);
-    symex_note_sums(w);
+        symex_assert_laws(ex, lawful, NULL, result);
+    symex_add_sum_lemmas(ex);
     return r;
 }
 
@@ -68,7 +68,7 @@ static Run run(Subject *s, uint32_t unroll)
 
 typedef struct Replay {
     Subject *subject;
-    const Obligation *goal;
+    const Obligation *obligation;
     Sample **args;
 } Replay;
 
@@ -139,7 +139,7 @@ static bool are_valid(const Subject *s, Sample *const *args)
     Eval *ev = s->prover->eval;
     for (uint32_t i = 0; i < s->fn->nparams; i++) {
         const HSystem *around =
-            is_for_lawful(s->fn) ? symex_system_around(s->prover->program, args[i]->type) : NULL;
+            assumes_laws(s->fn) ? symex_system_around(s->prover->program, args[i]->type) : NULL;
         if (!is_valid(s, sample_value(ev, args[i])))
             return false;
         if (!around)
@@ -159,7 +159,7 @@ static bool still_traps(void *user)
     if (!are_valid(r->subject, r->args))
         return false;
     return inputs_trap(ev, r->subject->fn, r->args) &&
-           is_same_trap(r->subject, r->goal, eval_trap(ev), false);
+           is_same_trap(r->subject, r->obligation, eval_trap(ev), false);
 }
 
 /* The call as a test, which fails until the fault is mended. A constraint that traps does so when
@@ -185,7 +185,7 @@ static const char *test_of(const Subject *s, Sample *const *args)
 }
 
 /* Adds the call to the claim as data, if JSON can hold it. */
-static void keep_call(const Subject *s, Sample *const *args, Claim *c)
+static void record_call(const Subject *s, Sample *const *args, Property *c)
 {
     Eval *ev = s->prover->eval;
     Arena *a = s->prover->arena;
@@ -202,22 +202,22 @@ static void keep_call(const Subject *s, Sample *const *args, Claim *c)
     }
     out_char(&rest, ']');
     if (good && inputs_trap(ev, s->fn, args))
-        c->call = (ClaimCall){f->name,
-                              first ? arena_strndup(a, state.data, state.len) : NULL,
-                              arena_strndup(a, rest.data, rest.len),
-                              hir_trap(eval_trap(ev)->kind)->name,
-                              NULL,
-                              false};
+        c->call = (Counterexample){f->name,
+                                   first ? arena_strndup(a, state.data, state.len) : NULL,
+                                   arena_strndup(a, rest.data, rest.len),
+                                   hir_trap(eval_trap(ev)->kind)->name,
+                                   NULL,
+                                   false};
     c->call.test = test_of(s, args);
     out_free(&state);
     out_free(&rest);
 }
 
 /* Makes arguments that trap smaller, and adds them to the claim. */
-static void tell_inputs(Subject *s, const Obligation *g, Sample **args, Claim *c)
+static void add_counterexample(Subject *s, const Obligation *g, Sample **args, Property *c)
 {
-    enum { MOST_ATTEMPTS = 2000 };
-    uint32_t n = s->fn->nparams, tries = MOST_ATTEMPTS;
+    enum { MAX_ATTEMPTS = 2000 };
+    uint32_t n = s->fn->nparams, tries = MAX_ATTEMPTS;
     Replay again = {s, g, args};
     shrink_values(s->arena, args, n, still_traps, &again, &tries);
     for (uint32_t i = 0; i < n; i++) {
@@ -227,21 +227,21 @@ static void tell_inputs(Subject *s, const Obligation *g, Sample **args, Claim *c
         vec_push(s->prover->arena, &c->inputs, arena_strndup(s->prover->arena, o.data, o.len));
         out_free(&o);
     }
-    keep_call(s, args, c);
+    record_call(s, args, c);
 }
 
 /* Tries the model in the evaluator. */
-static bool replay(Subject *s, const Run *r, const Obligation *g, const Model *m, Claim *c)
+static bool replay(Subject *s, const Run *r, const Obligation *g, const Model *m, Property *c)
 {
     uint32_t n = s->fn->nparams;
     eval_settle(s->prover->eval, NULL, 0);
     Replay again = {s, g, ARENA_ARRAY(s->arena, Sample *, n)};
     for (uint32_t i = 0; i < n; i++)
-        if (!(again.args[i] = input_make(r->walk, m, r->inputs[i])))
+        if (!(again.args[i] = input_from_model(r->symex, m, r->inputs[i])))
             return false;
     if (!still_traps(&again))
         return false;
-    tell_inputs(s, g, again.args, c);
+    add_counterexample(s, g, again.args, c);
     return true;
 }
 
@@ -275,10 +275,10 @@ static const char *text_of(Prover *p, const Obligation *g)
 }
 
 /* Finds the goal at the same place in another run. */
-static const Obligation *same_goal(const Run *r, const Obligation *g)
+static const Obligation *same_obligation(const Run *r, const Obligation *g)
 {
-    for (uint32_t i = 0; i < r->walk->goals.len; i++) {
-        const Obligation *o = &r->walk->goals.data[i];
+    for (uint32_t i = 0; i < r->symex->obligations.len; i++) {
+        const Obligation *o = &r->symex->obligations.data[i];
         if (o->trap == g->trap && o->span.lo == g->span.lo && o->span.hi == g->span.hi &&
             o->constraint == g->constraint && o->law == g->law)
             return o;
@@ -289,77 +289,78 @@ static const Obligation *same_goal(const Run *r, const Obligation *g)
 /* ---- steps of a proof ---------------------------------------------------------------------- */
 
 /* Answers that need no solver are tried for all goals before the solver is asked about any. */
-typedef SatResult AskFn(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why);
+typedef SatResult SolveFn(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
 
-static const char NOT_FOLLOWED[] = "it depends on a part that cannot be followed";
+static const char SPURIOUS[] = "it depends on a part that cannot be followed";
 
-static bool is_open(const Claim *c)
+static bool is_open(const Property *c)
 {
     return c->verdict == VERDICT_UNKNOWN || c->verdict == VERDICT_BOUNDED;
 }
 
 /* Decides a goal for loops of any length. */
-static void decide_whole(Subject *s, Obligation *g, Claim *c, AskFn *ask)
+static void decide_unbounded(Subject *s, Obligation *g, Property *c, SolveFn *solver)
 {
     Model m;
-    if (s->whole.walk->exhausted) {
+    if (s->unbounded.symex->exhausted) {
         c->reason = "the function is too large";
         return;
     }
     const char *why;
-    if (ask == solve_external && !g->whole_is_hard)
+    if (solver == solve_external && !g->unbounded_is_hard)
         return; /* there are values, but they do not trap */
-    SatResult a = ask(s->prover, s->whole.walk, g->when, &m, &why);
-    g->whole_is_hard = a == RESULT_UNKNOWN;
+    SatResult a = solver(s->prover, s->unbounded.symex, g->path_cond, &m, &why);
+    g->unbounded_is_hard = a == RESULT_UNKNOWN;
     if (a == RESULT_UNSAT)
         c->verdict = VERDICT_PROVED;
-    else if (a == RESULT_SAT && replay(s, &s->whole, g, &m, c))
+    else if (a == RESULT_SAT && replay(s, &s->unbounded, g, &m, c))
         c->verdict = VERDICT_REFUTED;
     else if (c->verdict == VERDICT_UNKNOWN)
-        c->reason = a == RESULT_SAT ? NOT_FOLLOWED : why;
+        c->reason = a == RESULT_SAT ? SPURIOUS : why;
 }
 
 /* Decides a goal for loops of a few rounds, because a proof for any number of them has failed. */
-static void decide_rounds(Subject *s, Obligation *g, Claim *c, AskFn *ask)
+static void decide_unrolled(Subject *s, Obligation *g, Property *c, SolveFn *solver)
 {
     Model m;
-    if (ask == solve_external && (!g->rounds_are_hard || g->whole_is_hard))
+    if (solver == solve_external && (!g->unrolled_is_hard || g->unbounded_is_hard))
         return; /* with loops that are followed it is harder still */
-    if (!s->rounds.walk)
-        s->rounds = run(s, s->prover->unroll);
-    const SymExec *w = s->rounds.walk;
-    const Obligation *again = same_goal(&s->rounds, g);
+    if (!s->unrolled.symex)
+        s->unrolled = run(s, s->prover->unroll);
+    const SymExec *ex = s->unrolled.symex;
+    const Obligation *again = same_obligation(&s->unrolled, g);
     const char *why = c->reason;
-    SatResult a = again ? ask(s->prover, s->rounds.walk, again->when, &m, &why) : RESULT_UNSAT;
-    g->rounds_are_hard = a == RESULT_UNKNOWN;
-    if (a == RESULT_SAT && replay(s, &s->rounds, g, &m, c)) {
+    SatResult a =
+        again ? solver(s->prover, s->unrolled.symex, again->path_cond, &m, &why) : RESULT_UNSAT;
+    g->unrolled_is_hard = a == RESULT_UNKNOWN;
+    if (a == RESULT_SAT && replay(s, &s->unrolled, g, &m, c)) {
         c->verdict = VERDICT_REFUTED;
-    } else if (a == RESULT_UNSAT && !w->weak && !w->exhausted) {
-        c->verdict = w->cut ? VERDICT_BOUNDED : VERDICT_PROVED;
+    } else if (a == RESULT_UNSAT && !ex->restricted && !ex->exhausted) {
+        c->verdict = ex->truncated ? VERDICT_BOUNDED : VERDICT_PROVED;
         c->reason = arena_printf(s->prover->arena, "tried for lists and loops of up to %u items",
                                  (unsigned)s->prover->unroll);
     } else if (a == RESULT_UNKNOWN) {
         c->reason = why;
-    } else if (!g->whole_is_hard) {
-        c->reason = NOT_FOLLOWED; /* the old reason may be that a solver is needed */
+    } else if (!g->unbounded_is_hard) {
+        c->reason = SPURIOUS; /* the old reason may be that a solver is needed */
     }
 }
 
-typedef void DecideFn(Subject *s, Obligation *g, Claim *c, AskFn *ask);
+typedef void DecideFn(Subject *s, Obligation *g, Property *c, SolveFn *solver);
 
 /* Takes one more step for the goals that are still open. Returns whether some are left. */
-static bool decide_open(Subject *s, uint32_t first, DecideFn *step, AskFn *ask)
+static bool decide_open(Subject *s, uint32_t first, DecideFn *step, SolveFn *solver)
 {
     bool open = false;
-    for (uint32_t i = 0; i < s->whole.walk->goals.len; i++) {
-        Claim c = s->prover->proof->claims.data[first + i];
-        if (!is_open(&c) || (c.verdict == VERDICT_BOUNDED && step == decide_rounds))
+    for (uint32_t i = 0; i < s->unbounded.symex->obligations.len; i++) {
+        Property c = s->prover->proof->properties.data[first + i];
+        if (!is_open(&c) || (c.verdict == VERDICT_BOUNDED && step == decide_unrolled))
             continue;
-        step(s, &s->whole.walk->goals.data[i], &c, ask);
+        step(s, &s->unbounded.symex->obligations.data[i], &c, solver);
         c.reason = is_open(&c) ? c.reason : NULL;
-        s->prover->proof->count[s->prover->proof->claims.data[first + i].verdict]--;
+        s->prover->proof->count[s->prover->proof->properties.data[first + i].verdict]--;
         s->prover->proof->count[c.verdict]++;
-        s->prover->proof->claims.data[first + i] = c;
+        s->prover->proof->properties.data[first + i] = c;
         open = open || is_open(&c);
     }
     return open;
@@ -367,11 +368,11 @@ static bool decide_open(Subject *s, uint32_t first, DecideFn *step, AskFn *ask)
 
 /* ---- trials -------------------------------------------------------------------------------- */
 
-typedef struct Trials {
+typedef struct ConcreteTests {
     Subject *subject;
-    uint32_t first; /* the claims from here on belong to the goals, in order */
-    bool puzzled;   /* a call has trapped at a place that no claim is about */
-} Trials;
+    uint32_t first;   /* the claims from here on belong to the goals, in order */
+    bool unexplained; /* a call has trapped at a place that no claim is about */
+} ConcreteTests;
 
 /* Whether a trap is the fault of the function itself, as the walk counts it. */
 static bool is_own_trap(const Subject *s, const EvalTrap *t)
@@ -384,59 +385,59 @@ static bool is_own_trap(const Subject *s, const EvalTrap *t)
 /* A call has trapped. That refutes what was not decided, and whatever was called proved. */
 static void note_trap(void *user, Sample **args)
 {
-    Trials *t = user;
+    ConcreteTests *t = user;
     Subject *s = t->subject;
     Prover *p = s->prover;
-    const SymExec *w = s->whole.walk;
+    const SymExec *ex = s->unbounded.symex;
     if (!are_valid(s, args))
         return;
     inputs_trap(p->eval, s->fn, args); /* again, because the test has changed eval_trap */
     const EvalTrap trap = *eval_trap(p->eval);
-    for (uint32_t i = 0; i < w->goals.len; i++) {
-        Claim *c = &p->proof->claims.data[t->first + i];
-        if (!is_same_trap(s, &w->goals.data[i], &trap, c->verdict == VERDICT_PROVED))
+    for (uint32_t i = 0; i < ex->obligations.len; i++) {
+        Property *c = &p->proof->properties.data[t->first + i];
+        if (!is_same_trap(s, &ex->obligations.data[i], &trap, c->verdict == VERDICT_PROVED))
             continue;
         c->reason = NULL;
         if (c->verdict == VERDICT_PROVED)
             c->reason = "the procedure called this proved, and is wrong: please report it";
         if (c->verdict != VERDICT_REFUTED) {
-            proof_change(p->proof, c, VERDICT_REFUTED);
-            tell_inputs(s, &w->goals.data[i], args, c);
+            proof_set_verdict(p->proof, c, VERDICT_REFUTED);
+            add_counterexample(s, &ex->obligations.data[i], args, c);
         }
         return;
     }
-    bool refuses = trap.kind == HTRAP_USER || (trap.kind == HTRAP_REQUIRES && trap.calls == 1);
-    t->puzzled = t->puzzled || !refuses;
+    bool rejects = trap.kind == HTRAP_USER || (trap.kind == HTRAP_REQUIRES && trap.calls == 1);
+    t->unexplained = t->unexplained || !rejects;
     if (!is_own_trap(s, &trap))
         return;
     Obligation g = {.trap = trap.kind, .span = trap.span};
-    Claim *c = claim_add(p, VERDICT_REFUTED, trap.span, s->fn->name, "this does not trap");
+    Property *c = property_add(p, VERDICT_REFUTED, trap.span, s->fn->name, "this does not trap");
     c->reason = "no procedure has seen this: please report it";
-    tell_inputs(s, &g, args, c);
+    add_counterexample(s, &g, args, c);
 }
 
-static void try_calls(Subject *s, uint32_t first, uint32_t count)
+static void test_randomly(Subject *s, uint32_t first, uint32_t count)
 {
-    Trials t = {s, first, false};
+    ConcreteTests t = {s, first, false};
     concrete_run(s->prover, s->fn, s->constraint, count, note_trap, &t);
 }
 
 /* If there are few arguments, calling the function with each of them proves what is left. */
-static void decide_by_trying(Subject *s, uint32_t first)
+static void decide_by_enumeration(Subject *s, uint32_t first)
 {
     Prover *p = s->prover;
-    Trials t = {s, first, false};
-    uint32_t end = first + s->whole.walk->goals.len, open = first;
-    while (open < end && !is_open(&p->proof->claims.data[open]))
+    ConcreteTests t = {s, first, false};
+    uint32_t end = first + s->unbounded.symex->obligations.len, open = first;
+    while (open < end && !is_open(&p->proof->properties.data[open]))
         open++;
-    if (open == end || !concrete_all(p, s->fn, note_trap, &t) || t.puzzled)
+    if (open == end || !concrete_all(p, s->fn, note_trap, &t) || t.unexplained)
         return;
     for (uint32_t i = first; i < end; i++) {
-        Claim *c = &p->proof->claims.data[i];
+        Property *c = &p->proof->properties.data[i];
         if (!is_open(c))
             continue;
         c->reason = NULL;
-        proof_change(p->proof, c, VERDICT_PROVED);
+        proof_set_verdict(p->proof, c, VERDICT_PROVED);
     }
 }
 
@@ -449,47 +450,47 @@ static bool decide_by_running(Subject *s, uint32_t first)
     eval_settle(p->eval, NULL, 0);
     if (inputs_trap(p->eval, s->fn, NULL))
         return false;
-    for (uint32_t i = first; i < p->proof->claims.len; i++)
-        proof_change(p->proof, &p->proof->claims.data[i], VERDICT_PROVED);
+    for (uint32_t i = first; i < p->proof->properties.len; i++)
+        proof_set_verdict(p->proof, &p->proof->properties.data[i], VERDICT_PROVED);
     return true;
 }
 
 /* Reports branches that no valid arguments lead to. Nothing is claimed about the others. */
 static void find_dead_branches(Subject *s)
 {
-    const SymExec *w = s->whole.walk;
-    for (uint32_t i = 0; i < w->branches.len && !w->exhausted; i++) {
-        const Branch *b = &w->branches.data[i];
+    const SymExec *ex = s->unbounded.symex;
+    for (uint32_t i = 0; i < ex->branches.len && !ex->exhausted; i++) {
+        const Branch *b = &ex->branches.data[i];
         Model m;
         const char *why;
-        if (solve_builtin(s->prover, s->whole.walk, b->when, &m, &why) == RESULT_UNSAT)
-            claim_add(s->prover, VERDICT_REFUTED, b->span, s->fn->name,
-                      "some valid arguments lead here");
+        if (solve_builtin(s->prover, s->unbounded.symex, b->path_cond, &m, &why) == RESULT_UNSAT)
+            property_add(s->prover, VERDICT_REFUTED, b->span, s->fn->name,
+                         "some valid arguments lead here");
     }
 }
 
 static void prove_subject(Prover *p, HFunc *f, uint32_t constraint)
 {
-    enum { FEW = 500, MANY = 10000 };
+    enum { QUICK_CALLS = 500, CROSS_CHECK_CALLS = 10000 };
     Subject s = {.prover = p, .fn = f, .constraint = constraint, .arena = arena_new(0, NULL, NULL)};
-    uint32_t first = p->proof->claims.len;
+    uint32_t first = p->proof->properties.len;
     p->by_solver = false;
-    p->asked = 0;
-    s.whole = run(&s, 0);
-    for (uint32_t i = 0; i < s.whole.walk->goals.len; i++) {
-        const Obligation *g = &s.whole.walk->goals.data[i];
-        claim_add(p, VERDICT_UNKNOWN, g->trap == HTRAP_LAW ? f->span : g->span, f->name,
-                  text_of(p, g));
+    p->solver_failures = 0;
+    s.unbounded = run(&s, 0);
+    for (uint32_t i = 0; i < s.unbounded.symex->obligations.len; i++) {
+        const Obligation *g = &s.unbounded.symex->obligations.data[i];
+        property_add(p, VERDICT_UNKNOWN, g->trap == HTRAP_LAW ? f->span : g->span, f->name,
+                     text_of(p, g));
     }
-    if (!decide_by_running(&s, first) && decide_open(&s, first, decide_whole, solve_builtin)) {
-        try_calls(&s, first, FEW);
-        if (decide_open(&s, first, decide_rounds, solve_builtin) &&
-            decide_open(&s, first, decide_whole, solve_external))
-            decide_open(&s, first, decide_rounds, solve_external);
-        decide_by_trying(&s, first);
+    if (!decide_by_running(&s, first) && decide_open(&s, first, decide_unbounded, solve_builtin)) {
+        test_randomly(&s, first, QUICK_CALLS);
+        if (decide_open(&s, first, decide_unrolled, solve_builtin) &&
+            decide_open(&s, first, decide_unbounded, solve_external))
+            decide_open(&s, first, decide_unrolled, solve_external);
+        decide_by_enumeration(&s, first);
     }
     if (p->by_solver || p->options->trials)
-        try_calls(&s, first, p->options->trials ? p->options->trials : MANY);
+        test_randomly(&s, first, p->options->trials ? p->options->trials : CROSS_CHECK_CALLS);
     find_dead_branches(&s);
     arena_free(s.arena);
 }

@@ -6,14 +6,14 @@
 
 typedef struct Condition {
     const HConjunct *conjunct;
-    const Formula *holds, *refuses; /* neither is true if it traps */
-    bool idle;                      /* follows from others */
+    const Formula *holds, *rejects; /* neither is true if it traps */
+    bool redundant;                 /* follows from others */
 } Condition;
 
 typedef struct Gene {
     Prover *prover;
     HType *type;
-    SymExec *walk;
+    SymExec *symex;
     const SVal *value;
     const Formula *parts; /* the parts of the value are valid */
     VEC(Condition) conditions;
@@ -21,23 +21,24 @@ typedef struct Gene {
 
 static void read_conditions(Gene *g)
 {
-    SymExec *w = g->walk;
+    SymExec *ex = g->symex;
     const HType *t = g->type;
-    g->value = sym_new(&w->syms, g->type, "$value", NULL, 0, true);
-    if (w->unroll)
-        symex_limit(w, g->value);
-    const Formula *parts = w->now.when;
+    g->value = sym_new(&ex->syms, g->type, "$value", NULL, 0, true);
+    if (ex->unroll)
+        symex_bound_input(ex, g->value);
+    const Formula *parts = ex->state.path_cond;
     for (uint32_t i = 0; i < g->value->n && t->kind == HT_RECORD; i++)
         if (t->fields.data[i].type->validated)
-            parts = f_and(w->syms.f, parts, symex_trusted(w, sym_part(&w->syms, g->value, i)));
+            parts =
+                f_and(ex->syms.f, parts, symex_assumptions(ex, sym_part(&ex->syms, g->value, i)));
     g->parts = parts;
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         for (uint32_t k = 0; k < c->conjuncts.len; k++) {
             const HConjunct *one = &c->conjuncts.data[k];
-            Condition made = {one, symex_holds(w, one->holds, &g->value),
-                              symex_refuses(w, one->holds, &g->value), false};
-            vec_push(w->syms.arena, &g->conditions, made);
+            Condition new = {one, symex_holds(ex, one->holds, &g->value),
+                             symex_rejects(ex, one->holds, &g->value), false};
+            vec_push(ex->syms.arena, &g->conditions, new);
         }
     }
 }
@@ -47,34 +48,34 @@ static const Formula *others(const Gene *g, uint32_t except)
 {
     const Formula *all = g->parts;
     for (uint32_t i = 0; i < g->conditions.len; i++)
-        if (i != except && !g->conditions.data[i].idle)
-            all = f_and(g->walk->syms.f, all, g->conditions.data[i].holds);
+        if (i != except && !g->conditions.data[i].redundant)
+            all = f_and(g->symex->syms.f, all, g->conditions.data[i].holds);
     return all;
 }
 
-static SatResult ask(Gene *g, const Formula *f, Model *m)
+static SatResult check_sat(Gene *g, const Formula *f, Model *m)
 {
     const char *why;
-    SatResult a = solve_builtin(g->prover, g->walk, f, m, &why);
-    return a == RESULT_UNKNOWN ? solve_external(g->prover, g->walk, f, m, &why) : a;
+    SatResult a = solve_builtin(g->prover, g->symex, f, m, &why);
+    return a == RESULT_UNKNOWN ? solve_external(g->prover, g->symex, f, m, &why) : a;
 }
 
 /* Marks conditions idle until each of the rest is needed for the contradiction. */
-static void find_conflict(Gene *g, Claim *c)
+static void find_unsat_core(Gene *g, Property *c)
 {
     Model m;
     for (uint32_t i = 0; i < g->conditions.len; i++)
-        g->conditions.data[i].idle = ask(g, others(g, i), &m) == RESULT_UNSAT;
+        g->conditions.data[i].redundant = check_sat(g, others(g, i), &m) == RESULT_UNSAT;
     for (uint32_t i = 0; i < g->conditions.len; i++)
-        if (!g->conditions.data[i].idle)
+        if (!g->conditions.data[i].redundant)
             vec_push(g->prover->arena, &c->conflict, g->conditions.data[i].conjunct->span);
 }
 
 static bool is_valid_value(Gene *g, const Model *m)
 {
-    const Sample *s = input_make(g->walk, m, g->value);
+    const Sample *s = input_from_model(g->symex, m, g->value);
     eval_settle(g->prover->eval, NULL, 0);
-    return s && make_is_valid(g->prover->eval, s);
+    return s && sample_is_valid(g->prover->eval, s);
 }
 
 /* Looks for a value with short lists, whose loops can be followed. */
@@ -84,9 +85,9 @@ static bool has_short_value(const Gene *g)
     Prover *p = g->prover;
     Gene s = {.prover = p,
               .type = g->type,
-              .walk = symex_new(p->program, g->walk->syms.arena, p->unroll)};
+              .symex = symex_new(p->program, g->symex->syms.arena, p->unroll)};
     read_conditions(&s);
-    return ask(&s, others(&s, UINT32_MAX), &m) == RESULT_SAT && is_valid_value(&s, &m);
+    return check_sat(&s, others(&s, UINT32_MAX), &m) == RESULT_SAT && is_valid_value(&s, &m);
 }
 
 static bool is_any(void *user, const Sample *s)
@@ -99,23 +100,23 @@ static bool is_any(void *user, const Sample *s)
 /* Looks for a value at random, for conditions that no procedure understands. */
 static bool has_random_value(const Gene *g)
 {
-    enum { TRIALS = 500 };
-    return concrete_value(g->prover, g->type, TRIALS, is_any, NULL);
+    enum { RANDOM_VALUES = 500 };
+    return concrete_value(g->prover, g->type, RANDOM_VALUES, is_any, NULL);
 }
 
-static bool can_exist(Gene *g)
+static bool check_satisfiable(Gene *g)
 {
     Model m;
     Prover *p = g->prover;
-    Claim *c = claim_add(p, VERDICT_PROVED, g->type->span, g->type->name,
-                         "some value satisfies all constraints");
-    SatResult a = ask(g, others(g, UINT32_MAX), &m);
+    Property *c = property_add(p, VERDICT_PROVED, g->type->span, g->type->name,
+                               "some value satisfies all constraints");
+    SatResult a = check_sat(g, others(g, UINT32_MAX), &m);
     if (a == RESULT_UNSAT && has_random_value(g)) /* the solver was wrong */
         a = RESULT_UNKNOWN;
     p->proof->count[VERDICT_PROVED]--;
     if (a == RESULT_UNSAT) {
         c->verdict = VERDICT_REFUTED;
-        find_conflict(g, c);
+        find_unsat_core(g, c);
     } else if ((a != RESULT_SAT || !is_valid_value(g, &m)) && !has_short_value(g) &&
                !has_random_value(g)) {
         c->verdict = VERDICT_UNKNOWN;
@@ -127,36 +128,36 @@ static bool can_exist(Gene *g)
 
 /* No other condition refuses the value. If one traps, that does not make this one idle, which may
    be there to prevent it. */
-static const Formula *no_other_refuses(const Gene *g, uint32_t except)
+static const Formula *no_other_rejects(const Gene *g, uint32_t except)
 {
-    Formulas *f = g->walk->syms.f;
+    Formulas *f = g->symex->syms.f;
     const Formula *all = g->parts;
     for (uint32_t i = 0; i < g->conditions.len; i++)
-        if (i != except && !g->conditions.data[i].idle)
-            all = f_and(f, all, f_not(f, g->conditions.data[i].refuses));
+        if (i != except && !g->conditions.data[i].redundant)
+            all = f_and(f, all, f_not(f, g->conditions.data[i].rejects));
     return all;
 }
 
 /* Reports conditions that say nothing new. The last of several equal ones is the idle one. */
-static void find_idle(Gene *g)
+static void find_redundant(Gene *g)
 {
     Model m;
-    Formulas *f = g->walk->syms.f;
+    Formulas *f = g->symex->syms.f;
     for (uint32_t i = g->conditions.len; i-- > 0;) {
         Condition *c = &g->conditions.data[i];
         const Formula *not_this = f_not(f, c->holds);
-        if (ask(g, f_and(f, no_other_refuses(g, i), not_this), &m) != RESULT_UNSAT)
+        if (check_sat(g, f_and(f, no_other_rejects(g, i), not_this), &m) != RESULT_UNSAT)
             continue;
-        c->idle = true;
-        Claim *claim = claim_add(
+        c->redundant = true;
+        Property *property = property_add(
             g->prover, VERDICT_REFUTED, c->conjunct->span, g->type->name,
             arena_printf(g->prover->arena, "the condition `%s` is needed", c->conjunct->text));
-        bool always = ask(g, not_this, &m) == RESULT_UNSAT;
-        claim->reason = always ? "it is always true" : NULL;
+        bool always = check_sat(g, not_this, &m) == RESULT_UNSAT;
+        property->reason = always ? "it is always true" : NULL;
         for (uint32_t k = 0; !always && k < g->conditions.len; k++) {
             const Condition *by = &g->conditions.data[k];
-            if (!by->idle && ask(g, f_and(f, by->holds, not_this), &m) == RESULT_UNSAT) {
-                vec_push(g->prover->arena, &claim->conflict, by->conjunct->span);
+            if (!by->redundant && check_sat(g, f_and(f, by->holds, not_this), &m) == RESULT_UNSAT) {
+                vec_push(g->prover->arena, &property->conflict, by->conjunct->span);
                 break;
             }
         }
@@ -166,14 +167,14 @@ static void find_idle(Gene *g)
 void prove_gene(Prover *p, HType *t)
 {
     Arena *a = arena_new(0, NULL, NULL);
-    p->asked = 0;
-    Gene g = {.prover = p, .type = t, .walk = symex_new(p->program, a, 0)};
+    p->solver_failures = 0;
+    Gene g = {.prover = p, .type = t, .symex = symex_new(p->program, a, 0)};
     read_conditions(&g);
-    if (g.walk->exhausted)
-        claim_add(p, VERDICT_UNKNOWN, t->span, t->name, "some value satisfies all constraints")
+    if (g.symex->exhausted)
+        property_add(p, VERDICT_UNKNOWN, t->span, t->name, "some value satisfies all constraints")
             ->reason = "the constraints are too large";
-    else if (can_exist(&g))
-        find_idle(&g);
+    else if (check_satisfiable(&g))
+        find_redundant(&g);
     arena_free(a);
     prove_constraints(p, t);
 }

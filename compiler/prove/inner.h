@@ -5,7 +5,7 @@
 #include "prove/prove.h"
 #include "prove/symex.h"
 #include "solver/solve.h"
-#include "testing/make.h"
+#include "testing/generator.h"
 
 /* Identifies a text or data: equal ones have equal prints, and different ones nearly never do. */
 typedef struct Fingerprint {
@@ -18,7 +18,7 @@ typedef struct Cache Cache;
 /* The claims about a function or gene that are to be kept. */
 typedef struct Finding {
     Cache *cache;
-    Fingerprint print;
+    Fingerprint fingerprint;
     uint32_t anchor, first, count;
 } Finding;
 
@@ -32,19 +32,20 @@ typedef struct Prover {
     VEC(Finding) findings;
     Proof *proof;
     uint32_t unroll;
-    Eval *eval;     /* for trying counterexamples */
-    uint32_t asked; /* how often the solver has given up on the current function */
-    bool by_solver; /* something about the current function was proved by the solver */
-    bool missed;    /* the solver is not there or has failed, so another run may know more */
+    Eval *eval;               /* for trying counterexamples */
+    uint32_t solver_failures; /* how often the solver has given up on the current function */
+    bool by_solver;           /* something about the current function was proved by the solver */
+    bool solver_unavailable;  /* the solver is not there or has failed, so another run may know more
+                               */
 } Prover;
 
 /* decide.c: whether some inputs make the formula true. *why is set for RESULT_UNKNOWN. */
-SatResult solve_builtin(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why);
-SatResult solve_external(Prover *p, SymExec *w, const Formula *f, Model *m, const char **why);
+SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
+SatResult solve_external(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
 
 /* inputs.c: an argument of a call, as a model gives it, in the arena of the walk. Returns NULL if
    it cannot be made, for instance a function. */
-Sample *input_make(SymExec *w, const Model *m, const SVal *v);
+Sample *input_from_model(SymExec *ex, const Model *m, const SVal *v);
 /* Calls f, and returns whether it trapped. */
 bool inputs_trap(Eval *ev, HFunc *f, Sample *const *args);
 
@@ -75,16 +76,17 @@ Fingerprint content_of_function(Contents *c, HFunc *f);
 Fingerprint content_of_type(Contents *c, HType *t);
 /* Gives m the constants that f, or the constraints of t, and all that they call contain, so that it
    also tries these. The other one of f and t is NULL. */
-void content_remember(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m);
+void content_add_constants(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m);
 
 /* cache.c: the verdicts about the functions and genes of a module, kept in a file of the folder.
    `anchor` is where the function or gene is declared. */
-Cache *cache_open(Arena *a, const char *folder, const char *module);
+Cache *cache_open(Arena *a, const char *dir, const char *module);
 /* Adds the claims that belong to the print. Returns false if there are none. */
-bool cache_find(Cache *c, Prover *p, Fingerprint print, uint32_t anchor);
-void cache_add(Cache *c, Fingerprint print, uint32_t anchor, const Claim *claims, uint32_t n);
+bool cache_find(Cache *c, Prover *p, Fingerprint fingerprint, uint32_t anchor);
+void cache_add(Cache *c, Fingerprint fingerprint, uint32_t anchor, const Property *properties,
+               uint32_t n);
 /* Writes the file if something was added: at most so many records, those of this run first. */
-void cache_close(Cache *c, uint32_t most);
+void cache_close(Cache *c, uint32_t max_records);
 
 /* functions.c, genes.c: add the claims about one function or type. */
 void prove_function(Prover *p, HFunc *f);
@@ -92,6 +94,6 @@ void prove_function(Prover *p, HFunc *f);
 void prove_constraints(Prover *p, const HType *t);
 void prove_gene(Prover *p, HType *t);
 /* Adds a claim and returns it. */
-Claim *claim_add(Prover *p, Verdict v, Span span, const char *about, const char *text);
+Property *property_add(Prover *p, Verdict v, Span span, const char *about, const char *text);
 
 #endif

@@ -4,18 +4,18 @@
 #include <string.h>
 
 typedef struct Input {
-    SymExec *walk;
+    SymExec *symex;
     const Model *model;
     bool failed;
 } Input;
 
-enum { MOST_TEXT = 100000, MOST_ELEMENTS = 1000, LETTERS = 26 };
+enum { MAX_STRING_BYTES = 100000, MAX_ELEMENTS = 1000, LETTERS = 26 };
 
-static Sample *make(Input *m, const SVal *v);
+static Sample *concretize(Input *m, const SVal *v);
 
-static Sample *blank(Input *m, HType *t, uint32_t parts)
+static Sample *alloc_sample(Input *m, HType *t, uint32_t parts)
 {
-    return sample_new(m->walk->syms.arena, t, parts);
+    return sample_new(m->symex->syms.arena, t, parts);
 }
 
 static Wide number(Input *m, const Formula *f)
@@ -25,120 +25,120 @@ static Wide number(Input *m, const Formula *f)
     return v;
 }
 
-static void set_text(Sample *s, const char *text, size_t len)
+static void set_string(Sample *s, const char *text, size_t len)
 {
     s->text = text;
     s->len = (uint32_t)len;
 }
 
 /* Different numbers give different texts, as far as their length allows. */
-static Sample *make_text(Input *m, const SVal *v)
+static Sample *concretize_string(Input *m, const SVal *v)
 {
-    SVals *s = &m->walk->syms;
-    Sample *to = blank(m, v->type, 0);
+    SVals *s = &m->symex->syms;
+    Sample *to = alloc_sample(m, v->type, 0);
     Wide id = number(m, v->value), length = number(m, sym_length(s, v));
     bool any_length = !v->length && !model_get(m->model, sym_length(s, v));
-    if (id > 0 && id <= s->texts.len && (any_length || s->lengths.data[id - 1] == length)) {
-        set_text(to, s->texts.data[id - 1], s->lengths.data[id - 1]);
+    if (id > 0 && id <= s->strings.len && (any_length || s->lengths.data[id - 1] == length)) {
+        set_string(to, s->strings.data[id - 1], s->lengths.data[id - 1]);
         return to;
     }
     if (any_length && id != 0)
         length = 1;
-    if (length > MOST_TEXT) {
+    if (length > MAX_STRING_BYTES) {
         m->failed = true;
         length = 0;
     }
     char *text = arena_alloc(s->arena, (size_t)length + 1);
     for (Wide i = length; i-- > 0; id /= LETTERS)
         text[i] = (char)('a' + (int)((id < 0 ? -id : id) % LETTERS));
-    set_text(to, text, (size_t)length);
+    set_string(to, text, (size_t)length);
     return to;
 }
 
 /* Keys of sets and maps: the first numbers, texts or cases, also as the first field of a record. */
-static Sample *make_key(Input *m, HType *t, uint32_t i)
+static Sample *filler_key(Input *m, HType *t, uint32_t i)
 {
-    Sample *s = blank(m, t, t->kind == HT_RECORD ? t->fields.len : 0);
+    Sample *s = alloc_sample(m, t, t->kind == HT_RECORD ? t->fields.len : 0);
     if (t->kind == HT_STRING)
-        set_text(s, &"abcdefghijklmnopqrstuvwxyz"[i], 1);
-    else if (type_is_whole(t))
+        set_string(s, &"abcdefghijklmnopqrstuvwxyz"[i], 1);
+    else if (type_is_integer(t))
         s->bits = i;
     else if (t->kind == HT_VARIANT && i < t->cases.len && !t->cases.data[i].fields.len)
         s->bits = i;
     else if (t->kind != HT_RECORD)
         m->failed = true;
     for (uint32_t k = 0; k < s->n; k++)
-        s->parts[k] = make_key(m, t->fields.data[k].type, k ? 0 : i);
+        s->parts[k] = filler_key(m, t->fields.data[k].type, k ? 0 : i);
     return s;
 }
 
-static uint32_t length(Input *m, const SVal *v, uint32_t most)
+static uint32_t length(Input *m, const SVal *v, uint32_t max)
 {
-    Wide n = number(m, sym_length(&m->walk->syms, v));
-    m->failed = m->failed || n > most;
+    Wide n = number(m, sym_length(&m->symex->syms, v));
+    m->failed = m->failed || n > max;
     return m->failed ? 0 : (uint32_t)n;
 }
 
-static Sample *make_list(Input *m, const SVal *v)
+static Sample *concretize_list(Input *m, const SVal *v)
 {
-    uint32_t n = length(m, v, MOST_ELEMENTS);
-    Sample *s = blank(m, v->type, n);
+    uint32_t n = length(m, v, MAX_ELEMENTS);
+    Sample *s = alloc_sample(m, v->type, n);
     for (uint32_t i = 0; i < n; i++)
-        s->parts[i] = make(m, sym_element(&m->walk->syms, v, f_number(m->walk->syms.f, i)));
+        s->parts[i] = concretize(m, sym_element(&m->symex->syms, v, f_number(m->symex->syms.f, i)));
     return s;
 }
 
 /* The keys that the program has looked for, as far as the map has them in the model, and some
    others if it is longer. */
-static Sample *make_map(Input *m, const SVal *v)
+static Sample *concretize_map(Input *m, const SVal *v)
 {
-    SVals *s = &m->walk->syms;
+    SVals *s = &m->symex->syms;
     const SKeys *keys = sym_keys(s, v);
     uint32_t n = length(m, v, LETTERS), width = v->type->kind == HT_MAP ? 2 : 1, count = 0;
     uint32_t known = keys ? keys->keys.len : 0;
-    Sample *to = blank(m, v->type, (n + known) * width);
+    Sample *to = alloc_sample(m, v->type, (n + known) * width);
     for (uint32_t i = 0; i < known; i++) {
         const SVal *key = keys->keys.data[i];
         if (!number(m, sym_has(s, v, key)))
             continue;
-        to->parts[count++] = make(m, key);
+        to->parts[count++] = concretize(m, key);
         if (width == 2)
-            to->parts[count++] = make(m, sym_entry(s, v, key));
+            to->parts[count++] = concretize(m, sym_entry(s, v, key));
     }
     for (uint32_t i = 0; count < n * width; i++) {
-        to->parts[count++] = make_key(m, sym_key_type(v->type), i);
+        to->parts[count++] = filler_key(m, sym_key_type(v->type), i);
         if (width == 2)
-            to->parts[count++] = make(m, sym_any(s, v->type->elem, "entry"));
+            to->parts[count++] = concretize(m, sym_fresh(s, v->type->elem, "entry"));
     }
     to->n = count;
     return to;
 }
 
-static Sample *make_fields(Input *m, const SVal *v)
+static Sample *concretize_fields(Input *m, const SVal *v)
 {
     HType *t = v->type;
     uint32_t case_ = t->kind == HT_VARIANT ? (uint32_t)number(m, v->value) : 0;
     uint32_t first = t->kind == HT_VARIANT ? payload_index(t, case_, 0) : 0;
     Sample *s =
-        blank(m, t, t->kind == HT_VARIANT ? t->cases.data[case_].fields.len : t->fields.len);
+        alloc_sample(m, t, t->kind == HT_VARIANT ? t->cases.data[case_].fields.len : t->fields.len);
     s->bits = case_;
     for (uint32_t i = 0; i < s->n; i++)
-        s->parts[i] = make(m, sym_part(&m->walk->syms, v, first + i));
+        s->parts[i] = concretize(m, sym_part(&m->symex->syms, v, first + i));
     return s;
 }
 
-static Sample *make(Input *m, const SVal *v)
+static Sample *concretize(Input *m, const SVal *v)
 {
     switch (v->type->kind) {
-    case HT_STRING: return make_text(m, v);
-    case HT_LIST: return make_list(m, v);
+    case HT_STRING: return concretize_string(m, v);
+    case HT_LIST: return concretize_list(m, v);
     case HT_MAP:
-    case HT_SET: return make_map(m, v);
+    case HT_SET: return concretize_map(m, v);
     case HT_RECORD:
-    case HT_VARIANT: return make_fields(m, v);
+    case HT_VARIANT: return concretize_fields(m, v);
     default: break;
     }
-    Sample *s = blank(m, v->type, 0);
+    Sample *s = alloc_sample(m, v->type, 0);
     if (v->type->kind == HT_FUN)
         m->failed = true;
     else
@@ -150,18 +150,18 @@ static Sample *make(Input *m, const SVal *v)
     return s;
 }
 
-Sample *input_make(SymExec *w, const Model *m, const SVal *v)
+Sample *input_from_model(SymExec *ex, const Model *m, const SVal *v)
 {
-    Input maker = {w, m, false};
-    Sample *s = make(&maker, v);
-    return maker.failed ? NULL : s;
+    Input input = {ex, m, false};
+    Sample *s = concretize(&input, v);
+    return input.failed ? NULL : s;
 }
 
 bool inputs_trap(Eval *ev, HFunc *f, Sample *const *args)
 {
-    enum { MOST_ARGS = 256 };
-    EvalValue values[MOST_ARGS], result;
-    if (f->nparams > MOST_ARGS)
+    enum { MAX_ARGS = 256 };
+    EvalValue values[MAX_ARGS], result;
+    if (f->nparams > MAX_ARGS)
         return false;
     for (uint32_t i = 0; i < f->nparams; i++)
         values[i] = sample_value(ev, args[i]);

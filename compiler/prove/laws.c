@@ -8,19 +8,19 @@
 #include "solver/solve.h"
 
 /* Whether the law holds for the state `new`, and for the state `old` before if it compares two. */
-static const Formula *law_holds(SymExec *w, const HSystem *s, const HLaw *l, const SVal *old,
+static const Formula *law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
                                 const SVal *new)
 {
-    const SVal **args = ARENA_ARRAY(w->syms.arena, const SVal *, l->holds->nparams);
+    const SVal **args = ARENA_ARRAY(ex->syms.arena, const SVal *, l->holds->nparams);
     uint32_t n = hir_law_quantified(s, l);
     for (uint32_t i = 0; i < n; i++)
-        args[i] =
-            sym_new(&w->syms, l->holds->locals.data[i]->type,
-                    arena_printf(w->syms.arena, "$law %s %u", l->name, (unsigned)i), NULL, 0, true);
+        args[i] = sym_new(&ex->syms, l->holds->locals.data[i]->type,
+                          arena_printf(ex->syms.arena, "$law %s %u", l->name, (unsigned)i), NULL, 0,
+                          true);
     if (l->two_state)
         args[n++] = old;
     args[n] = new;
-    return symex_holds(w, l->holds, args);
+    return symex_holds(ex, l->holds, args);
 }
 
 /* Whether the parameters of a law range over all values of their types. Those of other types range
@@ -38,28 +38,28 @@ static bool is_for_all_values(const HSystem *s, const HLaw *l)
     return true;
 }
 
-void symex_assume_laws(SymExec *w, const HSystem *s, const SVal *state)
+void symex_assume_laws(SymExec *ex, const HSystem *s, const SVal *state)
 {
-    Formulas *f = w->syms.f;
+    Formulas *f = ex->syms.f;
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         if (!hir_law_is_checked(l) || l->two_state)
             continue;
-        const Formula *occurs = f_bool(f, true), *holds = law_holds(w, s, l, NULL, state);
+        const Formula *occurs = f_bool(f, true), *holds = law_holds(ex, s, l, NULL, state);
         if (!is_for_all_values(s, l))
             occurs = f_fresh_bool(f, "occurs");
-        symex_assume(w, f_or(f, f_not(f, occurs), holds));
+        symex_assume(ex, f_or(f, f_not(f, occurs), holds));
     }
 }
 
-void symex_claim_laws(SymExec *w, const HSystem *s, const SVal *old, const SVal *new)
+void symex_assert_laws(SymExec *ex, const HSystem *s, const SVal *old, const SVal *new)
 {
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         if (!hir_law_is_checked(l) || (l->two_state && !old))
             continue;
         Obligation g = {.trap = HTRAP_LAW, .span = l->span, .law = l};
-        symex_trap_with(w, g, f_not(w->syms.f, law_holds(w, s, l, old, new)));
+        symex_trap_with(ex, g, f_not(ex->syms.f, law_holds(ex, s, l, old, new)));
     }
 }
 
@@ -85,17 +85,17 @@ const HSystem *symex_system_around(const HProgram *p, const HType *t)
 
 /* The laws that functions of the gene rely on: those about numbers. Whether something is true of
    all elements changes too often while a method runs. */
-static const Formula *laws_around(SymExec *w, const HSystem *s, const SVal *v)
+static const Formula *laws_around(SymExec *ex, const HSystem *s, const SVal *v)
 {
-    const SVal *state = sym_make(&w->syms, s->state, 0, &v, 1);
-    const Formula *all = f_bool(w->syms.f, true);
+    const SVal *state = sym_make(&ex->syms, s->state, 0, &v, 1);
+    const Formula *all = f_bool(ex->syms.f, true);
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         bool ends_early = false;
         hir_stmt_blocks(&(HStmt){.kind = HS_BLOCK, .loop.body = l->holds->body}, find_break,
                         &ends_early);
         if (hir_law_is_checked(l) && !l->two_state && !hir_law_quantified(s, l) && !ends_early)
-            all = f_and(w->syms.f, all, law_holds(w, s, l, NULL, state));
+            all = f_and(ex->syms.f, all, law_holds(ex, s, l, NULL, state));
     }
     return all;
 }
@@ -108,25 +108,25 @@ static bool is_unchanged(const SVal *v, const SVal *from)
     return same;
 }
 
-void symex_assume_lawful(SymExec *w, const SVal *v)
+void symex_assume_lawful(SymExec *ex, const SVal *v)
 {
-    const HSystem *s = symex_system_around(w->program, v->type);
+    const HSystem *s = symex_system_around(ex->program, v->type);
     if (!s)
         return;
-    w->lawful = v;
-    symex_assume(w, laws_around(w, s, v));
+    ex->lawful = v;
+    symex_assume(ex, laws_around(ex, s, v));
 }
 
-bool symex_is_lawful(SymExec *w, const SVal *v)
+bool symex_is_lawful(SymExec *ex, const SVal *v)
 {
-    enum { FEW_STEPS = 5000, MOST_QUESTIONS = 100 };
-    const HSystem *s = symex_system_around(w->program, v->type);
-    if (!s || w->silent || !w->frame || is_unchanged(v, w->lawful))
+    enum { FEW_STEPS = 5000, MAX_QUERIES = 100 };
+    const HSystem *s = symex_system_around(ex->program, v->type);
+    if (!s || ex->silent || !ex->frame || is_unchanged(v, ex->lawful))
         return true;
-    if (w->questions++ >= MOST_QUESTIONS)
+    if (ex->law_queries++ >= MAX_QUERIES)
         return false;
-    Formulas *f = w->syms.f;
-    Model m = {.arena = w->syms.arena};
-    const Formula *bad = f_and(f, w->now.when, f_not(f, laws_around(w, s, v)));
+    Formulas *f = ex->syms.f;
+    Model m = {.arena = ex->syms.arena};
+    const Formula *bad = f_and(f, ex->state.path_cond, f_not(f, laws_around(ex, s, v)));
     return f_is_false(bad) || solve(f, bad, FEW_STEPS, &m) == RESULT_UNSAT;
 }

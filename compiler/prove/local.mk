@@ -2,6 +2,7 @@
 libdolc_sources += \
     compiler/prove/accept.c \
     compiler/prove/cache.c \
+    compiler/prove/concrete.c \
     compiler/prove/content.c \
     compiler/prove/decide.c \
     compiler/prove/functions.c \
@@ -9,12 +10,11 @@ libdolc_sources += \
     compiler/prove/inner.h \
     compiler/prove/inputs.c \
     compiler/prove/laws.c \
+    compiler/prove/program_cache.c \
     compiler/prove/prove.c compiler/prove/prove.h \
-    compiler/prove/recall.c \
     compiler/prove/report.c \
     compiler/prove/sym.c compiler/prove/sym.h \
     compiler/prove/sym_map.c \
-    compiler/prove/trials.c \
     compiler/prove/symex.c compiler/prove/symex.h \
     compiler/prove/symex_expr.c \
     compiler/prove/symex_float.c \
@@ -24,7 +24,7 @@ libdolc_sources += \
     compiler/prove/symex_sum.c \
     compiler/prove/symex_valid.c
 
-# Verdicts that are kept for the next run belong to the sources that have found them.
+# A checksum of dolc's sources. Cached verdicts are valid only for the dolc that computed them.
 BUILT_SOURCES += compiler/prove/identity.h
 CLEANFILES += compiler/prove/identity.h
 

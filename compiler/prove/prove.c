@@ -23,8 +23,8 @@ Verdict proof_verdict(const Proof *p)
 Verdict proof_within(const Proof *p, Span span)
 {
     Verdict worst = VERDICT_COUNT;
-    for (uint32_t i = 0; i < p->claims.len; i++) {
-        const Claim *c = &p->claims.data[i];
+    for (uint32_t i = 0; i < p->properties.len; i++) {
+        const Property *c = &p->properties.data[i];
         if (span.lo <= c->span.lo && c->span.hi <= span.hi &&
             (worst == VERDICT_COUNT || c->verdict > worst))
             worst = c->verdict;
@@ -32,24 +32,24 @@ Verdict proof_within(const Proof *p, Span span)
     return worst;
 }
 
-bool claim_is_unconfirmed(const Claim *c)
+bool property_is_unconfirmed(const Property *c)
 {
     return c->verdict == VERDICT_REFUTED && c->call.function && !c->call.is_confirmed;
 }
 
-void proof_change(Proof *p, Claim *c, Verdict v)
+void proof_set_verdict(Proof *p, Property *c, Verdict v)
 {
     p->count[c->verdict]--;
     p->count[v]++;
     c->verdict = v;
 }
 
-Claim *claim_add(Prover *p, Verdict v, Span span, const char *about, const char *text)
+Property *property_add(Prover *p, Verdict v, Span span, const char *about, const char *text)
 {
-    Claim c = {.verdict = v, .span = span, .about = about, .text = text};
-    vec_push(p->arena, &p->proof->claims, c);
+    Property c = {.verdict = v, .span = span, .about = about, .text = text};
+    vec_push(p->arena, &p->proof->properties, c);
     p->proof->count[v]++;
-    return &p->proof->claims.data[p->proof->claims.len - 1];
+    return &p->proof->properties.data[p->proof->properties.len - 1];
 }
 
 static bool is_requested(const HProgram *p, const char *module)
@@ -87,38 +87,38 @@ static Cache *cache_of(Prover *p, const char *module)
 static void prove_one(Prover *p, HType *t, HFunc *f)
 {
     Cache *c = cache_of(p, t ? t->module : f->module);
-    uint32_t first = p->proof->claims.len, anchor = t ? t->span.lo : f->span.lo;
+    uint32_t first = p->proof->properties.len, anchor = t ? t->span.lo : f->span.lo;
     const uint32_t options[] = {t ? 1 : 0, p->unroll, p->options->trials};
-    Fingerprint print = {0, 0};
+    Fingerprint fingerprint = {0, 0};
     if (c) {
-        print = t ? content_of_type(p->contents, t) : content_of_function(p->contents, f);
-        fingerprint_add(&print, options, sizeof options);
+        fingerprint = t ? content_of_type(p->contents, t) : content_of_function(p->contents, f);
+        fingerprint_add(&fingerprint, options, sizeof options);
     }
-    bool found = c && cache_find(c, p, print, anchor);
-    p->missed = false; /* so far */
+    bool found = c && cache_find(c, p, fingerprint, anchor);
+    p->solver_unavailable = false; /* so far */
     if (t && !found)
         prove_gene(p, t);
     else if (!found)
         prove_function(p, f);
-    p->proof->is_final = p->proof->is_final && !p->missed;
+    p->proof->is_final = p->proof->is_final && !p->solver_unavailable;
     bool open = !found;
-    for (uint32_t i = first; i < p->proof->claims.len; i++)
-        open = open || claim_is_unconfirmed(&p->proof->claims.data[i]);
-    const Finding new = {c, print, anchor, first, p->proof->claims.len - first};
-    if (c && open && !p->missed)
+    for (uint32_t i = first; i < p->proof->properties.len; i++)
+        open = open || property_is_unconfirmed(&p->proof->properties.data[i]);
+    const Finding new = {c, fingerprint, anchor, first, p->proof->properties.len - first};
+    if (c && open && !p->solver_unavailable)
         vec_push(p->own, &p->findings, new);
 }
 
-static void keep_findings(Prover *p)
+static void store_findings(Prover *p)
 {
-    enum { MOST_KEPT = 20000 }; /* of each module */
+    enum { MAX_RECORDS = 20000 }; /* of each module */
     for (uint32_t i = 0; i < p->findings.len; i++) {
         const Finding *f = &p->findings.data[i];
-        const Claim *claims = f->count ? &p->proof->claims.data[f->first] : NULL;
-        cache_add(f->cache, f->print, f->anchor, claims, f->count);
+        const Property *properties = f->count ? &p->proof->properties.data[f->first] : NULL;
+        cache_add(f->cache, f->fingerprint, f->anchor, properties, f->count);
     }
     for (uint32_t i = 0; i < p->caches.len; i++)
-        cache_close(p->caches.entries[i].value, MOST_KEPT);
+        cache_close(p->caches.entries[i].value, MAX_RECORDS);
 }
 
 static void prove_all(void *user)
@@ -137,7 +137,7 @@ static void prove_all(void *user)
     p->proof->is_final = p->proof->is_final && !session_cancelled(s);
     if (p->options->confirm && !session_cancelled(s))
         p->options->confirm(p->options->confirm_user, p->proof);
-    keep_findings(p);
+    store_findings(p);
 }
 
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out)

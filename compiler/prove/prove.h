@@ -20,16 +20,16 @@ typedef enum Verdict {
 const char *verdict_name(Verdict v);
 
 /* A call that shows a fault, as data, so that other code can repeat it. */
-typedef struct ClaimCall {
+typedef struct Counterexample {
     const char *function; /* NULL: there is none */
     const char *state;    /* JSON of the state of a system's method, else NULL */
     const char *args;     /* JSON array of the other arguments */
     const char *trap;     /* the name of the trap: "overflow" */
     const char *test;     /* the same as statements of a test in DOL, or NULL */
     bool is_confirmed;    /* another executor has trapped in the same way */
-} ClaimCall;
+} Counterexample;
 
-typedef struct Claim {
+typedef struct Property {
     Verdict verdict;
     Span span;
     const char *about;        /* the function or gene: "bank.Account.withdraw" */
@@ -37,17 +37,17 @@ typedef struct Claim {
     const char *reason;       /* BOUNDED, UNKNOWN: why it is not proved */
     VEC(const char *) inputs; /* REFUTED: "amount = 3" */
     VEC(Span) conflict;       /* REFUTED: conditions that exclude each other */
-    ClaimCall call;           /* REFUTED */
-} Claim;
+    Counterexample call;      /* REFUTED */
+} Property;
 
 typedef struct Proof {
-    VEC(Claim) claims; /* in the order of the program */
+    VEC(Property) properties; /* in the order of the program */
     uint32_t count[VERDICT_COUNT];
     bool is_final; /* another run would find the same; a solver has not failed */
 } Proof;
 
-/* Repeats the calls of all claims for which claim_is_unconfirmed. If one of them does not trap, the
-   claim is unknown. */
+/* Repeats the calls of all claims for which property_is_unconfirmed. If one of them does not trap,
+   the claim is unknown. */
 typedef void ProveConfirm(void *user, Proof *proof);
 
 typedef struct ProveOptions {
@@ -63,8 +63,8 @@ typedef struct ProveOptions {
 /* Proves the requested modules. The program must have been through the passes `const` and
    `effects`. The results are in the session's arena. */
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out);
-bool claim_is_unconfirmed(const Claim *c);
-void proof_change(Proof *p, Claim *c, Verdict v); /* gives the claim another verdict */
+bool property_is_unconfirmed(const Property *c);
+void proof_set_verdict(Proof *p, Property *c, Verdict v); /* gives the claim another verdict */
 /* Finds the verdicts that prove_cache_store has kept about the same sources. Returns false if there
    are none. */
 bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out);

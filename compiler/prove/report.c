@@ -1,7 +1,7 @@
 /* Claims as diagnostics. */
 #include "prove/prove.h"
 
-static void tell_inputs(DiagBag *b, Diag *d, const Claim *c)
+static void add_counterexample(DiagBag *b, Diag *d, const Property *c)
 {
     for (uint32_t i = 0; i < c->inputs.len; i++)
         diag_note(b, d, "%s", c->inputs.data[i]);
@@ -9,7 +9,7 @@ static void tell_inputs(DiagBag *b, Diag *d, const Claim *c)
         diag_peer(b, d, c->conflict.data[i], "because of this condition");
 }
 
-static void tell(Session *s, const Claim *c)
+static void report(Session *s, const Property *c)
 {
     Diag *d;
     switch (c->verdict) {
@@ -18,7 +18,7 @@ static void tell(Session *s, const Claim *c)
     case VERDICT_BOUNDED: d = diag_add(s->diags, DIAG_BOUNDED, c->span, c->text); break;
     default: return;
     }
-    tell_inputs(s->diags, d, c);
+    add_counterexample(s->diags, d, c);
     if (c->reason)
         diag_note(s->diags, d, "%s", c->reason);
     diag_note(s->diags, d, "in `%s`", c->about);
@@ -26,6 +26,6 @@ static void tell(Session *s, const Claim *c)
 
 void prove_report(Session *s, const Proof *p)
 {
-    for (uint32_t i = 0; i < p->claims.len; i++)
-        tell(s, &p->claims.data[i]);
+    for (uint32_t i = 0; i < p->properties.len; i++)
+        report(s, &p->properties.data[i]);
 }

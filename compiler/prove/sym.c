@@ -5,7 +5,7 @@
 
 /* ---- types --------------------------------------------------------------------------------- */
 
-bool type_is_whole(const HType *t)
+bool type_is_integer(const HType *t)
 {
     return t->kind >= HT_I8 && t->kind <= HT_U64;
 }
@@ -22,7 +22,7 @@ static bool has_length(const HType *t)
 
 enum { INFINITE_HIGH = 0x7ff00000 }; /* upper half of the bits of infinity */
 
-void type_limits(const HType *t, Wide *low, Wide *high)
+void type_bounds(const HType *t, Wide *low, Wide *high)
 {
     const Wide one = 1;
     switch (t->kind) {
@@ -92,20 +92,20 @@ static HType *part_type(const HType *t, uint32_t index)
 }
 
 /* Parts are called by their names, so that two versions of a type agree on them. */
-static const char *part_name(Arena *a, const char *whole, const HType *t, uint32_t index)
+static const char *part_name(Arena *a, const char *parent, const HType *t, uint32_t index)
 {
     if (t->kind == HT_RECORD)
-        return arena_printf(a, "%s.%s", whole, t->fields.data[index].name);
+        return arena_printf(a, "%s.%s", parent, t->fields.data[index].name);
     uint32_t c = 0;
     for (; index >= t->cases.data[c].fields.len; c++)
         index -= t->cases.data[c].fields.len;
-    return arena_printf(a, "%s.%s.%s", whole, t->cases.data[c].name,
+    return arena_printf(a, "%s.%s.%s", parent, t->cases.data[c].name,
                         t->cases.data[c].fields.data[index].name);
 }
 
 /* ---- making -------------------------------------------------------------------------------- */
 
-static SVal *blank(SVals *s, HType *t)
+static SVal *alloc_value(SVals *s, HType *t)
 {
     SVal *v = ARENA_NEW(s->arena, SVal);
     v->type = t;
@@ -118,7 +118,7 @@ static SVal *blank(SVals *s, HType *t)
 const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *args,
                     uint32_t nargs, bool valid)
 {
-    SVal *v = blank(s, t);
+    SVal *v = alloc_value(s, t);
     v->name = name;
     v->args = args;
     v->nargs = nargs;
@@ -127,7 +127,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
         v->value = f_bool_var(s->f, name, args, nargs);
     } else if (t->kind != HT_RECORD) {
         Wide low, high;
-        type_limits(t, &low, &high);
+        type_bounds(t, &low, &high);
         /* Equal names must have equal limits, so the type belongs to the name. */
         const char *full = arena_printf(s->arena, "%s:%s", name, hir_type_keyword(t->kind));
         for (uint32_t i = 0; t->kind == HT_VARIANT && i < t->cases.len; i++)
@@ -137,7 +137,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
     return v;
 }
 
-const SVal *sym_any(SVals *s, HType *t, const char *name)
+const SVal *sym_fresh(SVals *s, HType *t, const char *name)
 {
     const Formula *mark = f_fresh_int(s->f, name, WIDE_MIN, WIDE_MAX);
     return sym_new(s, t, mark->name, NULL, 0, false);
@@ -145,28 +145,28 @@ const SVal *sym_any(SVals *s, HType *t, const char *name)
 
 const SVal *sym_scalar(SVals *s, HType *t, const Formula *value)
 {
-    SVal *v = blank(s, t);
+    SVal *v = alloc_value(s, t);
     assert(t->kind != HT_RECORD && (t->kind == HT_BOOL) == !f_is_number(value));
     v->value = value;
     return v;
 }
 
-const SVal *sym_bool(SVals *s, const Formula *truth)
+const SVal *sym_bool(SVals *s, const Formula *formula)
 {
-    return sym_scalar(s, hir_type(s->program, HT_BOOL), truth);
+    return sym_scalar(s, hir_type(s->program, HT_BOOL), formula);
 }
 
-const SVal *sym_text(SVals *s, const char *text, uint32_t len)
+const SVal *sym_string(SVals *s, const char *text, uint32_t len)
 {
     uint32_t i = 0;
-    while (i < s->texts.len &&
-           (s->lengths.data[i] != len || memcmp(s->texts.data[i], text, len) != 0))
+    while (i < s->strings.len &&
+           (s->lengths.data[i] != len || memcmp(s->strings.data[i], text, len) != 0))
         i++;
-    if (i == s->texts.len) {
-        vec_push(s->arena, &s->texts, arena_strndup(s->arena, text, len));
+    if (i == s->strings.len) {
+        vec_push(s->arena, &s->strings, arena_strndup(s->arena, text, len));
         vec_push(s->arena, &s->lengths, len);
     }
-    SVal *v = blank(s, hir_type(s->program, HT_STRING));
+    SVal *v = alloc_value(s, hir_type(s->program, HT_STRING));
     v->value = f_number(s->f, i + 1); /* 0 is left to strings that are not constant */
     v->length = f_number(s->f, len);
     return v;
@@ -182,7 +182,7 @@ const SVal *sym_constant(SVals *s, HType *t, uint64_t bits)
 
 const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *parts, uint32_t n)
 {
-    SVal *v = blank(s, t);
+    SVal *v = alloc_value(s, t);
     if (t->kind == HT_VARIANT) {
         v->value = f_number(s->f, case_);
         v->name = "nothing"; /* payloads of other cases are never read */
@@ -192,7 +192,7 @@ const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *part
     if (t->kind == HT_LIST) {
         v->parts = ARENA_ARRAY(s->arena, const SVal *, n);
         v->n = n;
-        v->whole = true;
+        v->is_explicit = true;
         v->length = f_number(s->f, n);
     }
     for (uint32_t i = 0; i < n; i++) {
@@ -222,9 +222,9 @@ const SVal *sym_part(SVals *s, const SVal *of, uint32_t index)
     return of->parts[index];
 }
 
-const SBound *sym_bound(const SVals *s, const SVal *list, const Formula *index, const SVal *key)
+const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *index, const SVal *key)
 {
-    const SBound *b = s->bound;
+    const SBinding *b = s->binding;
     while (b && (b->list != list->value || (index ? b->index != index : !key || b->key != key)))
         b = b->outer;
     return b;
@@ -232,17 +232,18 @@ const SBound *sym_bound(const SVals *s, const SVal *list, const Formula *index, 
 
 const SVal *sym_element(SVals *s, const SVal *list, const Formula *index)
 {
-    const SBound *bound = sym_bound(s, list, index, NULL);
-    if (bound)
-        return bound->item;
-    if (list->whole && f_is_constant(index) && index->constant >= 0 && index->constant < list->n)
+    const SBinding *binding = sym_binding(s, list, index, NULL);
+    if (binding)
+        return binding->item;
+    if (list->is_explicit && f_is_constant(index) && index->constant >= 0 &&
+        index->constant < list->n)
         return list->parts[index->constant];
     if (list->cond)
-        return sym_if(s, list->cond, sym_element(s, list->first, index),
-                      sym_element(s, list->second, index));
+        return sym_ite(s, list->cond, sym_element(s, list->first, index),
+                       sym_element(s, list->second, index));
     if (list->at)
-        return sym_if(s, f_equal(s->f, index, list->at), list->first,
-                      sym_element(s, list->second, index));
+        return sym_ite(s, f_equal(s->f, index, list->at), list->first,
+                       sym_element(s, list->second, index));
     const Formula **args = ARENA_ARRAY(s->arena, const Formula *, 2);
     args[0] = list->value;
     args[1] = index;
@@ -250,7 +251,7 @@ const SVal *sym_element(SVals *s, const SVal *list, const Formula *index)
                    args, 2, list->valid);
 }
 
-enum { MOST_DEPTH = 8 }; /* reading an element follows both lists, so this limits the work */
+enum { MAX_DEPTH = 8 }; /* reading an element follows both lists, so this limits the work */
 
 static void join_lists(SVal *v, const SVal *first, const SVal *second, bool both)
 {
@@ -262,17 +263,18 @@ static void join_lists(SVal *v, const SVal *first, const SVal *second, bool both
 
 const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, const SVal *element)
 {
-    if (list->whole && f_is_constant(index) && index->constant >= 0 && index->constant < list->n) {
+    if (list->is_explicit && f_is_constant(index) && index->constant >= 0 &&
+        index->constant < list->n) {
         const SVal **parts = ARENA_ARRAY(s->arena, const SVal *, list->n);
         for (uint32_t i = 0; i < list->n; i++)
             parts[i] = i == index->constant ? element : list->parts[i];
         return sym_make(s, list->type, 0, parts, list->n);
     }
     SVal *v = ARENA_NEW(s->arena, SVal);
-    *v = *sym_any(s, list->type, "changed");
+    *v = *sym_fresh(s, list->type, "changed");
     v->length = sym_length(s, list);
     v->valid = list->valid && element->valid;
-    if (list->depth < MOST_DEPTH) {
+    if (list->depth < MAX_DEPTH) {
         join_lists(v, element, list, false);
         v->at = index;
     }
@@ -281,7 +283,7 @@ const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, c
 
 const SVal *sym_pushed(SVals *s, const SVal *list, const SVal *element)
 {
-    if (list->whole) {
+    if (list->is_explicit) {
         const SVal **parts = ARENA_ARRAY(s->arena, const SVal *, list->n + 1);
         for (uint32_t i = 0; i < list->n; i++)
             parts[i] = list->parts[i];
@@ -300,11 +302,11 @@ const Formula *sym_length(SVals *s, const SVal *of)
     assert(has_length(of->type));
     if (of->length)
         return of->length;
-    const Formula *n = f_symbol(s->f, "length", (const Formula *[]){of->value}, 1, 0, MOST_LENGTH);
+    const Formula *n = f_symbol(s->f, "length", (const Formula *[]){of->value}, 1, 0, MAX_LENGTH);
     if (sym_is_map(of->type)) { /* no key is there twice */
         Wide low, high;
-        type_limits(sym_key_type(of->type), &low, &high);
-        bool few = type_is_whole(sym_key_type(of->type)) && high - low < MOST_LENGTH;
+        type_bounds(sym_key_type(of->type), &low, &high);
+        bool few = type_is_integer(sym_key_type(of->type)) && high - low < MAX_LENGTH;
         f_add_lemma(s->f, n,
                     few ? f_le(s->f, n, f_number(s->f, high - low + 1)) : f_bool(s->f, true));
     }
@@ -386,7 +388,7 @@ static const Formula *equal_lengths(SVals *s, const SVal *a, const SVal *b)
     return f_equal(s->f, sym_length(s, a), sym_length(s, b));
 }
 
-static bool is_no_text(const SVal *v)
+static bool is_empty_string(const SVal *v)
 {
     return v->length && f_is_constant(v->length) && v->length->constant == 0;
 }
@@ -415,7 +417,7 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
     case HT_FUN:
         if (a->type->has_float || a->type->kind == HT_FUN)
             return f_fresh_bool(s->f, "equal"); /* NaN is not equal to itself */
-        if (a->type->kind == HT_STRING && (is_no_text(a) || is_no_text(b)))
+        if (a->type->kind == HT_STRING && (is_empty_string(a) || is_empty_string(b)))
             return equal_lengths(s, a, b);
         all = f_equal(s->f, a->value, b->value);
         return f_is_true(all) ? all : f_and(s->f, all, equal_lengths(s, a, b));
@@ -423,45 +425,45 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
     }
 }
 
-static const SVal *choose_list(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
+static const SVal *ite_collection(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
 {
-    const SVal *map = sym_is_map(a->type) ? sym_if_maps(s, cond, a, b) : NULL;
+    const SVal *map = sym_is_map(a->type) ? sym_ite_maps(s, cond, a, b) : NULL;
     if (map)
         return map;
-    SVal *v = blank(s, a->type);
+    SVal *v = alloc_value(s, a->type);
     v->value = f_ite(s->f, cond, a->value, b->value);
     v->valid = a->valid && b->valid;
     v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
-    if (a->type->kind != HT_STRING && a->depth < MOST_DEPTH && b->depth < MOST_DEPTH) {
+    if (a->type->kind != HT_STRING && a->depth < MAX_DEPTH && b->depth < MAX_DEPTH) {
         join_lists(v, a, b, true);
         v->cond = cond;
     }
-    if (a->whole && b->whole && a->n == b->n) {
-        v->whole = true;
+    if (a->is_explicit && b->is_explicit && a->n == b->n) {
+        v->is_explicit = true;
         v->n = a->n;
         v->parts = ARENA_ARRAY(s->arena, const SVal *, v->n);
         for (uint32_t i = 0; i < v->n; i++)
-            v->parts[i] = sym_if(s, cond, a->parts[i], b->parts[i]);
+            v->parts[i] = sym_ite(s, cond, a->parts[i], b->parts[i]);
     }
     return v;
 }
 
-const SVal *sym_if(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
+const SVal *sym_ite(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
 {
     if (a == b || f_is_true(cond))
         return a;
     if (f_is_false(cond))
         return b;
     if (has_length(a->type))
-        return choose_list(s, cond, a, b);
-    SVal *v = blank(s, a->type);
+        return ite_collection(s, cond, a, b);
+    SVal *v = alloc_value(s, a->type);
     if (a->type->kind == HT_BOOL)
         v->value =
             f_or(s->f, f_and(s->f, cond, a->value), f_and(s->f, f_not(s->f, cond), b->value));
     else if (a->value)
         v->value = f_ite(s->f, cond, a->value, b->value);
     for (uint32_t i = 0; i < v->n; i++)
-        v->parts[i] = sym_if(s, cond, sym_part(s, a, i), sym_part(s, b, i));
+        v->parts[i] = sym_ite(s, cond, sym_part(s, a, i), sym_part(s, b, i));
     v->valid = a->valid && b->valid;
     v->key = a->key && b->key && f_is_true(sym_equal(s, a->key, b->key)) ? a->key : NULL;
     return v;

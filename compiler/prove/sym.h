@@ -20,8 +20,8 @@ struct SVal {
     const Formula *length; /* of what has one; NULL until it is asked for */
     const SVal **parts;    /* fields; payloads, case after case; elements if `whole` */
     uint32_t n;
-    bool whole; /* a list all of whose elements are in `parts` */
-    bool valid; /* its constraints, and those of its parts, are known to hold */
+    bool is_explicit; /* a list all of whose elements are in `parts` */
+    bool valid;       /* its constraints, and those of its parts, are known to hold */
     /* A list or map can be made of two values; otherwise `first` and `second` are NULL. If `at` is
        set, the list is `second` with `first` as the element at this index. If `cond` is set, the
        value is `first` where the condition holds, and `second` elsewhere. If `key` is set, the map
@@ -40,15 +40,15 @@ struct SVal {
 };
 
 /* No memory holds a text, list, map or set with more elements. */
-#define MOST_LENGTH (((Wide)1 << 48) - 1)
+#define MAX_LENGTH (((Wide)1 << 48) - 1)
 
 /* In a loop over a list or map, one element stands for any other. */
-typedef struct SBound {
+typedef struct SBinding {
     const Formula *list;    /* SVal.value */
     const Formula *index;   /* of the round */
     const SVal *key, *item; /* or NULL */
-    const struct SBound *outer;
-} SBound;
+    const struct SBinding *outer;
+} SBinding;
 
 /* The keys that were looked for in a map or set that was not changed. */
 typedef struct SKeys {
@@ -61,21 +61,22 @@ typedef struct SVals {
     Formulas *f;
     Arena *arena;
     HProgram *program;
-    VEC(const char *) texts; /* constant strings; the position is their number */
+    VEC(const char *) strings; /* constant strings; the position is their number */
     VEC(uint32_t) lengths;
     VEC(SKeys *) maps;
-    const SBound *bound;
+    const SBinding *binding;
 } SVals;
 /* Returns the element that stands for the one at the index, or for the one with this key. */
-const SBound *sym_bound(const SVals *s, const SVal *list, const Formula *index, const SVal *key);
+const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *index,
+                            const SVal *key);
 
 /* A value about which only its type is known. If it has arguments, it is a function of them. */
 const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *args,
                     uint32_t nargs, bool valid);
-const SVal *sym_any(SVals *s, HType *t, const char *name); /* equal to no other value */
+const SVal *sym_fresh(SVals *s, HType *t, const char *name); /* equal to no other value */
 const SVal *sym_scalar(SVals *s, HType *t, const Formula *value);
-const SVal *sym_bool(SVals *s, const Formula *truth);
-const SVal *sym_text(SVals *s, const char *text, uint32_t len);
+const SVal *sym_bool(SVals *s, const Formula *formula);
+const SVal *sym_string(SVals *s, const char *text, uint32_t len);
 /* Returns the value of a constant: a number, Bool, Char or unit. */
 const SVal *sym_constant(SVals *s, HType *t, uint64_t bits);
 /* A record, a list with these elements, or a case of an enumeration. */
@@ -111,17 +112,17 @@ SKeys *sym_keys(const SVals *s, const SVal *map);
 bool sym_is_map(const HType *t); /* or a set */
 HType *sym_key_type(const HType *map);
 /* `a` where the condition holds, and `b` elsewhere, or NULL if they have too little in common. */
-const SVal *sym_if_maps(SVals *s, const Formula *cond, const SVal *a, const SVal *b);
+const SVal *sym_ite_maps(SVals *s, const Formula *cond, const SVal *a, const SVal *b);
 
 /* Both are of one type. */
 const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b);
-const SVal *sym_if(SVals *s, const Formula *cond, const SVal *a, const SVal *b);
+const SVal *sym_ite(SVals *s, const Formula *cond, const SVal *a, const SVal *b);
 /* Appends numbers that together identify the value. */
 void sym_flatten(SVals *s, const SVal *of, FormulaVec *out);
 
 /* The limits of a number of this type. */
-void type_limits(const HType *t, Wide *low, Wide *high);
-bool type_is_whole(const HType *t); /* an integer */
+void type_bounds(const HType *t, Wide *low, Wide *high);
+bool type_is_integer(const HType *t); /* an integer */
 /* The number of a float: the order of numbers is that of floats, with -0 just below 0, and NaN
    above all. */
 Wide sym_float(uint64_t bits);

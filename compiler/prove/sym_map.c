@@ -3,7 +3,7 @@
    this `select` and `store`; here every answer is a formula, so no solver has to know it. */
 #include "prove/sym.h"
 
-enum { MOST_CHANGES = 16 };
+enum { MAX_STORES = 16 };
 
 bool sym_is_map(const HType *t)
 {
@@ -43,7 +43,7 @@ SKeys *sym_keys(const SVals *s, const SVal *map)
     return NULL;
 }
 
-static void note_key(SVals *s, const SVal *map, const SVal *key)
+static void record_key(SVals *s, const SVal *map, const SVal *key)
 {
     SKeys *known = sym_keys(s, map);
     if (!known) {
@@ -59,7 +59,7 @@ static void note_key(SVals *s, const SVal *map, const SVal *key)
 
 const Formula *sym_has(SVals *s, const SVal *map, const SVal *key)
 {
-    if (is_empty(map) || sym_bound(s, map, NULL, key))
+    if (is_empty(map) || sym_binding(s, map, NULL, key))
         return f_bool(s->f, !is_empty(map));
     if (map->cond)
         return f_or(s->f, f_and(s->f, map->cond, sym_has(s, map->first, key)),
@@ -71,7 +71,7 @@ const Formula *sym_has(SVals *s, const SVal *map, const SVal *key)
         const Formula *before = sym_has(s, map->second, key);
         return f_or(s->f, f_and(s->f, same, map->present), f_and(s->f, f_not(s->f, same), before));
     }
-    note_key(s, map, key);
+    record_key(s, map, key);
     const FormulaVec args = numbers_of(s, map, key);
     const char *name = arena_printf(s->arena, "has %s", map->type->name);
     const Formula *has = f_bool_var(s->f, name, args.data, args.len), *one = f_number(s->f, 1);
@@ -81,15 +81,15 @@ const Formula *sym_has(SVals *s, const SVal *map, const SVal *key)
 
 const SVal *sym_entry(SVals *s, const SVal *map, const SVal *key)
 {
-    const SBound *bound = sym_bound(s, map, NULL, key);
-    if (bound)
-        return bound->item;
+    const SBinding *binding = sym_binding(s, map, NULL, key);
+    if (binding)
+        return binding->item;
     if (map->cond)
-        return sym_if(s, map->cond, sym_entry(s, map->first, key), sym_entry(s, map->second, key));
+        return sym_ite(s, map->cond, sym_entry(s, map->first, key), sym_entry(s, map->second, key));
     if (map->key) {
         const Formula *same = sym_equal(s, map->key, key);
         return f_is_true(same) ? map->first
-                               : sym_if(s, same, map->first, sym_entry(s, map->second, key));
+                               : sym_ite(s, same, map->first, sym_entry(s, map->second, key));
     }
     const FormulaVec args = numbers_of(s, map, key);
     return sym_new(s, map->type->elem, arena_printf(s->arena, "entry %s", map->type->name),
@@ -98,9 +98,9 @@ const SVal *sym_entry(SVals *s, const SVal *map, const SVal *key)
 
 const SVal *sym_key_at(SVals *s, const SVal *map, const Formula *index)
 {
-    const SBound *bound = sym_bound(s, map, index, NULL);
-    if (bound)
-        return bound->key;
+    const SBinding *binding = sym_binding(s, map, index, NULL);
+    if (binding)
+        return binding->key;
     const Formula **args = ARENA_ARRAY(s->arena, const Formula *, 2);
     args[0] = map->value;
     args[1] = index;
@@ -110,7 +110,7 @@ const SVal *sym_key_at(SVals *s, const SVal *map, const Formula *index)
 
 /* ---- changes ------------------------------------------------------------------------------- */
 
-static uint32_t changes_of(const SVal *map)
+static uint32_t count_stores(const SVal *map)
 {
     uint32_t n = 0;
     for (; map->key; map = map->second)
@@ -119,13 +119,13 @@ static uint32_t changes_of(const SVal *map)
 }
 
 /* Adds a change. The caller sets the length. */
-static SVal *changed(SVals *s, const SVal *map, const SVal *key, const Formula *present,
-                     const SVal *value)
+static SVal *store(SVals *s, const SVal *map, const SVal *key, const Formula *present,
+                   const SVal *value)
 {
     SVal *v = ARENA_NEW(s->arena, SVal);
-    *v = *sym_any(s, map->type, "changed");
+    *v = *sym_fresh(s, map->type, "changed");
     v->valid = map->valid && key->valid && (!value || value->valid);
-    if (changes_of(map) >= MOST_CHANGES)
+    if (count_stores(map) >= MAX_STORES)
         return v;
     v->key = key;
     v->present = present;
@@ -142,13 +142,13 @@ static const SVal *without(SVals *s, const SVal *map, const SVal *key)
     if (is_same_key(s, map->key, key))
         return without(s, map->second, key);
     const SVal *rest = without(s, map->second, key);
-    return rest == map->second ? map : changed(s, rest, map->key, map->present, map->first);
+    return rest == map->second ? map : store(s, rest, map->key, map->present, map->first);
 }
 
 static const SVal *with_length(SVals *s, const SVal *map, const SVal *key, const Formula *present,
                                const SVal *value, const Formula *length)
 {
-    SVal *v = changed(s, without(s, map, key), key, present, value);
+    SVal *v = store(s, without(s, map, key), key, present, value);
     v->length = length;
     return v;
 }
@@ -174,7 +174,7 @@ typedef struct Join {
     SVals *s;
     const Formula *cond;
     const SVal *a, *b;
-    const SVal *made;
+    const SVal *merged;
 } Join;
 
 /* Adds the keys that were changed in `map` since `base`, the oldest first. */
@@ -184,18 +184,19 @@ static void join_keys(Join *j, const SVal *map, const Formula *base)
     if (map->value == base)
         return;
     join_keys(j, map->second, base);
-    for (const SVal *m = j->made; m->key && m->value != base; m = m->second)
+    for (const SVal *m = j->merged; m->key && m->value != base; m = m->second)
         if (is_same_key(s, m->key, map->key))
             return;
     const Formula *present = f_or(s->f, f_and(s->f, j->cond, sym_has(s, j->a, map->key)),
                                   f_and(s->f, f_not(s->f, j->cond), sym_has(s, j->b, map->key)));
-    const SVal *value = map->type->kind == HT_SET ? NULL
-                                                  : sym_if(s, j->cond, sym_entry(s, j->a, map->key),
-                                                           sym_entry(s, j->b, map->key));
-    j->made = changed(s, j->made, map->key, present, value);
+    const SVal *value =
+        map->type->kind == HT_SET
+            ? NULL
+            : sym_ite(s, j->cond, sym_entry(s, j->a, map->key), sym_entry(s, j->b, map->key));
+    j->merged = store(s, j->merged, map->key, present, value);
 }
 
-const SVal *sym_if_maps(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
+const SVal *sym_ite_maps(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
 {
     const SVal *x = a, *y = b;
     for (x = a;; x = x->second) {
@@ -204,13 +205,13 @@ const SVal *sym_if_maps(SVals *s, const Formula *cond, const SVal *a, const SVal
         if (y->value == x->value || !x->key)
             break;
     }
-    if (y->value != x->value || changes_of(a) + changes_of(b) > MOST_CHANGES)
+    if (y->value != x->value || count_stores(a) + count_stores(b) > MAX_STORES)
         return NULL;
     Join j = {s, cond, a, b, x->valid ? y : x};
     join_keys(&j, a, x->value);
     join_keys(&j, b, x->value);
     SVal *v = ARENA_NEW(s->arena, SVal);
-    *v = *j.made;
+    *v = *j.merged;
     v->value = f_ite(s->f, cond, a->value, b->value);
     v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
     v->valid = a->valid && b->valid;

@@ -6,224 +6,224 @@
 #include <assert.h>
 #include <string.h>
 
-enum { MOST_CALLS = 40, MOST_STATEMENTS = 200000 };
+enum { MAX_CALL_DEPTH = 40, MAX_STATEMENTS = 200000 };
 /* Some 10 million take a second. Loops that are followed for some rounds get less, because they are
    tried only after a proof for any number of rounds has failed. */
-enum { MOST_WORK = 16000000, MOST_WORK_ROUNDS = 2000000 };
+enum { MAX_WORK = 16000000, MAX_WORK_UNROLLED = 2000000 };
 
 SymExec *symex_new(HProgram *p, Arena *a, uint32_t unroll)
 {
-    SymExec *w = ARENA_NEW(a, SymExec);
-    w->syms = (SVals){.version = "", .f = formulas_new(a), .arena = a, .program = p};
-    w->program = p;
-    w->session = p->session;
-    w->unroll = unroll;
-    w->steps = MOST_STATEMENTS;
-    w->most_work = unroll ? MOST_WORK_ROUNDS : MOST_WORK;
-    w->now.when = f_bool(w->syms.f, true);
-    return w;
+    SymExec *ex = ARENA_NEW(a, SymExec);
+    ex->syms = (SVals){.version = "", .f = formulas_new(a), .arena = a, .program = p};
+    ex->program = p;
+    ex->session = p->session;
+    ex->unroll = unroll;
+    ex->stmts_left = MAX_STATEMENTS;
+    ex->max_work = unroll ? MAX_WORK_UNROLLED : MAX_WORK;
+    ex->state.path_cond = f_bool(ex->syms.f, true);
+    return ex;
 }
 
-void symex_assume(SymExec *w, const Formula *condition)
+void symex_assume(SymExec *ex, const Formula *condition)
 {
-    w->now.when = f_and(w->syms.f, w->now.when, condition);
+    ex->state.path_cond = f_and(ex->syms.f, ex->state.path_cond, condition);
 }
 
-bool symex_is_followed(const SymExec *w)
+bool symex_is_reachable(const SymExec *ex)
 {
-    return !f_is_false(w->now.when);
+    return !f_is_false(ex->state.path_cond);
 }
 
 /* ---- slots --------------------------------------------------------------------------------- */
 
-static void slots_resize(SymExec *w, uint32_t len)
+static void state_resize(SymExec *ex, uint32_t len)
 {
-    while (w->now.len < len)
-        vec_push(w->syms.arena, &w->now, ((Slot){NULL, NULL}));
-    w->now.len = len;
+    while (ex->state.len < len)
+        vec_push(ex->syms.arena, &ex->state, ((Slot){NULL, NULL}));
+    ex->state.len = len;
 }
 
-Slots slots_copy(SymExec *w, const Slots *s)
+SymState state_copy(SymExec *ex, const SymState *s)
 {
-    Slots c = {.when = s->when, .len = s->len, .cap = s->len};
-    c.data = ARENA_ARRAY(w->syms.arena, Slot, s->len);
+    SymState c = {.path_cond = s->path_cond, .len = s->len, .cap = s->len};
+    c.data = ARENA_ARRAY(ex->syms.arena, Slot, s->len);
     if (s->len)
         memcpy(c.data, s->data, s->len * sizeof *c.data);
     return c;
 }
 
-Slots slots_join(SymExec *w, const Slots *a, const Slots *b)
+SymState state_merge(SymExec *ex, const SymState *a, const SymState *b)
 {
-    if (f_is_false(a->when) || f_is_false(b->when))
-        return f_is_false(a->when) ? *b : *a;
-    const Formula *cond = f_apart(w->syms.f, a->when, b->when);
-    Slots out = slots_copy(w, a->len < b->len ? a : b);
-    out.when = f_or(w->syms.f, a->when, b->when);
+    if (f_is_false(a->path_cond) || f_is_false(b->path_cond))
+        return f_is_false(a->path_cond) ? *b : *a;
+    const Formula *cond = f_without_prefix(ex->syms.f, a->path_cond, b->path_cond);
+    SymState out = state_copy(ex, a->len < b->len ? a : b);
+    out.path_cond = f_or(ex->syms.f, a->path_cond, b->path_cond);
     for (uint32_t i = 0; i < out.len; i++) {
         const SVal *x = a->data[i].value, *y = b->data[i].value;
-        out.data[i].value = x && y ? sym_if(&w->syms, cond, x, y) : x ? x : y;
+        out.data[i].value = x && y ? sym_ite(&ex->syms, cond, x, y) : x ? x : y;
         out.data[i].place = a->data[i].place ? a->data[i].place : b->data[i].place;
     }
     return out;
 }
 
-const Place *symex_slot(SymExec *w, const SVal *value)
+const Place *symex_slot(SymExec *ex, const SVal *value)
 {
-    Place *p = ARENA_NEW(w->syms.arena, Place);
-    p->slot = w->now.len;
-    vec_push(w->syms.arena, &w->now, ((Slot){value, NULL}));
+    Place *p = ARENA_NEW(ex->syms.arena, Place);
+    p->slot = ex->state.len;
+    vec_push(ex->syms.arena, &ex->state, ((Slot){value, NULL}));
     return p;
 }
 
 /* ---- places -------------------------------------------------------------------------------- */
 
-static const SVal *step_read(SymExec *w, const SVal *v, const StepTo *s)
+static const SVal *step_read(SymExec *ex, const SVal *v, const StepTo *s)
 {
     if (s->kind == TO_PART)
-        return sym_part(&w->syms, v, s->index);
-    return s->kind == TO_ENTRY ? sym_entry(&w->syms, v, s->key) : sym_element(&w->syms, v, s->at);
+        return sym_part(&ex->syms, v, s->index);
+    return s->kind == TO_ENTRY ? sym_entry(&ex->syms, v, s->key) : sym_element(&ex->syms, v, s->at);
 }
 
-const SVal *place_read(SymExec *w, const Place *p)
+const SVal *place_read(SymExec *ex, const Place *p)
 {
-    const SVal *v = w->now.data[p->slot].value;
+    const SVal *v = ex->state.data[p->slot].value;
     assert(v);
     for (uint32_t i = 0; i < p->steps.len; i++)
-        v = step_read(w, v, &p->steps.data[i]);
+        v = step_read(ex, v, &p->steps.data[i]);
     return v;
 }
 
-static const SVal *step_write(SymExec *w, const SVal *v, const Place *p, uint32_t i,
+static const SVal *step_write(SymExec *ex, const SVal *v, const Place *p, uint32_t i,
                               const SVal *new)
 {
     if (i == p->steps.len)
         return new;
     const StepTo *s = &p->steps.data[i];
-    const SVal *part = step_write(w, step_read(w, v, s), p, i + 1, new);
-    return s->kind == TO_PART    ? sym_with_part(&w->syms, v, s->index, part)
-           : s->kind == TO_ENTRY ? sym_with_entry(&w->syms, v, s->key, part)
-                                 : sym_with_element(&w->syms, v, s->at, part);
+    const SVal *part = step_write(ex, step_read(ex, v, s), p, i + 1, new);
+    return s->kind == TO_PART    ? sym_with_part(&ex->syms, v, s->index, part)
+           : s->kind == TO_ENTRY ? sym_with_entry(&ex->syms, v, s->key, part)
+                                 : sym_with_element(&ex->syms, v, s->at, part);
 }
 
-void place_write(SymExec *w, const Place *p, const SVal *v)
+void place_write(SymExec *ex, const Place *p, const SVal *v)
 {
-    Slot *slot = &w->now.data[p->slot];
-    const SVal *new = p->steps.len ? step_write(w, slot->value, p, 0, v) : v;
-    w->now.data[p->slot].value = new;
+    Slot *slot = &ex->state.data[p->slot];
+    const SVal *new = p->steps.len ? step_write(ex, slot->value, p, 0, v) : v;
+    ex->state.data[p->slot].value = new;
 }
 
-static void add_step(SymExec *w, Place *p, StepTo s)
+static void add_step(SymExec *ex, Place *p, StepTo s)
 {
-    vec_push(w->syms.arena, &p->steps, s);
+    vec_push(ex->syms.arena, &p->steps, s);
 }
 
-const SVal *symex_key(SymExec *w, const SVal *map, const SVal *position)
+const SVal *symex_key(SymExec *ex, const SVal *map, const SVal *position)
 {
     const SVal *key = position->key;
     if (!key && position->type->kind == HT_I64) {
-        key = sym_any(&w->syms, sym_key_type(map->type), "found");
-        key = map->valid ? sym_marked_valid(&w->syms, key) : key;
+        key = sym_fresh(&ex->syms, sym_key_type(map->type), "found");
+        key = map->valid ? sym_marked_valid(&ex->syms, key) : key;
     }
-    key = key ? key : sym_key_at(&w->syms, map, position->value);
-    symex_assume(w, sym_has(&w->syms, map, key));
+    key = key ? key : sym_key_at(&ex->syms, map, position->value);
+    symex_assume(ex, sym_has(&ex->syms, map, key));
     return key;
 }
 
-Place symex_place(SymExec *w, HExpr *e)
+Place symex_place(SymExec *ex, HExpr *e)
 {
     Place p = {0};
     switch (e->kind) {
     case HX_LOCAL: {
-        uint32_t slot = w->frame->first + e->local->index;
-        const Place *named = w->now.data[slot].place;
+        uint32_t slot = ex->frame->first + e->local->index;
+        const Place *named = ex->state.data[slot].place;
         if (!named) {
             p.slot = slot;
             return p;
         }
         p.slot = named->slot;
         for (uint32_t i = 0; i < named->steps.len; i++)
-            add_step(w, &p, named->steps.data[i]);
+            add_step(ex, &p, named->steps.data[i]);
         return p;
     }
     case HX_FIELD:
-        p = symex_place(w, e->field.base);
-        add_step(w, &p, (StepTo){.kind = TO_PART, .index = e->field.index});
+        p = symex_place(ex, e->field.base);
+        add_step(ex, &p, (StepTo){.kind = TO_PART, .index = e->field.index});
         return p;
     case HX_PAYLOAD:
-        p = symex_place(w, e->payload.base);
-        add_step(w, &p,
+        p = symex_place(ex, e->payload.base);
+        add_step(ex, &p,
                  (StepTo){.kind = TO_PART,
                           .index = payload_index(e->payload.base->type, e->payload.case_,
                                                  e->payload.index)});
         return p;
     case HX_ELEM: {
-        p = symex_place(w, e->elem.base);
-        const SVal *list = place_read(w, &p);
-        const Formula *at = symex_expr(w, e->elem.index)->value;
+        p = symex_place(ex, e->elem.base);
+        const SVal *list = place_read(ex, &p);
+        const Formula *at = symex_expr(ex, e->elem.index)->value;
         if (!e->elem.unchecked)
-            symex_trap(w, HTRAP_INDEX, e->span, f_le(w->syms.f, sym_length(&w->syms, list), at));
-        add_step(w, &p, (StepTo){.kind = TO_ELEMENT, .at = at});
+            symex_trap(ex, HTRAP_INDEX, e->span, f_le(ex->syms.f, sym_length(&ex->syms, list), at));
+        add_step(ex, &p, (StepTo){.kind = TO_ELEMENT, .at = at});
         return p;
     }
     case HX_SLOT: {
-        p = symex_place(w, e->slot.base);
-        const SVal *map = place_read(w, &p), *position = symex_expr(w, e->slot.index);
-        add_step(w, &p, (StepTo){.kind = TO_ENTRY, .key = symex_key(w, map, position)});
+        p = symex_place(ex, e->slot.base);
+        const SVal *map = place_read(ex, &p), *position = symex_expr(ex, e->slot.index);
+        add_step(ex, &p, (StepTo){.kind = TO_ENTRY, .key = symex_key(ex, map, position)});
         return p;
     }
     default: break;
     }
     /* A value that is no place, for instance the result of a call. */
-    return *symex_slot(w, symex_expr(w, e));
+    return *symex_slot(ex, symex_expr(ex, e));
 }
 
 /* ---- traps --------------------------------------------------------------------------------- */
 
 /* A value that is being changed part by part may be invalid, so a function that gets it may trap
    where it would not for a valid one. Returns whether such a trap is reported at the call. */
-static bool is_told_there(const SymExec *w, const Activation *fr)
+static bool is_reported_in_callee(const SymExec *ex, const Activation *fr)
 {
-    return fr->trusted && is_subject(w->program, fr->fn);
+    return fr->assumptions_met && is_subject(ex->program, fr->fn);
 }
 
-static void note(SymExec *w, Obligation g, const Formula *bad)
+static void add_obligation(SymExec *ex, Obligation g, const Formula *bad)
 {
-    const Formula *when = f_and(w->syms.f, w->now.when, bad);
-    for (uint32_t i = 0; i < w->goals.len; i++) {
-        Obligation *old = &w->goals.data[i];
+    const Formula *path_cond = f_and(ex->syms.f, ex->state.path_cond, bad);
+    for (uint32_t i = 0; i < ex->obligations.len; i++) {
+        Obligation *old = &ex->obligations.data[i];
         if (old->trap != g.trap || old->span.lo != g.span.lo || old->span.hi != g.span.hi ||
             old->constraint != g.constraint || old->law != g.law)
             continue;
-        old->when = f_or(w->syms.f, old->when, when);
+        old->path_cond = f_or(ex->syms.f, old->path_cond, path_cond);
         return;
     }
-    g.when = when;
-    vec_push(w->syms.arena, &w->goals, g);
+    g.path_cond = path_cond;
+    vec_push(ex->syms.arena, &ex->obligations, g);
 }
 
-void symex_trap_with(SymExec *w, Obligation g, const Formula *bad)
+void symex_trap_with(SymExec *ex, Obligation g, const Formula *bad)
 {
-    const Activation *owner = w->frame;
-    if (f_is_false(w->now.when))
+    const Activation *owner = ex->frame;
+    if (f_is_false(ex->state.path_cond))
         return;
     /* A precondition is the duty of whoever calls; that of the first function is assumed. */
     if (owner && g.trap == HTRAP_REQUIRES) {
         g.span = owner->called_at;
         owner = owner->outer;
     }
-    while (owner && owner->outer && !is_told_there(w, owner)) {
+    while (owner && owner->outer && !is_reported_in_callee(ex, owner)) {
         g.span = owner->called_at;
         owner = owner->outer;
     }
-    bool is_first = !w->frame || (owner && !owner->outer);
-    if (is_first && !w->silent)
-        note(w, g, bad);
-    symex_assume(w, f_not(w->syms.f, bad));
+    bool is_first = !ex->frame || (owner && !owner->outer);
+    if (is_first && !ex->silent)
+        add_obligation(ex, g, bad);
+    symex_assume(ex, f_not(ex->syms.f, bad));
 }
 
-void symex_trap(SymExec *w, HTrap trap, Span at, const Formula *bad)
+void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad)
 {
-    symex_trap_with(w, (Obligation){.trap = trap, .span = at}, bad);
+    symex_trap_with(ex, (Obligation){.trap = trap, .span = at}, bad);
 }
 
 /* ---- calls --------------------------------------------------------------------------------- */
@@ -239,15 +239,15 @@ static void look_for_loop(void *user, HBlock *b)
     }
 }
 
-static bool has_loop(SymExec *w, HFunc *f)
+static bool has_loop(SymExec *ex, HFunc *f)
 {
     static const char yes = 1, no = 0;
-    const char *known = map_get(&w->loops, map_key(f));
+    const char *known = map_get(&ex->loops, map_key(f));
     if (!known) {
         bool found = false;
         look_for_loop(&found, &f->body);
         known = found ? &yes : &no;
-        map_put(w->syms.arena, &w->loops, map_key(f), (void *)(uintptr_t)known);
+        map_put(ex->syms.arena, &ex->loops, map_key(f), (void *)(uintptr_t)known);
     }
     return known == &yes;
 }
@@ -260,10 +260,10 @@ static bool takes_places(const HFunc *f)
     return false;
 }
 
-static uint32_t running(const SymExec *w, const HFunc *f, uint32_t *depth)
+static uint32_t running(const SymExec *ex, const HFunc *f, uint32_t *depth)
 {
     uint32_t n = 0;
-    for (const Activation *at = w->frame; at; at = at->outer) {
+    for (const Activation *at = ex->frame; at; at = at->outer) {
         n += at->fn == f;
         ++*depth;
     }
@@ -272,7 +272,7 @@ static uint32_t running(const SymExec *w, const HFunc *f, uint32_t *depth)
 
 /* Appends what a function reads of its parameter: whole, or only some fields of it. */
 typedef struct Reads {
-    SymExec *walk;
+    SymExec *symex;
     HFunc *fn;
     const Arg *args;
     FormulaVec *out;
@@ -293,8 +293,8 @@ static void add_read(void *user, HExpr **at)
         path[n++] = x->field.index;
     const SVal *v = r->args[root->local->index].value;
     while (n > 0)
-        v = sym_part(&r->walk->syms, v, path[--n]);
-    sym_flatten(&r->walk->syms, v, r->out);
+        v = sym_part(&r->symex->syms, v, path[--n]);
+    sym_flatten(&r->symex->syms, v, r->out);
 }
 
 static void add_reads(void *user, HBlock *b)
@@ -305,110 +305,113 @@ static void add_reads(void *user, HBlock *b)
     }
 }
 
-static const SVal *arg_value(SymExec *w, const HFunc *f, const Arg *args, uint32_t i)
+static const SVal *arg_value(SymExec *ex, const HFunc *f, const Arg *args, uint32_t i)
 {
-    return f->locals.data[i]->kind == HL_REF ? place_read(w, args[i].place) : args[i].value;
+    return f->locals.data[i]->kind == HL_REF ? place_read(ex, args[i].place) : args[i].value;
 }
 
-static bool args_are_valid(SymExec *w, const HFunc *f, const Arg *args)
+static bool args_are_valid(SymExec *ex, const HFunc *f, const Arg *args)
 {
     for (uint32_t i = 0; i < f->nparams; i++)
-        if (!arg_value(w, f, args, i)->valid)
+        if (!arg_value(ex, f, args, i)->valid)
             return false;
     return true;
 }
 
 /* Whether the function gets what it is proved for. */
-static bool is_trusted(SymExec *w, const HFunc *f, const Arg *args)
+static bool meets_assumptions(SymExec *ex, const HFunc *f, const Arg *args)
 {
-    bool good = args_are_valid(w, f, args);
-    for (uint32_t i = 0; good && is_subject(w->program, f) && i < f->nparams; i++)
-        good = symex_is_lawful(w, arg_value(w, f, args, i));
+    bool good = args_are_valid(ex, f, args);
+    for (uint32_t i = 0; good && is_subject(ex->program, f) && i < f->nparams; i++)
+        good = symex_is_lawful(ex, arg_value(ex, f, args, i));
     return good;
 }
 
 /* Opens the frame of a call. */
-static void enter(SymExec *w, Activation *fr, const Arg *args)
+static void enter(SymExec *ex, Activation *fr, const Arg *args)
 {
     HFunc *f = fr->fn;
-    fr->outer = w->frame;
-    fr->first = w->now.len;
-    fr->trusted = is_trusted(w, f, args);
-    slots_resize(w, fr->first + f->locals.len);
+    fr->outer = ex->frame;
+    fr->first = ex->state.len;
+    fr->assumptions_met = meets_assumptions(ex, f, args);
+    state_resize(ex, fr->first + f->locals.len);
     for (uint32_t i = 0; i < f->locals.len; i++)
-        w->now.data[fr->first + i] = (Slot){NULL, NULL};
+        ex->state.data[fr->first + i] = (Slot){NULL, NULL};
     for (uint32_t i = 0; i < f->nparams; i++) {
         bool ref = f->locals.data[i]->kind == HL_REF;
-        w->now.data[fr->first + i] = (Slot){ref ? NULL : args[i].value, ref ? args[i].place : NULL};
+        ex->state.data[fr->first + i] =
+            (Slot){ref ? NULL : args[i].value, ref ? args[i].place : NULL};
     }
-    w->frame = fr;
-    fr->before = ARENA_ARRAY(w->syms.arena, const SVal *, f->nparams);
+    ex->frame = fr;
+    fr->before = ARENA_ARRAY(ex->syms.arena, const SVal *, f->nparams);
     for (uint32_t i = 0; i < f->nparams && f->is_atomic; i++)
         if (f->locals.data[i]->kind == HL_REF)
-            fr->before[i] = place_read(w, args[i].place);
+            fr->before[i] = place_read(ex, args[i].place);
 }
 
 /* The postconditions of a call hold even if its body is not followed. They are tested at the end of
    the body, where the result has a name. Other locals in them are unknown. */
-static void assume_postconditions(SymExec *w, HFunc *f, const Arg *args, Span at,
+static void assume_postconditions(SymExec *ex, HFunc *f, const Arg *args, Span at,
                                   const SVal *result)
 {
     uint32_t n = f->body.stmts.len;
     const HStmt *last = n ? f->body.stmts.data[n - 1] : NULL;
     uint32_t depth = 0;
     if (!last || last->kind != HS_RETURN || !last->value || last->value->kind != HX_LOCAL ||
-        running(w, f, &depth) > 1) /* a postcondition can call its own function */
+        running(ex, f, &depth) > 1) /* a postcondition can call its own function */
         return;
     Activation fr = {.fn = f, .called_at = at};
-    Slots before = slots_copy(w, &w->now);
-    const Formula *all = f_bool(w->syms.f, true);
-    enter(w, &fr, args);
-    symex_set_local(w, last->value->local, result);
-    w->silent++;
+    SymState before = state_copy(ex, &ex->state);
+    const Formula *all = f_bool(ex->syms.f, true);
+    enter(ex, &fr, args);
+    symex_set_local(ex, last->value->local, result);
+    ex->silent++;
     for (uint32_t i = n - 1; i-- > 0 && f->body.stmts.data[i]->kind == HS_IF;) {
         const HStmt *s = f->body.stmts.data[i];
         const HStmt *first = s->if_.then.stmts.len ? s->if_.then.stmts.data[0] : NULL;
         if (!first || first->kind != HS_TRAP || first->trap.kind != HTRAP_ENSURES)
             break;
-        w->now.when = f_bool(w->syms.f, true);
-        const Formula *bad = symex_truth(w, s->if_.cond);
-        all = f_and(w->syms.f, all, f_and(w->syms.f, w->now.when, f_not(w->syms.f, bad)));
+        ex->state.path_cond = f_bool(ex->syms.f, true);
+        const Formula *bad = symex_bool(ex, s->if_.cond);
+        all =
+            f_and(ex->syms.f, all, f_and(ex->syms.f, ex->state.path_cond, f_not(ex->syms.f, bad)));
     }
-    w->silent--;
-    w->frame = fr.outer;
-    w->now = before;
-    symex_assume(w, all);
+    ex->silent--;
+    ex->frame = fr.outer;
+    ex->state = before;
+    symex_assume(ex, all);
 }
 
 /* The result of a call that is not followed. Equal arguments give an equal result, if the function
    depends on nothing else. */
-static const SVal *unfollowed(SymExec *w, HFunc *f, const Arg *args, Span at)
+static const SVal *abstract_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
-    Formulas *fs = w->syms.f;
-    bool pure = !(f->effects & HEFF_HOST) && !takes_places(f), valid = args_are_valid(w, f, args);
+    Formulas *fs = ex->syms.f;
+    bool pure = !(f->effects & HEFF_HOST) && !takes_places(f), valid = args_are_valid(ex, f, args);
     FormulaVec parts = {0};
-    Reads reads = {w, f, args, &parts};
+    Reads reads = {ex, f, args, &parts};
     if (pure)
         add_reads(&reads, &f->body);
-    if ((f->effects & HEFF_TRAPS) && !(is_subject(w->program, f) && is_trusted(w, f, args))) {
-        const char *name = arena_printf(w->syms.arena, "%s%s traps", w->syms.version, f->name);
-        symex_trap(w, HTRAP_DEPTH, at,
+    if ((f->effects & HEFF_TRAPS) &&
+        !(is_subject(ex->program, f) && meets_assumptions(ex, f, args))) {
+        const char *name = arena_printf(ex->syms.arena, "%s%s traps", ex->syms.version, f->name);
+        symex_trap(ex, HTRAP_DEPTH, at,
                    pure ? f_bool_var(fs, name, parts.data, parts.len) : f_fresh_bool(fs, name));
     }
     if (pure) {
-        const char *name = arena_printf(w->syms.arena, "%s%s", w->syms.version, f->name);
-        const SVal *result = sym_new(&w->syms, f->result, name, parts.data, parts.len, valid);
-        assume_postconditions(w, f, args, at, result);
+        const char *name = arena_printf(ex->syms.arena, "%s%s", ex->syms.version, f->name);
+        const SVal *result = sym_new(&ex->syms, f->result, name, parts.data, parts.len, valid);
+        assume_postconditions(ex, f, args, at, result);
         return result;
     }
     for (uint32_t i = 0; i < f->nparams; i++) {
         if (f->locals.data[i]->kind != HL_REF)
             continue;
-        const SVal *after = sym_any(&w->syms, f->locals.data[i]->type, f->name);
-        place_write(w, args[i].place, valid ? sym_marked_valid(&w->syms, after) : after);
+        const SVal *after = sym_fresh(&ex->syms, f->locals.data[i]->type, f->name);
+        place_write(ex, args[i].place, valid ? sym_marked_valid(&ex->syms, after) : after);
     }
-    const SVal *any = sym_any(&w->syms, f->result, f->name);
-    return valid ? sym_marked_valid(&w->syms, any) : any;
+    const SVal *any = sym_fresh(&ex->syms, f->result, f->name);
+    return valid ? sym_marked_valid(&ex->syms, any) : any;
 }
 
 static void look_for_requires(void *user, HBlock *b)
@@ -435,112 +438,113 @@ static uint32_t preconditions(HFunc *f)
     return n;
 }
 
-static void test_preconditions(SymExec *w, HFunc *f, const Arg *args, Span at)
+static void check_preconditions(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     HBlock first = {{f->body.stmts.data, preconditions(f)}};
     if (!first.stmts.len)
         return;
     Activation fr = {.fn = f, .called_at = at};
-    enter(w, &fr, args);
-    symex_block(w, &first);
-    w->frame = fr.outer;
-    w->now.len = fr.first;
+    enter(ex, &fr, args);
+    symex_block(ex, &first);
+    ex->frame = fr.outer;
+    ex->state.len = fr.first;
 }
 
-static const SVal *join_returns(SymExec *w, Activation *fr)
+static const SVal *merge_returns(SymExec *ex, Activation *fr)
 {
     const SVal *result = NULL;
-    Slots all = {.when = f_bool(w->syms.f, false)};
+    SymState all = {.path_cond = f_bool(ex->syms.f, false)};
     for (uint32_t i = 0; i < fr->returns.len; i++) {
-        const Slots *one = &fr->returns.data[i];
+        const SymState *one = &fr->returns.data[i];
         const SVal *value = fr->results.data[i];
         if (result)
-            value = sym_if(&w->syms, f_apart(w->syms.f, all.when, one->when), result, value);
-        all = result ? slots_join(w, &all, one) : *one;
+            value = sym_ite(&ex->syms, f_without_prefix(ex->syms.f, all.path_cond, one->path_cond),
+                            result, value);
+        all = result ? state_merge(ex, &all, one) : *one;
         result = value;
     }
     if (result)
-        w->now = slots_copy(w, &all);
+        ex->state = state_copy(ex, &all);
     return result;
 }
 
 /* Whether a call is replaced by an unknown result. What can trap in there must then be told
    elsewhere. */
-static bool is_followed(SymExec *w, HFunc *f, const Arg *args)
+static bool should_inline(SymExec *ex, HFunc *f, const Arg *args)
 {
-    uint32_t depth = 0, again = running(w, f, &depth);
-    if (!w->frame && !w->silent)
+    uint32_t depth = 0, again = running(ex, f, &depth);
+    if (!ex->frame && !ex->silent)
         return true;
-    if (depth >= MOST_CALLS || again > w->unroll)
+    if (depth >= MAX_CALL_DEPTH || again > ex->unroll)
         return false;
-    if (w->unroll > 0 || takes_places(f) || !has_loop(w, f))
+    if (ex->unroll > 0 || takes_places(f) || !has_loop(ex, f))
         return true;
-    bool told = is_subject(w->program, f) && is_trusted(w, f, args);
-    return (f->effects & HEFF_TRAPS) && !told && !w->silent;
+    bool reported = is_subject(ex->program, f) && meets_assumptions(ex, f, args);
+    return (f->effects & HEFF_TRAPS) && !reported && !ex->silent;
 }
 
 /* A function that gets valid values checks what it changes and returns. The walk cannot always see
    that, for example after a loop. */
-static const SVal *leave_valid(SymExec *w, const HFunc *f, const Arg *args, const SVal *result)
+static const SVal *leave_valid(SymExec *ex, const HFunc *f, const Arg *args, const SVal *result)
 {
     for (uint32_t i = 0; i < f->nparams; i++) {
-        const SVal *v = f->locals.data[i]->kind == HL_REF ? place_read(w, args[i].place) : NULL;
+        const SVal *v = f->locals.data[i]->kind == HL_REF ? place_read(ex, args[i].place) : NULL;
         if (v && !v->valid)
-            place_write(w, args[i].place, sym_marked_valid(&w->syms, v));
+            place_write(ex, args[i].place, sym_marked_valid(&ex->syms, v));
     }
-    return sym_marked_valid(&w->syms, result);
+    return sym_marked_valid(&ex->syms, result);
 }
 
-static const SVal *follow(SymExec *w, HFunc *f, const Arg *args, Span at)
+static const SVal *inline_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     Activation fr = {.fn = f, .called_at = at};
-    bool valid = w->frame && is_subject(w->program, f) && args_are_valid(w, f, args);
-    enter(w, &fr, args);
-    symex_block(w, &f->body);
-    if (symex_is_followed(w)) { /* a function without result may end without `return` */
-        vec_push(w->syms.arena, &fr.returns, slots_copy(w, &w->now));
-        vec_push(w->syms.arena, &fr.results, sym_any(&w->syms, f->result, "nothing"));
+    bool valid = ex->frame && is_subject(ex->program, f) && args_are_valid(ex, f, args);
+    enter(ex, &fr, args);
+    symex_block(ex, &f->body);
+    if (symex_is_reachable(ex)) { /* a function without result may end without `return` */
+        vec_push(ex->syms.arena, &fr.returns, state_copy(ex, &ex->state));
+        vec_push(ex->syms.arena, &fr.results, sym_fresh(&ex->syms, f->result, "nothing"));
     }
-    const SVal *result = join_returns(w, &fr);
-    w->frame = fr.outer;
-    w->now.len = fr.first;
-    return result && valid ? leave_valid(w, f, args, result) : result;
+    const SVal *result = merge_returns(ex, &fr);
+    ex->frame = fr.outer;
+    ex->state.len = fr.first;
+    return result && valid ? leave_valid(ex, f, args, result) : result;
 }
 
 /* Follows a function whose loops compute sums. Returns NULL if they do more. */
-static const SVal *summed(SymExec *w, HFunc *f, const Arg *args, Span at)
+static const SVal *summarize_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     uint32_t depth = 0;
-    if (w->unroll || takes_places(f) || running(w, f, &depth) || depth >= MOST_CALLS ||
-        map_get(&w->not_summed, map_key(f)))
+    if (ex->unroll || takes_places(f) || running(ex, f, &depth) || depth >= MAX_CALL_DEPTH ||
+        map_get(&ex->not_summarizable, map_key(f)))
         return NULL;
-    const Slots before = slots_copy(w, &w->now);
-    uint32_t jumps = w->jumps.len;
-    Activation *frame = w->frame;
-    bool lost = w->lost;
-    w->lost = false;
-    w->summing++;
-    w->silent++;
-    const SVal *v = follow(w, f, args, at);
-    w->silent--;
-    w->summing--;
-    if (w->lost || !v) {
-        map_put(w->syms.arena, &w->not_summed, map_key(f), f);
-        w->now = before;
-        w->frame = frame;
-        w->jumps.len = jumps;
+    const SymState before = state_copy(ex, &ex->state);
+    uint32_t jumps = ex->jumps.len;
+    Activation *frame = ex->frame;
+    bool failed = ex->summary_failed;
+    ex->summary_failed = false;
+    ex->summarizing++;
+    ex->silent++;
+    const SVal *v = inline_call(ex, f, args, at);
+    ex->silent--;
+    ex->summarizing--;
+    if (ex->summary_failed || !v) {
+        map_put(ex->syms.arena, &ex->not_summarizable, map_key(f), f);
+        ex->state = before;
+        ex->frame = frame;
+        ex->jumps.len = jumps;
         v = NULL;
     }
-    w->lost = lost;
+    ex->summary_failed = failed;
     return v;
 }
 
-const SVal *symex_call(SymExec *w, HFunc *f, const Arg *args, Span at)
+const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
-    if (is_followed(w, f, args))
-        return follow(w, f, args, at);
-    test_preconditions(w, f, args, at);
-    const SVal *v = symex_is_followed(w) ? summed(w, f, args, at) : NULL;
-    w->cut = w->cut || w->unroll > 0;
-    return v ? v : unfollowed(w, f, args, at);
+    if (should_inline(ex, f, args))
+        return inline_call(ex, f, args, at);
+    check_preconditions(ex, f, args, at);
+    const SVal *v = symex_is_reachable(ex) ? summarize_call(ex, f, args, at) : NULL;
+    ex->truncated = ex->truncated || ex->unroll > 0;
+    return v ? v : abstract_call(ex, f, args, at);
 }

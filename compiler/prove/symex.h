@@ -17,15 +17,15 @@ typedef struct Obligation {
     const HType *owner;            /* VIOLATION: whose constraint it is */
     const HLaw *law;               /* LAW */
     const char *text;              /* REQUIRES, ENSURES, ASSERT: the condition; or NULL */
-    const Formula *when;           /* the inputs that trap */
-    bool whole_is_hard;            /* beyond the built-in procedure, for loops of any length */
-    bool rounds_are_hard;          /* the same for loops of a few rounds */
+    const Formula *path_cond;      /* the inputs that trap */
+    bool unbounded_is_hard;        /* beyond the built-in procedure, for loops of any length */
+    bool unrolled_is_hard;         /* the same for loops of a few rounds */
 } Obligation;
 
 /* A branch of the function that was started, and the inputs that lead there. */
 typedef struct Branch {
     Span span; /* of its first statement */
-    const Formula *when;
+    const Formula *path_cond;
 } Branch;
 
 typedef struct StepTo {
@@ -46,19 +46,19 @@ typedef struct Slot {
     const Place *place; /* an alias or a `mut` parameter: what it names */
 } Slot;
 
-typedef struct Slots {
-    const Formula *when; /* the inputs that lead here; false: the end of the way */
+typedef struct SymState {
+    const Formula *path_cond; /* the inputs that lead here; false: the end of the way */
     Slot *data;
     uint32_t len, cap;
-} Slots;
+} SymState;
 
 typedef struct Activation {
     struct Activation *outer;
     HFunc *fn;
     uint32_t first; /* slot of its local 0 */
     Span called_at;
-    bool trusted; /* all arguments are valid and lawful */
-    VEC(Slots) returns;
+    bool assumptions_met; /* all arguments are valid and lawful */
+    VEC(SymState) returns;
     VEC(const SVal *) results;
     const SVal **before; /* of an atomic function: what its REF parameters named at the start */
 } Activation;
@@ -66,8 +66,8 @@ typedef struct Activation {
 typedef struct Jump {
     uint32_t label;
     const Activation *frame;
-    bool again; /* CONTINUE */
-    Slots slots;
+    bool is_continue; /* CONTINUE */
+    SymState slots;
 } Jump;
 
 /* A whole number, and the float that it became. */
@@ -76,36 +76,37 @@ typedef struct Conversion {
     const SVal *to;
 } Conversion;
 
-typedef struct WTotal WTotal; /* see walk_sum.c */
-typedef struct WSum WSum;
+typedef struct Reduction Reduction; /* see walk_sum.c */
+typedef struct SymSum SymSum;
 
 typedef struct SymExec {
     SVals syms;
     HProgram *program;
     Session *session;
     uint32_t unroll;
-    bool cut;           /* loops or calls were followed only so far */
-    bool weak;          /* inputs were limited to simple ones: nothing is claimed about others */
-    uint32_t silent;    /* > 0: traps are not goals now */
-    uint32_t nested;    /* how many loops within each other are tried, to find what stays true */
-    uint32_t trusting;  /* how many values within each other are assumed to be valid */
-    uint64_t steps;     /* how many more statements may be followed */
-    uint64_t most_work; /* see f_work: the function is too hard if it takes more */
+    bool truncated;  /* loops or calls were followed only so far */
+    bool restricted; /* inputs were limited to simple ones: nothing is claimed about others */
+    uint32_t silent; /* > 0: traps are not goals now */
+    uint32_t
+        inference_depth;   /* how many loops within each other are tried, to find what stays true */
+    uint32_t assume_depth; /* how many values within each other are assumed to be valid */
+    uint64_t stmts_left;   /* how many more statements may be followed */
+    uint64_t max_work;     /* see f_work: the function is too hard if it takes more */
     bool exhausted;
-    Slots now;
+    SymState state;
     Activation *frame;
     VEC(Jump) jumps;
-    VEC(Obligation) goals;
+    VEC(Obligation) obligations;
     VEC(Branch) branches;
     Map loops;          /* HFunc -> whether it has a loop */
     VEC(double) floats; /* whole numbers among the constants */
     VEC(Conversion) conversions;
-    VEC(WSum *) sums;
-    Map not_summed;     /* HFunc -> itself, if it has loops that are no sums */
-    uint32_t summing;   /* > 0: loops must be written as sums */
-    bool lost;          /* one could not */
-    const SVal *lawful; /* a value that keeps the laws */
-    uint32_t questions; /* how often the walk has looked whether a value is lawful */
+    VEC(SymSum *) sums;
+    Map not_summarizable; /* HFunc -> itself, if it has loops that are no sums */
+    uint32_t summarizing; /* > 0: loops must be written as sums */
+    bool summary_failed;  /* one could not */
+    const SVal *lawful;   /* a value that keeps the laws */
+    uint32_t law_queries; /* how often the walk has looked whether a value is lawful */
 } SymExec;
 
 SymExec *symex_new(HProgram *p, Arena *a, uint32_t unroll);
@@ -116,95 +117,96 @@ typedef struct Arg {
     const SVal *value;
     const Place *place;
 } Arg;
-const SVal *symex_call(SymExec *w, HFunc *f, const Arg *args, Span at);
+const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at);
 /* Whether a function is proved on its own. Its traps are then reported there, not at its calls. */
 bool is_subject(const HProgram *p, const HFunc *f); /* in prove.c */
 /* Adds a slot for a value, so that functions can change it; returns its place. */
-const Place *symex_slot(SymExec *w, const SVal *value);
+const Place *symex_slot(SymExec *ex, const SVal *value);
 
 /* The condition that f, which returns a Bool and changes nothing, returns true, and does not
    trap. */
-const Formula *symex_holds(SymExec *w, HFunc *f, const SVal *const *args);
+const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args);
 /* The same for a function that returns false. */
-const Formula *symex_refuses(SymExec *w, HFunc *f, const SVal *const *args);
+const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args);
 /* The condition that all constraints of a value and of its parts hold, as far as the walk can see
    into it: what may be assumed of a valid value. */
-const Formula *symex_trusted(SymExec *w, const SVal *v);
+const Formula *symex_assumptions(SymExec *ex, const SVal *v);
 /* The same if only the first `count` constraints of the value, and those of its parts, hold. */
-const Formula *symex_trusted_before(SymExec *w, const SVal *v, uint32_t count);
+const Formula *symex_assumptions_before(SymExec *ex, const SVal *v, uint32_t count);
 /* The same for values that may be invalid: what the walk cannot see may be invalid, too. */
-const Formula *symex_valid(SymExec *w, const SVal *v);
+const Formula *symex_valid(SymExec *ex, const SVal *v);
 /* Limits the lists in an input to as many elements as loops have rounds, and the elements to valid
    ones. Maps and sets are empty. */
-void symex_limit(SymExec *w, const SVal *v);
-void symex_assume(SymExec *w, const Formula *condition);
+void symex_bound_input(SymExec *ex, const SVal *v);
+void symex_assume(SymExec *ex, const Formula *condition);
 
 /* ---- for the files of walk ---- */
-const SVal *symex_expr(SymExec *w, HExpr *e);
-const Formula *symex_truth(SymExec *w, HExpr *e);
-const SVal *symex_prim(SymExec *w, HExpr *e);
+const SVal *symex_expr(SymExec *ex, HExpr *e);
+const Formula *symex_bool(SymExec *ex, HExpr *e);
+const SVal *symex_prim(SymExec *ex, HExpr *e);
 /* An unknown value that is a function of others. */
-const SVal *symex_function(SymExec *w, HType *t, const char *name, const SVal *const *args,
-                           uint32_t n);
-void symex_block(SymExec *w, HBlock *b);
-Place symex_place(SymExec *w, HExpr *e);
+const SVal *symex_uninterpreted(SymExec *ex, HType *t, const char *name, const SVal *const *args,
+                                uint32_t n);
+void symex_block(SymExec *ex, HBlock *b);
+Place symex_place(SymExec *ex, HExpr *e);
 /* The key of the entry at a position that a search has found or a loop counts. */
-const SVal *symex_key(SymExec *w, const SVal *map, const SVal *position);
-const SVal *place_read(SymExec *w, const Place *p);
-void place_write(SymExec *w, const Place *p, const SVal *v);
+const SVal *symex_key(SymExec *ex, const SVal *map, const SVal *position);
+const SVal *place_read(SymExec *ex, const Place *p);
+void place_write(SymExec *ex, const Place *p, const SVal *v);
 /* Notes a trap for the inputs that make `bad` true, and goes on with the others. */
-void symex_trap(SymExec *w, HTrap trap, Span at, const Formula *bad);
-void symex_trap_with(SymExec *w, Obligation goal, const Formula *bad);
-void symex_check(SymExec *w, HStmt *s);
-void symex_settle(SymExec *w, HStmt *check);
-void symex_loop(SymExec *w, HStmt *s);  /* HS_LOOP */
-void symex_range(SymExec *w, HStmt *s); /* HS_RANGE */
-void symex_set_local(SymExec *w, const HLocal *l, const SVal *v);
-void symex_stop(SymExec *w); /* no inputs lead further */
+void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad);
+void symex_trap_with(SymExec *ex, Obligation obligation, const Formula *bad);
+void symex_check(SymExec *ex, HStmt *s);
+void symex_try_mark_valid(SymExec *ex, HStmt *check);
+void symex_loop(SymExec *ex, HStmt *s);  /* HS_LOOP */
+void symex_range(SymExec *ex, HStmt *s); /* HS_RANGE */
+void symex_set_local(SymExec *ex, const HLocal *l, const SVal *v);
+void symex_stop(SymExec *ex); /* no inputs lead further */
 /* Joins all jumps to a label, those of CONTINUE if `again`, and forgets them. */
-void symex_land(SymExec *w, uint32_t label, bool again);
+void symex_merge_jumps(SymExec *ex, uint32_t label, bool is_continue);
 
 /* walk_sum.c: gives the state after a loop that only computes sums, or looks whether something
    holds. Returns false if it does more. */
-bool symex_sum_up(SymExec *w, HStmt *s);
+bool symex_summarize_loop(SymExec *ex, HStmt *s);
 /* What a loop adds up, whatever else it does. */
-enum { MOST_GROWN = 6 };
-typedef struct WGrown {
-    const WTotal *total[MOST_GROWN];
-    const SVal *start[MOST_GROWN];  /* the variable before the loop */
-    const Formula *sum[MOST_GROWN]; /* and after it */
+enum { MAX_ACCUMULATORS = 6 };
+typedef struct Accumulators {
+    const Reduction *total[MAX_ACCUMULATORS];
+    const SVal *start[MAX_ACCUMULATORS];  /* the variable before the loop */
+    const Formula *sum[MAX_ACCUMULATORS]; /* and after it */
     uint32_t n;
-} WGrown;
+} Accumulators;
 /* What the loop changes is unknown in `any`, through unknown numbers from `mark` on. */
-void symex_find_sums(SymExec *w, HStmt *s, const Slots *any, uint32_t mark, WGrown *found);
+void symex_find_sums(SymExec *ex, HStmt *s, const SymState *havocked, uint32_t mark,
+                     Accumulators *found);
 /* Assumes what is true in the round with this index, and after the loop. */
-void symex_in_sums(SymExec *w, const WGrown *g, const Formula *index);
-void symex_after_sums(SymExec *w, const WGrown *g);
+void symex_assume_partial_sums(SymExec *ex, const Accumulators *g, const Formula *index);
+void symex_assume_final_sums(SymExec *ex, const Accumulators *g);
 /* Notes what is known of sums, for all keys that were looked for. */
-void symex_note_sums(SymExec *w);
+void symex_add_sum_lemmas(SymExec *ex);
 
 /* ---- laws.c ---- */
-void symex_assume_laws(SymExec *w, const HSystem *s, const SVal *state);
+void symex_assume_laws(SymExec *ex, const HSystem *s, const SVal *state);
 /* Claims the laws for the state `new`; `old` is the state before, or NULL if there was none. */
-void symex_claim_laws(SymExec *w, const HSystem *s, const SVal *old, const SVal *new);
+void symex_assert_laws(SymExec *ex, const HSystem *s, const SVal *old, const SVal *new);
 /* Returns the system with laws whose state is nothing but a value of this type, or NULL. */
 const HSystem *symex_system_around(const HProgram *p, const HType *t);
 /* Assumes of the first function that such a value keeps the laws. */
-void symex_assume_lawful(SymExec *w, const SVal *v);
+void symex_assume_lawful(SymExec *ex, const SVal *v);
 /* Whether the value keeps the laws of this system, or there is none. */
-bool symex_is_lawful(SymExec *w, const SVal *v);
+bool symex_is_lawful(SymExec *ex, const SVal *v);
 
 /* walk_float.c: e is the operation, and the other arguments are its operands. */
-const SVal *symex_float_binary(SymExec *w, const HExpr *e, const SVal *const *ab);
-const SVal *symex_to_float(SymExec *w, HType *to, const SVal *v);
-const SVal *symex_from_float(SymExec *w, const HExpr *e, const SVal *v);
+const SVal *symex_float_binary(SymExec *ex, const HExpr *e, const SVal *const *ab);
+const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v);
+const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v);
 /* Returns r, the unknown result of a runtime operation on floats, or a better one. */
-const SVal *symex_float_prim(SymExec *w, const HExpr *e, const SVal *r, const Formula *a,
+const SVal *symex_float_prim(SymExec *ex, const HExpr *e, const SVal *r, const Formula *a,
                              const Formula *b);
 
-Slots slots_copy(SymExec *w, const Slots *s);
-Slots slots_join(SymExec *w, const Slots *a, const Slots *b);
+SymState state_copy(SymExec *ex, const SymState *s);
+SymState state_merge(SymExec *ex, const SymState *a, const SymState *b);
 /* Whether some inputs lead here. */
-bool symex_is_followed(const SymExec *w);
+bool symex_is_reachable(const SymExec *ex);
 
 #endif

@@ -10,55 +10,55 @@
 
 #include <assert.h>
 
-static Formulas *formulas(SymExec *w)
+static Formulas *formulas(SymExec *ex)
 {
-    return w->syms.f;
+    return ex->syms.f;
 }
 
 /* ---- what a loop changes ------------------------------------------------------------------- */
 
-typedef struct Forget {
-    SymExec *walk;
+typedef struct Havoc {
+    SymExec *symex;
     HExpr **alias_of;
     VEC(Place) places;
-} Forget;
+} Havoc;
 
 /* Makes a place unknown, up to the first element on its way. */
-static void forget_place(void *user, HExpr **at)
+static void havoc_place(void *user, HExpr **at)
 {
-    Forget *f = user;
-    SymExec *w = f->walk;
-    HPath way;
-    hir_path(&way, *at, f->alias_of);
-    if (!way.root)
+    Havoc *f = user;
+    SymExec *ex = f->symex;
+    HPath path;
+    hir_path(&path, *at, f->alias_of);
+    if (!path.root)
         return;
-    const Slot *slot = &w->now.data[w->frame->first + way.root->index];
-    Place p = {.slot = w->frame->first + way.root->index};
+    const Slot *slot = &ex->state.data[ex->frame->first + path.root->index];
+    Place p = {.slot = ex->frame->first + path.root->index};
     if (slot->place) {
         p.slot = slot->place->slot;
         for (uint32_t i = 0; i < slot->place->steps.len; i++)
-            vec_push(w->syms.arena, &p.steps, slot->place->steps.data[i]);
+            vec_push(ex->syms.arena, &p.steps, slot->place->steps.data[i]);
     } else if (!slot->value) {
         return; /* declared in the loop */
     }
-    for (uint32_t i = way.n; !way.cut && i > 0 && way.steps[i - 1]->kind == HX_FIELD; i--)
-        vec_push(w->syms.arena, &p.steps,
-                 ((StepTo){.kind = TO_PART, .index = way.steps[i - 1]->field.index}));
-    place_write(w, &p, sym_any(&w->syms, place_read(w, &p)->type, "after a loop"));
-    vec_push(w->syms.arena, &f->places, p);
+    for (uint32_t i = path.n; !path.cut && i > 0 && path.steps[i - 1]->kind == HX_FIELD; i--)
+        vec_push(ex->syms.arena, &p.steps,
+                 ((StepTo){.kind = TO_PART, .index = path.steps[i - 1]->field.index}));
+    place_write(ex, &p, sym_fresh(&ex->syms, place_read(ex, &p)->type, "after a loop"));
+    vec_push(ex->syms.arena, &f->places, p);
 }
 
 /* ---- conditions that stay true ------------------------------------------------------------- */
 
 enum {
-    MOST_TRACKED = 12,
-    MOST_CLAIMS = 200,
-    MOST_ATTEMPTS = 6,
-    MOST_NESTED = 2,
-    MOST_STEPS = 10000,
-    MOST_STATEMENTS = 2000,
-    MOST_SIZES = 6,
-    MOST_PARTS = 400
+    MAX_TRACKED = 12,
+    MAX_CANDIDATES = 200,
+    MAX_ATTEMPTS = 6,
+    MAX_NESTED = 2,
+    SOLVER_STEPS = 10000,
+    MAX_STATEMENTS = 2000,
+    MAX_THRESHOLDS = 6,
+    MAX_VISITED = 400
 };
 
 /* A changed place, and its value before the loop. */
@@ -69,45 +69,46 @@ typedef struct Tracked {
 } Tracked;
 
 typedef struct Loop {
-    SymExec *walk;
+    SymExec *symex;
     HStmt *stmt;
     HBlock *body;
-    Slots before, any; /* before the loop, and before any round */
+    SymState before, havocked; /* before the loop, and before any round */
     VEC(Tracked) tracked;
-    Wide sizes[MOST_SIZES]; /* how much a number may grow in a round, or in all */
-    uint32_t nsizes;
-    bool dropped[MOST_CLAIMS];
+    Wide thresholds[MAX_THRESHOLDS]; /* how much a number may grow in a round, or in all */
+    uint32_t nthresholds;
+    bool dropped[MAX_CANDIDATES];
     const Formula *index, *within; /* of a range: the number of the round; it is in the range */
     const Formula *done;           /* of a range: how many rounds were before this one; else NULL */
-    WGrown grown;
+    Accumulators accumulators;
 } Loop;
 
-static void claim_number(Loop *l, const Formula *x, const Formula *start, const Formula *rounds,
-                         FormulaVec *out)
+static void propose_integer(Loop *l, const Formula *x, const Formula *start,
+                            const Formula *iterations, FormulaVec *out)
 {
-    SymExec *w = l->walk;
-    Formulas *f = formulas(w);
-    vec_push(w->syms.arena, out, f_le(f, start, x));
-    vec_push(w->syms.arena, out, f_le(f, x, start));
-    for (uint32_t i = 0; i < l->nsizes; i++)
-        vec_push(w->syms.arena, out, f_le(f, x, f_number(f, l->sizes[i])));
-    if (!rounds)
+    SymExec *ex = l->symex;
+    Formulas *f = formulas(ex);
+    vec_push(ex->syms.arena, out, f_le(f, start, x));
+    vec_push(ex->syms.arena, out, f_le(f, x, start));
+    for (uint32_t i = 0; i < l->nthresholds; i++)
+        vec_push(ex->syms.arena, out, f_le(f, x, f_number(f, l->thresholds[i])));
+    if (!iterations)
         return;
-    vec_push(w->syms.arena, out, f_equal(f, x, f_add(f, start, rounds)));
-    vec_push(w->syms.arena, out, f_le(f, f_sub(f, start, rounds), x));
-    for (uint32_t i = 0; i < l->nsizes; i++)
-        vec_push(w->syms.arena, out, f_le(f, x, f_add(f, start, f_scale(f, rounds, l->sizes[i]))));
+    vec_push(ex->syms.arena, out, f_equal(f, x, f_add(f, start, iterations)));
+    vec_push(ex->syms.arena, out, f_le(f, f_sub(f, start, iterations), x));
+    for (uint32_t i = 0; i < l->nthresholds; i++)
+        vec_push(ex->syms.arena, out,
+                 f_le(f, x, f_add(f, start, f_scale(f, iterations, l->thresholds[i]))));
 }
 
-static void claim_float(Loop *l, const Formula *x, const Formula *start, FormulaVec *out)
+static void propose_float(Loop *l, const Formula *x, const Formula *start, FormulaVec *out)
 {
-    SymExec *w = l->walk;
-    const Formula *zero = f_number(formulas(w), 0);
-    const Formula *one = f_number(formulas(w), sym_float(UINT64_C(0x3ff) << 52));
-    vec_push(w->syms.arena, out, float_less(&w->syms, zero, x, true));
-    vec_push(w->syms.arena, out, float_less(&w->syms, x, one, true));
-    vec_push(w->syms.arena, out, float_less(&w->syms, start, x, true));
-    vec_push(w->syms.arena, out, float_less(&w->syms, x, start, true));
+    SymExec *ex = l->symex;
+    const Formula *zero = f_number(formulas(ex), 0);
+    const Formula *one = f_number(formulas(ex), sym_float(UINT64_C(0x3ff) << 52));
+    vec_push(ex->syms.arena, out, float_less(&ex->syms, zero, x, true));
+    vec_push(ex->syms.arena, out, float_less(&ex->syms, x, one, true));
+    vec_push(ex->syms.arena, out, float_less(&ex->syms, start, x, true));
+    vec_push(ex->syms.arena, out, float_less(&ex->syms, x, start, true));
 }
 
 static bool is_plain(const HExpr *e)
@@ -119,364 +120,370 @@ static bool is_plain(const HExpr *e)
 }
 
 /* `while a < b` often ends with a = b. */
-static void claim_guard(Loop *l, FormulaVec *out)
+static void propose_guard(Loop *l, FormulaVec *out)
 {
-    SymExec *w = l->walk;
-    Formulas *f = formulas(w);
+    SymExec *ex = l->symex;
+    Formulas *f = formulas(ex);
     const HStmt *first = l->body->stmts.len && !l->done ? l->body->stmts.data[0] : NULL;
     HExpr *e = first && first->kind == HS_IF ? first->if_.cond : NULL;
     while (e && e->kind == HX_UNARY && e->unary.op == HU_NOT)
         e = e->unary.operand;
     if (!e || e->kind != HX_BINARY || e->binary.op < HB_NE ||
-        !type_is_whole(e->binary.left->type) || !is_plain(e->binary.left) ||
+        !type_is_integer(e->binary.left->type) || !is_plain(e->binary.left) ||
         !is_plain(e->binary.right))
         return;
-    const Formula *a = symex_expr(w, e->binary.left)->value;
-    const Formula *b = symex_expr(w, e->binary.right)->value;
+    const Formula *a = symex_expr(ex, e->binary.left)->value;
+    const Formula *b = symex_expr(ex, e->binary.right)->value;
     Wide more = e->binary.op == HB_LE || e->binary.op == HB_GE;
-    vec_push(w->syms.arena, out, f_le(f, a, f_add(f, b, f_number(f, more))));
-    vec_push(w->syms.arena, out, f_le(f, b, f_add(f, a, f_number(f, more))));
+    vec_push(ex->syms.arena, out, f_le(f, a, f_add(f, b, f_number(f, more))));
+    vec_push(ex->syms.arena, out, f_le(f, b, f_add(f, a, f_number(f, more))));
 }
 
 /* One number often counts a part of what another one counts. */
-static void claim_order(Loop *l, FormulaVec *out)
+static void propose_order(Loop *l, FormulaVec *out)
 {
-    enum { MOST_NUMBERS = 3 };
-    SymExec *w = l->walk;
-    const Formula *numbers[MOST_NUMBERS];
+    enum { MAX_NUMBERS = 3 };
+    SymExec *ex = l->symex;
+    const Formula *numbers[MAX_NUMBERS];
     uint32_t n = 0;
-    for (uint32_t i = 0; i < l->tracked.len && n < MOST_NUMBERS; i++) {
-        const SVal *v = place_read(w, &l->tracked.data[i].at);
-        if (!type_is_whole(v->type))
+    for (uint32_t i = 0; i < l->tracked.len && n < MAX_NUMBERS; i++) {
+        const SVal *v = place_read(ex, &l->tracked.data[i].at);
+        if (!type_is_integer(v->type))
             continue;
         for (uint32_t k = 0; k < n; k++) {
-            vec_push(w->syms.arena, out, f_le(formulas(w), numbers[k], v->value));
-            vec_push(w->syms.arena, out, f_le(formulas(w), v->value, numbers[k]));
+            vec_push(ex->syms.arena, out, f_le(formulas(ex), numbers[k], v->value));
+            vec_push(ex->syms.arena, out, f_le(formulas(ex), v->value, numbers[k]));
         }
         numbers[n++] = v->value;
     }
 }
 
 /* Lists what may be true of the present values. The order is always the same. */
-static FormulaVec list_claims(Loop *l, const Formula *rounds)
+static FormulaVec list_candidates(Loop *l, const Formula *iterations)
 {
-    SymExec *w = l->walk;
-    Formulas *f = formulas(w);
+    SymExec *ex = l->symex;
+    Formulas *f = formulas(ex);
     FormulaVec out = {0};
     for (uint32_t i = 0; i < l->tracked.len; i++) {
         const Tracked *t = &l->tracked.data[i];
-        const SVal *v = place_read(w, &t->at);
+        const SVal *v = place_read(ex, &t->at);
         HTypeKind kind = v->type->kind;
         if (kind == HT_F32 || kind == HT_F64) {
-            claim_float(l, v->value, t->start->value, &out);
+            propose_float(l, v->value, t->start->value, &out);
         } else if (kind == HT_BOOL) {
-            vec_push(w->syms.arena, &out, f_or(f, f_not(f, v->value), t->start->value));
-            vec_push(w->syms.arena, &out, f_or(f, v->value, f_not(f, t->start->value)));
+            vec_push(ex->syms.arena, &out, f_or(f, f_not(f, v->value), t->start->value));
+            vec_push(ex->syms.arena, &out, f_or(f, v->value, f_not(f, t->start->value)));
         } else if (kind == HT_LIST || sym_is_map(v->type)) {
-            claim_number(l, sym_length(&w->syms, v), sym_length(&w->syms, t->start), rounds, &out);
-        } else if (type_is_whole(v->type)) {
-            claim_number(l, v->value, t->start->value, rounds, &out);
+            propose_integer(l, sym_length(&ex->syms, v), sym_length(&ex->syms, t->start),
+                            iterations, &out);
+        } else if (type_is_integer(v->type)) {
+            propose_integer(l, v->value, t->start->value, iterations, &out);
         }
-        if (rounds && (kind == HT_BOOL || type_is_whole(v->type)))
-            vec_push(w->syms.arena, &out,
-                     f_or(f, f_less(f, f_number(f, 0), rounds), sym_equal(&w->syms, v, t->start)));
+        if (iterations && (kind == HT_BOOL || type_is_integer(v->type)))
+            vec_push(
+                ex->syms.arena, &out,
+                f_or(f, f_less(f, f_number(f, 0), iterations), sym_equal(&ex->syms, v, t->start)));
     }
-    claim_guard(l, &out);
-    claim_order(l, &out);
-    out.len = out.len < MOST_CLAIMS ? out.len : MOST_CLAIMS;
+    propose_guard(l, &out);
+    propose_order(l, &out);
+    out.len = out.len < MAX_CANDIDATES ? out.len : MAX_CANDIDATES;
     return out;
 }
 
-static const Formula *all_claims(Loop *l, const FormulaVec *claims)
+static const Formula *conjunction(Loop *l, const FormulaVec *candidates)
 {
-    const Formula *all = f_bool(formulas(l->walk), true);
-    for (uint32_t i = 0; i < claims->len; i++)
+    const Formula *all = f_bool(formulas(l->symex), true);
+    for (uint32_t i = 0; i < candidates->len; i++)
         if (!l->dropped[i])
-            all = f_and(formulas(l->walk), all, claims->data[i]);
+            all = f_and(formulas(l->symex), all, candidates->data[i]);
     return all;
 }
 
 /* Drops the claims that may be false where the walk is now. Returns whether there are any. */
-static bool drop_false(Loop *l, const FormulaVec *claims)
+static bool drop_false(Loop *l, const FormulaVec *candidates)
 {
-    SymExec *w = l->walk;
-    Formulas *f = formulas(w);
+    SymExec *ex = l->symex;
+    Formulas *f = formulas(ex);
     bool any = false;
-    const Formula *bad = f_and(f, w->now.when, f_not(f, all_claims(l, claims)));
-    Model m = {.arena = w->syms.arena};
-    SatResult a = solve(f, bad, MOST_STEPS, &m);
-    for (uint32_t i = 0; i < claims->len && a == RESULT_SAT; i++) {
+    const Formula *bad = f_and(f, ex->state.path_cond, f_not(f, conjunction(l, candidates)));
+    Model m = {.arena = ex->syms.arena};
+    SatResult a = solve(f, bad, SOLVER_STEPS, &m);
+    for (uint32_t i = 0; i < candidates->len && a == RESULT_SAT; i++) {
         Wide holds = 1;
-        if (!l->dropped[i] && model_value(&m, claims->data[i], &holds) && !holds)
+        if (!l->dropped[i] && model_value(&m, candidates->data[i], &holds) && !holds)
             any = l->dropped[i] = true;
     }
     if (any || a == RESULT_UNSAT)
         return any;
     /* The loops of the function that is being proved deserve more work than those that it calls. */
-    uint64_t steps = w->frame->outer || w->nested > 1 ? MOST_STEPS : 5 * MOST_STEPS;
-    for (uint32_t i = 0; i < claims->len; i++) {
-        const Formula *one = f_and(f, w->now.when, f_not(f, claims->data[i]));
+    uint64_t steps = ex->frame->outer || ex->inference_depth > 1 ? SOLVER_STEPS : 5 * SOLVER_STEPS;
+    for (uint32_t i = 0; i < candidates->len; i++) {
+        const Formula *one = f_and(f, ex->state.path_cond, f_not(f, candidates->data[i]));
         if (!l->dropped[i] && solve(f, one, steps, &m) != RESULT_UNSAT)
             any = l->dropped[i] = true;
     }
     return any;
 }
 
-static void add_size(Loop *l, Wide size)
+static void add_threshold(Loop *l, Wide threshold)
 {
-    bool known = size <= 1 || size >= (Wide)1 << 62 || l->nsizes == MOST_SIZES;
-    for (uint32_t i = 0; i < l->nsizes; i++)
-        known = known || l->sizes[i] == size;
+    bool known = threshold <= 1 || threshold >= (Wide)1 << 62 || l->nthresholds == MAX_THRESHOLDS;
+    for (uint32_t i = 0; i < l->nthresholds; i++)
+        known = known || l->thresholds[i] == threshold;
     if (!known)
-        l->sizes[l->nsizes++] = size;
+        l->thresholds[l->nthresholds++] = threshold;
 }
 
 /* Adds by how much a number can grow, and how great it can be. */
 static void find_growth(Loop *l, const Formula *before, const Formula *after)
 {
     if (after->kind == F_ITE) {
-        find_growth(l, before, after->parts[1]);
-        find_growth(l, before, after->parts[2]);
+        find_growth(l, before, after->operands[1]);
+        find_growth(l, before, after->operands[2]);
         return;
     }
-    add_size(l, f_sub(formulas(l->walk), after, before)->high);
-    add_size(l, after->high);
+    add_threshold(l, f_sub(formulas(l->symex), after, before)->high);
+    add_threshold(l, after->high);
 }
 
 /* Adds upper limits of single numbers in a formula to the sizes. */
-static void find_sizes(Loop *l, const Formula *a, Map *seen, uint32_t *left)
+static void find_thresholds(Loop *l, const Formula *a, Map *seen, uint32_t *left)
 {
     if (!*left || f_is_number(a) || map_get(seen, a->id + 1))
         return;
     --*left;
-    map_put(l->walk->syms.arena, seen, a->id + 1, l);
-    const Formula *sum = a->kind == F_LE_ZERO ? a->parts[0] : NULL;
-    if (sum && sum->kind == F_SUM && sum->n == 1 && sum->factors[0] == 1 && sum->constant < 0)
-        add_size(l, -sum->constant);
+    map_put(l->symex->syms.arena, seen, a->id + 1, l);
+    const Formula *sum = a->kind == F_LE_ZERO ? a->operands[0] : NULL;
+    if (sum && sum->kind == F_SUM && sum->n == 1 && sum->coeffs[0] == 1 && sum->constant < 0)
+        add_threshold(l, -sum->constant);
     for (uint32_t i = a->n; i-- > 0;)
-        find_sizes(l, a->parts[i], seen, left);
+        find_thresholds(l, a->operands[i], seen, left);
 }
 
 /* Begins a round that follows any number of other rounds. */
-static void enter_round(Loop *l)
+static void enter_iteration(Loop *l)
 {
-    SymExec *w = l->walk;
-    w->now = slots_copy(w, &l->any);
+    SymExec *ex = l->symex;
+    ex->state = state_copy(ex, &l->havocked);
     for (uint32_t i = 0; i < l->tracked.len; i++) {
         const Tracked *t = &l->tracked.data[i];
         if (t->valid)
-            place_write(w, &t->at, sym_marked_valid(&w->syms, place_read(w, &t->at)));
+            place_write(ex, &t->at, sym_marked_valid(&ex->syms, place_read(ex, &t->at)));
     }
     if (l->done)
-        symex_assume(w, l->within);
-    FormulaVec claims = list_claims(l, l->done);
-    symex_assume(w, all_claims(l, &claims));
+        symex_assume(ex, l->within);
+    FormulaVec candidates = list_candidates(l, l->done);
+    symex_assume(ex, conjunction(l, &candidates));
     if (l->done)
-        symex_in_sums(w, &l->grown, l->index);
+        symex_assume_partial_sums(ex, &l->accumulators, l->index);
     if (l->done)
-        symex_set_local(w, l->stmt->range.local,
-                        sym_scalar(&w->syms, l->stmt->range.local->type, l->index));
+        symex_set_local(ex, l->stmt->range.local,
+                        sym_scalar(&ex->syms, l->stmt->range.local->type, l->index));
 }
 
 /* Follows a round, and drops what is not true after it. Returns whether something was dropped. */
-static bool try_round(Loop *l, bool first)
+static bool try_iteration(Loop *l, bool first)
 {
-    SymExec *w = l->walk;
-    Activation *fr = w->frame;
-    uint32_t jumps = w->jumps.len, returns = fr->returns.len;
+    SymExec *ex = l->symex;
+    Activation *fr = ex->frame;
+    uint32_t jumps = ex->jumps.len, returns = fr->returns.len;
     bool any = false;
-    enter_round(l);
-    const Slots start = slots_copy(w, &w->now);
-    symex_block(w, l->body);
-    symex_land(w, l->stmt->kind == HS_RANGE ? l->stmt->range.label : l->stmt->loop.label, true);
+    enter_iteration(l);
+    const SymState start = state_copy(ex, &ex->state);
+    symex_block(ex, l->body);
+    symex_merge_jumps(ex, l->stmt->kind == HS_RANGE ? l->stmt->range.label : l->stmt->loop.label,
+                      true);
     if (first) {
         Map seen = {0};
-        uint32_t left = MOST_PARTS;
-        for (uint32_t i = 0; i < l->tracked.len && symex_is_followed(w); i++) {
+        uint32_t left = MAX_VISITED;
+        for (uint32_t i = 0; i < l->tracked.len && symex_is_reachable(ex); i++) {
             const Place *p = &l->tracked.data[i].at;
-            const Slots end = w->now;
-            const SVal *after = place_read(w, p);
-            w->now = start;
-            if (type_is_whole(after->type))
-                find_growth(l, place_read(w, p)->value, after->value);
-            w->now = end;
+            const SymState end = ex->state;
+            const SVal *after = place_read(ex, p);
+            ex->state = start;
+            if (type_is_integer(after->type))
+                find_growth(l, place_read(ex, p)->value, after->value);
+            ex->state = end;
         }
-        find_sizes(l, w->now.when, &seen, &left);
+        find_thresholds(l, ex->state.path_cond, &seen, &left);
         any = true;
-    } else if (symex_is_followed(w)) {
-        const Formula *one = f_number(formulas(w), 1);
-        FormulaVec claims = list_claims(l, l->done ? f_add(formulas(w), l->done, one) : NULL);
-        while (drop_false(l, &claims))
+    } else if (symex_is_reachable(ex)) {
+        const Formula *one = f_number(formulas(ex), 1);
+        FormulaVec candidates =
+            list_candidates(l, l->done ? f_add(formulas(ex), l->done, one) : NULL);
+        while (drop_false(l, &candidates))
             any = true;
         for (uint32_t i = 0; i < l->tracked.len; i++) {
             Tracked *t = &l->tracked.data[i];
-            bool lost = t->valid && !place_read(w, &t->at)->valid;
-            t->valid = t->valid && !lost;
-            any = any || lost;
+            bool invalidated = t->valid && !place_read(ex, &t->at)->valid;
+            t->valid = t->valid && !invalidated;
+            any = any || invalidated;
         }
     }
-    w->jumps.len = jumps;
+    ex->jumps.len = jumps;
     fr->returns.len = fr->results.len = returns;
     return any;
 }
 
-static void forget_claims(Loop *l)
+static void drop_all(Loop *l)
 {
-    for (uint32_t i = 0; i < MOST_CLAIMS; i++)
+    for (uint32_t i = 0; i < MAX_CANDIDATES; i++)
         l->dropped[i] = true;
     for (uint32_t i = 0; i < l->tracked.len; i++)
         l->tracked.data[i].valid = false;
 }
 
 /* Finds the loop invariants. The search has its own, small limit of statements. */
-static void find_claims(Loop *l)
+static void infer_invariants(Loop *l)
 {
-    SymExec *w = l->walk;
-    uint64_t steps = w->steps;
-    if ((w->silent && !w->nested) || w->nested == MOST_NESTED || w->exhausted) {
-        forget_claims(l);
+    SymExec *ex = l->symex;
+    uint64_t steps = ex->stmts_left;
+    if ((ex->silent && !ex->inference_depth) || ex->inference_depth == MAX_NESTED ||
+        ex->exhausted) {
+        drop_all(l);
         return;
     }
-    w->steps = MOST_STATEMENTS;
-    w->nested++;
-    w->silent++;
-    l->sizes[l->nsizes++] = 1;
-    try_round(l, true);
-    w->now = slots_copy(w, &l->before);
-    FormulaVec claims = list_claims(l, l->done ? f_number(formulas(w), 0) : NULL);
-    while (drop_false(l, &claims))
+    ex->stmts_left = MAX_STATEMENTS;
+    ex->inference_depth++;
+    ex->silent++;
+    l->thresholds[l->nthresholds++] = 1;
+    try_iteration(l, true);
+    ex->state = state_copy(ex, &l->before);
+    FormulaVec candidates = list_candidates(l, l->done ? f_number(formulas(ex), 0) : NULL);
+    while (drop_false(l, &candidates))
         ;
     bool open = true;
-    for (uint32_t i = 0; i < MOST_ATTEMPTS && open && !w->exhausted; i++)
-        open = try_round(l, false);
-    if (open || w->exhausted)
-        forget_claims(l);
-    uint64_t used = MOST_STATEMENTS - w->steps;
-    w->silent--;
-    w->nested--;
-    w->exhausted = false;
-    w->steps = !w->nested ? steps : steps > used ? steps - used : 0;
+    for (uint32_t i = 0; i < MAX_ATTEMPTS && open && !ex->exhausted; i++)
+        open = try_iteration(l, false);
+    if (open || ex->exhausted)
+        drop_all(l);
+    uint64_t used = MAX_STATEMENTS - ex->stmts_left;
+    ex->silent--;
+    ex->inference_depth--;
+    ex->exhausted = false;
+    ex->stmts_left = !ex->inference_depth ? steps : steps > used ? steps - used : 0;
 }
 
 /* Makes unknown what the body may change. */
-static void prepare(Loop *l)
+static void havoc_loop(Loop *l)
 {
-    SymExec *w = l->walk;
-    Forget f = {.walk = w, .alias_of = hir_aliases(w->program, w->frame->fn)};
-    l->before = slots_copy(w, &w->now);
-    hir_block_changes(l->body, forget_place, &f);
-    l->any = slots_copy(w, &w->now);
-    w->now = slots_copy(w, &l->before);
-    for (uint32_t i = 0; i < f.places.len && l->tracked.len < MOST_TRACKED; i++) {
-        const SVal *start = place_read(w, &f.places.data[i]);
+    SymExec *ex = l->symex;
+    Havoc f = {.symex = ex, .alias_of = hir_aliases(ex->program, ex->frame->fn)};
+    l->before = state_copy(ex, &ex->state);
+    hir_block_changes(l->body, havoc_place, &f);
+    l->havocked = state_copy(ex, &ex->state);
+    ex->state = state_copy(ex, &l->before);
+    for (uint32_t i = 0; i < f.places.len && l->tracked.len < MAX_TRACKED; i++) {
+        const SVal *start = place_read(ex, &f.places.data[i]);
         const Tracked t = {f.places.data[i], start, start->valid && start->type->validated};
-        vec_push(w->syms.arena, &l->tracked, t);
+        vec_push(ex->syms.arena, &l->tracked, t);
     }
 }
 
 /* ---- following ----------------------------------------------------------------------------- */
 
 /* In a function that must be written with sums, a loop that is no sum ends the attempt. */
-static void give_up(SymExec *w)
+static void give_up(SymExec *ex)
 {
-    w->lost = true;
-    symex_stop(w);
+    ex->summary_failed = true;
+    symex_stop(ex);
 }
 
-void symex_loop(SymExec *w, HStmt *s)
+void symex_loop(SymExec *ex, HStmt *s)
 {
     uint32_t label = s->loop.label;
-    if (w->summing) {
-        give_up(w);
+    if (ex->summarizing) {
+        give_up(ex);
         return;
     }
-    if (w->unroll == 0) {
-        Loop l = {.walk = w, .stmt = s, .body = &s->loop.body};
-        prepare(&l);
-        find_claims(&l);
-        enter_round(&l);
-        symex_block(w, &s->loop.body);
-        symex_land(w, label, true);
-        symex_stop(w);
+    if (ex->unroll == 0) {
+        Loop l = {.symex = ex, .stmt = s, .body = &s->loop.body};
+        havoc_loop(&l);
+        infer_invariants(&l);
+        enter_iteration(&l);
+        symex_block(ex, &s->loop.body);
+        symex_merge_jumps(ex, label, true);
+        symex_stop(ex);
     }
-    for (uint32_t i = 0; w->unroll && symex_is_followed(w); i++) {
-        if (i == w->unroll) {
-            w->cut = true;
-            symex_stop(w);
+    for (uint32_t i = 0; ex->unroll && symex_is_reachable(ex); i++) {
+        if (i == ex->unroll) {
+            ex->truncated = true;
+            symex_stop(ex);
             break;
         }
-        symex_block(w, &s->loop.body);
-        symex_land(w, label, true);
+        symex_block(ex, &s->loop.body);
+        symex_merge_jumps(ex, label, true);
     }
-    symex_land(w, label, false);
+    symex_merge_jumps(ex, label, false);
 }
 
 /* Follows one arbitrary round of a range loop, and then the state after the loop. */
-static void any_round(SymExec *w, HStmt *s, const Formula *lo, const Formula *last)
+static void arbitrary_iteration(SymExec *ex, HStmt *s, const Formula *lo, const Formula *last)
 {
-    Formulas *f = formulas(w);
+    Formulas *f = formulas(ex);
     Wide low, high;
-    type_limits(s->range.local->type, &low, &high);
+    type_bounds(s->range.local->type, &low, &high);
     const Formula *i = f_fresh_int(f, s->range.local->name, low, high), *one = f_number(f, 1);
-    Loop l = {.walk = w,
+    Loop l = {.symex = ex,
               .stmt = s,
               .body = &s->range.body,
               .index = i,
               .done = f_sub(f, i, lo),
               .within = f_and(f, f_le(f, lo, i), f_le(f, i, last))};
-    uint32_t mark = f_unknowns(f);
-    prepare(&l);
-    symex_find_sums(w, s, &l.any, mark, &l.grown);
-    find_claims(&l);
+    uint32_t mark = f_fresh_count(f);
+    havoc_loop(&l);
+    symex_find_sums(ex, s, &l.havocked, mark, &l.accumulators);
+    infer_invariants(&l);
     const Formula *in_loop = f_fresh_bool(f, "in a loop");
-    enter_round(&l);
-    symex_assume(w, in_loop);
-    symex_block(w, &s->range.body);
-    symex_land(w, s->range.label, true);
+    enter_iteration(&l);
+    symex_assume(ex, in_loop);
+    symex_block(ex, &s->range.body);
+    symex_merge_jumps(ex, s->range.label, true);
     const Formula *all =
         f_ite(f, f_le(f, lo, last), f_add(f, f_sub(f, last, lo), one), f_number(f, 0));
-    w->now = l.any;
+    ex->state = l.havocked;
     for (uint32_t k = 0; k < l.tracked.len; k++)
         if (l.tracked.data[k].valid)
-            place_write(w, &l.tracked.data[k].at,
-                        sym_marked_valid(&w->syms, place_read(w, &l.tracked.data[k].at)));
-    FormulaVec claims = list_claims(&l, all);
-    symex_assume(w, all_claims(&l, &claims));
-    symex_after_sums(w, &l.grown);
-    symex_assume(w, f_not(f, in_loop));
+            place_write(ex, &l.tracked.data[k].at,
+                        sym_marked_valid(&ex->syms, place_read(ex, &l.tracked.data[k].at)));
+    FormulaVec candidates = list_candidates(&l, all);
+    symex_assume(ex, conjunction(&l, &candidates));
+    symex_assume_final_sums(ex, &l.accumulators);
+    symex_assume(ex, f_not(f, in_loop));
 }
 
-void symex_range(SymExec *w, HStmt *s)
+void symex_range(SymExec *ex, HStmt *s)
 {
-    Formulas *f = formulas(w);
+    Formulas *f = formulas(ex);
     HType *t = s->range.local->type;
-    if (w->summing) {
-        if (!symex_sum_up(w, s))
-            give_up(w);
+    if (ex->summarizing) {
+        if (!symex_summarize_loop(ex, s))
+            give_up(ex);
         return;
     }
-    const Formula *lo = symex_expr(w, s->range.lo)->value, *hi = symex_expr(w, s->range.hi)->value;
+    const Formula *lo = symex_expr(ex, s->range.lo)->value,
+                  *hi = symex_expr(ex, s->range.hi)->value;
     const Formula *last = s->range.inclusive ? hi : f_sub(f, hi, f_number(f, 1));
-    if (w->unroll == 0)
-        any_round(w, s, lo, last);
-    Slots end = {.when = f_bool(f, false)};
-    for (uint32_t k = 0; w->unroll && symex_is_followed(w); k++) {
+    if (ex->unroll == 0)
+        arbitrary_iteration(ex, s, lo, last);
+    SymState end = {.path_cond = f_bool(f, false)};
+    for (uint32_t k = 0; ex->unroll && symex_is_reachable(ex); k++) {
         const Formula *i = f_add(f, lo, f_number(f, k));
-        Slots out = slots_copy(w, &w->now);
-        out.when = f_and(f, w->now.when, f_less(f, last, i));
-        end = slots_join(w, &end, &out);
-        symex_assume(w, f_le(f, i, last));
-        if (k == w->unroll && symex_is_followed(w)) {
-            w->cut = true;
-            symex_stop(w);
+        SymState out = state_copy(ex, &ex->state);
+        out.path_cond = f_and(f, ex->state.path_cond, f_less(f, last, i));
+        end = state_merge(ex, &end, &out);
+        symex_assume(ex, f_le(f, i, last));
+        if (k == ex->unroll && symex_is_reachable(ex)) {
+            ex->truncated = true;
+            symex_stop(ex);
         }
-        if (!symex_is_followed(w))
+        if (!symex_is_reachable(ex))
             break;
-        symex_set_local(w, s->range.local, sym_scalar(&w->syms, t, i));
-        symex_block(w, &s->range.body);
-        symex_land(w, s->range.label, true);
+        symex_set_local(ex, s->range.local, sym_scalar(&ex->syms, t, i));
+        symex_block(ex, &s->range.body);
+        symex_merge_jumps(ex, s->range.label, true);
     }
-    if (w->unroll)
-        w->now = end;
-    symex_land(w, s->range.label, false);
+    if (ex->unroll)
+        ex->state = end;
+    symex_merge_jumps(ex, s->range.label, false);
 }

@@ -4,7 +4,7 @@
 #include <assert.h>
 
 typedef struct Prim {
-    SymExec *walk;
+    SymExec *symex;
     Formulas *f;
     HExpr *e;
     const SVal *args[3];
@@ -14,7 +14,7 @@ typedef struct Prim {
 
 static const SVal *scalar(const Prim *p, const Formula *v)
 {
-    return sym_scalar(&p->walk->syms, p->e->type, v);
+    return sym_scalar(&p->symex->syms, p->e->type, v);
 }
 
 static const Formula *number(const Prim *p, Wide v)
@@ -26,34 +26,34 @@ static const SVal *unknown(const Prim *p)
 {
     FormulaVec parts = {0};
     for (uint32_t i = 0; i < p->e->prim.args.len; i++)
-        sym_flatten(&p->walk->syms, p->args[i], &parts);
-    const char *name =
-        arena_printf(p->walk->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name, p->e->type->name);
+        sym_flatten(&p->symex->syms, p->args[i], &parts);
+    const char *name = arena_printf(p->symex->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name,
+                                    p->e->type->name);
     bool valid = true;
     for (uint32_t i = 0; i < p->e->prim.args.len; i++)
         valid = valid && p->args[i]->valid;
-    return sym_new(&p->walk->syms, p->e->type, name, parts.data, parts.len, valid);
+    return sym_new(&p->symex->syms, p->e->type, name, parts.data, parts.len, valid);
 }
 
 static const Formula *fits(const Prim *p, const HType *t, const Formula *v)
 {
     Wide low, high;
-    type_limits(t, &low, &high);
+    type_bounds(t, &low, &high);
     return f_and(p->f, f_le(p->f, number(p, low), v), f_le(p->f, v, number(p, high)));
 }
 
 static const SVal *fitting(const Prim *p, const Formula *v)
 {
-    symex_trap(p->walk, HTRAP_OVERFLOW, p->e->span, f_not(p->f, fits(p, p->e->type, v)));
+    symex_trap(p->symex, HTRAP_OVERFLOW, p->e->span, f_not(p->f, fits(p, p->e->type, v)));
     return scalar(p, v);
 }
 
 /* Some(v) if the condition holds, else None. */
 static const SVal *option(const Prim *p, const Formula *some, const SVal *v)
 {
-    SVals *s = &p->walk->syms;
+    SVals *s = &p->symex->syms;
     const SVal *none = sym_make(s, p->e->type, 0, NULL, 0);
-    return sym_if(s, some, sym_make(s, p->e->type, 1, &v, 1), none);
+    return sym_ite(s, some, sym_make(s, p->e->type, 1, &v, 1), none);
 }
 
 static const Formula *exact(const Prim *p)
@@ -74,7 +74,7 @@ static const Formula *exact(const Prim *p)
 static const SVal *wrapped(const Prim *p, const Formula *v)
 {
     Wide low, high;
-    type_limits(p->e->type, &low, &high);
+    type_bounds(p->e->type, &low, &high);
     Wide range = high - low + 1;
     const Formula *above = f_less(p->f, number(p, high), v);
     const Formula *below = f_less(p->f, v, number(p, low));
@@ -85,7 +85,7 @@ static const SVal *wrapped(const Prim *p, const Formula *v)
 static const SVal *saturated(const Prim *p, const Formula *v)
 {
     Wide low, high;
-    type_limits(p->e->type, &low, &high);
+    type_bounds(p->e->type, &low, &high);
     const Formula *above = f_less(p->f, number(p, high), v);
     const Formula *below = f_less(p->f, v, number(p, low));
     return scalar(p, f_ite(p->f, above, number(p, high), f_ite(p->f, below, number(p, low), v)));
@@ -97,11 +97,11 @@ static const SVal *checked(const Prim *p, const Formula *v)
     const Formula *good = fits(p, t, v);
     if (p->e->prim.op == HP_CHK_DIV)
         good = f_and(p->f, good, f_not(p->f, f_equal(p->f, p->b, number(p, 0))));
-    return option(p, good, sym_scalar(&p->walk->syms, p->args[0]->type, v));
+    return option(p, good, sym_scalar(&p->symex->syms, p->args[0]->type, v));
 }
 
 /* a * b / c is at most a, if b is at most c. All are unsigned. */
-static void know_part(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
+static void add_fraction_lemma(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
 {
     f_add_lemma(p->f, v, f_or(p->f, f_less(p->f, p->c, b), f_le(p->f, v, a)));
 }
@@ -109,7 +109,7 @@ static void know_part(const Prim *p, const Formula *v, const Formula *a, const F
 static const SVal *mul_div(const Prim *p)
 {
     const Formula *zero = number(p, 0), *product = f_mul(p->f, p->a, p->b);
-    symex_trap(p->walk, HTRAP_DIV_ZERO, p->e->span, f_equal(p->f, p->c, zero));
+    symex_trap(p->symex, HTRAP_DIV_ZERO, p->e->span, f_equal(p->f, p->c, zero));
     const Formula *q = f_div(p->f, product, p->c), *r = f_rem(p->f, product, p->c);
     const Formula *up = f_bool(p->f, false);
     if (p->e->prim.op == HP_MUL_DIV_CEIL)
@@ -120,33 +120,33 @@ static const SVal *mul_div(const Prim *p)
         up = f_or(p->f, f_less(p->f, p->c, twice), f_and(p->f, f_equal(p->f, p->c, twice), odd));
     }
     const Formula *v = f_ite(p->f, up, f_add(p->f, q, number(p, 1)), q);
-    know_part(p, v, p->a, p->b);
-    know_part(p, v, p->b, p->a);
+    add_fraction_lemma(p, v, p->a, p->b);
+    add_fraction_lemma(p, v, p->b, p->a);
     return fitting(p, v);
 }
 
 /* A constant that is shifted to the left grows with the count, until bits are lost. */
-static const SVal *shifted_so_far(const Prim *p, Wide high)
+static const SVal *shifted_constant(const Prim *p, Wide high)
 {
     const SVal *v = unknown(p);
-    Wide most = f_is_constant(p->a) ? p->a->constant : 0;
-    for (Wide count = 0; most > 0 && most <= high; count++, most *= 2)
-        f_add_lemma(p->f, v->value,
-                    f_or(p->f, f_less(p->f, number(p, count), p->b),
-                         f_le(p->f, v->value, number(p, most))));
+    Wide max = f_is_constant(p->a) ? p->a->constant : 0;
+    for (Wide count = 0; max > 0 && max <= high; count++, max *= 2)
+        f_add_lemma(
+            p->f, v->value,
+            f_or(p->f, f_less(p->f, number(p, count), p->b), f_le(p->f, v->value, number(p, max))));
     return v;
 }
 
 static const SVal *shifted(const Prim *p)
 {
     Wide low, high;
-    type_limits(p->e->type, &low, &high);
+    type_bounds(p->e->type, &low, &high);
     Wide range = high - low + 1, bits = 0;
     while ((Wide)1 << bits < range)
         bits++;
-    symex_trap(p->walk, HTRAP_SHIFT, p->e->span, f_le(p->f, number(p, bits), p->b));
+    symex_trap(p->symex, HTRAP_SHIFT, p->e->span, f_le(p->f, number(p, bits), p->b));
     if (low < 0 || !f_is_constant(p->b) || p->b->constant >= bits)
-        return low < 0 || p->e->prim.op == HP_SHR ? unknown(p) : shifted_so_far(p, high);
+        return low < 0 || p->e->prim.op == HP_SHR ? unknown(p) : shifted_constant(p, high);
     const Formula *by = number(p, (Wide)1 << p->b->constant);
     if (p->e->prim.op == HP_SHR)
         return scalar(p, f_div(p->f, p->a, by));
@@ -196,28 +196,28 @@ static const SVal *of_numbers(const Prim *p)
 
 static const Formula *length(const Prim *p)
 {
-    return sym_length(&p->walk->syms, p->args[0]);
+    return sym_length(&p->symex->syms, p->args[0]);
 }
 
 /* Gives the changed place an unknown value of this length. */
 static void change(const Prim *p, const Formula *new_length, bool valid)
 {
-    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
-    *v = *sym_any(&p->walk->syms, p->args[0]->type, "changed");
+    SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
+    *v = *sym_fresh(&p->symex->syms, p->args[0]->type, "changed");
     v->length = new_length;
     v->valid = v->valid || (valid && p->args[0]->valid);
-    place_write(p->walk, &p->place, v);
+    place_write(p->symex, &p->place, v);
 }
 
 /* Inserts or removes a key of a map or set. Returns what was there before: the old value of a map,
    or whether a set has changed. */
 static const SVal *change_key(const Prim *p, bool present)
 {
-    SVals *s = &p->walk->syms;
+    SVals *s = &p->symex->syms;
     const SVal *map = p->args[0], *key = p->args[1], *value = p->args[2];
     const Formula *had = sym_has(s, map, key);
     const SVal *old = map->type->kind == HT_MAP ? sym_entry(s, map, key) : NULL;
-    place_write(p->walk, &p->place,
+    place_write(p->symex, &p->place,
                 sym_with_key(s, map, key, f_bool(p->f, present), present ? value : old));
     if (old)
         return option(p, had, old);
@@ -226,8 +226,8 @@ static const SVal *change_key(const Prim *p, bool present)
 
 static const SVal *popped(const Prim *p)
 {
-    const SVal *v = sym_any(&p->walk->syms, p->args[0]->type->elem, "popped");
-    return p->args[0]->valid ? sym_marked_valid(&p->walk->syms, v) : v;
+    const SVal *v = sym_fresh(&p->symex->syms, p->args[0]->type->elem, "popped");
+    return p->args[0]->valid ? sym_marked_valid(&p->symex->syms, v) : v;
 }
 
 static const SVal *changing(const Prim *p)
@@ -239,14 +239,14 @@ static const SVal *changing(const Prim *p)
     switch (p->e->prim.op) {
     case HP_LIST_RESERVE: break;
     case HP_LIST_PUSH:
-        place_write(p->walk, &p->place, sym_pushed(&p->walk->syms, p->args[0], p->args[1]));
+        place_write(p->symex, &p->place, sym_pushed(&p->symex->syms, p->args[0], p->args[1]));
         break;
     case HP_LIST_INSERT:
-        symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_less(p->f, n, p->b));
+        symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_less(p->f, n, p->b));
         change(p, f_add(p->f, n, one), valid);
         break;
     case HP_LIST_REMOVE:
-        symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_le(p->f, n, p->b));
+        symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_le(p->f, n, p->b));
         change(p, f_sub(p->f, n, one), valid);
         break;
     case HP_LIST_POP:
@@ -261,17 +261,17 @@ static const SVal *changing(const Prim *p)
     case HP_SET_REMOVE: return change_key(p, false);
     default: change(p, NULL, valid); break;
     }
-    return sym_any(&p->walk->syms, p->e->type, "old");
+    return sym_fresh(&p->symex->syms, p->e->type, "old");
 }
 
 /* The position of a key in a map or set. Only its sign counts, and the key that it stands for. */
 static const SVal *found(const Prim *p)
 {
-    SVals *s = &p->walk->syms;
+    SVals *s = &p->symex->syms;
     FormulaVec parts = {0};
     sym_flatten(s, p->args[0], &parts);
     sym_flatten(s, p->args[1], &parts);
-    const Formula *place = f_symbol(p->f, "place", parts.data, parts.len, 0, MOST_LENGTH);
+    const Formula *place = f_symbol(p->f, "place", parts.data, parts.len, 0, MAX_LENGTH);
     const Formula *has = sym_has(s, p->args[0], p->args[1]);
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *scalar(p, f_ite(p->f, has, place, number(p, -1)));
@@ -281,10 +281,10 @@ static const SVal *found(const Prim *p)
 
 static const SVal *key_at(const Prim *p)
 {
-    const SVal *key = sym_key_at(&p->walk->syms, p->args[0], p->b);
-    symex_assume(p->walk, sym_has(&p->walk->syms, p->args[0], key));
+    const SVal *key = sym_key_at(&p->symex->syms, p->args[0], p->b);
+    symex_assume(p->symex, sym_has(&p->symex->syms, p->args[0], key));
     if (key->valid && key->type->validated)
-        symex_assume(p->walk, symex_trusted(p->walk, key));
+        symex_assume(p->symex, symex_assumptions(p->symex, key));
     return key;
 }
 
@@ -292,18 +292,18 @@ static const SVal *key_at(const Prim *p)
 static const SVal *position(const Prim *p)
 {
     const SVal *v = unknown(p);
-    symex_assume(p->walk, f_and(p->f, f_le(p->f, number(p, -1), v->value),
-                                f_less(p->f, v->value, length(p))));
+    symex_assume(p->symex, f_and(p->f, f_le(p->f, number(p, -1), v->value),
+                                 f_less(p->f, v->value, length(p))));
     return v;
 }
 
 static const SVal *validated(const Prim *p)
 {
-    SVals *s = &p->walk->syms;
+    SVals *s = &p->symex->syms;
     SVal *list = ARENA_NEW(s->arena, SVal);
-    *list = *sym_any(s, p->e->type, "violations");
-    const Formula *some = f_fresh_int(p->f, "violations", 1, MOST_LENGTH);
-    const Formula *good = symex_valid(p->walk, p->args[0]);
+    *list = *sym_fresh(s, p->e->type, "violations");
+    const Formula *some = f_fresh_int(p->f, "violations", 1, MAX_LENGTH);
+    const Formula *good = symex_valid(p->symex, p->args[0]);
     list->length = f_ite(p->f, good, number(p, 0), some);
     return list;
 }
@@ -311,12 +311,12 @@ static const SVal *validated(const Prim *p)
 static const SVal *slice(const Prim *p)
 {
     const Formula *good = f_and(p->f, f_le(p->f, p->b, p->c), f_le(p->f, p->c, length(p)));
-    symex_trap(p->walk, HTRAP_INDEX, p->e->span, f_not(p->f, good));
+    symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_not(p->f, good));
     /* An offset may be inside a character, unless it is an end of the string. */
     const Formula *from = f_equal(p->f, p->b, number(p, 0)), *to = f_equal(p->f, p->c, length(p));
     const Formula *inside = f_not(p->f, f_and(p->f, from, to));
-    symex_trap(p->walk, HTRAP_UTF8, p->e->span, f_and(p->f, inside, f_fresh_bool(p->f, "inside")));
-    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
+    symex_trap(p->symex, HTRAP_UTF8, p->e->span, f_and(p->f, inside, f_fresh_bool(p->f, "inside")));
+    SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
     *v = *unknown(p);
     v->length = f_sub(p->f, p->c, p->b);
     return v;
@@ -324,9 +324,9 @@ static const SVal *slice(const Prim *p)
 
 static const SVal *joined(const Prim *p)
 {
-    SVal *v = ARENA_NEW(p->walk->syms.arena, SVal);
+    SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
     *v = *unknown(p);
-    v->length = f_add(p->f, length(p), sym_length(&p->walk->syms, p->args[1]));
+    v->length = f_add(p->f, length(p), sym_length(&p->symex->syms, p->args[1]));
     return v;
 }
 
@@ -334,7 +334,7 @@ static const SVal *of_others(const Prim *p)
 {
     const Formula *nan = number(p, sym_float(UINT64_MAX));
     switch (p->e->prim.op) {
-    case HP_IS_NAN: return sym_bool(&p->walk->syms, f_equal(p->f, p->a, nan));
+    case HP_IS_NAN: return sym_bool(&p->symex->syms, f_equal(p->f, p->a, nan));
     case HP_STR_CONCAT:
     case HP_LIST_CONCAT: return joined(p);
     case HP_STR_LEN:
@@ -353,31 +353,31 @@ static const SVal *of_others(const Prim *p)
     }
     const HType *t = p->args[0]->type;
     if (hir_prim(p->e->prim.op)->traps && t->kind != HT_F32 && t->kind != HT_F64)
-        symex_trap(p->walk, HTRAP_USER, p->e->span, f_fresh_bool(p->f, "trap"));
+        symex_trap(p->symex, HTRAP_USER, p->e->span, f_fresh_bool(p->f, "trap"));
     const SVal *v = unknown(p);
-    return t->kind == HT_F32 || t->kind == HT_F64 ? symex_float_prim(p->walk, p->e, v, p->a, p->b)
+    return t->kind == HT_F32 || t->kind == HT_F64 ? symex_float_prim(p->symex, p->e, v, p->a, p->b)
                                                   : v;
 }
 
-const SVal *symex_prim(SymExec *w, HExpr *e)
+const SVal *symex_prim(SymExec *ex, HExpr *e)
 {
-    Prim p = {.walk = w, .f = w->syms.f, .e = e};
+    Prim p = {.symex = ex, .f = ex->syms.f, .e = e};
     bool mutates = hir_prim(e->prim.op)->mutates;
     if (mutates) {
-        p.place = symex_place(w, e->prim.args.data[0]);
-        p.args[0] = place_read(w, &p.place);
+        p.place = symex_place(ex, e->prim.args.data[0]);
+        p.args[0] = place_read(ex, &p.place);
     }
     for (uint32_t i = mutates; i < e->prim.args.len; i++)
-        p.args[i] = symex_expr(w, e->prim.args.data[i]);
+        p.args[i] = symex_expr(ex, e->prim.args.data[i]);
     p.a = p.args[0]->value;
     p.b = p.args[1] ? p.args[1]->value : NULL;
     p.c = p.args[2] ? p.args[2]->value : NULL;
-    if (!symex_is_followed(w))
-        return sym_any(&w->syms, e->type, "unreached");
+    if (!symex_is_reachable(ex))
+        return sym_fresh(&ex->syms, e->type, "unreached");
     if (mutates)
         return changing(&p);
-    bool whole = type_is_whole(p.args[0]->type);
-    if (whole && e->prim.op >= HP_CHK_ADD && e->prim.op <= HP_CHK_DIV)
+    bool integer = type_is_integer(p.args[0]->type);
+    if (integer && e->prim.op >= HP_CHK_ADD && e->prim.op <= HP_CHK_DIV)
         return checked(&p, exact(&p));
-    return whole && type_is_whole(e->type) ? of_numbers(&p) : of_others(&p);
+    return integer && type_is_integer(e->type) ? of_numbers(&p) : of_others(&p);
 }

@@ -9,11 +9,11 @@ struct Formulas {
     Map table;   /* hash of a formula -> the latest one with it, linked through `chain` */
     Map chain;   /* id + 1 -> an older formula with the same hash */
     Map negated; /* id + 1 -> its negation */
-    Map known;   /* id + 1 -> what is always true of it */
+    Map lemmas;  /* id + 1 -> what is always true of it */
     Map defined; /* id + 1 -> a FormulaVec: see f_definition */
-    uint32_t count, unknowns;
+    uint32_t count, fresh_count;
     uint64_t work;
-    const Formula *yes, *no;
+    const Formula *true_, *false_;
 };
 
 Arena *formulas_arena(Formulas *f)
@@ -37,8 +37,8 @@ static uint64_t hash_of(const Formula *x)
     for (const char *s = x->name; s && *s; s++)
         h = mix(h, (unsigned char)*s);
     for (uint32_t i = 0; i < x->n; i++) {
-        h = mix(h, x->parts[i]->id);
-        h = x->factors ? mix(h, (uint64_t)x->factors[i]) : h;
+        h = mix(h, x->operands[i]->id);
+        h = x->coeffs ? mix(h, (uint64_t)x->coeffs[i]) : h;
     }
     return h;
 }
@@ -49,7 +49,7 @@ static bool is_equal(const Formula *a, const Formula *b)
         strcmp(a->name ? a->name : "", b->name ? b->name : "") != 0)
         return false;
     for (uint32_t i = 0; i < a->n; i++)
-        if (a->parts[i] != b->parts[i] || (a->factors && a->factors[i] != b->factors[i]))
+        if (a->operands[i] != b->operands[i] || (a->coeffs && a->coeffs[i] != b->coeffs[i]))
             return false;
     return true;
 }
@@ -65,15 +65,15 @@ static const Formula *intern(Formulas *f, const Formula *x)
             return old;
     Formula *new = ARENA_NEW(f->arena, Formula);
     *new = *x;
-    const Formula **parts = ARENA_ARRAY(f->arena, const Formula *, x->n);
-    Wide *factors = x->factors ? ARENA_ARRAY(f->arena, Wide, x->n) : NULL;
+    const Formula **operands = ARENA_ARRAY(f->arena, const Formula *, x->n);
+    Wide *coeffs = x->coeffs ? ARENA_ARRAY(f->arena, Wide, x->n) : NULL;
     for (uint32_t i = 0; i < x->n; i++) {
-        parts[i] = x->parts[i];
-        if (factors)
-            factors[i] = x->factors[i];
+        operands[i] = x->operands[i];
+        if (coeffs)
+            coeffs[i] = x->coeffs[i];
     }
-    new->parts = parts;
-    new->factors = factors;
+    new->operands = operands;
+    new->coeffs = coeffs;
     new->id = f->count++;
     if (last)
         map_put(f->arena, &f->chain, new->id + 1, (void *)(uintptr_t)last);
@@ -85,8 +85,8 @@ Formulas *formulas_new(Arena *a)
 {
     Formulas *f = ARENA_NEW(a, Formulas);
     f->arena = a;
-    f->yes = intern(f, &(Formula){.kind = F_TRUE});
-    f->no = intern(f, &(Formula){.kind = F_FALSE});
+    f->true_ = intern(f, &(Formula){.kind = F_TRUE});
+    f->false_ = intern(f, &(Formula){.kind = F_FALSE});
     return f;
 }
 
@@ -100,17 +100,17 @@ void f_add_work(Formulas *f, uint64_t work)
     f->work += work;
 }
 
-void f_add_lemma(Formulas *f, const Formula *of, const Formula *fact)
+void f_add_lemma(Formulas *f, const Formula *of, const Formula *lemma)
 {
-    const Formula *all = f_and(f, f_lemmas(f, of), fact);
+    const Formula *all = f_and(f, f_lemmas(f, of), lemma);
     if (!f_is_true(all))
-        map_put(f->arena, &f->known, of->id + 1, (void *)(uintptr_t)all);
+        map_put(f->arena, &f->lemmas, of->id + 1, (void *)(uintptr_t)all);
 }
 
 const Formula *f_lemmas(const Formulas *f, const Formula *of)
 {
-    const Formula *all = map_get(&f->known, of->id + 1);
-    return all ? all : f->yes;
+    const Formula *all = map_get(&f->lemmas, of->id + 1);
+    return all ? all : f->true_;
 }
 
 FormulaVec *f_definition(Formulas *f, const Formula *of, bool *is_new)
@@ -139,7 +139,7 @@ static Wide high_sum(Wide a, Wide b)
 }
 
 /* The least and greatest product of numbers in two ranges, or no limits. */
-static void product_limits(const Formula *a, const Formula *b, Wide *low, Wide *high)
+static void product_bounds(const Formula *a, const Formula *b, Wide *low, Wide *high)
 {
     const Wide x[2] = {a->low, a->high}, y[2] = {b->low, b->high};
     *low = WIDE_MAX;
@@ -158,7 +158,7 @@ static void product_limits(const Formula *a, const Formula *b, Wide *low, Wide *
 }
 
 /* A quotient or remainder is not further from 0 than the dividend. */
-static void quotient_limits(const Formula *a, Wide *low, Wide *high)
+static void quotient_bounds(const Formula *a, Wide *low, Wide *high)
 {
     *low = a->low > 0 ? 0 : a->low;
     *high = a->high < 0 ? 0 : a->high;
@@ -171,61 +171,64 @@ const Formula *f_number(Formulas *f, Wide v)
     return intern(f, &(Formula){.kind = F_SUM, .constant = v, .low = v, .high = v});
 }
 
-const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *parts, uint32_t n,
+const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *operands, uint32_t n,
                         Wide low, Wide high)
 {
     if (low == high)
         return f_number(f, low);
-    return intern(
-        f, &(Formula){
-               .kind = F_SYMBOL, .name = name, .parts = parts, .n = n, .low = low, .high = high});
+    return intern(f, &(Formula){.kind = F_SYMBOL,
+                                .name = name,
+                                .operands = operands,
+                                .n = n,
+                                .low = low,
+                                .high = high});
 }
 
 const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high)
 {
-    return f_symbol(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->unknowns++), NULL, 0, low,
-                    high);
+    return f_symbol(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->fresh_count++), NULL, 0,
+                    low, high);
 }
 
-uint32_t f_unknowns(const Formulas *f)
+uint32_t f_fresh_count(const Formulas *f)
 {
-    return f->unknowns;
+    return f->fresh_count;
 }
 
 /* Names tell which unknown numbers they were made from: "x?12.amount". */
-static bool is_newer_name(const char *name, uint32_t unknowns)
+static bool is_newer_name(const char *name, uint32_t fresh_count)
 {
     for (const char *at = strchr(name, '?'); at; at = strchr(at + 1, '?'))
-        if (strtoul(at + 1, NULL, 10) >= unknowns)
+        if (strtoul(at + 1, NULL, 10) >= fresh_count)
             return true;
     return false;
 }
 
-static bool is_older(Arena *a, Map *seen, const Formula *x, uint32_t unknowns)
+static bool predates(Arena *a, Map *seen, const Formula *x, uint32_t fresh_count)
 {
     if (map_put(a, seen, x->id + 1, (void *)(uintptr_t)x))
         return true;
-    if (x->name && is_newer_name(x->name, unknowns))
+    if (x->name && is_newer_name(x->name, fresh_count))
         return false;
     for (uint32_t i = 0; i < x->n; i++)
-        if (!is_older(a, seen, x->parts[i], unknowns))
+        if (!predates(a, seen, x->operands[i], fresh_count))
             return false;
     return true;
 }
 
-bool f_is_older(const Formulas *f, const Formula *a, uint32_t unknowns)
+bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count)
 {
     Map seen = {0};
-    return is_older(f->arena, &seen, a, unknowns);
+    return predates(f->arena, &seen, a, fresh_count);
 }
 
 /* A sum under construction: parts in ascending order of their ids. */
 typedef struct Sum {
-    const Formula **parts;
-    Wide *factors;
+    const Formula **operands;
+    Wide *coeffs;
     uint32_t n;
     Wide constant;
-    bool lost; /* a number did not fit */
+    bool overflow; /* a number did not fit */
 } Sum;
 
 static uint32_t terms_of(const Formula *a)
@@ -233,18 +236,18 @@ static uint32_t terms_of(const Formula *a)
     return a->kind == F_SUM ? a->n : 1;
 }
 
-static const Formula *term_at(const Formula *a, uint32_t i, Wide *factor)
+static const Formula *term_at(const Formula *a, uint32_t i, Wide *coeff)
 {
-    *factor = a->kind == F_SUM ? a->factors[i] : 1;
-    return a->kind == F_SUM ? a->parts[i] : a;
+    *coeff = a->kind == F_SUM ? a->coeffs[i] : 1;
+    return a->kind == F_SUM ? a->operands[i] : a;
 }
 
-static void put_term(Sum *s, const Formula *part, Wide factor)
+static void put_term(Sum *s, const Formula *part, Wide coeff)
 {
-    if (factor == 0)
+    if (coeff == 0)
         return;
-    s->parts[s->n] = part;
-    s->factors[s->n++] = factor;
+    s->operands[s->n] = part;
+    s->coeffs[s->n++] = coeff;
 }
 
 /* Appends a + scale * b. */
@@ -255,52 +258,52 @@ static void combine(Sum *s, const Formula *a, const Formula *b, Wide scale)
         Wide x = 0, y = 0;
         const Formula *p = i < n ? term_at(a, i, &x) : NULL, *q = k < m ? term_at(b, k, &y) : NULL;
         bool take_p = p && (!q || p->id <= q->id), take_q = q && (!p || q->id <= p->id);
-        Wide factor = 0;
-        s->lost |= take_q && !wide_mul(y, scale, &factor);
-        s->lost |= take_p && !wide_add(x, factor, &factor);
-        put_term(s, take_p ? p : q, factor);
+        Wide coeff = 0;
+        s->overflow |= take_q && !wide_mul(y, scale, &coeff);
+        s->overflow |= take_p && !wide_add(x, coeff, &coeff);
+        put_term(s, take_p ? p : q, coeff);
         i += take_p;
         k += take_q;
     }
     Wide left = a->kind == F_SUM ? a->constant : 0, right = 0;
-    s->lost |= b->kind == F_SUM && !wide_mul(b->constant, scale, &right);
-    s->lost |= !wide_add(left, right, &s->constant);
+    s->overflow |= b->kind == F_SUM && !wide_mul(b->constant, scale, &right);
+    s->overflow |= !wide_add(left, right, &s->constant);
 }
 
 static const Formula *finish(Formulas *f, const Sum *s)
 {
-    if (s->lost)
+    if (s->overflow)
         return f_fresh_int(f, "large", WIDE_MIN, WIDE_MAX);
-    if (s->n == 1 && s->factors[0] == 1 && s->constant == 0)
-        return s->parts[0];
+    if (s->n == 1 && s->coeffs[0] == 1 && s->constant == 0)
+        return s->operands[0];
     Wide low = s->constant, high = s->constant;
     for (uint32_t i = 0; i < s->n; i++) {
-        const Formula factor = {.low = s->factors[i], .high = s->factors[i]};
+        const Formula coeff = {.low = s->coeffs[i], .high = s->coeffs[i]};
         Wide from, to;
-        product_limits(&factor, s->parts[i], &from, &to);
+        product_bounds(&coeff, s->operands[i], &from, &to);
         low = low_sum(low, from);
         high = high_sum(high, to);
     }
     return intern(f, &(Formula){.kind = F_SUM,
-                                .parts = s->parts,
-                                .factors = s->factors,
+                                .operands = s->operands,
+                                .coeffs = s->coeffs,
                                 .n = s->n,
                                 .constant = s->constant,
                                 .low = low,
                                 .high = high});
 }
 
-enum { FEW_TERMS = 16 };
+enum { INLINE_TERMS = 16 };
 
 static const Formula *add_scaled(Formulas *f, const Formula *a, const Formula *b, Wide scale)
 {
-    uint32_t most = terms_of(a) + terms_of(b);
-    const Formula *parts[FEW_TERMS];
-    Wide factors[FEW_TERMS];
-    Sum s = {.parts = parts, .factors = factors};
-    if (most > FEW_TERMS) {
-        s.parts = ARENA_ARRAY(f->arena, const Formula *, most);
-        s.factors = ARENA_ARRAY(f->arena, Wide, most);
+    uint32_t max_terms = terms_of(a) + terms_of(b);
+    const Formula *operands[INLINE_TERMS];
+    Wide coeffs[INLINE_TERMS];
+    Sum s = {.operands = operands, .coeffs = coeffs};
+    if (max_terms > INLINE_TERMS) {
+        s.operands = ARENA_ARRAY(f->arena, const Formula *, max_terms);
+        s.coeffs = ARENA_ARRAY(f->arena, Wide, max_terms);
     }
     combine(&s, a, b, scale);
     return finish(f, &s);
@@ -316,9 +319,9 @@ const Formula *f_sub(Formulas *f, const Formula *a, const Formula *b)
     return add_scaled(f, a, b, -1);
 }
 
-const Formula *f_scale(Formulas *f, const Formula *a, Wide factor)
+const Formula *f_scale(Formulas *f, const Formula *a, Wide coeff)
 {
-    return add_scaled(f, f_number(f, 0), a, factor);
+    return add_scaled(f, f_number(f, 0), a, coeff);
 }
 
 const Formula *f_mul(Formulas *f, const Formula *a, const Formula *b)
@@ -327,9 +330,9 @@ const Formula *f_mul(Formulas *f, const Formula *a, const Formula *b)
         return f_scale(f, b, a->constant);
     if (f_is_constant(b))
         return f_scale(f, a, b->constant);
-    const Formula *parts[2] = {a->id < b->id ? a : b, a->id < b->id ? b : a};
-    Formula x = {.kind = F_MUL, .parts = parts, .n = 2};
-    product_limits(a, b, &x.low, &x.high);
+    const Formula *operands[2] = {a->id < b->id ? a : b, a->id < b->id ? b : a};
+    Formula x = {.kind = F_MUL, .operands = operands, .n = 2};
+    product_bounds(a, b, &x.low, &x.high);
     if (a == b && x.low < 0)
         x.low = 0;
     return intern(f, &x);
@@ -344,12 +347,12 @@ const Formula *f_div(Formulas *f, const Formula *a, const Formula *b)
     if (f_is_constant(a) && f_is_constant(b))
         return f_number(f, a->constant / b->constant);
     Formula x = {.kind = F_DIV,
-                 .parts = (const Formula *[]){a, b},
+                 .operands = (const Formula *[]){a, b},
                  .n = 2,
                  .low = WIDE_MIN,
                  .high = WIDE_MAX};
     if (b->low >= 0)
-        quotient_limits(a, &x.low, &x.high);
+        quotient_bounds(a, &x.low, &x.high);
     if (f_is_constant(b) && b->constant > 0) {
         x.low = wide_is_finite(x.low) ? x.low / b->constant : x.low;
         x.high = wide_is_finite(x.high) ? x.high / b->constant : x.high;
@@ -363,8 +366,8 @@ const Formula *f_rem(Formulas *f, const Formula *a, const Formula *b)
         return f_number(f, 0);
     if (f_is_constant(a) && f_is_constant(b))
         return f_number(f, a->constant % b->constant);
-    Formula x = {.kind = F_REM, .parts = (const Formula *[]){a, b}, .n = 2};
-    quotient_limits(a, &x.low, &x.high);
+    Formula x = {.kind = F_REM, .operands = (const Formula *[]){a, b}, .n = 2};
+    quotient_bounds(a, &x.low, &x.high);
     if (b->low >= 0 && b->high > 0 && b->high != WIDE_MAX) {
         x.high = x.high < b->high - 1 ? x.high : b->high - 1;
         x.low = x.low > 1 - b->high ? x.low : 1 - b->high;
@@ -380,7 +383,7 @@ const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const F
     if (f_is_false(cond))
         return b;
     return intern(f, &(Formula){.kind = F_ITE,
-                                .parts = (const Formula *[]){cond, a, b},
+                                .operands = (const Formula *[]){cond, a, b},
                                 .n = 3,
                                 .low = a->low < b->low ? a->low : b->low,
                                 .high = a->high > b->high ? a->high : b->high});
@@ -390,22 +393,23 @@ const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const F
 
 const Formula *f_bool(Formulas *f, bool v)
 {
-    return v ? f->yes : f->no;
+    return v ? f->true_ : f->false_;
 }
 
-const Formula *f_bool_var(Formulas *f, const char *name, const Formula *const *parts, uint32_t n)
+const Formula *f_bool_var(Formulas *f, const char *name, const Formula *const *operands, uint32_t n)
 {
-    return intern(f, &(Formula){.kind = F_BOOL_VAR, .name = name, .parts = parts, .n = n});
+    return intern(f, &(Formula){.kind = F_BOOL_VAR, .name = name, .operands = operands, .n = n});
 }
 
 const Formula *f_fresh_bool(Formulas *f, const char *name)
 {
-    return f_bool_var(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->unknowns++), NULL, 0);
+    return f_bool_var(f, arena_printf(f->arena, "%s?%u", name, (unsigned)f->fresh_count++), NULL,
+                      0);
 }
 
-static const Formula *both(Formulas *f, FormulaKind kind, const Formula *a, const Formula *b)
+static const Formula *connective(Formulas *f, FormulaKind kind, const Formula *a, const Formula *b)
 {
-    return intern(f, &(Formula){.kind = kind, .parts = (const Formula *[]){a, b}, .n = 2});
+    return intern(f, &(Formula){.kind = kind, .operands = (const Formula *[]){a, b}, .n = 2});
 }
 
 static const Formula *known_negation(Formulas *f, const Formula *a)
@@ -416,38 +420,38 @@ static const Formula *known_negation(Formulas *f, const Formula *a)
 enum { LOOK_BACK = 64 };
 
 /* Whether x, or its negation, is one of the latest conditions that were joined to a. */
-static bool has_condition(const Formula *a, const Formula *x)
+static bool has_conjunct(const Formula *a, const Formula *x)
 {
     for (int i = 0; i < LOOK_BACK; i++) {
         if (a == x)
             return true;
         if (a->kind != F_AND)
             return false;
-        if (a->parts[1] == x)
+        if (a->operands[1] == x)
             return true;
-        a = a->parts[0];
+        a = a->operands[0];
     }
     return false;
 }
 
 const Formula *f_and(Formulas *f, const Formula *a, const Formula *b)
 {
-    if (f_is_false(a) || f_is_true(b) || has_condition(a, b))
+    if (f_is_false(a) || f_is_true(b) || has_conjunct(a, b))
         return a;
     if (f_is_false(b) || f_is_true(a))
         return b;
     const Formula *opposite = known_negation(f, b);
-    if (opposite && has_condition(a, opposite))
-        return f->no;
+    if (opposite && has_conjunct(a, opposite))
+        return f->false_;
     if (b->kind == F_AND)
-        return f_and(f, f_and(f, a, b->parts[0]), b->parts[1]);
-    return both(f, F_AND, a, b);
+        return f_and(f, f_and(f, a, b->operands[0]), b->operands[1]);
+    return connective(f, F_AND, a, b);
 }
 
 static uint32_t length_of(const Formula *a)
 {
     uint32_t n = 0;
-    for (; a->kind == F_AND; a = a->parts[0])
+    for (; a->kind == F_AND; a = a->operands[0])
         n++;
     return n;
 }
@@ -456,28 +460,28 @@ static uint32_t length_of(const Formula *a)
 static const Formula *rest_after(Formulas *f, const Formula *a, const Formula *common)
 {
     if (a == common)
-        return f->yes;
-    return f_and(f, rest_after(f, a->parts[0], common), a->parts[1]);
+        return f->true_;
+    return f_and(f, rest_after(f, a->operands[0], common), a->operands[1]);
 }
 
 /* Returns the formula with which both begin, or NULL. */
-static const Formula *common_start(const Formula *a, const Formula *b)
+static const Formula *common_prefix(const Formula *a, const Formula *b)
 {
     uint32_t n = length_of(a), m = length_of(b);
     for (; n > m; n--)
-        a = a->parts[0];
+        a = a->operands[0];
     for (; m > n; m--)
-        b = b->parts[0];
+        b = b->operands[0];
     while (a != b && a->kind == F_AND && b->kind == F_AND) {
-        a = a->parts[0];
-        b = b->parts[0];
+        a = a->operands[0];
+        b = b->operands[0];
     }
     return a == b ? a : NULL;
 }
 
-const Formula *f_apart(Formulas *f, const Formula *a, const Formula *b)
+const Formula *f_without_prefix(Formulas *f, const Formula *a, const Formula *b)
 {
-    const Formula *common = common_start(a, b);
+    const Formula *common = common_prefix(a, b);
     return common ? rest_after(f, a, common) : a;
 }
 
@@ -490,22 +494,22 @@ const Formula *f_or(Formulas *f, const Formula *a, const Formula *b)
     if (f_is_true(b) || f_is_false(a))
         return b;
     if (known_negation(f, a) == b)
-        return f->yes;
-    const Formula *common = common_start(a, b);
+        return f->true_;
+    const Formula *common = common_prefix(a, b);
     if (common)
         return f_and(f, common, f_or(f, rest_after(f, a, common), rest_after(f, b, common)));
-    return both(f, F_OR, a, b);
+    return connective(f, F_OR, a, b);
 }
 
 static const Formula *negate(Formulas *f, const Formula *a)
 {
     switch (a->kind) {
-    case F_TRUE: return f->no;
-    case F_FALSE: return f->yes;
-    case F_NOT: return a->parts[0];
-    case F_AND: return f_or(f, f_not(f, a->parts[0]), f_not(f, a->parts[1]));
-    case F_OR: return f_and(f, f_not(f, a->parts[0]), f_not(f, a->parts[1]));
-    case F_LE_ZERO: return f_less(f, f_number(f, 0), a->parts[0]);
+    case F_TRUE: return f->false_;
+    case F_FALSE: return f->true_;
+    case F_NOT: return a->operands[0];
+    case F_AND: return f_or(f, f_not(f, a->operands[0]), f_not(f, a->operands[1]));
+    case F_OR: return f_and(f, f_not(f, a->operands[0]), f_not(f, a->operands[1]));
+    case F_LE_ZERO: return f_less(f, f_number(f, 0), a->operands[0]);
     case F_BOOL_VAR:
     case F_EQ_ZERO: break;
     case F_SUM:
@@ -515,7 +519,7 @@ static const Formula *negate(Formulas *f, const Formula *a)
     case F_REM:
     case F_ITE: assert(!f_is_number(a)); /* a number has no negation */
     }
-    return intern(f, &(Formula){.kind = F_NOT, .parts = &a, .n = 1});
+    return intern(f, &(Formula){.kind = F_NOT, .operands = &a, .n = 1});
 }
 
 const Formula *f_not(Formulas *f, const Formula *a)
@@ -530,22 +534,22 @@ const Formula *f_not(Formulas *f, const Formula *a)
 }
 
 /* Divides the factors by what they have in common. The constant is handled by the caller. */
-static const Formula *in_lowest_terms(Formulas *f, const Formula *a, bool zero, bool *never)
+static const Formula *divide_by_gcd(Formulas *f, const Formula *a, bool zero, bool *unsat)
 {
     Wide common = 0;
-    const Formula *const *parts = a->kind == F_SUM ? a->parts : &a;
+    const Formula *const *operands = a->kind == F_SUM ? a->operands : &a;
     Wide one = 1, constant = a->kind == F_SUM ? a->constant : 0;
-    const Wide *factors = a->kind == F_SUM ? a->factors : &one;
+    const Wide *coeffs = a->kind == F_SUM ? a->coeffs : &one;
     uint32_t n = terms_of(a);
     for (uint32_t i = 0; i < n; i++)
-        common = wide_gcd(common, factors[i]);
-    Wide sign = zero && factors[0] < 0 ? -1 : 1;
-    *never = zero && constant % common != 0;
-    if (*never || (common == 1 && sign == 1))
+        common = wide_gcd(common, coeffs[i]);
+    Wide sign = zero && coeffs[0] < 0 ? -1 : 1;
+    *unsat = zero && constant % common != 0;
+    if (*unsat || (common == 1 && sign == 1))
         return a;
     const Formula *sum = f_number(f, sign * wide_ceil_div(constant, common));
     for (uint32_t i = 0; i < n; i++)
-        sum = add_scaled(f, sum, parts[i], sign * (factors[i] / common));
+        sum = add_scaled(f, sum, operands[i], sign * (coeffs[i] / common));
     return sum;
 }
 
@@ -561,43 +565,43 @@ static bool is_decided(const Formula *a, bool at_most)
 
 /* If a sum has only one part, and that is a choice between numbers whose limits decide the
    comparison, what is left is a condition. Otherwise returns NULL. */
-static const Formula *decided_choice(Formulas *f, const Formula *a, CompareFn *compare)
+static const Formula *simplify_ite(Formulas *f, const Formula *a, CompareFn *compare)
 {
-    const Formula *choice = a->kind == F_SUM && a->n == 1 ? a->parts[0] : a;
-    if (choice->kind != F_ITE)
+    const Formula *ite = a->kind == F_SUM && a->n == 1 ? a->operands[0] : a;
+    if (ite->kind != F_ITE)
         return NULL;
-    Wide factor = a->kind == F_SUM ? a->factors[0] : 1;
+    Wide coeff = a->kind == F_SUM ? a->coeffs[0] : 1;
     const Formula *rest = f_number(f, a->kind == F_SUM ? a->constant : 0), *side[2];
     bool known[2];
     for (int i = 0; i < 2; i++) {
-        side[i] = add_scaled(f, rest, choice->parts[i + 1], factor);
+        side[i] = add_scaled(f, rest, ite->operands[i + 1], coeff);
         known[i] = is_decided(side[i], compare == at_most_zero);
     }
     if (!known[0] && !known[1])
         return NULL;
     for (int i = 0; i < 2; i++) {
-        side[i] = known[i] ? compare(f, side[i]) : decided_choice(f, side[i], compare);
+        side[i] = known[i] ? compare(f, side[i]) : simplify_ite(f, side[i], compare);
         if (!side[i])
             return NULL;
     }
-    const Formula *cond = choice->parts[0], *not_cond = f_not(f, cond);
+    const Formula *cond = ite->operands[0], *not_cond = f_not(f, cond);
     return f_or(f, f_and(f, cond, side[0]), f_and(f, not_cond, side[1]));
 }
 
 static const Formula *at_most_zero(Formulas *f, const Formula *a)
 {
-    bool never;
+    bool unsat;
     if (a->high <= 0)
-        return f->yes;
+        return f->true_;
     if (a->low > 0)
-        return f->no;
-    const Formula *decided = decided_choice(f, a, at_most_zero);
+        return f->false_;
+    const Formula *decided = simplify_ite(f, a, at_most_zero);
     if (decided)
         return decided;
-    a = in_lowest_terms(f, a, false, &never);
+    a = divide_by_gcd(f, a, false, &unsat);
     if (a->high <= 0 || a->low > 0)
         return f_bool(f, a->high <= 0);
-    return intern(f, &(Formula){.kind = F_LE_ZERO, .parts = &a, .n = 1});
+    return intern(f, &(Formula){.kind = F_LE_ZERO, .operands = &a, .n = 1});
 }
 
 const Formula *f_le(Formulas *f, const Formula *a, const Formula *b)
@@ -612,16 +616,16 @@ const Formula *f_less(Formulas *f, const Formula *a, const Formula *b)
 
 static const Formula *is_zero(Formulas *f, const Formula *d)
 {
-    bool never = false;
+    bool unsat = false;
     if (f_is_constant(d))
         return f_bool(f, d->constant == 0);
     if (d->low > 0 || d->high < 0)
-        return f->no;
-    const Formula *decided = decided_choice(f, d, is_zero);
+        return f->false_;
+    const Formula *decided = simplify_ite(f, d, is_zero);
     if (decided)
         return decided;
-    d = in_lowest_terms(f, d, true, &never);
-    return never ? f->no : intern(f, &(Formula){.kind = F_EQ_ZERO, .parts = &d, .n = 1});
+    d = divide_by_gcd(f, d, true, &unsat);
+    return unsat ? f->false_ : intern(f, &(Formula){.kind = F_EQ_ZERO, .operands = &d, .n = 1});
 }
 
 const Formula *f_equal(Formulas *f, const Formula *a, const Formula *b)
@@ -632,7 +636,7 @@ const Formula *f_equal(Formulas *f, const Formula *a, const Formula *b)
 const Formula *f_iff(Formulas *f, const Formula *a, const Formula *b)
 {
     if (a == b)
-        return f->yes;
+        return f->true_;
     if (f_is_true(a) || f_is_false(a))
         return f_is_true(a) ? b : f_not(f, b);
     if (f_is_true(b) || f_is_false(b))
@@ -644,9 +648,9 @@ const Formula *f_iff(Formulas *f, const Formula *a, const Formula *b)
 
 void model_set(Model *m, const Formula *of, Wide value)
 {
-    Wide *kept = ARENA_NEW(m->arena, Wide);
-    *kept = value;
-    map_put(m->arena, &m->values, of->id + 1, kept);
+    Wide *copy = ARENA_NEW(m->arena, Wide);
+    *copy = value;
+    map_put(m->arena, &m->values, of->id + 1, copy);
 }
 
 const Wide *model_get(const Model *m, const Formula *of)
@@ -656,21 +660,21 @@ const Wide *model_get(const Model *m, const Formula *of)
 
 /* Parts are shared, and some formulas have more ways to a part than anybody can follow. So what was
    computed is kept, unless the formula is small. */
-typedef struct Computing {
+typedef struct ModelEval {
     const Model *model;
-    uint32_t looked_at;
+    uint32_t visited;
     Arena *arena; /* of `done`; made when it is needed */
-    Map done;     /* Formula.id + 1 -> Wide */
-} Computing;
+    Map memo;     /* Formula.id + 1 -> Wide */
+} ModelEval;
 
-static bool compute(Computing *c, const Formula *a, Wide *out);
+static bool evaluate(ModelEval *c, const Formula *a, Wide *out);
 
-static bool compute_sum(Computing *c, const Formula *a, Wide *out)
+static bool evaluate_sum(ModelEval *c, const Formula *a, Wide *out)
 {
     Wide sum = a->constant;
     for (uint32_t i = 0; i < a->n; i++) {
         Wide v;
-        if (!compute(c, a->parts[i], &v) || !wide_mul(v, a->factors[i], &v) ||
+        if (!evaluate(c, a->operands[i], &v) || !wide_mul(v, a->coeffs[i], &v) ||
             !wide_add(sum, v, &sum))
             return false;
     }
@@ -683,34 +687,35 @@ static Wide nearest_to_zero(const Formula *a)
     return a->low > 0 ? a->low : a->high < 0 ? a->high : 0;
 }
 
-static bool compute_from_parts(Computing *c, const Formula *a, Wide *out)
+static bool evaluate_node(ModelEval *c, const Formula *a, Wide *out)
 {
     Wide x, y;
     switch (a->kind) {
-    case F_SUM: return compute_sum(c, a, out);
+    case F_SUM: return evaluate_sum(c, a, out);
     case F_SYMBOL: *out = nearest_to_zero(a); return true;
     case F_BOOL_VAR:
     case F_FALSE: *out = 0; return true;
     case F_TRUE: *out = 1; return true;
     case F_MUL:
-        return compute(c, a->parts[0], &x) && compute(c, a->parts[1], &y) && wide_mul(x, y, out);
+        return evaluate(c, a->operands[0], &x) && evaluate(c, a->operands[1], &y) &&
+               wide_mul(x, y, out);
     case F_DIV:
     case F_REM:
-        if (!compute(c, a->parts[0], &x) || !compute(c, a->parts[1], &y))
+        if (!evaluate(c, a->operands[0], &x) || !evaluate(c, a->operands[1], &y))
             return false;
         *out = y == 0 ? 0 : a->kind == F_DIV ? x / y : x % y;
         return true;
-    case F_ITE: return compute(c, a->parts[0], &x) && compute(c, a->parts[x ? 1 : 2], out);
+    case F_ITE: return evaluate(c, a->operands[0], &x) && evaluate(c, a->operands[x ? 1 : 2], out);
     case F_AND:
     case F_OR:
-        if (!compute(c, a->parts[0], &x))
+        if (!evaluate(c, a->operands[0], &x))
             return false;
         *out = x;
-        return (a->kind == F_OR) == (x != 0) || compute(c, a->parts[1], out);
+        return (a->kind == F_OR) == (x != 0) || evaluate(c, a->operands[1], out);
     case F_NOT:
     case F_EQ_ZERO:
     case F_LE_ZERO:
-        if (!compute(c, a->parts[0], &x))
+        if (!evaluate(c, a->operands[0], &x))
             return false;
         *out = a->kind == F_LE_ZERO ? x <= 0 : x == 0;
         return true;
@@ -718,31 +723,31 @@ static bool compute_from_parts(Computing *c, const Formula *a, Wide *out)
     return false;
 }
 
-static bool compute(Computing *c, const Formula *a, Wide *out)
+static bool evaluate(ModelEval *c, const Formula *a, Wide *out)
 {
-    enum { FEW = 64 };
+    enum { MEMO_THRESHOLD = 64 };
     const Wide *known = model_get(c->model, a);
-    known = known ? known : map_get(&c->done, a->id + 1);
+    known = known ? known : map_get(&c->memo, a->id + 1);
     if (known) {
         *out = *known;
         return true;
     }
-    if (!compute_from_parts(c, a, out))
+    if (!evaluate_node(c, a, out))
         return false;
-    if (a->n && c->looked_at++ >= FEW) {
+    if (a->n && c->visited++ >= MEMO_THRESHOLD) {
         c->arena = c->arena ? c->arena : arena_new(0, NULL, NULL);
-        Wide *kept = ARENA_NEW(c->arena, Wide);
-        *kept = *out;
-        map_put(c->arena, &c->done, a->id + 1, kept);
+        Wide *copy = ARENA_NEW(c->arena, Wide);
+        *copy = *out;
+        map_put(c->arena, &c->memo, a->id + 1, copy);
     }
     return true;
 }
 
 bool model_value(const Model *m, const Formula *of, Wide *out)
 {
-    Computing c = {.model = m};
-    bool good = compute(&c, of, out);
+    ModelEval c = {.model = m};
+    bool ok = evaluate(&c, of, out);
     if (c.arena)
         arena_free(c.arena);
-    return good;
+    return ok;
 }

@@ -37,11 +37,11 @@ struct Formula {
     FormulaKind kind;
     uint32_t id; /* in the order of creation */
     uint32_t n;
-    const Formula *const *parts;
-    const Wide *factors; /* F_SUM: none is 0 */
-    Wide constant;       /* F_SUM */
-    Wide low, high;      /* numbers: the result is always in this range */
-    const char *name;    /* F_SYMBOL, F_BOOL_VAR */
+    const Formula *const *operands;
+    const Wide *coeffs; /* F_SUM: none is 0 */
+    Wide constant;      /* F_SUM */
+    Wide low, high;     /* numbers: the result is always in this range */
+    const char *name;   /* F_SYMBOL, F_BOOL_VAR */
 };
 
 typedef struct Formulas Formulas;
@@ -57,16 +57,16 @@ void f_add_work(Formulas *f, uint64_t work);
 const Formula *f_number(Formulas *f, Wide v);
 /* `low` and `high` limit the number (WIDE_MIN, WIDE_MAX: no limit). They belong to the name: equal
    names have equal limits. */
-const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *parts, uint32_t n,
+const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *operands, uint32_t n,
                         Wide low, Wide high);
 /* A new unknown number that is equal to no other formula. */
 const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high);
 /* How many there are. Whether a formula speaks of none that were made after the first ones. */
-uint32_t f_unknowns(const Formulas *f);
-bool f_is_older(const Formulas *f, const Formula *a, uint32_t unknowns);
+uint32_t f_fresh_count(const Formulas *f);
+bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count);
 const Formula *f_add(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_sub(Formulas *f, const Formula *a, const Formula *b);
-const Formula *f_scale(Formulas *f, const Formula *a, Wide factor);
+const Formula *f_scale(Formulas *f, const Formula *a, Wide coeff);
 const Formula *f_mul(Formulas *f, const Formula *a, const Formula *b);
 /* A divisor of 0 gives 0. Programs trap there, so nobody relies on it. */
 const Formula *f_div(Formulas *f, const Formula *a, const Formula *b);
@@ -74,13 +74,14 @@ const Formula *f_rem(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const Formula *b);
 
 const Formula *f_bool(Formulas *f, bool v);
-const Formula *f_bool_var(Formulas *f, const char *name, const Formula *const *parts, uint32_t n);
+const Formula *f_bool_var(Formulas *f, const char *name, const Formula *const *operands,
+                          uint32_t n);
 const Formula *f_fresh_bool(Formulas *f, const char *name);
 const Formula *f_and(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_or(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_not(Formulas *f, const Formula *a);
 /* Returns the conditions of `a` after those with which `b` begins, too. */
-const Formula *f_apart(Formulas *f, const Formula *a, const Formula *b);
+const Formula *f_without_prefix(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_le(Formulas *f, const Formula *a, const Formula *b); /* a <= b */
 const Formula *f_less(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_equal(Formulas *f, const Formula *a, const Formula *b);
@@ -105,7 +106,7 @@ static inline bool f_is_constant(const Formula *a)
 
 /* Notes what is always true of a formula, for instance of a product that is written as a symbol.
    `solve` and `smt_solve` use it wherever the formula occurs. */
-void f_add_lemma(Formulas *f, const Formula *of, const Formula *fact);
+void f_add_lemma(Formulas *f, const Formula *of, const Formula *lemma);
 const Formula *f_lemmas(const Formulas *f, const Formula *of); /* true if nothing is noted */
 
 /* The conditions that follow from how a number is computed. `solve` keeps them here, because it

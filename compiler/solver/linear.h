@@ -12,14 +12,14 @@ typedef enum SatResult {
     RESULT_UNKNOWN /* the steps were used up, or a number did not fit 128 bits */
 } SatResult;
 
-typedef enum RowKind { ROW_AT_MOST, ROW_ZERO, ROW_NOT_ZERO } RowKind;
+typedef enum RowKind { ROW_LE_ZERO, ROW_EQ_ZERO, ROW_NE_ZERO } RowKind;
 
 /* constant + Σ factors · columns is at most 0, is 0, or is not 0. */
 typedef struct Row {
     RowKind kind;
     uint32_t n;
     const uint32_t *columns;
-    const Wide *factors;
+    const Wide *coeffs;
     Wide constant;
 } Row;
 
@@ -30,7 +30,7 @@ typedef struct Linear {
     uint64_t *steps;        /* how many more may be made */
 } Linear;
 
-/* Whether there are fractions that satisfy the rows, without those of kind ROW_NOT_ZERO. */
+/* Whether there are fractions that satisfy the rows, without those of kind ROW_NE_ZERO. */
 SatResult linear_relaxation_feasible(const Linear *l);
 /* Finds whole numbers that satisfy all rows; `values` has room for one for each column. */
 SatResult linear_solve(const Linear *l, Wide *values);

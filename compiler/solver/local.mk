@@ -1,4 +1,4 @@
-# Sources of reason/: add each .c and .h here, sorted.
+# Sources of solver/: add each .c and .h here, sorted.
 libdolc_sources += \
     compiler/solver/formula.c compiler/solver/formula.h \
     compiler/solver/linear.c compiler/solver/linear.h \

@@ -12,7 +12,7 @@ typedef struct Script {
     FormulaVec symbols; /* unknown numbers and facts */
 } Script;
 
-enum { MOST_FORMULAS = 20000 }; /* larger ones are hardly ever decided */
+enum { MAX_FORMULAS = 20000 }; /* larger ones are hardly ever decided */
 
 /* ---- writing ------------------------------------------------------------------------------- */
 
@@ -40,7 +40,7 @@ static void put_operation(Out *o, const char *name, const Formula *a)
     out_printf(o, "(%s", name);
     for (uint32_t i = 0; i < a->n; i++) {
         out_char(o, ' ');
-        put_name(o, a->parts[i]);
+        put_name(o, a->operands[i]);
     }
     out_char(o, ')');
 }
@@ -51,9 +51,9 @@ static void put_sum(Out *o, const Formula *a)
     put_number(o, a->constant);
     for (uint32_t i = 0; i < a->n; i++) {
         out_str(o, " (* ");
-        put_number(o, a->factors[i]);
+        put_number(o, a->coeffs[i]);
         out_char(o, ' ');
-        put_name(o, a->parts[i]);
+        put_name(o, a->operands[i]);
         out_char(o, ')');
     }
     out_str(o, " 0)");
@@ -66,8 +66,8 @@ static void put_division(Out *o, const Formula *a)
     Out x = {0}, y = {0};
     bool quotient = a->kind == F_DIV;
     const char *op = quotient ? "div" : "mod";
-    put_name(&x, a->parts[0]);
-    put_name(&y, a->parts[1]);
+    put_name(&x, a->operands[0]);
+    put_name(&y, a->operands[1]);
     out_printf(o, "(ite (= %s 0) 0 (ite (>= %s 0) (%s %s %s) (- (%s (- %s) %s))))", y.data, x.data,
                op, x.data, y.data, op, x.data, y.data);
     out_free(&x);
@@ -94,7 +94,7 @@ static const Formula *function_of(Script *s, const Formula *a)
 
 /* Begins: the name is equal to what follows. z3 takes many times longer for `define-fun`, because
    it puts the body wherever the name occurs. */
-static void put_name_of(Out *o, const Formula *a, const char *sort)
+static void begin_definition(Out *o, const Formula *a, const char *sort)
 {
     out_printf(o, "(declare-const n%u %s)\n(assert (= n%u ", (unsigned)a->id, sort,
                (unsigned)a->id);
@@ -107,7 +107,7 @@ static void put_symbol(Script *s, const Formula *a)
     unsigned id = a->id;
     vec_push(s->arena, &s->symbols, a);
     if (f) {
-        put_name_of(&s->text, a, sort);
+        begin_definition(&s->text, a, sort);
         put_operation(&s->text, arena_printf(s->arena, "f%u", (unsigned)f->id), a);
         out_str(&s->text, "))\n");
     } else {
@@ -147,14 +147,14 @@ static void put_body(Out *o, const Formula *a)
 
 static void put(Script *s, const Formula *a);
 
-static void put_known(Script *s, const Formula *of)
+static void put_lemmas(Script *s, const Formula *of)
 {
-    const Formula *fact = f_lemmas(s->formulas, of);
-    if (f_is_true(fact))
+    const Formula *lemma = f_lemmas(s->formulas, of);
+    if (f_is_true(lemma))
         return;
-    put(s, fact);
+    put(s, lemma);
     out_str(&s->text, "(assert ");
-    put_name(&s->text, fact);
+    put_name(&s->text, lemma);
     out_str(&s->text, ")\n");
 }
 
@@ -162,30 +162,30 @@ static void put_known(Script *s, const Formula *of)
 static void put(Script *s, const Formula *a)
 {
     if (f_is_constant(a) || f_is_true(a) || f_is_false(a) || map_get(&s->written, a->id + 1) ||
-        s->written.len > MOST_FORMULAS)
+        s->written.len > MAX_FORMULAS)
         return;
     for (uint32_t i = 0; i < a->n; i++)
-        put(s, a->parts[i]);
+        put(s, a->operands[i]);
     if (map_get(&s->written, a->id + 1))
         return; /* what is known of a part speaks of this formula */
     map_put(s->arena, &s->written, a->id + 1, s);
     if (a->kind == F_SYMBOL || a->kind == F_BOOL_VAR) {
         put_symbol(s, a);
-        put_known(s, a);
+        put_lemmas(s, a);
         return;
     }
-    put_name_of(&s->text, a, f_is_number(a) ? "Int" : "Bool");
+    begin_definition(&s->text, a, f_is_number(a) ? "Int" : "Bool");
     put_body(&s->text, a);
     out_str(&s->text, "))\n");
-    put_known(s, a);
+    put_lemmas(s, a);
 }
 
-static void put_script(Script *s, const Formula *goal, uint64_t steps)
+static void put_script(Script *s, const Formula *query, uint64_t steps)
 {
     out_printf(&s->text, "(set-option :rlimit %llu)\n", (unsigned long long)steps);
-    put(s, goal);
+    put(s, query);
     out_str(&s->text, "(assert ");
-    put_name(&s->text, goal);
+    put_name(&s->text, query);
     out_str(&s->text, ")\n(check-sat)\n(echo \"values\")\n");
     for (uint32_t i = 0; i < s->symbols.len; i++)
         out_printf(&s->text, "(eval n%u)\n", (unsigned)s->symbols.data[i]->id);
@@ -243,16 +243,16 @@ static bool read_model(const Script *s, const char *at, Model *m)
 
 /* Whether the solver has come to the end of the script. Its exit code tells nothing: z3 calls it an
    error that an impossible formula has no values. */
-static bool is_complete(const Out *answer)
+static bool is_complete(const Out *response)
 {
     static const char end[] = "\ndone\n";
     size_t n = sizeof end - 1;
-    return answer->len > n && memcmp(answer->data + answer->len - n, end, n) == 0 &&
-           strlen(answer->data) == answer->len;
+    return response->len > n && memcmp(response->data + response->len - n, end, n) == 0 &&
+           strlen(response->data) == response->len;
 }
 
-static SatResult read_answer(const Script *s, const Formula *goal, const char *text, Model *m,
-                             const char **why)
+static SatResult read_response(const Script *s, const Formula *query, const char *text, Model *m,
+                               const char **why)
 {
     const char *line, *second;
     size_t n, n2;
@@ -267,34 +267,34 @@ static SatResult read_answer(const Script *s, const Formula *goal, const char *t
         *why = "the solver gave up: a simpler condition or smaller numbers may help";
     if (!is_line(line, n, "sat"))
         return RESULT_UNKNOWN;
-    if (read_model(s, text, m) && model_value(m, goal, &holds) && holds)
+    if (read_model(s, text, m) && model_value(m, query, &holds) && holds)
         return RESULT_SAT;
     *why = "the values that the solver found do not fit the conditions";
     return RESULT_UNKNOWN;
 }
 
-SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m,
+SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Model *m,
                     const char **why)
 {
     Script s = {.arena = formulas_arena(f), .formulas = f};
     s.text.arena = s.arena;
-    Out answer = {.arena = s.arena};
+    Out response = {.arena = s.arena};
     char *program = arena_printf(s.arena, "%s", o->program);
     static char input[] = "-in", language[] = "-smt2";
     char *const argv[] = {program, language, input, NULL};
-    put_script(&s, goal, o->steps);
+    put_script(&s, query, o->steps);
     *why = "there are too many cases";
-    if (s.written.len > MOST_FORMULAS)
+    if (s.written.len > MAX_FORMULAS)
         return RESULT_UNKNOWN;
-    ProcessEnd end = process_run(argv, &s.text, &answer, o->patience);
+    ProcessEnd end = process_run(argv, &s.text, &response, o->timeout_ms);
     if (end == PROCESS_MISSING)
         *why = arena_printf(s.arena, "it takes a solver, and `%s` cannot be started", program);
     else if (end == PROCESS_SILENT)
         *why = "the solver did not answer";
-    else if (!is_complete(&answer))
+    else if (!is_complete(&response))
         *why = "the solver failed";
     else
-        return read_answer(&s, goal, answer.data, m, why);
+        return read_response(&s, query, response.data, m, why);
     *o->failed = true;
     return RESULT_UNKNOWN;
 }

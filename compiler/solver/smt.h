@@ -10,12 +10,12 @@
 typedef struct SmtOptions {
     const char *program; /* found through PATH */
     uint64_t steps;      /* z3 counts them as `rlimit` */
-    int patience;        /* milliseconds without any answer, after which the program is ended */
+    int timeout_ms;      /* milliseconds without any answer, after which the program is ended */
     bool *failed;        /* set if it is missing, or ended without an answer */
 } SmtOptions;
 
 /* Like `solve`. For RESULT_UNKNOWN, *why is a text in the arena of the formulas. */
-SatResult smt_solve(Formulas *f, const Formula *goal, const SmtOptions *o, Model *m,
+SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Model *m,
                     const char **why);
 
 #endif

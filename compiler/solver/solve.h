@@ -10,6 +10,6 @@
 
 /* Whether some values make `goal` true. If so, they are in *m, whose arena must be set. `steps` is
    how much work may be done: some 100,000 take a hundredth of a second. */
-SatResult solve(Formulas *f, const Formula *goal, uint64_t steps, Model *m);
+SatResult solve(Formulas *f, const Formula *query, uint64_t steps, Model *m);
 
 #endif

@@ -79,7 +79,7 @@ static void add_laws(Tests *t)
     }
 }
 
-static int by_place(const void *a, const void *b)
+static int by_position(const void *a, const void *b)
 {
     uint32_t x = ((const Test *)a)->span.lo, y = ((const Test *)b)->span.lo;
     return (x > y) - (x < y);
@@ -121,5 +121,5 @@ void tests_collect(Tests *t, Def *const *written, HFunc *const *runs, uint32_t n
         add_systems(t);
     }
     if (t->all.len)
-        qsort(t->all.data, t->all.len, sizeof *t->all.data, by_place);
+        qsort(t->all.data, t->all.len, sizeof *t->all.data, by_position);
 }

@@ -20,7 +20,7 @@ void coverage_note(void *user, const HFunc *f, Span at)
 typedef struct Counter {
     const Tests *tests;
     Coverage *out;
-    const uint64_t *places; /* that have run, sorted */
+    const uint64_t *spans; /* that have run, sorted */
     uint32_t n;
 } Counter;
 
@@ -36,13 +36,13 @@ static bool has_run(const Counter *c, Span in)
     uint32_t lo = 0, hi = c->n;
     while (lo < hi) {
         uint32_t middle = lo + (hi - lo) / 2;
-        if (c->places[middle] >> 32 < in.lo)
+        if (c->spans[middle] >> 32 < in.lo)
             lo = middle + 1;
         else
             hi = middle;
     }
-    for (; lo < c->n && c->places[lo] >> 32 < in.hi; lo++)
-        if ((uint32_t)c->places[lo] <= in.hi)
+    for (; lo < c->n && c->spans[lo] >> 32 < in.hi; lo++)
+        if ((uint32_t)c->spans[lo] <= in.hi)
             return true;
     return false;
 }
@@ -86,7 +86,7 @@ static void visit(void *user, Node n)
     node_children(n, visit, c);
 }
 
-static int by_place(const void *a, const void *b)
+static int by_position(const void *a, const void *b)
 {
     uint32_t x = ((const Uncovered *)a)->span.lo, y = ((const Uncovered *)b)->span.lo;
     return (x > y) - (x < y);
@@ -95,17 +95,17 @@ static int by_place(const void *a, const void *b)
 void coverage_of(const Tests *t, Coverage *out)
 {
     const Map *ran = t->ran_by;
-    uint64_t *places = ARENA_ARRAY(t->session->arena, uint64_t, ran->len);
+    uint64_t *spans = ARENA_ARRAY(t->session->arena, uint64_t, ran->len);
     for (uint32_t i = 0; i < ran->len; i++)
-        places[i] = ran->entries[i].key;
+        spans[i] = ran->entries[i].key;
     if (ran->len)
-        qsort(places, ran->len, sizeof *places, by_key);
-    Counter c = {t, out, places, ran->len};
+        qsort(spans, ran->len, sizeof *spans, by_key);
+    Counter c = {t, out, spans, ran->len};
     for (uint32_t i = 0; i < t->program->modules.len; i++) {
         const Module *m = t->program->modules.data[i];
         if (m->requested && m->unit)
             visit(&c, node_unit(m->unit));
     }
     if (out->never.len)
-        qsort(out->never.data, out->never.len, sizeof *out->never.data, by_place);
+        qsort(out->never.data, out->never.len, sizeof *out->never.data, by_position);
 }

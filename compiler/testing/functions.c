@@ -7,17 +7,17 @@
 
 #include <string.h>
 
-enum { GENERATED_STEPS = 1000000, MOST_SLOW = 10 };
+enum { GENERATED_STEPS = 1000000, MAX_SLOW = 10 };
 
-typedef struct Trial {
-    ValueGenerator *maker;
+typedef struct TestCase {
+    ValueGenerator *generator;
     HFunc *fn;
     Sample **args;
     bool was_slow; /* it was stopped after GENERATED_STEPS */
-    bool refused;  /* the arguments break what the function requires */
+    bool rejected; /* the arguments break what the function requires */
     HTrap kind;    /* of the trap that is being shrunk */
     Span at;
-} Trial;
+} TestCase;
 
 bool generated_applies(const HFunc *f)
 {
@@ -26,12 +26,12 @@ bool generated_applies(const HFunc *f)
         !f->nparams || strchr(f->name, '<') || f->result->origin == HR_SYSTEM)
         return false;
     for (uint32_t i = 0; i < f->nparams; i++)
-        if (f->locals.data[i]->kind == HL_REF || !can_make(f->locals.data[i]->type))
+        if (f->locals.data[i]->kind == HL_REF || !can_generate(f->locals.data[i]->type))
             return false;
     return true;
 }
 
-bool generated_is_fault(const EvalTrap *t)
+bool generated_is_failure(const EvalTrap *t)
 {
     switch (t->kind) {
     case HTRAP_REQUIRES: /* the caller's fault, and here the caller is the generator */
@@ -56,10 +56,10 @@ static bool is_arithmetic(const HFunc *f, const EvalTrap *t)
 }
 
 /* Calls the function. Returns whether it has a fault; then eval_trap tells which. */
-static bool has_fault(Trial *t)
+static bool call_fails(TestCase *t)
 {
-    Eval *ev = t->maker->ev;
-    EvalValue *args = ARENA_ARRAY(t->maker->arena, EvalValue, t->fn->nparams), result;
+    Eval *ev = t->generator->ev;
+    EvalValue *args = ARENA_ARRAY(t->generator->arena, EvalValue, t->fn->nparams), result;
     for (uint32_t i = 0; i < t->fn->nparams; i++)
         args[i] = sample_value(ev, t->args[i]);
     if (eval_call(ev, t->fn, args, t->fn->nparams, &result))
@@ -67,35 +67,35 @@ static bool has_fault(Trial *t)
     eval_recover(ev, NULL, 0);
     const EvalTrap *trap = eval_trap(ev);
     t->was_slow = trap->kind == HTRAP_STEPS;
-    t->refused = trap->kind == HTRAP_REQUIRES && trap->calls == 1;
-    return generated_is_fault(trap) && !is_arithmetic(t->fn, trap);
+    t->rejected = trap->kind == HTRAP_REQUIRES && trap->calls == 1;
+    return generated_is_failure(trap) && !is_arithmetic(t->fn, trap);
 }
 
 static bool fails_again(void *user)
 {
-    Trial *t = user;
+    TestCase *t = user;
     for (uint32_t i = 0; i < t->fn->nparams; i++)
-        if (!make_is_valid(t->maker->ev, t->args[i]))
+        if (!sample_is_valid(t->generator->ev, t->args[i]))
             return false;
-    const EvalTrap *trap = eval_trap(t->maker->ev);
-    return has_fault(t) && trap->kind == t->kind && trap->span.lo == t->at.lo;
+    const EvalTrap *trap = eval_trap(t->generator->ev);
+    return call_fails(t) && trap->kind == t->kind && trap->span.lo == t->at.lo;
 }
 
-static void shrink(Trial *t)
+static void shrink(TestCase *t)
 {
     uint32_t tries = SHRINK_TRIES;
-    t->kind = eval_trap(t->maker->ev)->kind;
-    t->at = eval_trap(t->maker->ev)->span;
-    shrink_values(t->maker->arena, t->args, t->fn->nparams, fails_again, t, &tries);
-    has_fault(t); /* runs the smallest input again, because its trap is reported */
+    t->kind = eval_trap(t->generator->ev)->kind;
+    t->at = eval_trap(t->generator->ev)->span;
+    shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
+    call_fails(t); /* runs the smallest input again, because its trap is reported */
 }
 
-static void report(Tests *t, Test *one, Trial *trial)
+static void report(Tests *t, Test *one, TestCase *test_case)
 {
-    const EvalTrap *trap = eval_trap(trial->maker->ev);
+    const EvalTrap *trap = eval_trap(test_case->generator->ev);
     DiagBag *bag = t->session->diags;
     Out call = {.arena = t->session->arena};
-    text_call(&call, trial->fn, NULL, trial->args);
+    text_call(&call, test_case->fn, NULL, test_case->args);
     one->status = TEST_FAILED;
     one->found = arena_printf(t->session->arena, "    when %s\n", call.data);
     Diag *d = one->failure =
@@ -107,21 +107,21 @@ static void report(Tests *t, Test *one, Trial *trial)
 }
 
 /* Tries one set of arguments. Returns NULL if the function accepted them, else why not. */
-static const char *try_once(Tests *t, Test *one, Trial *trial)
+static const char *try_once(Tests *t, Test *one, TestCase *test_case)
 {
-    ValueGenerator *m = trial->maker;
-    const HType *missing = generate_arguments(m, trial->fn, 0, trial->args);
+    ValueGenerator *m = test_case->generator;
+    const HType *missing = generate_arguments(m, test_case->fn, 0, test_case->args);
     if (missing)
         return arena_printf(t->session->arena,
                             "no value of `%s` was found that keeps its "
                             "constraints",
                             missing->name);
-    trial->refused = trial->was_slow = false;
-    if (has_fault(trial)) {
-        shrink(trial);
-        report(t, one, trial);
+    test_case->rejected = test_case->was_slow = false;
+    if (call_fails(test_case)) {
+        shrink(test_case);
+        report(t, one, test_case);
     }
-    return trial->refused ? "no arguments were found that keep what it requires" : NULL;
+    return test_case->rejected ? "no arguments were found that keep what it requires" : NULL;
 }
 
 void generated_function(Tests *t, Test *one)
@@ -129,22 +129,22 @@ void generated_function(Tests *t, Test *one)
     /* Some arguments make a function run for long. They are no fault, and not waited for. */
     const EvalOptions options = {.steps = GENERATED_STEPS, .ran = t->ran, .ran_user = t};
     Eval *ev = eval_new(t->hir, &options);
-    ValueGenerator m = generated_maker(t, one, ev);
-    Trial trial = {.maker = &m, .fn = one->run};
+    ValueGenerator m = generator_for_test(t, one, ev);
+    TestCase test_case = {.generator = &m, .fn = one->run};
     uint32_t accepted = 0, slow = 0;
-    make_remember_function(&m, one->run);
-    trial.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
+    generator_add_function(&m, one->run);
+    test_case.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
     for (uint32_t i = 0;
-         accepted < t->cases && slow < MOST_SLOW && m.left && one->status == TEST_WAITS; i++) {
+         accepted < t->cases && slow < MAX_SLOW && m.left && one->status == TEST_PENDING; i++) {
         m.size = 1 + i % 5;
-        const char *why = try_once(t, one, &trial);
+        const char *why = try_once(t, one, &test_case);
         accepted += !why;
-        slow += trial.was_slow;
+        slow += test_case.was_slow;
         one->why = accepted ? NULL : why;
         if (i % 64 == 63)
             eval_settle(ev, NULL, 0);
     }
-    if (one->status == TEST_WAITS)
+    if (one->status == TEST_PENDING)
         one->status = accepted ? TEST_PASSED : TEST_SKIPPED;
     eval_free(ev);
     arena_free(m.arena);

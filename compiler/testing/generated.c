@@ -1,6 +1,6 @@
 #include "testing/generated.h"
 
-ValueGenerator generated_maker(const Tests *t, const Test *one, Eval *ev)
+ValueGenerator generator_for_test(const Tests *t, const Test *one, Eval *ev)
 {
     uint64_t hash = UINT64_C(0xcbf29ce484222325); /* FNV-1a */
     for (const char *c = one->run ? one->run->name : one->name; *c; c++)

@@ -1,16 +1,16 @@
-# Sources of test/: add each .c and .h here, sorted.
+# Sources of testing/: add each .c and .h here, sorted.
 libdolc_sources += \
     compiler/testing/collect.c \
     compiler/testing/coverage.c compiler/testing/coverage.h \
     compiler/testing/functions.c \
     compiler/testing/generated.c compiler/testing/generated.h \
-    compiler/testing/make.c compiler/testing/make.h \
+    compiler/testing/generator.c compiler/testing/generator.h \
+    compiler/testing/linear_constraints.c compiler/testing/linear_constraints.h \
     compiler/testing/mutate.c compiler/testing/mutate.h \
+    compiler/testing/mutations.c compiler/testing/mutations.h \
     compiler/testing/random.c compiler/testing/random.h \
-    compiler/testing/rules.c compiler/testing/rules.h \
     compiler/testing/run.c \
     compiler/testing/shrink.c compiler/testing/shrink.h \
-    compiler/testing/sites.c compiler/testing/sites.h \
     compiler/testing/systems.c \
     compiler/testing/test.h \
     compiler/testing/text.c compiler/testing/text.h

@@ -1,6 +1,6 @@
 #include "testing/mutate.h"
 
-#include "testing/make.h"
+#include "testing/generator.h"
 
 #include <string.h>
 
@@ -60,7 +60,7 @@ void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths
     for (uint32_t i = 0; i < t->all.len; i++) {
         Test one = t->all.data[i];
         t->ran_by = &out->reached[i];
-        one.status = TEST_WAITS;
+        one.status = TEST_PENDING;
         test_run(t, &one, ev);
         if (one.status != TEST_PASSED)
             out->reached[i] = (Map){0};
@@ -68,9 +68,9 @@ void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths
     eval_free(ev);
     t->ran = NULL;
     t->session->diags = shown;
-    mutations_find(t->hir, t->session->arena, &out->sites);
-    restrict_to(t, &out->sites, paths, n);
-    shuffle(&out->sites, t->seed);
+    mutations_find(t->hir, t->session->arena, &out->mutations);
+    restrict_to(t, &out->mutations, paths, n);
+    shuffle(&out->mutations, t->seed);
 }
 
 /* Runs the tests that reach the function, either the written or the generated ones. */
@@ -80,7 +80,7 @@ static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed
         Test one = t->all.data[i];
         if ((one.kind >= TEST_FUNCTION) != generated || !map_get(&m->reached[i], map_key(changed)))
             continue;
-        one.status = TEST_WAITS;
+        one.status = TEST_PENDING;
         test_run(t, &one, ev);
         if (one.status == TEST_FAILED)
             return true;
@@ -88,7 +88,7 @@ static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed
     return false;
 }
 
-bool mutant_is_noticed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s)
+bool mutant_is_killed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s)
 {
     EvalOptions limited = limit(options);
     mutation_apply(t->hir, s);

@@ -1,20 +1,20 @@
 #include "testing/random.h"
 
-#include "testing/make.h"
+#include "testing/generator.h"
 
 #include <ctype.h>
 #include <math.h>
 #include <string.h>
 
 /* Integers are computed as Int64, so they must not be greater than this. */
-static const double MOST = 0x1p52;
+static const double MAX_MAGNITUDE = 0x1p52;
 
 typedef struct Generator {
     Out *out;
-    const Rules *rules;
+    const Constraints *constraints;
     const Range *ranges;
     const uint64_t *cases;
-    VEC(const Rule *) most;
+    VEC(const Constraint *) inequalities;
     uint32_t next; /* leaf, while the value is written */
     Arena *arena;
 } Generator;
@@ -59,7 +59,7 @@ static bool is_float(const HType *t)
     return t->kind == HT_F32 || t->kind == HT_F64;
 }
 
-static bool is_whole(const HType *t)
+static bool is_integer(const HType *t)
 {
     return t->kind >= HT_I8 && t->kind <= HT_U64;
 }
@@ -68,7 +68,7 @@ static bool is_whole(const HType *t)
 
 static bool is_simple(const HType *t)
 {
-    if (t->kind == HT_BOOL || is_whole(t) || is_float(t))
+    if (t->kind == HT_BOOL || is_integer(t) || is_float(t))
         return true;
     for (uint32_t i = 0; t->kind == HT_VARIANT && i < t->cases.len; i++)
         if (t->cases.data[i].fields.len)
@@ -84,22 +84,22 @@ static bool is_simple(const HType *t)
 }
 
 /* Whether all rules are limits of sums of numbers of one kind, or allowed cases. */
-static bool collect(Generator *g, const Rule *r)
+static bool collect(Generator *g, const Constraint *r)
 {
-    const uint32_t n = g->rules->leaves.len;
-    for (uint32_t i = 0; r->kind == RULE_ALL && i < r->parts.len; i++)
+    const uint32_t n = g->constraints->leaves.len;
+    for (uint32_t i = 0; r->kind == CONSTRAINT_ALL && i < r->parts.len; i++)
         if (!collect(g, r->parts.data[i]))
             return false;
-    if (r->kind != RULE_MOST)
-        return r->kind == RULE_ALL || r->kind == RULE_CASE;
+    if (r->kind != CONSTRAINT_LE_ZERO)
+        return r->kind == CONSTRAINT_ALL || r->kind == CONSTRAINT_CASE;
     for (uint32_t i = 0; i < r->terms.len; i++) {
-        const RuleTerm *t = &r->terms.data[i];
-        if (t->of >= n || fabs(t->times) != 1 ||
-            is_float(g->rules->leaves.data[t->of]) !=
-                is_float(g->rules->leaves.data[r->terms.data[0].of]))
+        const LinearTerm *t = &r->terms.data[i];
+        if (t->of >= n || fabs(t->coeff) != 1 ||
+            is_float(g->constraints->leaves.data[t->of]) !=
+                is_float(g->constraints->leaves.data[r->terms.data[0].of]))
             return false;
     }
-    vec_push(g->arena, &g->most, r);
+    vec_push(g->arena, &g->inequalities, r);
     return true;
 }
 
@@ -114,22 +114,22 @@ static void number(Out *o, bool real, double v)
 }
 
 /* The limit that a rule sets to leaf `of`, after those before it were chosen. */
-static void limit(Generator *g, const Rule *r, uint32_t of, double times, bool real)
+static void put_bound(Generator *g, const Constraint *r, uint32_t of, double coeff, bool real)
 {
     Out *o = g->out;
-    double rest = r->plus;
+    double rest = r->offset;
     for (uint32_t i = 0; i < r->terms.len; i++) {
-        const RuleTerm *t = &r->terms.data[i];
+        const LinearTerm *t = &r->terms.data[i];
         if (t->of > of)
-            rest += t->times * (t->times > 0 ? g->ranges[t->of].lo : g->ranges[t->of].hi);
+            rest += t->coeff * (t->coeff > 0 ? g->ranges[t->of].lo : g->ranges[t->of].hi);
     }
     bool first = rest == 0;
     if (!first)
-        number(o, real, -rest / times);
+        number(o, real, -rest / coeff);
     for (uint32_t i = 0; i < r->terms.len; i++) {
         if (r->terms.data[i].of >= of)
             continue;
-        bool minus = r->terms.data[i].times * times > 0;
+        bool minus = r->terms.data[i].coeff * coeff > 0;
         out_printf(o, "%s%sx%u", first ? "" : " ",
                    minus   ? first ? "-" : "- "
                    : first ? ""
@@ -142,28 +142,28 @@ static void limit(Generator *g, const Rule *r, uint32_t of, double times, bool r
 /* The least (side -1) or greatest (side 1) value of a leaf. */
 static void bound(Generator *g, uint32_t of, int side, bool real)
 {
-    Out limits = {0};
+    Out bounds = {0};
     Out *o = g->out;
-    g->out = &limits;
-    for (uint32_t i = 0; i < g->most.len; i++) {
-        const Rule *r = g->most.data[i];
-        double times = 0;
+    g->out = &bounds;
+    for (uint32_t i = 0; i < g->inequalities.len; i++) {
+        const Constraint *r = g->inequalities.data[i];
+        double coeff = 0;
         bool late = false; /* it depends on what was chosen */
         for (uint32_t k = 0; k < r->terms.len; k++) {
-            times = r->terms.data[k].of == of ? r->terms.data[k].times : times;
+            coeff = r->terms.data[k].of == of ? r->terms.data[k].coeff : coeff;
             late = late || r->terms.data[k].of < of;
         }
-        if (!late || times * side <= 0)
+        if (!late || coeff * side <= 0)
             continue;
-        out_str(&limits, ", ");
-        limit(g, r, of, times, real);
-        out_char(&limits, ')');
+        out_str(&bounds, ", ");
+        put_bound(g, r, of, coeff, real);
+        out_char(&bounds, ')');
         out_str(o, side > 0 ? "min(" : "max(");
     }
     g->out = o;
     number(o, real, side > 0 ? g->ranges[of].hi : g->ranges[of].lo);
-    out_bytes(o, limits.data ? limits.data : "", limits.len);
-    out_free(&limits);
+    out_bytes(o, bounds.data ? bounds.data : "", bounds.len);
+    out_free(&bounds);
 }
 
 static void put_case(Generator *g, const HType *t, uint64_t allowed)
@@ -190,7 +190,7 @@ static void put_case(Generator *g, const HType *t, uint64_t allowed)
 
 static void choose(Generator *g, uint32_t of)
 {
-    const HType *t = g->rules->leaves.data[of];
+    const HType *t = g->constraints->leaves.data[of];
     Out *o = g->out;
     bool real = is_float(t);
     if (t->kind == HT_BOOL || t->kind == HT_VARIANT) {
@@ -212,7 +212,7 @@ static void put_value(Generator *g, const HType *t)
     Out *o = g->out;
     if (t->kind != HT_RECORD) {
         uint32_t of = g->next++;
-        if (is_whole(t) && t->kind != HT_I64)
+        if (is_integer(t) && t->kind != HT_I64)
             out_printf(o, "x%u as %s", (unsigned)of, hir_type_spelled(g->arena, t));
         else
             out_printf(o, t->kind == HT_F32 ? "x%u as Float32" : "x%u", (unsigned)of);
@@ -254,7 +254,7 @@ static void put_function(Generator *g, const HType *t, bool is_unique)
     out_printf(o, "(mut seed: UInt64) -> %s {\n", t->name);
     if (t->validated)
         out_str(o, "loop {\n");
-    for (uint32_t i = 0; i < g->rules->leaves.len; i++)
+    for (uint32_t i = 0; i < g->constraints->leaves.len; i++)
         choose(g, i);
     out_str(o, t->validated ? "match try " : "");
     put_value(g, t);
@@ -264,15 +264,17 @@ static void put_function(Generator *g, const HType *t, bool is_unique)
 
 static bool write_one(Out *o, ValueGenerator *m, HType *t, bool is_unique)
 {
-    const Rules *rules = rules_of(m->arena, m->ev, t);
-    uint32_t n = rules->leaves.len;
+    const Constraints *constraints = constraints_of(m->arena, m->ev, t);
+    uint32_t n = constraints->leaves.len;
     Range *ranges = ARENA_ARRAY(m->arena, Range, n);
     uint64_t *cases = ARENA_ARRAY(m->arena, uint64_t, n);
-    Generator g = {.out = o, .rules = rules, .ranges = ranges, .cases = cases, .arena = m->arena};
-    if (!n || !collect(&g, rules->all) || !make_limits(m, rules, ranges, cases))
+    Generator g = {
+        .out = o, .constraints = constraints, .ranges = ranges, .cases = cases, .arena = m->arena};
+    if (!n || !collect(&g, constraints->all) || !generator_bounds(m, constraints, ranges, cases))
         return false;
     for (uint32_t i = 0; i < n; i++)
-        if (is_whole(rules->leaves.data[i]) && (ranges[i].lo < -MOST || ranges[i].hi > MOST))
+        if (is_integer(constraints->leaves.data[i]) &&
+            (ranges[i].lo < -MAX_MAGNITUDE || ranges[i].hi > MAX_MAGNITUDE))
             return false;
     put_function(&g, t, is_unique);
     return true;

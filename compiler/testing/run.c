@@ -10,7 +10,7 @@ enum { LONG_CONDITION = 80 }; /* characters: the place shows it anyway */
 
 /* The place in the function that was called from outside. It is unknown when the trap happened
    under more calls than the trace has room for. */
-static Span outer_place(const EvalTrap *t, Span otherwise)
+static Span outermost_span(const EvalTrap *t, Span otherwise)
 {
     return t->calls && t->calls <= EVAL_TRACE ? t->trace[t->calls - 1].at : otherwise;
 }
@@ -68,7 +68,7 @@ void test_notes(Session *s, Diag *d, const EvalTrap *trap)
 static void report_trap(Tests *t, Test *one, const EvalTrap *trap)
 {
     DiagBag *bag = t->session->diags;
-    Span at = outer_place(trap, one->span);
+    Span at = outermost_span(trap, one->span);
     one->status = TEST_FAILED;
     one->failure = diag_add(bag, DIAG_TEST_FAILED, at, one->name, test_trap_text(t, trap));
     if (trap->span.lo && (trap->span.lo < at.lo || trap->span.hi > at.hi))

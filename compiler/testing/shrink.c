@@ -157,9 +157,9 @@ bool shrink_value(Arena *a, Sample **place, StillFails *fails, void *user, uint3
 
 /* ---- two numbers at a time ---- */
 
-enum { MOST_NUMBERS = 12 };
+enum { MAX_NUMBERS = 12 };
 typedef struct Numbers {
-    Sample **places[MOST_NUMBERS];
+    Sample **places[MAX_NUMBERS];
     uint32_t n;
 } Numbers;
 
@@ -179,7 +179,7 @@ static void find_numbers(Numbers *numbers, Sample **place)
     case HT_U64: positive = s->bits != 0; break;
     default: break;
     }
-    if (positive && numbers->n < MOST_NUMBERS)
+    if (positive && numbers->n < MAX_NUMBERS)
         numbers->places[numbers->n++] = place;
     for (uint32_t i = 0; i < s->n; i++)
         find_numbers(numbers, &s->parts[i]);
@@ -206,8 +206,8 @@ static bool shrink_pairs(Shrinking *s, const Numbers *numbers)
             Sample **x = numbers->places[i], **y = numbers->places[j];
             uint64_t by = UINT64_MAX;
             while (by && *s->tries) {
-                uint64_t most = (*x)->bits < (*y)->bits ? (*x)->bits : (*y)->bits;
-                by = by < most ? by : most;
+                uint64_t max = (*x)->bits < (*y)->bits ? (*x)->bits : (*y)->bits;
+                by = by < max ? by : max;
                 if (by && !lower_both(s, x, y, by))
                     by /= 2;
             }

@@ -7,67 +7,67 @@
 
 #include <string.h>
 
-#define NOTHING UINT32_MAX
-enum { MOST_STEPS = 30, ANSWERS = 16 };
+#define NO_STEP UINT32_MAX
+enum { MAX_STEPS = 30, HOST_RESULTS = 16 };
 
 typedef struct Step {
-    HFunc *fn;       /* NULL: the state itself, as args[0] */
-    Sample **args;   /* without the state */
-    uint64_t chance; /* decides what host functions answer during this step */
+    HFunc *fn;          /* NULL: the state itself, as args[0] */
+    Sample **args;      /* without the state */
+    uint64_t host_seed; /* decides what host functions answer during this step */
 } Step;
 
-typedef struct Drive {
-    ValueGenerator *maker;
+typedef struct Sequence {
+    ValueGenerator *generator;
     const HSystem *system;
-    VEC(HFunc *) makers, methods;
-    Sample *(*answers)[ANSWERS]; /* of each host function, by its id */
-    Step steps[MOST_STEPS + 1];
+    VEC(HFunc *) constructors, methods;
+    Sample *(*host_results)[HOST_RESULTS]; /* of each host function, by its id */
+    Step steps[MAX_STEPS + 1];
     uint32_t n;
-    uint64_t chance, clock; /* of the running step, for host functions */
-    bool answered;          /* a host function answered during the running step */
+    uint64_t host_seed, clock; /* of the running step, for host functions */
+    bool host_called;          /* a host function answered during the running step */
     HTrap kind;
     Span at;
-} Drive;
+} Sequence;
 
 /* ---- the host ---- */
 
-static bool answer(void *user, Eval *ev, const HHost *host, const EvalValue *args, uint32_t nargs,
-                   EvalValue *result, const char **error)
+static bool mock_host(void *user, Eval *ev, const HHost *host, const EvalValue *args,
+                      uint32_t nargs, EvalValue *result, const char **error)
 {
-    Drive *d = user;
-    const Sample *s = d->answers[host->id][random_below(&d->chance, ANSWERS)];
+    Sequence *d = user;
+    const Sample *s = d->host_results[host->id][random_below(&d->host_seed, HOST_RESULTS)];
     (void)args;
     (void)nargs;
-    d->answered = true;
+    d->host_called = true;
     *error = "no answer of this type was found";
     if (s)
         *result = sample_value(ev, s);
     if (s && strcmp(host->name, "prelude.now") == 0) /* time does not run backwards */
-        result->words[0] = d->clock += random_below(&d->chance, 5000);
+        result->words[0] = d->clock += random_below(&d->host_seed, 5000);
     return s != NULL;
 }
 
-static void make_answers(Drive *d, const HProgram *p)
+static void generate_host_results(Sequence *d, const HProgram *p)
 {
-    d->answers = arena_alloc(d->maker->arena, p->hosts.len * sizeof *d->answers);
+    d->host_results = arena_alloc(d->generator->arena, p->hosts.len * sizeof *d->host_results);
     for (uint32_t i = 0; i < p->hosts.len; i++)
-        for (uint32_t k = 0; k < ANSWERS && can_make(p->hosts.data[i]->result); k++)
-            d->answers[i][k] = generate_value(d->maker, p->hosts.data[i]->result);
+        for (uint32_t k = 0; k < HOST_RESULTS && can_generate(p->hosts.data[i]->result); k++)
+            d->host_results[i][k] = generate_value(d->generator, p->hosts.data[i]->result);
 }
 
 /* ---- running ---- */
 
-static bool run_step(Drive *d, const Step *s, EvalValue *state)
+static bool run_step(Sequence *d, const Step *s, EvalValue *state)
 {
-    Eval *ev = d->maker->ev;
+    Eval *ev = d->generator->ev;
     bool method = s->fn && s->fn->kind == HF_SYSTEM;
     EvalValue args[32], result;
     if (!s->fn) {
         *state = sample_value(ev, s->args[0]);
         return true;
     }
-    d->chance = s->chance;
-    d->answered = false;
+    d->host_seed = s->host_seed;
+    d->host_called = false;
     args[0] = *state;
     for (uint32_t i = method; i < s->fn->nparams; i++)
         args[i] = sample_value(ev, s->args[i - method]);
@@ -81,53 +81,53 @@ static bool run_step(Drive *d, const Step *s, EvalValue *state)
 
 /* What the host answers may make no sense, so a system may refuse it with a trap. But it must never
    break a law or a promise. */
-static bool is_fault(const Drive *d)
+static bool is_failure(const Sequence *d)
 {
-    const EvalTrap *t = eval_trap(d->maker->ev);
-    return generated_is_fault(t) &&
-           (!d->answered || t->kind == HTRAP_LAW || t->kind == HTRAP_ENSURES);
+    const EvalTrap *t = eval_trap(d->generator->ev);
+    return generated_is_failure(t) &&
+           (!d->host_called || t->kind == HTRAP_LAW || t->kind == HTRAP_ENSURES);
 }
 
 /* Runs all steps. Returns the position of the first one with a fault, or NOTHING. Other traps are
    refusals, after which the state is as before. */
-static uint32_t run(Drive *d, EvalValue *state)
+static uint32_t run(Sequence *d, EvalValue *state)
 {
     d->clock = 1000000;
     for (uint32_t i = 0; i < d->n; i++) {
         if (run_step(d, &d->steps[i], state))
             continue;
-        if (is_fault(d))
+        if (is_failure(d))
             return i;
         if (!i)
-            return NOTHING; /* there is no state */
+            return NO_STEP; /* there is no state */
     }
-    return NOTHING;
+    return NO_STEP;
 }
 
 /* ---- making sequences ---- */
 
-static Sample **arguments(Drive *d, const HFunc *f)
+static Sample **arguments(Sequence *d, const HFunc *f)
 {
     uint32_t first = f->kind == HF_SYSTEM;
-    Sample **args = ARENA_ARRAY(d->maker->arena, Sample *, f->nparams + 1);
-    return generate_arguments(d->maker, f, first, args) ? NULL : args;
+    Sample **args = ARENA_ARRAY(d->generator->arena, Sample *, f->nparams + 1);
+    return generate_arguments(d->generator, f, first, args) ? NULL : args;
 }
 
 static bool can_call(const HFunc *f)
 {
     for (uint32_t i = f->kind == HF_SYSTEM; i < f->nparams; i++)
-        if (f->locals.data[i]->kind == HL_REF || !can_make(f->locals.data[i]->type))
+        if (f->locals.data[i]->kind == HL_REF || !can_generate(f->locals.data[i]->type))
             return false;
     return f->is_pub && f->nparams <= 32;
 }
 
-static bool make_state(Drive *d)
+static bool generate_state(Sequence *d)
 {
-    ValueGenerator *m = d->maker;
+    ValueGenerator *m = d->generator;
     Step *s = &d->steps[0];
-    *s = (Step){.chance = random_next(&m->random)};
-    if (d->makers.len) {
-        s->fn = d->makers.data[random_below(&m->random, d->makers.len)];
+    *s = (Step){.host_seed = random_next(&m->random)};
+    if (d->constructors.len) {
+        s->fn = d->constructors.data[random_below(&m->random, d->constructors.len)];
         s->args = arguments(d, s->fn);
         return s->args != NULL;
     }
@@ -138,13 +138,13 @@ static bool make_state(Drive *d)
 
 /* Makes steps and runs each at once, so that arguments can contain what is in the state. Returns
    whether there is a fault. */
-static bool explore(Drive *d, uint32_t steps)
+static bool explore(Sequence *d, uint32_t steps)
 {
-    ValueGenerator *m = d->maker;
+    ValueGenerator *m = d->generator;
     EvalValue state;
     d->clock = 1000000;
     d->n = 0;
-    if (!make_state(d))
+    if (!generate_state(d))
         return false;
     for (uint32_t i = 0; i <= steps; i++) {
         if (i) {
@@ -155,12 +155,12 @@ static bool explore(Drive *d, uint32_t steps)
         }
         d->n = i + 1;
         bool good = run_step(d, &d->steps[i], &state);
-        if (!good && is_fault(d))
+        if (!good && is_failure(d))
             return true;
         if (!good && !i)
             return false;
         if (good && !state.type->has_fun)
-            generator_add_constants(m, sample_of(m->ev, m->arena, state));
+            generator_add_sample(m, sample_of(m->ev, m->arena, state));
     }
     return false;
 }
@@ -169,23 +169,23 @@ static bool explore(Drive *d, uint32_t steps)
 
 static bool fails_again(void *user)
 {
-    Drive *d = user;
+    Sequence *d = user;
     EvalValue state;
     for (uint32_t i = 0; i < d->n; i++) {
         const Step *s = &d->steps[i];
         uint32_t n = !s->fn ? 1 : s->fn->nparams - (s->fn->kind == HF_SYSTEM);
         for (uint32_t k = 0; k < n; k++)
-            if (!make_is_valid(d->maker->ev, s->args[k]))
+            if (!sample_is_valid(d->generator->ev, s->args[k]))
                 return false;
-        if (!s->fn && !eval_lawful(d->maker->ev, sample_value(d->maker->ev, s->args[0])))
+        if (!s->fn && !eval_lawful(d->generator->ev, sample_value(d->generator->ev, s->args[0])))
             return false;
     }
-    const EvalTrap *t = eval_trap(d->maker->ev);
+    const EvalTrap *t = eval_trap(d->generator->ev);
     return run(d, &state) == d->n - 1 && t->kind == d->kind && t->span.lo == d->at.lo;
 }
 
 /* Removes steps between the first and the last. */
-static void drop_steps(Drive *d)
+static void drop_steps(Sequence *d)
 {
     for (uint32_t i = d->n - 1; i > 0 && i < d->n; i--) {
         Step removed = d->steps[i];
@@ -202,23 +202,23 @@ static void drop_steps(Drive *d)
 }
 
 /* Returns whether an argument got smaller. */
-static bool shrink_arguments(Drive *d, uint32_t *tries)
+static bool shrink_arguments(Sequence *d, uint32_t *tries)
 {
     bool changed = false;
     for (uint32_t i = 0; i < d->n; i++) {
         const Step *s = &d->steps[i];
         uint32_t n = !s->fn ? 1 : s->fn->nparams - (s->fn->kind == HF_SYSTEM);
         for (uint32_t k = 0; k < n; k++)
-            changed |= shrink_value(d->maker->arena, &s->args[k], fails_again, d, tries);
+            changed |= shrink_value(d->generator->arena, &s->args[k], fails_again, d, tries);
     }
     return changed;
 }
 
-static void shrink(Drive *d)
+static void shrink(Sequence *d)
 {
     uint32_t tries = SHRINK_TRIES;
-    d->kind = eval_trap(d->maker->ev)->kind;
-    d->at = eval_trap(d->maker->ev)->span;
+    d->kind = eval_trap(d->generator->ev)->kind;
+    d->at = eval_trap(d->generator->ev)->span;
     drop_steps(d);
     while (shrink_arguments(d, &tries))
         ;
@@ -243,10 +243,10 @@ static const char *step_text(const Tests *t, const Step *s)
     return o.data;
 }
 
-static void report(Tests *t, Test *one, Drive *d)
+static void report(Tests *t, Test *one, Sequence *d)
 {
     DiagBag *bag = t->session->diags;
-    const EvalTrap *trap = eval_trap(d->maker->ev);
+    const EvalTrap *trap = eval_trap(d->generator->ev);
     const HFunc *last = d->steps[d->n - 1].fn;
     Out found = {.arena = t->session->arena};
     one->status = TEST_FAILED;
@@ -266,47 +266,47 @@ static void report(Tests *t, Test *one, Drive *d)
 
 /* ---- a whole system ---- */
 
-static void find_functions(Drive *d, const HSystem *s)
+static void find_functions(Sequence *d, const HSystem *s)
 {
     for (uint32_t i = 0; i < s->methods.len; i++) {
         HFunc *f = s->methods.data[i];
         if (!can_call(f))
             continue;
-        make_remember_function(d->maker, f);
+        generator_add_function(d->generator, f);
         if (f->kind == HF_SYSTEM)
-            vec_push(d->maker->arena, &d->methods, f);
+            vec_push(d->generator->arena, &d->methods, f);
         else if (f->result == s->state)
-            vec_push(d->maker->arena, &d->makers, f);
+            vec_push(d->generator->arena, &d->constructors, f);
     }
 }
 
-static bool parts_can_be_made(const HType *state)
+static bool can_generate_fields(const HType *state)
 {
     for (uint32_t i = 0; i < state->fields.len; i++)
-        if (!can_make(state->fields.data[i].type))
+        if (!can_generate(state->fields.data[i].type))
             return false;
     return true;
 }
 
 void generated_system(Tests *t, Test *one)
 {
-    ValueGenerator m = generated_maker(t, one, NULL);
-    Drive *d = ARENA_NEW(m.arena, Drive);
-    const EvalHost host = {.user = d, .call = answer};
+    ValueGenerator m = generator_for_test(t, one, NULL);
+    Sequence *d = ARENA_NEW(m.arena, Sequence);
+    const EvalHost host = {.user = d, .call = mock_host};
     const EvalOptions options = {.host = &host, .steps = 10000000, .ran = t->ran, .ran_user = t};
     m.ev = eval_new(t->hir, &options);
-    d->maker = &m;
+    d->generator = &m;
     d->system = one->system;
     find_functions(d, one->system);
-    make_answers(d, t->hir);
+    generate_host_results(d, t->hir);
     one->status = TEST_PASSED;
-    if (!d->methods.len || (!d->makers.len && !parts_can_be_made(d->system->state))) {
+    if (!d->methods.len || (!d->constructors.len && !can_generate_fields(d->system->state))) {
         one->status = TEST_SKIPPED;
         one->why = "no method, or no state, can be made from data alone";
     }
     for (uint32_t i = 0; i < t->cases / 4 + 1 && one->status == TEST_PASSED; i++) {
         m.size = 1 + i % 3;
-        if (explore(d, 1 + i % MOST_STEPS)) {
+        if (explore(d, 1 + i % MAX_STEPS)) {
             shrink(d);
             report(t, one, d);
         }

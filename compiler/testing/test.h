@@ -16,7 +16,7 @@ typedef enum TestKind {
     TEST_SYSTEM    /* a system, with generated sequences of calls */
 } TestKind;
 
-typedef enum TestStatus { TEST_WAITS, TEST_PASSED, TEST_FAILED, TEST_SKIPPED } TestStatus;
+typedef enum TestStatus { TEST_PENDING, TEST_PASSED, TEST_FAILED, TEST_SKIPPED } TestStatus;
 
 typedef struct Test {
     TestKind kind;

@@ -6,14 +6,14 @@
    convention, LP64D). On i386, all arguments are on the stack. */
 #include "emit/llvm/llvm.h"
 
-enum { WORD = 8, MOST_LEAVES = 4, MOST_BYTES = WORD * MOST_LEAVES };
+enum { WORD = 8, MAX_LEAVES = 4, MAX_BYTES = WORD * MAX_LEAVES };
 
 /* The scalars in a value, as far as registers are chosen by them. */
 typedef struct Leaves {
     struct {
         char kind; /* as in LPart */
         uint32_t offset, bytes;
-    } items[MOST_LEAVES];
+    } items[MAX_LEAVES];
     uint32_t n;
     uint32_t integers; /* a bit for each word that holds an integer */
     bool many;         /* there are more leaves */
@@ -24,7 +24,7 @@ static void add_leaf(Leaves *l, char kind, uint32_t offset, uint32_t bytes)
 {
     if (kind == 'i')
         l->integers |= 1u << offset / WORD;
-    if (l->n == MOST_LEAVES) {
+    if (l->n == MAX_LEAVES) {
         l->many = true;
         return;
     }
@@ -67,7 +67,7 @@ static void by_words(const LGen *g, LPass *p, const Leaves *l, const Layout *lay
 {
     for (uint32_t at = 0; at < lay->size; at += WORD) {
         uint32_t bytes = lay->size - at < WORD ? lay->size - at : WORD;
-        bool integer = g->machine != L_X86_64 || l->integers >> at / WORD & 1;
+        bool integer = g->arch != L_X86_64 || l->integers >> at / WORD & 1;
         add_part(p, integer ? 'i' : bytes == WORD ? 'd' : 'f', at, bytes, lay->align);
     }
 }
@@ -106,7 +106,7 @@ static uint32_t count(const LPass *p, bool integers)
 
 static bool is_scalar(const LGen *g, const HType *t)
 {
-    return t->kind <= HT_F64 || (t->kind == HT_VARIANT && ll_is_number(g, t));
+    return t->kind <= HT_F64 || (t->kind == HT_VARIANT && ll_is_scalar(g, t));
 }
 
 static LPass classify(const LGen *g, const HType *t)
@@ -120,34 +120,34 @@ static LPass classify(const LGen *g, const HType *t)
         add_part(&p, kind, 0, lay->size, lay->size);
         return p;
     }
-    if (g->machine == L_I386 && ll_is_number(g, t)) {
+    if (g->arch == L_I386 && ll_is_scalar(g, t)) {
         add_part(&p, 'i', 0, lay->size, lay->align);
         p.parts[0].wide = lay->size == WORD ? 64 : 32;
         return p;
     }
-    if (g->machine == L_I386)
+    if (g->arch == L_I386)
         return (LPass){.how = L_COPY};
-    if (lay->size > MOST_BYTES) {
+    if (lay->size > MAX_BYTES) {
         p.how = L_POINTER;
         return p;
     }
     add_leaves(g, &l, t, 0);
-    if (g->machine == L_AARCH64 && only_floats(&l))
+    if (g->arch == L_AARCH64 && only_floats(&l))
         by_leaves(&p, &l);
     else if (lay->size > 2 * WORD)
         p.how = L_POINTER;
-    else if (g->machine == L_RISCV64 && like_scalars(&l))
+    else if (g->arch == L_RISCV64 && like_scalars(&l))
         by_leaves(&p, &l);
     else
         by_words(g, &p, &l, lay);
-    if (g->machine == L_AARCH64 && p.how == L_PARTS && p.n > 1)
+    if (g->arch == L_AARCH64 && p.how == L_PARTS && p.n > 1)
         p.how = L_ARRAY;
     return p;
 }
 
 LRegs ll_registers(const LGen *g)
 {
-    return (LRegs){g->machine == L_X86_64 ? 6 : 8, 8};
+    return (LRegs){g->arch == L_X86_64 ? 6 : 8, 8};
 }
 
 LPass ll_pass(const LGen *g, const HType *t, LRegs *left)
@@ -159,11 +159,11 @@ LPass ll_pass(const LGen *g, const HType *t, LRegs *left)
         left->integers--;
         return p;
     }
-    if (g->machine == L_I386)
+    if (g->arch == L_I386)
         return p;
-    if (p.how == L_PARTS && p.n > 1 && !fits && g->machine == L_X86_64)
+    if (p.how == L_PARTS && p.n > 1 && !fits && g->arch == L_X86_64)
         return (LPass){.how = L_COPY};
-    if (p.how == L_PARTS && !fits && g->machine == L_RISCV64 && floats) {
+    if (p.how == L_PARTS && !fits && g->arch == L_RISCV64 && floats) {
         p.n = 0; /* like any other structure */
         by_words(g, &p, &(Leaves){.n = 0}, ll_layout(g, t));
         integers = p.n;
@@ -181,7 +181,7 @@ LPass ll_result(const LGen *g, const HType *t)
     LPass p = classify(g, t);
     if (p.how == L_ARRAY)
         p.how = L_PARTS;
-    if (p.how != L_SCALAR && g->machine == L_I386)
+    if (p.how != L_SCALAR && g->arch == L_I386)
         p.how = L_POINTER;
     return p;
 }
@@ -197,7 +197,7 @@ const char *ll_result_type(const LGen *g, const LPass *p, const HType *t)
     if (p->how == L_NOTHING || p->how == L_POINTER)
         return "void";
     if (p->how == L_SCALAR)
-        return ll_number(ll_kind(g, t));
+        return ll_scalar_type(ll_kind(g, t));
     for (uint32_t i = 0; i < p->n; i++)
         out_printf(&o, "%s%s", i ? ", " : p->n > 1 ? "{ " : "", ll_part_type(&p->parts[i]));
     out_str(&o, p->n > 1 ? " }" : "");
@@ -212,7 +212,7 @@ const char *ll_part_type(const LPart *p)
 const char *ll_extension(const LGen *g, const HType *t)
 {
     HTypeKind k = ll_kind(g, t);
-    if (g->machine == L_AARCH64 || !is_scalar(g, t))
+    if (g->arch == L_AARCH64 || !is_scalar(g, t))
         return "";    /* the callee extends */
     switch ((int)k) { /* int permits missing cases: the others need no extension */
     case HT_UNIT:
@@ -223,7 +223,7 @@ const char *ll_extension(const LGen *g, const HType *t)
     case HT_I16: return "signext";
     case HT_CHAR:
     case HT_I32:
-    case HT_U32: return g->machine == L_RISCV64 ? "signext" : "";
+    case HT_U32: return g->arch == L_RISCV64 ? "signext" : "";
     default: return "";
     }
 }

@@ -22,14 +22,14 @@ static LVal widen(LFunc *f, HTypeKind k, LVal v)
 {
     if (width(k) == 64)
         return v;
-    return ll_emit(f, "%s %s %s to i64", is_signed(k) ? "sext" : "zext", ll_number(k), v);
+    return ll_emit(f, "%s %s %s to i64", is_signed(k) ? "sext" : "zext", ll_scalar_type(k), v);
 }
 
 /* Returns the least or greatest value of a signed type. */
-static LVal limit(LFunc *f, HTypeKind k, bool greatest)
+static LVal signed_bound(LFunc *f, HTypeKind k, bool is_max)
 {
-    int64_t least = (int64_t)(~UINT64_C(0) << (width(k) - 1));
-    return arena_printf(f->g->arena, "%lld", (long long)(greatest ? ~least : least));
+    int64_t min = (int64_t)(~UINT64_C(0) << (width(k) - 1));
+    return arena_printf(f->g->arena, "%lld", (long long)(is_max ? ~min : min));
 }
 
 /* ---- traps ---- */
@@ -38,7 +38,7 @@ static LCall trap_call(LFunc *f, HTrap kind, Span at)
 {
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i32", arena_printf(f->g->arena, "%d", (int)kind));
-    ll_arg(&c, "ptr", ll_site(f->g, at));
+    ll_arg(&c, "ptr", ll_location(f->g, at));
     return c;
 }
 
@@ -58,11 +58,11 @@ static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, L
 static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal v)
 {
     uint32_t good = ll_branch_unlikely(f, cond), temps = ll_temps(f);
-    LVal kept = ll_temp(f, 8);
-    ll_emit_void(f, "store %s %s, ptr %s", ll_number(k), v, kept);
+    LVal saved = ll_temp(f, 8);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_scalar_type(k), v, saved);
     LCall c = trap_call(f, kind, at);
     ll_arg(&c, "ptr", ll_desc(f->g, hir_type(f->g->hp, k)));
-    ll_arg(&c, "ptr", kept);
+    ll_arg(&c, "ptr", saved);
     ll_call_trap(&c, "dol_trap_value");
     ll_temps_end(f, temps);
     ll_continue_at(f, good);
@@ -76,7 +76,7 @@ typedef struct Exact { /* a result, and whether it does not fit */
 
 static Exact exact(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b)
 {
-    const char *t = ll_number(k), *sign = is_signed(k) ? "s" : "u";
+    const char *t = ll_scalar_type(k), *sign = is_signed(k) ? "s" : "u";
     const char *pair = arena_printf(f->g->arena, "{ %s, i1 }", t);
     const char *name =
         arena_printf(f->g->arena, "%s @llvm.%s%s.with.overflow.%s", pair, sign, op, t);
@@ -96,14 +96,14 @@ static LVal checked(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b, Span 
 /* Whether a / b does not fit, which happens only for the least value and -1. */
 static LVal quotient_overflows(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
-    const char *t = ll_number(k);
-    LVal least = ll_emit(f, "icmp eq %s %s, %s", t, a, limit(f, k, false));
-    return ll_emit(f, "and i1 %s, %s", least, ll_emit(f, "icmp eq %s %s, -1", t, b));
+    const char *t = ll_scalar_type(k);
+    LVal min = ll_emit(f, "icmp eq %s %s, %s", t, a, signed_bound(f, k, false));
+    return ll_emit(f, "and i1 %s, %s", min, ll_emit(f, "icmp eq %s %s, -1", t, b));
 }
 
 static LVal divide(LFunc *f, HTypeKind k, LVal a, LVal b, bool rem, Span at)
 {
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     trap_two_if(f, ll_emit(f, "icmp eq %s %s, 0", t, b), HTRAP_DIV_ZERO, at, k, a, b);
     if (!is_signed(k))
         return ll_emit(f, "%s %s %s, %s", rem ? "urem" : "udiv", t, a, b);
@@ -119,7 +119,7 @@ static LVal divide(LFunc *f, HTypeKind k, LVal a, LVal b, bool rem, Span at)
 
 static LVal power(LFunc *f, HTypeKind k, LVal a, LVal n, Span at)
 {
-    const char *t = ll_number(k), *pair = arena_printf(f->g->arena, "{ %s, i1 }", t);
+    const char *t = ll_scalar_type(k), *pair = arena_printf(f->g->arena, "{ %s, i1 }", t);
     LVal both = ll_emit(f, "call %s %s(%s %s, i64 %s)", pair, ll_power(f->g, k), t, a, n);
     uint32_t good = ll_branch_unlikely(f, ll_emit(f, "extractvalue %s %s, 1", pair, both));
     LVal base = widen(f, k, a);
@@ -133,10 +133,10 @@ static LVal power(LFunc *f, HTypeKind k, LVal a, LVal n, Span at)
 
 static LVal negate(LFunc *f, HTypeKind k, LVal v, Span at)
 {
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     LVal wide = widen(f, k, v);
-    trap_one_if(f, ll_emit(f, "icmp eq %s %s, %s", t, v, limit(f, k, false)), HTRAP_OVERFLOW, at,
-                HT_I64, wide);
+    trap_one_if(f, ll_emit(f, "icmp eq %s %s, %s", t, v, signed_bound(f, k, false)), HTRAP_OVERFLOW,
+                at, HT_I64, wide);
     return ll_emit(f, "sub %s 0, %s", t, v);
 }
 
@@ -146,7 +146,7 @@ LVal ll_unary(LFunc *f, HExpr *e)
     LVal v = ll_value(f, e->unary.operand);
     if (e->unary.op == HU_NOT)
         return ll_emit(f, "xor i1 %s, true", v);
-    return is_float(k) ? ll_emit(f, "fneg %s %s", ll_number(k), v) : negate(f, k, v, e->span);
+    return is_float(k) ? ll_emit(f, "fneg %s %s", ll_scalar_type(k), v) : negate(f, k, v, e->span);
 }
 
 /* ---- comparisons ---- */
@@ -159,7 +159,7 @@ LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
         [HB_LT] = {"slt", "ult", "olt"}, [HB_LE] = {"sle", "ule", "ole"},
         [HB_GT] = {"sgt", "ugt", "ogt"}, [HB_GE] = {"sge", "uge", "oge"}};
     const char *name = names[op][is_float(k) ? 2 : is_signed(k) ? 0 : 1];
-    return ll_emit(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_number(k), a, b);
+    return ll_emit(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_scalar_type(k), a, b);
 }
 
 /* Compares values in memory: for equality, or in the order of maps. */
@@ -209,7 +209,7 @@ static LVal float_binary(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
                                         [HB_MUL] = "fmul",
                                         [HB_DIV] = "fdiv",
                                         [HB_REM] = "frem"};
-    return ll_emit(f, "%s %s %s, %s", names[op], ll_number(k), a, b);
+    return ll_emit(f, "%s %s %s, %s", names[op], ll_scalar_type(k), a, b);
 }
 
 LVal ll_binary(LFunc *f, HExpr *e)
@@ -243,7 +243,7 @@ LVal ll_binary(LFunc *f, HExpr *e)
 static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
 {
     uint32_t bits = width(to) - is_signed(to);
-    uint64_t most = bits == 64 ? UINT64_MAX : (UINT64_C(1) << bits) - 1;
+    uint64_t max_value = bits == 64 ? UINT64_MAX : (UINT64_C(1) << bits) - 1;
     HTypeKind shown = is_signed(from) ? HT_I64 : HT_U64;
     LVal bad;
     if (to == HT_CHAR) {
@@ -251,11 +251,11 @@ static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
         LVal shifted = ll_emit(f, "sub i64 %s, 55296", v);      /* 0xD800: surrogates */
         bad = ll_emit(f, "or i1 %s, %s", above, ll_emit(f, "icmp ult i64 %s, 2048", shifted));
     } else if (is_signed(from) && is_signed(to)) {
-        LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)most + 1);
-        bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)most * 2 + 1);
+        LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)max_value + 1);
+        bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)max_value * 2 + 1);
     } else { /* a negative number looks like a large one */
-        most = is_signed(from) && most > INT64_MAX ? INT64_MAX : most;
-        bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)most);
+        max_value = is_signed(from) && max_value > INT64_MAX ? INT64_MAX : max_value;
+        bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)max_value);
     }
     trap_one_if(f, bad, HTRAP_CAST, at, shown, v);
 }
@@ -275,7 +275,7 @@ static LVal resize(LFunc *f, HTypeKind from, HTypeKind to, LVal v)
     if (a == b)
         return v;
     const char *op = a > b ? "trunc" : is_signed(from) ? "sext" : "zext";
-    return ll_emit(f, "%s %s %s to %s", op, ll_number(from), v, ll_number(to));
+    return ll_emit(f, "%s %s %s to %s", op, ll_scalar_type(from), v, ll_scalar_type(to));
 }
 
 static LVal int_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
@@ -303,7 +303,8 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     LVal b = ll_emit(f, "fcmp olt double %s, %s", v, ll_constant(g, f64, above));
     LVal bad = ll_emit(f, "xor i1 %s, true", ll_emit(f, "and i1 %s, %s", a, b));
     trap_one_if(f, bad, HTRAP_CAST, at, HT_F64, v);
-    return ll_emit(f, "%s double %s to %s", is_signed(to) ? "fptosi" : "fptoui", v, ll_number(to));
+    return ll_emit(f, "%s double %s to %s", is_signed(to) ? "fptosi" : "fptoui", v,
+                   ll_scalar_type(to));
 }
 
 LVal ll_convert(LFunc *f, HExpr *e)
@@ -313,13 +314,13 @@ LVal ll_convert(LFunc *f, HExpr *e)
     if (from == to)
         return v;
     if (is_float(from) && is_float(to))
-        return ll_emit(f, "%s %s %s to %s", to == HT_F64 ? "fpext" : "fptrunc", ll_number(from), v,
-                       ll_number(to));
+        return ll_emit(f, "%s %s %s to %s", to == HT_F64 ? "fpext" : "fptrunc",
+                       ll_scalar_type(from), v, ll_scalar_type(to));
     if (is_float(from))
         return float_to_int(f, from, to, v, e->span);
     if (is_float(to))
-        return ll_emit(f, "%s %s %s to %s", is_signed(from) ? "sitofp" : "uitofp", ll_number(from),
-                       v, ll_number(to));
+        return ll_emit(f, "%s %s %s to %s", is_signed(from) ? "sitofp" : "uitofp",
+                       ll_scalar_type(from), v, ll_scalar_type(to));
     return int_to_int(f, from, to, v, e->span);
 }
 
@@ -327,17 +328,17 @@ LVal ll_convert(LFunc *f, HExpr *e)
 
 static LVal intrinsic(LFunc *f, const char *name, HTypeKind k, LVal a, LVal b)
 {
-    const char *t = ll_number(k), *more = b ? arena_printf(f->g->arena, ", %s", t) : "";
+    const char *t = ll_scalar_type(k), *more = b ? arena_printf(f->g->arena, ", %s", t) : "";
     const char *suffix = k == HT_F32 ? "f32" : k == HT_F64 ? "f64" : t;
-    const char *whole = arena_printf(f->g->arena, "%s @llvm.%s.%s", t, name, suffix);
-    ll_declare(f->g, arena_printf(f->g->arena, "declare %s(%s%s)", whole, t, more));
-    return b ? ll_emit(f, "call %s(%s %s, %s %s)", whole, t, a, t, b)
-             : ll_emit(f, "call %s(%s %s)", whole, t, a);
+    const char *signature = arena_printf(f->g->arena, "%s @llvm.%s.%s", t, name, suffix);
+    ll_declare(f->g, arena_printf(f->g->arena, "declare %s(%s%s)", signature, t, more));
+    return b ? ll_emit(f, "call %s(%s %s, %s %s)", signature, t, a, t, b)
+             : ll_emit(f, "call %s(%s %s)", signature, t, a);
 }
 
 static LVal min_max(LFunc *f, HTypeKind k, LVal a, LVal b, bool max)
 {
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     if (is_float(k)) {
         const char *name = arena_printf(f->g->arena, "%s_%s", max ? "max" : "min", t);
         return ll_emit(f, "call %s %s(%s %s, %s %s)", t, ll_helper(f->g, name), t, a, t, b);
@@ -352,7 +353,7 @@ static LVal absolute(LFunc *f, HTypeKind k, LVal v, Span at)
         return intrinsic(f, "fabs", k, v, NULL);
     if (!is_signed(k))
         return v;
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     LVal minus = negate(f, k, v, at);
     LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, v);
     return ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, minus, t, v);
@@ -371,14 +372,14 @@ static LVal difference(LFunc *f, HTypeKind k, LVal a, LVal b, Span at)
 
 static LVal saturated_product(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     Exact r = exact(f, "mul", k, a, b);
     LVal bound = "-1"; /* the greatest unsigned number */
     if (is_signed(k)) {
         LVal signs = ll_emit(f, "xor %s %s, %s", t, a, b);
         LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, signs);
-        bound = ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, limit(f, k, false), t,
-                        limit(f, k, true));
+        bound = ll_emit(f, "select i1 %s, %s %s, %s %s", negative, t, signed_bound(f, k, false), t,
+                        signed_bound(f, k, true));
     }
     return ll_emit(f, "select i1 %s, %s %s, %s %s", r.overflow, t, bound, t, r.value);
 }
@@ -399,33 +400,33 @@ static LVal shift(LFunc *f, HExpr *e, LVal v, LVal n, bool left)
                    left           ? "shl"
                    : is_signed(k) ? "ashr"
                                   : "lshr",
-                   ll_number(k), v, by);
+                   ll_scalar_type(k), v, by);
 }
 
 static LVal float_class(LFunc *f, HTypeKind k, LVal v, bool nan)
 {
     if (nan)
-        return ll_emit(f, "fcmp uno %s %s, %s", ll_number(k), v, v);
+        return ll_emit(f, "fcmp uno %s %s, %s", ll_scalar_type(k), v, v);
     LVal zero = float_binary(f, HB_SUB, k, v, v); /* only finite numbers give 0 */
-    return ll_emit(f, "fcmp oeq %s %s, 0.0", ll_number(k), zero);
+    return ll_emit(f, "fcmp oeq %s %s, 0.0", ll_scalar_type(k), zero);
 }
 
 LVal ll_checked(LFunc *f, HExpr *e, LVal to)
 {
     HTypeKind k = e->prim.args.data[0]->type->kind;
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     LVal a = ll_value(f, e->prim.args.data[0]), b = ll_value(f, e->prim.args.data[1]);
     if (e->prim.op != HP_CHK_DIV) {
         static const char *const names[] = {"add", "sub", "mul"};
         Exact r = exact(f, names[e->prim.op - HP_CHK_ADD], k, a, b);
-        ll_store_number(f, k, to, r.value);
+        ll_store_scalar(f, k, to, r.value);
         return ll_emit(f, "xor i1 %s, true", r.overflow);
     }
     LVal bad = ll_emit(f, "icmp eq %s %s, 0", t, b);
     if (is_signed(k))
         bad = ll_emit(f, "or i1 %s, %s", bad, quotient_overflows(f, k, a, b));
     LVal by = ll_emit(f, "select i1 %s, %s 1, %s %s", bad, t, t, b);
-    ll_store_number(f, k, to, ll_emit(f, "%s %s %s, %s", is_signed(k) ? "sdiv" : "udiv", t, a, by));
+    ll_store_scalar(f, k, to, ll_emit(f, "%s %s %s, %s", is_signed(k) ? "sdiv" : "udiv", t, a, by));
     return ll_emit(f, "xor i1 %s, true", bad);
 }
 
@@ -442,7 +443,7 @@ LVal ll_arith_prim(LFunc *f, HExpr *e)
     if (!is_arithmetic(op) || calls)
         return NULL;
     HTypeKind k = e->prim.args.data[0]->type->kind;
-    const char *t = ll_number(k), *sign = is_signed(k) ? "s" : "u";
+    const char *t = ll_scalar_type(k), *sign = is_signed(k) ? "s" : "u";
     LVal a = ll_value(f, e->prim.args.data[0]);
     LVal b = e->prim.args.len > 1 ? ll_value(f, e->prim.args.data[1]) : NULL;
     switch ((int)op) { /* int permits missing cases: the others are calls of libdol */

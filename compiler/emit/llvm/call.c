@@ -12,10 +12,10 @@ LVal ll_to_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
     if (p->kind != 'i')
         return v;
     if (k == HT_F32 || k == HT_F64)
-        v = ll_emit(f, "bitcast %s %s to i%u", ll_number(k), v, p->bytes * 8u);
+        v = ll_emit(f, "bitcast %s %s to i%u", ll_scalar_type(k), v, p->bytes * 8u);
     if (p->bytes * 8 == p->wide)
         return v;
-    return ll_emit(f, "zext %s %s to i%u", k == HT_F32 ? "i32" : ll_number(k), v, p->wide);
+    return ll_emit(f, "zext %s %s to i%u", k == HT_F32 ? "i32" : ll_scalar_type(k), v, p->wide);
 }
 
 LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
@@ -23,9 +23,9 @@ LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v)
     if (p->kind != 'i')
         return v;
     if (p->bytes * 8 < p->wide)
-        v = ll_emit(f, "trunc i%u %s to %s", p->wide, v, k == HT_F32 ? "i32" : ll_number(k));
+        v = ll_emit(f, "trunc i%u %s to %s", p->wide, v, k == HT_F32 ? "i32" : ll_scalar_type(k));
     if (k == HT_F32 || k == HT_F64)
-        v = ll_emit(f, "bitcast i%u %s to %s", p->bytes * 8u, v, ll_number(k));
+        v = ll_emit(f, "bitcast i%u %s to %s", p->bytes * 8u, v, ll_scalar_type(k));
     return v;
 }
 
@@ -68,7 +68,7 @@ LCall ll_call_plain(LFunc *f, const HType *result, LVal to)
     if (!to && (ll_in_memory(g, result) || c.pass.how == L_POINTER))
         c.to = ll_temp(f, l->size);
     if (c.pass.how == L_POINTER) {
-        c.regs.integers -= g->machine != L_AARCH64;
+        c.regs.integers -= g->arch != L_AARCH64;
         add(&c, arena_printf(g->arena, "ptr sret([%u x i8]) align %u", l->size, l->align), c.to);
     }
     return c;
@@ -109,7 +109,7 @@ void ll_arg_value(LCall *c, const HType *t, LVal v)
     if (k == HT_UNIT)
         add(c, arena_printf(g->arena, "i8 %s", ll_extension(g, t)), "0");
     else if (p.how == L_SCALAR)
-        add(c, arena_printf(g->arena, "%s %s", ll_number(k), ll_extension(g, t)), v);
+        add(c, arena_printf(g->arena, "%s %s", ll_scalar_type(k), ll_extension(g, t)), v);
     else if (k <= HT_F64)
         add(c, part, ll_to_register(f, k, &p.parts[0], v));
     else if (p.how == L_COPY)
@@ -292,7 +292,7 @@ static LVal env_descriptor(LGen *g, const HFunc *fn)
     out_printf(&g->globals,
                "%s = internal constant %%Type { ptr %s, i32 %u, i32 %u, i32 %u, i32 0, i32 0, "
                "i32 %u, ptr null, ptr null, ptr %s, ptr null, ptr null, i32 0, ptr null }\n",
-               name, ll_text(g, fn->name, strlen(fn->name)), DESC_RECORD, size,
+               name, ll_string(g, fn->name, strlen(fn->name)), DESC_RECORD, size,
                points ? DESC_POINTS : 0, fn->ncaptures, rows);
     return name;
 }
@@ -304,7 +304,7 @@ LVal ll_code(LGen *g, HFunc *fn)
     if (!ll_is_new(g, name))
         return name;
     LVal env = fn->ncaptures ? env_descriptor(g, fn) : "null";
-    LVal text = ll_text(g, fn->name, strlen(fn->name));
+    LVal text = ll_string(g, fn->name, strlen(fn->name));
     out_printf(&g->globals, "%s = internal constant { ptr, ptr, ptr } { ptr %s, ptr %s, ptr %s }\n",
                name, ll_func(g, fn), env, text);
     return name;

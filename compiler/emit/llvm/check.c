@@ -36,7 +36,7 @@ LVal ll_valid(LFunc *f, HType *t, LVal at)
 }
 
 /* Returns false from the function if the condition does not hold. */
-static void demand(LFunc *f, LVal cond)
+static void require(LFunc *f, LVal cond)
 {
     uint32_t bad = ll_label(f), good = ll_label(f);
     ll_branch(f, cond, good, bad);
@@ -45,13 +45,13 @@ static void demand(LFunc *f, LVal cond)
     ll_begin_block(f, good);
 }
 
-static void demand_constraint(LFunc *f, const HConstraint *c, LVal value)
+static void require_constraint(LFunc *f, const HConstraint *c, LVal value)
 {
     for (uint32_t i = 0; i < (c->conjuncts.len ? c->conjuncts.len : 1); i++) {
         HFunc *holds = c->conjuncts.len ? c->conjuncts.data[i].holds : c->holds;
         LCall call = ll_call(f, holds->result, NULL);
         ll_arg(&call, "ptr", value);
-        demand(f, ll_call_end(&call, ll_func(f->g, holds)));
+        require(f, ll_call_end(&call, ll_func(f->g, holds)));
     }
 }
 
@@ -71,10 +71,10 @@ void ll_checker(LGen *g, HType *t)
     }
     for (uint32_t i = 0; i < t->fields.len; i++)
         if (t->fields.data[i].type->validated)
-            demand(&f, ll_valid(&f, t->fields.data[i].type,
-                                ll_offset(&f, value, ll_layout(g, t)->offsets[i])));
+            require(&f, ll_valid(&f, t->fields.data[i].type,
+                                 ll_offset(&f, value, ll_layout(g, t)->offsets[i])));
     for (uint32_t i = 0; i < t->constraints.len; i++)
-        demand_constraint(&f, &t->constraints.data[i], value);
+        require_constraint(&f, &t->constraints.data[i], value);
     ll_return(&f, "true");
     ll_close(&f);
 }

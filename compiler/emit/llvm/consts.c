@@ -4,11 +4,11 @@
 
 #include "hir/order.h"
 
-static void put_number(LData *d, uint32_t offset, const HType *t, uint64_t bits)
+static void put_scalar(LData *d, uint32_t offset, const HType *t, uint64_t bits)
 {
     LVal v = t->kind == HT_BOOL ? (bits ? "1" : "0") : ll_constant(d->g, t, bits);
     if (t->kind != HT_UNIT)
-        ll_put(d, offset, ll_layout(d->g, t)->size, ll_stored(t->kind), v);
+        ll_put(d, offset, ll_layout(d->g, t)->size, ll_memory_type(t->kind), v);
 }
 
 static void put_u32(LData *d, uint32_t offset, uint32_t v)
@@ -95,9 +95,9 @@ void ll_put_constant(LData *d, uint32_t offset, const HExpr *e)
 {
     uint32_t word = d->g->word;
     switch ((int)e->kind) { /* int permits missing cases: constants have no others */
-    case HX_CONST: put_number(d, offset, e->type, e->bits); return;
+    case HX_CONST: put_scalar(d, offset, e->type, e->bits); return;
     case HX_STRING:
-        ll_put(d, offset, word, "ptr", ll_text(d->g, e->str.text, e->str.len));
+        ll_put(d, offset, word, "ptr", ll_string(d->g, e->str.text, e->str.len));
         ll_put(d, offset + word, word, d->g->size, arena_printf(d->g->arena, "%u", e->str.len));
         return;
     case HX_RECORD: put_parts(d, offset, e, ll_layout(d->g, e->type)->offsets); return;

@@ -67,9 +67,9 @@ bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files)
     LGen g = {.hp = p, .arena = p->arena, .options = options};
     if (!c_open(&g.c, p, options))
         return false;
-    g.asked = ARENA_ARRAY(g.arena, bool, p->funcs.len + 1);
+    g.requested = ARENA_ARRAY(g.arena, bool, p->funcs.len + 1);
     g.checked = ARENA_ARRAY(g.arena, bool, p->types.len + 1);
-    bool ok = ll_choose_machine(&g);
+    bool ok = ll_choose_target(&g);
     if (ok) {
         layouts_make(&g.layouts, p, p->arena, g.word, g.word);
         out_str(&g.globals, types);
@@ -81,7 +81,7 @@ bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files)
         c_headers(&g.c, files);
     out_free(&g.globals);
     out_free(&g.code);
-    out_free(&g.places);
+    out_free(&g.debug_info);
     c_close(&g.c);
     return ok;
 }

@@ -8,7 +8,8 @@ void ll_count(LFunc *f, Span at)
 {
     LGen *g = f->g;
     if (g->options->entry)
-        ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "count"), ll_site(g, at));
+        ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "count"),
+                     ll_location(g, at));
 }
 
 /* Makes the function that tells whether a value meets the constraints of its type. */
@@ -40,9 +41,9 @@ bool ll_entry_fits(const LGen *g)
 {
     /* Half of what on_large_stack gives to calls; half of the usual stack, on which libdolc
        checks. */
-    enum { FOR_CALLS = 64 << 20, FOR_CHECKS = 4 << 20 };
+    enum { CALL_STACK_BYTES = 64 << 20, CHECK_STACK_BYTES = 4 << 20 };
     const EmitEntry *e = g->options->entry;
     uint64_t depth = g->recursive ? g->hp->session->limits.eval_depth : 1;
-    uint64_t stack = e->checked ? FOR_CHECKS : FOR_CALLS;
-    return g->globals.len + g->code.len <= e->most && depth * g->frames <= stack;
+    uint64_t stack = e->checked ? CHECK_STACK_BYTES : CALL_STACK_BYTES;
+    return g->globals.len + g->code.len <= e->max_ir_bytes && depth * g->frames <= stack;
 }

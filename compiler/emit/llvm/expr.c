@@ -7,7 +7,7 @@
 
 /* ---- numbers in memory ---- */
 
-const char *ll_number(HTypeKind k)
+const char *ll_scalar_type(HTypeKind k)
 {
     static const char *const names[HT_COUNT] = {
         [HT_BOOL] = "i1", [HT_CHAR] = "i32", [HT_I8] = "i8",     [HT_I16] = "i16",
@@ -16,26 +16,26 @@ const char *ll_number(HTypeKind k)
     return names[k];
 }
 
-const char *ll_stored(HTypeKind k)
+const char *ll_memory_type(HTypeKind k)
 {
-    return k == HT_BOOL ? "i8" : ll_number(k);
+    return k == HT_BOOL ? "i8" : ll_scalar_type(k);
 }
 
 LVal ll_load(LFunc *f, HTypeKind k, LVal at)
 {
     if (k == HT_UNIT)
         return "";
-    LVal v = ll_emit(f, "load %s, ptr %s", ll_stored(k), at);
+    LVal v = ll_emit(f, "load %s, ptr %s", ll_memory_type(k), at);
     return k == HT_BOOL ? ll_emit(f, "trunc i8 %s to i1", v) : v;
 }
 
-void ll_store_number(LFunc *f, HTypeKind k, LVal at, LVal v)
+void ll_store_scalar(LFunc *f, HTypeKind k, LVal at, LVal v)
 {
     if (k == HT_UNIT)
         return;
     if (k == HT_BOOL)
         v = ll_emit(f, "zext i1 %s to i8", v);
-    ll_emit_void(f, "store %s %s, ptr %s", ll_stored(k), v, at);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_memory_type(k), v, at);
 }
 
 void ll_copy(LFunc *f, LVal to, LVal from, const HType *t)
@@ -70,7 +70,7 @@ LVal ll_constant(LGen *g, const HType *t, uint64_t bits)
 LVal ll_tag(LFunc *f, HExpr *e)
 {
     const HType *t = e->type;
-    if (ll_is_number(f->g, t))
+    if (ll_is_scalar(f->g, t))
         return ll_value(f, e);
     LVal at = ll_address(f, e, false);
     if (layout_tag_size(t) == 4)
@@ -103,9 +103,9 @@ static LVal global_value(LFunc *f, HExpr *e)
 /* Joins the values that two blocks compute. Both have ended with a jump to the current block. */
 static LVal join(LFunc *f, HTypeKind k, LVal a, LVal from_a, LVal b, LVal from_b)
 {
-    return k == HT_UNIT
-               ? ""
-               : ll_emit(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_number(k), a, from_a, b, from_b);
+    return k == HT_UNIT ? ""
+                        : ll_emit(f, "phi %s [ %s, %s ], [ %s, %s ]", ll_scalar_type(k), a, from_a,
+                                  b, from_b);
 }
 
 static LVal logic(LFunc *f, HExpr *e)
@@ -189,7 +189,7 @@ static void store_variant(LFunc *f, LVal to, HExpr *e)
 
 static void store_string(LFunc *f, LVal to, HExpr *e)
 {
-    ll_emit_void(f, "store ptr %s, ptr %s", ll_text(f->g, e->str.text, e->str.len), to);
+    ll_emit_void(f, "store ptr %s, ptr %s", ll_string(f->g, e->str.text, e->str.len), to);
     ll_emit_void(f, "store %s %u, ptr %s", f->g->size, e->str.len, ll_offset(f, to, f->g->word));
 }
 
@@ -250,7 +250,7 @@ static void store_map(LFunc *f, LVal to, HExpr *e)
     ll_arg(&c, "ptr", to);
     ll_arg(&c, "ptr", entries);
     ll_arg(&c, "i32", arena_printf(g->arena, "%u", n));
-    ll_arg(&c, "ptr", ll_site(g, e->span));
+    ll_arg(&c, "ptr", ll_location(g, e->span));
     ll_call_runtime(&c, "dol_map_of");
 }
 
@@ -345,5 +345,5 @@ void ll_store(LFunc *f, LVal to, HExpr *e)
     if (ll_in_memory(f->g, e->type))
         store_in_memory(f, to, e);
     else
-        ll_store_number(f, ll_kind(f->g, e->type), to, ll_value(f, e));
+        ll_store_scalar(f, ll_kind(f->g, e->type), to, ll_value(f, e));
 }

@@ -16,8 +16,8 @@ static void open_block(LFunc *f)
 
 static void end_line(LFunc *f)
 {
-    if (f->place)
-        out_printf(&f->body, ", !dbg !%u", f->place);
+    if (f->location)
+        out_printf(&f->body, ", !dbg !%u", f->location);
     out_char(&f->body, '\n');
 }
 
@@ -127,21 +127,21 @@ LVal ll_temp(LFunc *f, uint32_t size)
 {
     uint32_t i = 0;
     size = (size + 7u) & ~7u;
-    while (i < f->room.len && (f->room.data[i].busy || f->room.data[i].size != size))
+    while (i < f->temps.len && (f->temps.data[i].busy || f->temps.data[i].size != size))
         i++;
-    if (i == f->room.len) {
+    if (i == f->temps.len) {
         LSlot slot = {ll_alloca(f, size, 8), size, false};
-        vec_push(f->g->arena, &f->room, slot);
+        vec_push(f->g->arena, &f->temps, slot);
     }
-    f->room.data[i].busy = true;
+    f->temps.data[i].busy = true;
     vec_push(f->g->arena, &f->busy, i);
-    return f->room.data[i].at;
+    return f->temps.data[i].at;
 }
 
 void ll_temps_end(LFunc *f, uint32_t before)
 {
     while (f->busy.len > before)
-        f->room.data[f->busy.data[--f->busy.len]].busy = false;
+        f->temps.data[f->busy.data[--f->busy.len]].busy = false;
 }
 
 /* ---- a function that C code can call ---- */
@@ -182,7 +182,7 @@ LVal ll_param_value(LFunc *f, const HType *t, const char *name)
     LPass p = ll_pass(g, t, &f->regs);
     HTypeKind k = ll_kind(g, t);
     if (p.how == L_SCALAR) {
-        const char *type = k == HT_UNIT ? "i8" : ll_number(k);
+        const char *type = k == HT_UNIT ? "i8" : ll_scalar_type(k);
         return add_param(f, arena_printf(g->arena, "%s %s", type, ll_extension(g, t)), name);
     }
     if (k <= HT_F64)
@@ -206,7 +206,7 @@ LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *resul
                              arena_printf(g->arena, "ptr noalias sret([%u x i8]) align %u",
                                           ll_layout(g, result)->size, ll_layout(g, result)->align),
                              "result");
-        f.regs.integers -= g->machine != L_AARCH64;
+        f.regs.integers -= g->arch != L_AARCH64;
     } else if (f.pass.how == L_PARTS) {
         f.result = ll_alloca(&f, ll_layout(g, result)->size, ll_layout(g, result)->align);
     }
@@ -225,7 +225,7 @@ void ll_return(LFunc *f, LVal number)
     if (p->how == L_NOTHING || p->how == L_POINTER) {
         ll_emit_void(f, "ret void");
     } else if (p->how == L_SCALAR) {
-        ll_emit_void(f, "ret %s %s", ll_number(ll_kind(f->g, f->type)), number);
+        ll_emit_void(f, "ret %s %s", ll_scalar_type(ll_kind(f->g, f->type)), number);
     } else {
         const char *type = ll_result_type(f->g, p, f->type);
         LVal all = p->n > 1 ? "undef" : ll_load_part(f, f->result, &p->parts[0]);
@@ -272,8 +272,8 @@ bool ll_by_pointer(const LGen *g, const HType *t)
 
 LVal ll_func(LGen *g, HFunc *fn)
 {
-    if (!g->asked[fn->id]) {
-        g->asked[fn->id] = true;
+    if (!g->requested[fn->id]) {
+        g->requested[fn->id] = true;
         vec_push(g->arena, &g->todo, fn);
     }
     return arena_printf(g->arena, "@%s", g->c.funcs[fn->id].name);
@@ -333,12 +333,12 @@ static void take_untyped(LFunc *f)
 /* dol_Mark, dol_LawFrame; on i386 they are smaller. */
 enum { MARK_SIZE = 32, LAW_FRAME_SIZE = 32 };
 
-typedef struct Around {
+typedef struct Prologue {
     const HSystem *lawful;
     LVal laws, mark;
     LVal *before; /* by parameter: what it was */
     bool recursive;
-} Around;
+} Prologue;
 
 static const char *runtime(LGen *g, const char *name, const char *params)
 {
@@ -346,7 +346,7 @@ static const char *runtime(LGen *g, const char *name, const char *params)
     return name;
 }
 
-static void open_atomic(LFunc *f, Around *a)
+static void open_atomic(LFunc *f, Prologue *a)
 {
     LGen *g = f->g;
     a->mark = ll_alloca(f, MARK_SIZE, 8);
@@ -364,15 +364,15 @@ static void open_atomic(LFunc *f, Around *a)
 }
 
 /* Calls dol_keep or dol_rollback, which take the mark by value. */
-static void end_mark(LFunc *f, const Around *a, const char *name)
+static void end_mark(LFunc *f, const Prologue *a, const char *name)
 {
-    bool copy = f->g->machine == L_X86_64 || f->g->machine == L_I386;
+    bool copy = f->g->arch == L_X86_64 || f->g->arch == L_I386;
     const char *type = copy ? ll_copy_type(f->g, MARK_SIZE) : "ptr";
     runtime(f->g, name, arena_printf(f->g->arena, "ptr, %s", type));
     ll_emit_void(f, "call void @%s(ptr %%ctx, %s %s)", name, type, a->mark);
 }
 
-static void close_atomic(LFunc *f, const Around *a)
+static void close_atomic(LFunc *f, const Prologue *a)
 {
     const HType *t = f->fn->result;
     uint32_t keep = ll_label(f), undo = ll_label(f), done = ll_label(f);
@@ -390,10 +390,11 @@ static void close_atomic(LFunc *f, const Around *a)
     ll_begin_block(f, done);
 }
 
-static void open_around(LFunc *f, Around *a)
+static void emit_prologue(LFunc *f, Prologue *a)
 {
     LGen *g = f->g;
-    *a = (Around){.lawful = hir_lawful(g->hp, f->fn), .recursive = g->c.funcs[f->fn->id].recursive};
+    *a = (Prologue){.lawful = hir_lawful(g->hp, f->fn),
+                    .recursive = g->c.funcs[f->fn->id].recursive};
     if (a->lawful && f->fn->kind == HF_SYSTEM) {
         a->laws = ll_alloca(f, LAW_FRAME_SIZE, 8);
         ll_emit_void(f, "call void @%s(ptr %%ctx, ptr %s, ptr %s, ptr %s)",
@@ -405,7 +406,7 @@ static void open_around(LFunc *f, Around *a)
     g->recursive |= a->recursive;
     if (a->recursive)
         ll_emit_void(f, "call void %s(ptr %%ctx, ptr %s)", ll_helper(g, "enter"),
-                     ll_site(g, f->fn->span));
+                     ll_location(g, f->fn->span));
     if (!a->lawful && !f->fn->is_atomic && !a->recursive)
         return;
     f->end = ll_label(f);
@@ -413,7 +414,7 @@ static void open_around(LFunc *f, Around *a)
         f->result = ll_alloca(f, ll_layout(g, f->type)->size, 8);
 }
 
-static void close_around(LFunc *f, const Around *a)
+static void emit_epilogue(LFunc *f, const Prologue *a)
 {
     LGen *g = f->g;
     ll_begin_block(f, f->end);
@@ -436,7 +437,7 @@ static void trap_at_end(LFunc *f)
 {
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i32", arena_printf(f->g->arena, "%u", HTRAP_UNREACHABLE));
-    ll_arg(&c, "ptr", ll_site(f->g, f->fn->span));
+    ll_arg(&c, "ptr", ll_location(f->g, f->fn->span));
     ll_call_trap(&c, "dol_trap");
 }
 
@@ -446,7 +447,7 @@ void ll_function(LGen *g, HFunc *fn)
     HType *unit = hir_type(g->hp, HT_UNIT);
     LFunc f = ll_open(g, c->is_private ? "internal" : "", ll_func(g, fn),
                       c_gives_by_pointer(fn) ? unit : fn->result);
-    Around around;
+    Prologue prologue;
     f.fn = fn;
     f.homes = ARENA_ARRAY(g->arena, LHome, fn->locals.len + 1); /* one more for a check */
     f.alias_of = hir_aliases(g->hp, fn);
@@ -461,13 +462,13 @@ void ll_function(LGen *g, HFunc *fn)
     for (uint32_t i = 0; i < fn->nparams; i++)
         ll_variable(&f, fn->locals.data[i], i + 1);
     ll_count(&f, fn->span);
-    open_around(&f, &around);
+    emit_prologue(&f, &prologue);
     ll_block(&f, &fn->body);
     if (!f.closed && fn->result->kind == HT_UNIT)
         f.end ? ll_jump(&f, f.end) : ll_return(&f, NULL);
     else if (!f.closed)
         trap_at_end(&f);
     if (f.end)
-        close_around(&f, &around);
+        emit_epilogue(&f, &prologue);
     ll_close(&f);
 }

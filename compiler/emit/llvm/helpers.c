@@ -372,7 +372,7 @@ LVal ll_helper(LGen *g, const char *name)
 
 LVal ll_power(LGen *g, HTypeKind k)
 {
-    const char *sign = k >= HT_I8 && k <= HT_I64 ? "s" : "u", *type = ll_number(k);
+    const char *sign = k >= HT_I8 && k <= HT_I64 ? "s" : "u", *type = ll_scalar_type(k);
     LVal symbol = arena_printf(g->arena, "@dol.%spow.%s", sign, type);
     const char *declaration =
         arena_printf(g->arena, "declare { %s, i1 } @llvm.%smul.with.overflow.%s(%s, %s)", type,

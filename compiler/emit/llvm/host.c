@@ -61,8 +61,8 @@ static void key_args(LCall *c, const HHost *h)
 {
     LGen *g = c->f->g;
     ll_arg(c, "ptr", key_of(g, h));
-    ll_arg(c, "ptr", ll_text(g, h->module, strlen(h->module)));
-    ll_arg(c, "ptr", ll_site(g, h->span));
+    ll_arg(c, "ptr", ll_string(g, h->module, strlen(h->module)));
+    ll_arg(c, "ptr", ll_location(g, h->span));
 }
 
 /* Checks and copies a result, because it comes from outside. */
@@ -79,7 +79,7 @@ static void take_result(LFunc *f, const HHost *h, LVal at)
         LCall trap = ll_call(f, unit, NULL);
         ll_arg(&trap, "ptr", ll_desc(g, h->result));
         ll_arg(&trap, "ptr", at);
-        ll_arg(&trap, "ptr", ll_site(g, h->span));
+        ll_arg(&trap, "ptr", ll_location(g, h->span));
         ll_call_trap(&trap, "dol_trap_invalid");
         ll_continue_at(f, good);
     }
@@ -104,7 +104,7 @@ static void define_call(LGen *g, const HHost *h, LVal name)
     LVal v = call_table(&f, h, table, values, f.result);
     if (k <= HT_F64 && k != HT_UNIT) {
         LVal at = f.result ? f.result : ll_temp(&f, 8);
-        ll_store_number(&f, k, at, v);
+        ll_store_scalar(&f, k, at, v);
         take_result(&f, h, at);
     } else if (k != HT_UNIT) {
         take_result(&f, h, f.result);
@@ -162,7 +162,7 @@ static void define_effect(LGen *g, const HHost *h, LVal name)
         if (ll_by_pointer(g, t) || ll_in_memory(g, t))
             ll_copy(&f, at, values[i], t);
         else
-            ll_store_number(&f, ll_kind(g, t), at, values[i]);
+            ll_store_scalar(&f, ll_kind(g, t), at, values[i]);
     }
     LCall c = ll_call(&f, hir_type(g->hp, HT_UNIT), NULL);
     key_args(&c, h);

@@ -57,11 +57,11 @@ static void add_law(LGen *g, Out *rows, const HSystem *s, const HLaw *l)
 {
     const char *shown = arena_printf(g->arena, "%s.%s", s->name, l->name);
     uint32_t n = hir_law_quantified(s, l);
-    LVal name = ll_text(g, shown, strlen(shown)), site = ll_site(g, l->span);
+    LVal name = ll_string(g, shown, strlen(shown)), location = ll_location(g, l->span);
     LVal holds = caller(g, l->holds), params = domains(g, l, n);
     out_printf(rows, "%s%%Law { ptr %s, ptr %s, ptr %s, ptr %s, ptr %s, i32 %u, i8 %d, i8 %d }",
-               rows->len ? ", " : "", name, site, holds, params, reads(g, s, l), n, l->two_state,
-               !hir_law_needs_old_lists(s, l));
+               rows->len ? ", " : "", name, location, holds, params, reads(g, s, l), n,
+               l->two_state, !hir_law_needs_old_lists(s, l));
 }
 
 LVal ll_laws(LGen *g, const HSystem *s)

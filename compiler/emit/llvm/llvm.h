@@ -21,7 +21,7 @@
 
 typedef const char *LVal; /* an operand: "%12", "7", "@name" */
 
-typedef enum LMachine { L_X86_64, L_AARCH64, L_RISCV64, L_I386 } LMachine;
+typedef enum LArch { L_X86_64, L_AARCH64, L_RISCV64, L_I386 } LArch;
 
 typedef struct LGen {
     Cg c; /* the names and signatures of the C target */
@@ -31,26 +31,26 @@ typedef struct LGen {
     Layouts layouts;
     struct Llvm *llvm;
     const char *triple; /* "x86_64-pc-linux-gnu" */
-    LMachine machine;
+    LArch arch;
     uint32_t word;    /* bytes of a pointer */
     const char *size; /* the type of a size_t: "i64" or "i32" */
     Out globals;      /* constants, tables and declarations */
     Out code;         /* functions */
     Map known;        /* symbols that are declared or defined */
-    Map texts;        /* interned text -> name of its constant */
-    Map sites;        /* place -> name of its text */
+    Map strings;      /* interned text -> name of its constant */
+    Map locations;    /* place -> name of its text */
     uint32_t next;    /* number of the next private constant */
     bool large;       /* a function is too large to be optimised */
     uint64_t frames;  /* bytes of the frames of all functions */
     bool recursive;   /* whether a function can call itself */
-    bool *asked;      /* by HFunc.id: the function is in `todo` or written */
+    bool *requested;  /* by HFunc.id: the function is in `todo` or written */
     VEC(HFunc *) todo;
     bool *checked; /* by HType.id: the function that checks values is in `checks` or written */
     VEC(HType *) checks;
-    Out places; /* -g: the metadata */
-    Map files;  /* -g: SourceFile -> number of its metadata */
-    Map shapes; /* -g: HType -> number of its metadata */
-    uint32_t next_place;
+    Out debug_info; /* -g: the metadata */
+    Map files;      /* -g: SourceFile -> number of its metadata */
+    Map di_types;   /* -g: HType -> number of its metadata */
+    uint32_t next_metadata;
 } LGen;
 
 /* ---- abi.c: how C passes values ---- */
@@ -88,8 +88,8 @@ const char *ll_extension(const LGen *g, const HType *t);
 
 /* ---- text.c: constants and declarations ---- */
 const char *ll_private(LGen *g, const char *what); /* a new name for a private constant */
-LVal ll_text(LGen *g, const char *s, size_t n);    /* NUL-terminated */
-LVal ll_site(LGen *g, Span at);                    /* "core.dol:12:5" */
+LVal ll_string(LGen *g, const char *s, size_t n);  /* NUL-terminated */
+LVal ll_location(LGen *g, Span at);                /* "core.dol:12:5" */
 /* Returns true for the first call with this symbol. */
 bool ll_is_new(LGen *g, const char *symbol);
 /* Writes `text` once. It declares something outside of the program. */
@@ -143,11 +143,11 @@ typedef struct LFunc {
     uint32_t end;      /* block that returns, if code must run before; else 0 */
     LHome *homes;      /* by HLocal.index */
     HExpr **alias_of;  /* by HLocal.index */
-    VEC(LSlot) room;
+    VEC(LSlot) temps;
     VEC(uint32_t) busy; /* indexes into `room` */
     LJump *jumps;
-    uint32_t place; /* -g: metadata of the current source place, or 0 */
-    uint32_t scope; /* -g: metadata of the function */
+    uint32_t location; /* -g: metadata of the current source place, or 0 */
+    uint32_t scope;    /* -g: metadata of the function */
 } LFunc;
 
 LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *result);
@@ -229,7 +229,7 @@ static inline HTypeKind ll_kind(const LGen *g, const HType *t)
 {
     return ll_layout(g, t)->kind;
 }
-static inline bool ll_is_number(const LGen *g, const HType *t)
+static inline bool ll_is_scalar(const LGen *g, const HType *t)
 {
     return ll_kind(g, t) >= HT_BOOL && ll_kind(g, t) <= HT_F64;
 }
@@ -242,13 +242,13 @@ static inline const HType *ll_address_type(const LGen *g)
 {
     return hir_type(g->hp, g->word == 8 ? HT_U64 : HT_U32);
 }
-const char *ll_number(HTypeKind k); /* the type of an operand: "i1", "double" */
-const char *ll_stored(HTypeKind k); /* the same in memory: "i8", "double" */
+const char *ll_scalar_type(HTypeKind k); /* the type of an operand: "i1", "double" */
+const char *ll_memory_type(HTypeKind k); /* the same in memory: "i8", "double" */
 LVal ll_constant(LGen *g, const HType *t, uint64_t bits);
 LVal ll_value(LFunc *f, HExpr *e);          /* a number; "" for unit */
 void ll_store(LFunc *f, LVal to, HExpr *e); /* into memory that nothing else refers to */
 LVal ll_load(LFunc *f, HTypeKind k, LVal at);
-void ll_store_number(LFunc *f, HTypeKind k, LVal at, LVal v);
+void ll_store_scalar(LFunc *f, HTypeKind k, LVal at, LVal v);
 LVal ll_offset(LFunc *f, LVal address, uint32_t offset);
 void ll_copy(LFunc *f, LVal to, LVal from, const HType *t);
 LVal ll_tag(LFunc *f, HExpr *e); /* i32: index of the case of a variant */
@@ -300,7 +300,7 @@ void ll_count(LFunc *f, Span at); /* a round of a loop, or a call */
 
 /* ---- object.c ---- */
 /* Loads LLVM and finds out for which machine code is made. Returns false after an error. */
-bool ll_choose_machine(LGen *g);
+bool ll_choose_target(LGen *g);
 bool ll_object(LGen *g, EmitFiles *files);
 
 #endif

@@ -7,13 +7,13 @@
 #define ALIGNED_64 "e-p:64:64-i64:64"
 #define ALIGNED_32 "e-p:32:32-i64:32-f64:32"
 
-static const struct Machine {
-    LMachine machine;
+static const struct Target {
+    LArch arch;
     const char *prefix;       /* of the triple */
     const char *architecture; /* in the names of LLVM's functions */
     const char *cpu, *features;
     const char *layout; /* how numbers are aligned where the text does not say it */
-} machines[] = {
+} targets[] = {
     {L_X86_64, "x86_64-", "X86", "x86-64", "", ALIGNED_64},
     {L_AARCH64, "aarch64-", "AArch64", "generic", "", ALIGNED_64},
     {L_RISCV64, "riscv64-", "RISCV", "generic-rv64", "+m,+a,+f,+d,+c", ALIGNED_64},
@@ -31,7 +31,7 @@ static void internal_error(const LGen *g, const char *what)
     diag_add(diags(g), DIAG_HIR_INTERNAL, (Span){0, 0}, what);
 }
 
-bool ll_choose_machine(LGen *g)
+bool ll_choose_target(LGen *g)
 {
     const char *why = "";
     g->llvm = ARENA_NEW(g->arena, Llvm);
@@ -45,16 +45,16 @@ bool ll_choose_machine(LGen *g)
                                    : g->llvm->GetDefaultTargetTriple();
     g->triple = arena_strndup(g->arena, own, strlen(own));
     g->llvm->DisposeMessage(own);
-    for (size_t i = 0; i < sizeof machines / sizeof *machines; i++) {
-        const struct Machine *m = &machines[i];
+    for (size_t i = 0; i < sizeof targets / sizeof *targets; i++) {
+        const struct Target *m = &targets[i];
         bool unix_like = !strstr(g->triple, "windows") && !strstr(g->triple, "x32");
-        if (m->machine == L_I386 && g->options->entry)
+        if (m->arch == L_I386 && g->options->entry)
             continue; /* LLVM cannot link such code in memory */
         if (strncmp(g->triple, m->prefix, strlen(m->prefix)) == 0 && unix_like &&
             llvm_start_target(g->llvm, m->architecture)) {
-            g->machine = m->machine;
-            g->word = m->machine == L_I386 ? 4 : 8;
-            g->size = m->machine == L_I386 ? "i32" : "i64";
+            g->arch = m->arch;
+            g->word = m->arch == L_I386 ? 4 : 8;
+            g->size = m->arch == L_I386 ? "i32" : "i64";
             out_printf(&g->globals, "target datalayout = \"%s\"\n", m->layout);
             return true;
         }
@@ -67,7 +67,7 @@ bool ll_choose_machine(LGen *g)
 static LLVMTargetMachineRef open_machine(const LGen *g)
 {
     const Llvm *l = g->llvm;
-    const struct Machine *m = &machines[g->machine];
+    const struct Target *m = &targets[g->arch];
     LLVMTargetRef target;
     char *message = NULL;
     LLVMCodeGenOptLevel level = LLVMCodeGenLevelDefault;
@@ -163,7 +163,7 @@ bool ll_object(LGen *g, EmitFiles *files)
     char *message = NULL;
     LLVMModuleRef module = NULL;
     out_bytes(&g->globals, g->code.data, g->code.len);
-    out_bytes(&g->globals, g->places.data ? g->places.data : "", g->places.len);
+    out_bytes(&g->globals, g->debug_info.data ? g->debug_info.data : "", g->debug_info.len);
     LLVMContextRef context = l->ContextCreate();
     LLVMMemoryBufferRef text =
         l->CreateMemoryBufferWithMemoryRange(g->globals.data, g->globals.len, "program", true);

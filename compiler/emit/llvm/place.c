@@ -67,7 +67,7 @@ static void check_index(LFunc *f, LVal list, LVal index, Span at)
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i64", index);
     ll_arg(&c, "i64", wide);
-    ll_arg(&c, "ptr", ll_site(f->g, at));
+    ll_arg(&c, "ptr", ll_location(f->g, at));
     ll_call_trap(&c, "dol_trap_index");
     ll_continue_at(f, good);
 }

@@ -36,7 +36,7 @@ static LVal plain_call(LFunc *f, HExpr *e, const char *name, int how, LVal to)
     for (uint32_t i = 0; i < e->prim.args.len; i++)
         ll_arg_value(&c, arg(e, i)->type, values[i]);
     if (how & CALL_PLACE)
-        ll_arg(&c, "ptr", ll_site(f->g, e->span));
+        ll_arg(&c, "ptr", ll_location(f->g, e->span));
     return ll_call_runtime(&c, name);
 }
 
@@ -51,7 +51,7 @@ static LVal length(LFunc *f, HExpr *e)
 /* Makes an Option. A function has written its payload and returned whether there is one. */
 static LVal option(LFunc *f, LVal to, LVal some)
 {
-    ll_store_number(f, HT_BOOL, to, some);
+    ll_store_scalar(f, HT_BOOL, to, some);
     return to;
 }
 
@@ -95,14 +95,14 @@ static void push(LFunc *f, HExpr *e)
 {
     HExpr *item = arg(e, 1);
     bool memory = ll_in_memory(f->g, item->type);
-    LVal kept = memory ? ll_address(f, item, false) : ll_value(f, item);
+    LVal saved = memory ? ll_address(f, item, false) : ll_value(f, item);
     LVal list = container(f, e);
     LVal slot = ll_emit(f, "call ptr %s(ptr %%ctx, ptr %s, i64 %s)", ll_helper(f->g, "add"), list,
                         size_of(f, item->type));
     if (memory)
-        ll_copy(f, slot, kept, item->type);
+        ll_copy(f, slot, saved, item->type);
     else
-        ll_store_number(f, ll_kind(f->g, item->type), slot, kept);
+        ll_store_scalar(f, ll_kind(f->g, item->type), slot, saved);
 }
 
 static LVal pop(LFunc *f, HExpr *e, LVal to)
@@ -124,7 +124,7 @@ static void insert(LFunc *f, HExpr *e)
     ll_arg(&c, "i64", index);
     ll_arg(&c, "ptr", item);
     ll_arg(&c, f->g->size, size_of(f, arg(e, 2)->type));
-    ll_arg(&c, "ptr", ll_site(f->g, e->span));
+    ll_arg(&c, "ptr", ll_location(f->g, e->span));
     ll_call_runtime(&c, "dol_list_insert");
 }
 
@@ -138,7 +138,7 @@ static LVal remove_at(LFunc *f, HExpr *e, LVal to)
     ll_arg(&c, "i64", index);
     ll_arg(&c, "ptr", item);
     ll_arg(&c, f->g->size, size_of(f, arg(e, 0)->type->elem));
-    ll_arg(&c, "ptr", ll_site(f->g, e->span));
+    ll_arg(&c, "ptr", ll_location(f->g, e->span));
     ll_call_runtime(&c, "dol_list_remove");
     return to ? to : ll_load(f, ll_kind(f->g, e->type), item);
 }
@@ -243,7 +243,7 @@ static LVal map_change(LFunc *f, HExpr *e, const char *name, LVal to)
 
 /* ---- dispatch: results that are numbers or unit, then results in memory ---- */
 
-static LVal prim_number(LFunc *f, HExpr *e)
+static LVal prim_scalar(LFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
     switch ((int)e->prim.op) { /* int permits missing cases: see prim_memory */
@@ -267,7 +267,7 @@ static LVal prim_number(LFunc *f, HExpr *e)
 static LVal prim_memory(LFunc *f, HExpr *e, LVal to)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* int permits missing cases: see prim_number */
+    switch ((int)e->prim.op) { /* int permits missing cases: see prim_scalar */
     case HP_CHK_ADD:
     case HP_CHK_SUB:
     case HP_CHK_MUL:
@@ -302,5 +302,5 @@ LVal ll_prim(LFunc *f, HExpr *e, LVal to)
         return plain_call(f, e, call.name, call.how, to);
     if (call.style == CALL_TYPED)
         return generic(f, e, call.name, call.how, arg(e, 0)->type, NULL);
-    return to ? prim_memory(f, e, to) : prim_number(f, e);
+    return to ? prim_memory(f, e, to) : prim_scalar(f, e);
 }

@@ -31,11 +31,11 @@ static void set_stmt(LFunc *f, HStmt *s)
     HTypeKind k = ll_kind(f->g, value->type);
     if (k <= HT_F64) {
         LVal v = ll_value(f, value);
-        ll_store_number(f, k, ll_address(f, place, true), v);
+        ll_store_scalar(f, k, ll_address(f, place, true), v);
         return;
     }
-    LVal kept = ll_copied(f, value);
-    ll_copy(f, ll_address(f, place, true), kept, value->type);
+    LVal saved = ll_copied(f, value);
+    ll_copy(f, ll_address(f, place, true), saved, value->type);
 }
 
 static void expr_stmt(LFunc *f, HExpr *e)
@@ -122,7 +122,7 @@ static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
     f->homes[l->index] = (LHome){HOME_VALUE, i};
     if (l->mutable_) {
         f->homes[l->index] = (LHome){HOME_FRAME, ll_alloca(f, 8, 8)};
-        ll_store_number(f, k, f->homes[l->index].at, i);
+        ll_store_scalar(f, k, f->homes[l->index].at, i);
     }
     ll_variable(f, l, 0);
     ll_block(f, &s->range.body);
@@ -134,7 +134,7 @@ static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
 static void open_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
 {
     HTypeKind k = ll_kind(f->g, s->range.local->type);
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     uint32_t next = ll_label(f), body = ll_label(f);
     ll_begin_block(f, next);
     LVal i = ll_emit(f, "load %s, ptr %s", t, counter);
@@ -150,7 +150,7 @@ static void open_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
 static void closed_range(LFunc *f, HStmt *s, LVal lo, LVal hi, LVal counter, LVal loop)
 {
     HTypeKind k = ll_kind(f->g, s->range.local->type);
-    const char *t = ll_number(k);
+    const char *t = ll_scalar_type(k);
     uint32_t body = ll_label(f), step = ll_label(f);
     ll_branch(f, ll_compare(f, HB_GT, k, lo, hi), f->jumps->break_, body);
     ll_begin_block(f, body);
@@ -191,7 +191,7 @@ static void range_stmt(LFunc *f, HStmt *s)
     LVal counter = ll_alloca(f, 8, 8), lo = ll_value(f, s->range.lo), hi = ll_value(f, s->range.hi);
     LJump jump = {
         .outer = f->jumps, .label = s->range.label, .break_ = out, .continue_ = next, .counter = l};
-    ll_emit_void(f, "store %s %s, ptr %s", ll_number(ll_kind(f->g, l->type)), lo, counter);
+    ll_emit_void(f, "store %s %s, ptr %s", ll_scalar_type(ll_kind(f->g, l->type)), lo, counter);
     if (!l->mutable_)
         jump.runs = hir_runs(f->g->hp, f->fn, s);
     LVal loop = open_reuse(f, s);
@@ -221,7 +221,7 @@ static void trap(LFunc *f, HTrap kind, Span at)
 {
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i32", arena_printf(f->g->arena, "%d", (int)kind));
-    ll_arg(&c, "ptr", ll_site(f->g, at));
+    ll_arg(&c, "ptr", ll_location(f->g, at));
     ll_call_trap(&c, "dol_trap");
 }
 
@@ -230,7 +230,7 @@ static void switch_stmt(LFunc *f, HStmt *s)
     HExpr *subject = s->switch_.subject;
     bool variant = subject->type->kind == HT_VARIANT;
     LVal v = variant ? ll_tag(f, subject) : ll_value(f, subject);
-    const char *t = variant ? "i32" : ll_number(ll_kind(f->g, subject->type));
+    const char *t = variant ? "i32" : ll_scalar_type(ll_kind(f->g, subject->type));
     uint32_t other = ll_label(f), done = ll_label(f);
     uint32_t first = f->blocks + 1;
     Out rows = {0};
@@ -266,7 +266,7 @@ static void return_stmt(LFunc *f, HExpr *value)
     } else if (value) {
         v = ll_value(f, value);
         if (f->result)
-            ll_store_number(f, ll_kind(f->g, value->type), f->result, v);
+            ll_store_scalar(f, ll_kind(f->g, value->type), f->result, v);
     }
     if (f->end)
         ll_jump(f, f->end);
@@ -283,7 +283,7 @@ static void trap_stmt(LFunc *f, HStmt *s)
     LVal text = ll_address(f, s->trap.message, false);
     LCall c = ll_call(f, hir_type(f->g->hp, HT_UNIT), NULL);
     ll_arg(&c, "i32", arena_printf(f->g->arena, "%d", (int)s->trap.kind));
-    ll_arg(&c, "ptr", ll_site(f->g, s->span));
+    ll_arg(&c, "ptr", ll_location(f->g, s->span));
     ll_arg_value(&c, s->trap.message->type, text);
     ll_call_trap(&c, "dol_trap_text");
 }
@@ -304,7 +304,7 @@ static void check_stmt(LFunc *f, HStmt *s)
         ll_arg(&c, "ptr", ll_desc(g, t));
         ll_arg(&c, "ptr", at);
         ll_arg(&c, "ptr", parts);
-        ll_arg(&c, "ptr", ll_site(g, s->span));
+        ll_arg(&c, "ptr", ll_location(g, s->span));
         ll_call_runtime(&c, "dol_check_parts");
         return;
     }
@@ -315,7 +315,7 @@ static void check_stmt(LFunc *f, HStmt *s)
     LCall c = ll_call(f, hir_type(g->hp, HT_UNIT), NULL);
     ll_arg(&c, "ptr", ll_desc(g, t));
     ll_arg(&c, "ptr", at);
-    ll_arg(&c, "ptr", ll_site(g, s->span));
+    ll_arg(&c, "ptr", ll_location(g, s->span));
     ll_call_trap(&c, "dol_trap_invalid");
     ll_continue_at(f, good);
 }

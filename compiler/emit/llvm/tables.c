@@ -41,7 +41,7 @@ static LVal define_invoke(LGen *g, HFunc *fn)
     if (k == HT_UNIT)
         ll_emit_void(&f, "store i8 0, ptr %s", out);
     else if (k <= HT_F64)
-        ll_store_number(&f, k, out, v);
+        ll_store_scalar(&f, k, out, v);
     ll_return(&f, NULL);
     ll_close(&f);
     return name;
@@ -54,7 +54,7 @@ static LVal params(LGen *g, const HFunc *fn)
         return "null";
     for (uint32_t i = 0; i < fn->nparams; i++) {
         const HLocal *l = fn->locals.data[i];
-        LVal name = ll_text(g, l->name, strlen(l->name)), type = ll_desc(g, l->type);
+        LVal name = ll_string(g, l->name, strlen(l->name)), type = ll_desc(g, l->type);
         out_printf(&rows, "%s%%Param { ptr %s, ptr %s, i8 %d }", i ? ", " : "", name, type,
                    l->kind == HL_REF);
     }
@@ -67,7 +67,7 @@ static LVal params(LGen *g, const HFunc *fn)
 
 static void add_function(LGen *g, Out *rows, HFunc *fn)
 {
-    LVal name = ll_text(g, fn->name, strlen(fn->name)), table = params(g, fn);
+    LVal name = ll_string(g, fn->name, strlen(fn->name)), table = params(g, fn);
     LVal system = fn->kind == HF_SYSTEM ? ll_desc(g, fn->locals.data[0]->type) : "null";
     LVal result = ll_desc(g, fn->result), invoke = define_invoke(g, fn);
     out_printf(rows, "%s%%Function { ptr %s, ptr %s, ptr %s, ptr %s, i32 %u, ptr %s }",
@@ -78,8 +78,8 @@ static void add_function(LGen *g, Out *rows, HFunc *fn)
    in the table of functions. */
 static void define_system_call(LGen *g, const HFunc *fn, LVal row)
 {
-    const HType *truth = hir_type(g->hp, HT_BOOL);
-    LFunc f = ll_open(g, "", derived(g, name_of(g, fn), "call"), truth);
+    const HType *bool_type = hir_type(g->hp, HT_BOOL);
+    LFunc f = ll_open(g, "", derived(g, name_of(g, fn), "call"), bool_type);
     LVal system = ll_param(&f, "ptr", "system"), args = "null", out = "null";
     if (fn->nparams > 1)
         args = ll_alloca(&f, g->word * (fn->nparams - 1), 8);
@@ -91,14 +91,14 @@ static void define_system_call(LGen *g, const HFunc *fn, LVal row)
         if (!pointer && !ll_in_memory(g, l->type)) {
             LVal v = at;
             at = ll_alloca(&f, 8, 8);
-            ll_store_number(&f, ll_kind(g, l->type), at, v);
+            ll_store_scalar(&f, ll_kind(g, l->type), at, v);
         }
         ll_emit_void(&f, "store ptr %s, ptr %s", at, ll_offset(&f, args, g->word * (i - 1)));
     }
     if (fn->result->kind != HT_UNIT)
         out = ll_param(&f, "ptr", "out");
     ll_begin(&f);
-    LCall c = ll_call(&f, truth, NULL);
+    LCall c = ll_call(&f, bool_type, NULL);
     ll_arg(&c, "ptr", system);
     ll_arg(&c, "ptr", row);
     ll_arg(&c, "ptr", args);
@@ -139,10 +139,10 @@ static void define_module(LGen *g, const CUnit *u)
     LVal table = ll_functions(g, functions, &shown);
     const char *name = u->module ? u->module->name : u->cname;
     const char *version = u->module && u->module->version ? u->module->version : "";
-    LVal texts[] = {ll_text(g, name, strlen(name)), ll_text(g, version, strlen(version))};
+    LVal strings[] = {ll_string(g, name, strlen(name)), ll_string(g, version, strlen(version))};
     out_printf(&g->globals,
                "%s = constant { ptr, ptr, ptr, i32 } { ptr %s, ptr %s, ptr %s, i32 %u }\n",
-               derived(g, u->cname, "module"), texts[0], texts[1], table, shown.len);
+               derived(g, u->cname, "module"), strings[0], strings[1], table, shown.len);
 }
 
 /* Methods get their system by address, so the table of a trait has the methods themselves. */
@@ -166,7 +166,7 @@ static void define_main(LGen *g)
     out_printf(&g->globals, "@modules = private constant [%u x ptr] [%s]\n", g->c.nunits,
                rows.data);
     out_free(&rows);
-    const char *ext = g->machine == L_RISCV64 ? "signext " : "";
+    const char *ext = g->arch == L_RISCV64 ? "signext " : "";
     out_printf(&g->code,
                "declare %si32 @dol_main(i32 %s, ptr, ptr, i32 %s)\n"
                "define %si32 @main(i32 %s%%argc, ptr %%argv) #0 {\n"

@@ -39,28 +39,28 @@ static void add_bytes(Out *o, const char *s, size_t n)
     }
 }
 
-LVal ll_text(LGen *g, const char *s, size_t n)
+LVal ll_string(LGen *g, const char *s, size_t n)
 {
     uint64_t key = map_key(interned(g, s, n));
-    const char *name = map_get(&g->texts, key);
+    const char *name = map_get(&g->strings, key);
     if (name)
         return name;
     name = ll_private(g, "text");
     out_printf(&g->globals, "%s = private unnamed_addr constant [%zu x i8] c\"", name, n + 1);
     add_bytes(&g->globals, s, n);
     out_str(&g->globals, "\\00\"\n");
-    map_put(g->arena, &g->texts, key, (void *)(uintptr_t)name);
+    map_put(g->arena, &g->strings, key, (void *)(uintptr_t)name);
     return name;
 }
 
-LVal ll_site(LGen *g, Span at)
+LVal ll_location(LGen *g, Span at)
 {
     uint64_t key = (uint64_t)at.lo + 1;
-    const char *name = map_get(&g->sites, key);
+    const char *name = map_get(&g->locations, key);
     if (!name) {
         const char *text = emit_place(g->hp, at);
-        name = ll_text(g, text, strlen(text));
-        map_put(g->arena, &g->sites, key, (void *)(uintptr_t)name);
+        name = ll_string(g, text, strlen(text));
+        map_put(g->arena, &g->locations, key, (void *)(uintptr_t)name);
     }
     return name;
 }

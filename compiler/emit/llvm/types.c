@@ -7,7 +7,7 @@
 
 static LVal text(LGen *g, const char *s)
 {
-    return ll_text(g, s, strlen(s));
+    return ll_string(g, s, strlen(s));
 }
 
 /* Writes a table of rows. Returns "null" if there are none. */
@@ -61,7 +61,7 @@ static LVal shown_bool(LGen *g, HFunc *fn)
     ll_begin(&f);
     LCall c = ll_call(&f, fn->result, NULL);
     ll_arg(&c, "ptr", value);
-    ll_store_number(&f, HT_BOOL, out, ll_call_end(&c, ll_func(g, fn)));
+    ll_store_scalar(&f, HT_BOOL, out, ll_call_end(&c, ll_func(g, fn)));
     ll_return(&f, NULL);
     ll_close(&f);
     return name;
@@ -109,20 +109,21 @@ LVal ll_constraints(LGen *g, HType *t)
 
 /* ---- descriptors ---- */
 
-typedef struct Held { /* what a container holds */
+typedef struct Element { /* what a container holds */
     HType *elem, *key;
     uint32_t entry, offset;
-} Held;
+} Element;
 
-static Held held(const LGen *g, const HType *t)
+static Element element_of(const LGen *g, const HType *t)
 {
     const Layout *l = ll_layout(g, t);
     if (t->kind != HT_VARIANT || t->variant_origin == HV_ENUM)
-        return (Held){t->elem, t->key, t->kind == HT_MAP ? l->entry : 0,
-                      t->kind == HT_MAP ? l->value : 0};
+        return (Element){t->elem, t->key, t->kind == HT_MAP ? l->entry : 0,
+                         t->kind == HT_MAP ? l->value : 0};
     bool option = t->variant_origin == HV_OPTION;
-    return (Held){t->cases.data[option].fields.data[0].type,
-                  option ? NULL : t->cases.data[1].fields.data[0].type, 0, l->payloads[option][0]};
+    return (Element){t->cases.data[option].fields.data[0].type,
+                     option ? NULL : t->cases.data[1].fields.data[0].type, 0,
+                     l->payloads[option][0]};
 }
 
 static void define(LGen *g, HType *t, const char *name)
@@ -130,7 +131,7 @@ static void define(LGen *g, HType *t, const char *name)
     const Layout *l = ll_layout(g, t);
     bool tagged = t->kind == HT_VARIANT && t->variant_origin == HV_ENUM;
     const HSystem *lawful = hir_lawful_state(g->hp, t);
-    Held h = held(g, t);
+    Element h = element_of(g, t);
     LVal shown = text(g, t->name);
     LVal elem = h.elem ? ll_desc(g, h.elem) : "null", key = h.key ? ll_desc(g, h.key) : "null";
     LVal fields = ll_fields(g, t->fields.data, l->offsets, t->fields.len);

@@ -3,7 +3,7 @@
 
 /* Each batch has an arena of its own. The work is limited by the memory that the arguments take,
    not by time, so that it is the same on every machine. */
-enum { BATCH = 1000, TRIES = 4, MOST_SLOW = 10, MOST_MEMORY = 64 << 20 };
+enum { BATCH = 1000, TRIES = 4, MAX_SLOW = 10, MAX_MEMORY_BYTES = 64 << 20 };
 
 /* Whether the latest call was stopped because it took too many steps. */
 static bool was_slow(const Prover *p)
@@ -20,15 +20,15 @@ static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f,
                         .reach = 0x1p100,
                         .left = BATCH * TRIES};
     if (p->contents)
-        content_remember(p->contents, f, t, &m);
+        content_add_constants(p->contents, f, t, &m);
     return m;
 }
 
-static bool make_inputs(ValueGenerator *m, const HFunc *f, uint32_t constraint, Sample **args)
+static bool generate_inputs(ValueGenerator *m, const HFunc *f, uint32_t constraint, Sample **args)
 {
     if (constraint == UINT32_MAX)
         return !generate_arguments(m, f, 0, args);
-    args[0] = make_parts(m, f->locals.data[0]->type);
+    args[0] = generate_fields(m, f->locals.data[0]->type);
     return args[0] != NULL;
 }
 
@@ -40,21 +40,22 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
             return;
     uint32_t slow = 0;
     size_t used = 0;
-    for (uint32_t first = 0; first < count && used < MOST_MEMORY; first += BATCH) {
+    for (uint32_t first = 0; first < count && used < MAX_MEMORY_BYTES; first += BATCH) {
         ValueGenerator m = new_batch(p, first, f, NULL);
         Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
         for (uint32_t i = 0; i < BATCH && first + i < count && m.left; i++) {
-            if (slow == MOST_SLOW || used + arena_used(m.arena) > MOST_MEMORY)
+            if (slow == MAX_SLOW || used + arena_used(m.arena) > MAX_MEMORY_BYTES)
                 break;
             m.size = 1 + i % 4;
             if (i % 32 == 0)
                 eval_settle(p->eval, NULL, 0);
-            if (!make_inputs(&m, f, constraint, args) || !inputs_trap(p->eval, f, args))
+            if (!generate_inputs(&m, f, constraint, args) || !inputs_trap(p->eval, f, args))
                 continue;
             slow += was_slow(p);
             trapped(user, args);
         }
-        used += m.left ? arena_used(m.arena) : MOST_MEMORY; /* there is hardly any valid argument */
+        used += m.left ? arena_used(m.arena)
+                       : MAX_MEMORY_BYTES; /* there is hardly any valid argument */
         arena_free(m.arena);
     }
 }
@@ -114,11 +115,11 @@ static Sample *value_at(Arena *a, HType *t, uint32_t *number)
         fields = t->cases.data[case_].fields.data;
         len = t->cases.data[case_].fields.len;
     }
-    bool whole = t->kind != HT_VARIANT && t->kind != HT_RECORD;
-    Sample *s = sample_new(a, t, whole ? 0 : len);
+    bool scalar = t->kind != HT_VARIANT && t->kind != HT_RECORD;
+    Sample *s = sample_new(a, t, scalar ? 0 : len);
     s->bits = t->kind == HT_I8    ? (Word)(int8_t)own
               : t->kind == HT_I16 ? (Word)(int16_t)own
-              : whole             ? own
+              : scalar            ? own
                                   : case_;
     *number /= n;
     for (uint32_t i = 0; i < s->n; i++)
@@ -169,7 +170,7 @@ static bool has_value(Prover *p, HType *t, ValueFn *wanted, void *user)
         const Sample *s = value_at(a, t, &number);
         if (i % BATCH == 0)
             eval_settle(p->eval, NULL, 0);
-        found = make_is_valid(p->eval, s) && wanted(user, s);
+        found = sample_is_valid(p->eval, s) && wanted(user, s);
     }
     arena_free(a);
     return found;
@@ -199,13 +200,13 @@ void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, Argum
 {
     bool found = false;
     ValueGenerator m = new_batch(p, 0, f, NULL);
-    make_remember_function(&m, other);
+    generator_add_function(&m, other);
     Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
     for (uint32_t i = 0; i < count && m.left && !found; i++) {
         m.size = 1 + i % 4;
         if (i % 32 == 0)
             eval_settle(p->eval, NULL, 0);
-        found = make_inputs(&m, f, UINT32_MAX, args) && wanted(user, args);
+        found = generate_inputs(&m, f, UINT32_MAX, args) && wanted(user, args);
     }
     arena_free(m.arena);
 }

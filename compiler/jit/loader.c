@@ -1,6 +1,6 @@
 #include "config.h"
 
-#include "jit/memory.h"
+#include "jit/loader.h"
 
 #include <stdlib.h>
 
@@ -9,7 +9,7 @@
 #include "emit/llvm/library.h"
 #include "jit/runtime.h"
 
-struct JitMemory {
+struct JitModule {
     Session *session;
     Llvm llvm;
     LLVMOrcLLJITRef jit;
@@ -18,7 +18,7 @@ struct JitMemory {
 
 /* Makes the object file. Its errors are hidden from the user, because the evaluator can go on. A
    checked build reports those that are faults of dolc. */
-static bool make_object(HProgram *p, const EmitEntry *entry, EmitFiles *files)
+static bool emit_object(HProgram *p, const EmitEntry *entry, EmitFiles *files)
 {
     Session *s = p->session;
     DiagBag *shown = s->diags, *own = s->diags = diags_new(s->arena);
@@ -35,7 +35,7 @@ static bool make_object(HProgram *p, const EmitEntry *entry, EmitFiles *files)
 }
 
 /* Returns true if there was no error. Reports one only in a checked build. */
-static bool no_error(const JitMemory *m, LLVMErrorRef error)
+static bool no_error(const JitModule *m, LLVMErrorRef error)
 {
     if (!error)
         return true;
@@ -47,7 +47,7 @@ static bool no_error(const JitMemory *m, LLVMErrorRef error)
 }
 
 /* Tells the linker where libdol is. This process need not export its names. */
-static bool define_runtime(JitMemory *m, LLVMOrcJITDylibRef names)
+static bool define_runtime(JitModule *m, LLVMOrcJITDylibRef names)
 {
     const Llvm *l = &m->llvm;
     LLVMOrcCSymbolMapPair *pairs = calloc(jit_symbol_count, sizeof *pairs);
@@ -70,7 +70,7 @@ static bool define_runtime(JitMemory *m, LLVMOrcJITDylibRef names)
 }
 
 /* The functions of C and its mathematics come from the process. */
-static bool define_c(JitMemory *m, LLVMOrcJITDylibRef names)
+static bool define_c(JitModule *m, LLVMOrcJITDylibRef names)
 {
     const Llvm *l = &m->llvm;
     LLVMOrcDefinitionGeneratorRef process;
@@ -81,7 +81,7 @@ static bool define_c(JitMemory *m, LLVMOrcJITDylibRef names)
     return true;
 }
 
-static bool link_object(JitMemory *m, const EmitFile *object)
+static bool link_object(JitModule *m, const EmitFile *object)
 {
     const Llvm *l = &m->llvm;
     LLVMOrcExecutorAddress at;
@@ -98,27 +98,27 @@ static bool link_object(JitMemory *m, const EmitFile *object)
     return true;
 }
 
-JitMemory *jit_load(HProgram *p, const EmitEntry *entry)
+JitModule *jit_load(HProgram *p, const EmitEntry *entry)
 {
     const char *why;
     EmitFiles files = {0};
-    JitMemory *m = calloc(1, sizeof *m);
+    JitModule *m = calloc(1, sizeof *m);
     if (!m)
         return NULL;
     m->session = p->session;
-    if (llvm_load(&m->llvm, &why) && make_object(p, entry, &files) &&
+    if (llvm_load(&m->llvm, &why) && emit_object(p, entry, &files) &&
         link_object(m, &files.data[0]))
         return m;
     jit_free(m);
     return NULL;
 }
 
-const EmitCode *jit_code(const JitMemory *m)
+const EmitCode *jit_code(const JitModule *m)
 {
     return m->code;
 }
 
-void jit_free(JitMemory *m)
+void jit_free(JitModule *m)
 {
     if (m && m->jit)
         no_error(m, m->llvm.OrcDisposeLLJIT(m->jit));
@@ -127,20 +127,20 @@ void jit_free(JitMemory *m)
 
 #else
 
-JitMemory *jit_load(HProgram *p, const EmitEntry *entry)
+JitModule *jit_load(HProgram *p, const EmitEntry *entry)
 {
     (void)p;
     (void)entry;
     return NULL;
 }
 
-const EmitCode *jit_code(const JitMemory *m)
+const EmitCode *jit_code(const JitModule *m)
 {
     (void)m;
     return NULL;
 }
 
-void jit_free(JitMemory *m)
+void jit_free(JitModule *m)
 {
     free(m);
 }

@@ -1,4 +1,4 @@
-#include "testing/make.h"
+#include "testing/generator.h"
 
 #include "hir/walk.h"
 
@@ -7,8 +7,8 @@
 #include <math.h>
 #include <string.h>
 
-enum { MOST_TRIES = 60, MOST_ROUNDS = 8, MOST_DEPTH = 4, NARROW = 1000 };
-enum { MOST_BYTES = 100000, MOST_ITEMS = 1000 }; /* if a constraint wants so many */
+enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000 };
+enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 }; /* if a constraint wants so many */
 
 /* splitmix64, by Sebastiano Vigna: https://prng.di.unimi.it/splitmix64.c */
 uint64_t random_next(uint64_t *state)
@@ -83,7 +83,7 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
     uint64_t *random = &m->random;
     double v = r.lo;
     r = in_reach(m, r);
-    uint32_t seen = m->seen.nwords < MADE_KEPT ? m->seen.nwords : MADE_KEPT;
+    uint32_t seen = m->seen.nwords < POOL_SIZE ? m->seen.nwords : POOL_SIZE;
     switch (random_below(random, 8)) {
     case 0: v = r.lo; break;
     case 1: v = r.hi; break;
@@ -111,22 +111,22 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
 
 /* ---- texts ---- */
 
-static Sample *make_text(ValueGenerator *m, HType *t, Range length)
+static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
 {
     static const char *const letters[] = {"a", "b", "c", "1", " ", "é", "-", "Z"};
     Sample *s = sample_new(m->arena, t, 0);
-    uint32_t seen = m->seen.ntexts < MADE_KEPT ? m->seen.ntexts : MADE_KEPT;
+    uint32_t seen = m->seen.nstrings < POOL_SIZE ? m->seen.nstrings : POOL_SIZE;
     if (seen && random_below(&m->random, 2)) {
-        const Sample *old = m->seen.texts[random_below(&m->random, seen)];
+        const Sample *old = m->seen.strings[random_below(&m->random, seen)];
         if (old->len >= length.lo && old->len <= length.hi) {
             s->text = old->text;
             s->len = old->len;
             return s;
         }
     }
-    double most = fmin(length.hi, length.lo + m->size);
+    double max = fmin(length.hi, length.lo + m->size);
     uint32_t want = (uint32_t)length.lo;
-    want += random_below(&m->random, (uint32_t)(most - length.lo) + 1);
+    want += random_below(&m->random, (uint32_t)(max - length.lo) + 1);
     Out o = {.arena = m->arena};
     while (o.len < want) {
         const char *c = letters[random_below(&m->random, random_below(&m->random, 4) ? 3 : 8)];
@@ -139,156 +139,158 @@ static Sample *make_text(ValueGenerator *m, HType *t, Range length)
 
 /* ---- what the rules of a record leave open ---- */
 
-typedef struct Solving {
+typedef struct Solver {
     ValueGenerator *m;
-    const Rules *rules;
+    const Constraints *constraints;
     uint32_t n;      /* leaves */
     Range *ranges;   /* of the values, then of the lengths */
     uint64_t *cases; /* the allowed cases, a bit each; of 64 and more only the first are used */
-    const Rule **texts;
-    VEC(const Rule *) most;
-    VEC(uint32_t) *most_of; /* for each range, the positions of the rules in `most` that use it */
+    const Constraint **strings;
+    VEC(const Constraint *) inequalities;
+    VEC(uint32_t)
+        *inequalities_of; /* for each range, the positions of the rules in `most` that use it */
     uint32_t depth;
-} Solving;
+} Solver;
 
 /* Whether a value that keeps the rule as far as it is known may still break it. */
-static bool is_vague(const Rule *r)
+static bool has_opaque(const Constraint *r)
 {
-    if (r->kind == RULE_OTHER)
+    if (r->kind == CONSTRAINT_OPAQUE)
         return true;
-    for (uint32_t i = 0; r->kind == RULE_ALL && i < r->parts.len; i++)
-        if (is_vague(r->parts.data[i]))
+    for (uint32_t i = 0; r->kind == CONSTRAINT_ALL && i < r->parts.len; i++)
+        if (has_opaque(r->parts.data[i]))
             return true;
     return false;
 }
 
 /* Prefers an alternative that is known in full. */
-static const Rule *choose(Solving *s, const Rule *any)
+static const Constraint *choose(Solver *s, const Constraint *any)
 {
-    const Rule *r = NULL;
-    for (int i = 0; i < 4 && (!r || is_vague(r)); i++)
+    const Constraint *r = NULL;
+    for (int i = 0; i < 4 && (!r || has_opaque(r)); i++)
         r = any->parts.data[random_below(&s->m->random, any->parts.len)];
     return r;
 }
 
-static bool apply(Solving *s, const Rule *r)
+static bool apply(Solver *s, const Constraint *r)
 {
     switch (r->kind) {
-    case RULE_ALL:
+    case CONSTRAINT_ALL:
         for (uint32_t i = 0; i < r->parts.len; i++)
             if (!apply(s, r->parts.data[i]))
                 return false;
         return true;
-    case RULE_ANY: return apply(s, choose(s, r));
-    case RULE_MOST: vec_push(s->m->arena, &s->most, r); return true;
-    case RULE_CASE: {
+    case CONSTRAINT_ANY: return apply(s, choose(s, r));
+    case CONSTRAINT_LE_ZERO: vec_push(s->m->arena, &s->inequalities, r); return true;
+    case CONSTRAINT_CASE: {
         uint64_t bit = r->case_ < 64 ? UINT64_C(1) << r->case_ : 0;
         s->cases[r->of] &= r->negated ? ~bit : bit;
         return s->cases[r->of] != 0;
     }
-    case RULE_TEXT: s->texts[r->of] = r; return true;
-    case RULE_OTHER: return true;
+    case CONSTRAINT_STRING: s->strings[r->of] = r; return true;
+    case CONSTRAINT_OPAQUE: return true;
     }
     return true;
 }
 
-static double least(const Range *r, double times)
+static double min_term(const Range *r, double coeff)
 {
-    return times > 0 ? times * r->lo : times * r->hi;
+    return coeff > 0 ? coeff * r->lo : coeff * r->hi;
 }
 
 /* Returns the least sum of a rule without one of its terms. It is not the difference of two sums,
    because a range such as that of UInt64 would swallow small numbers. */
-static double least_without(const Solving *s, const Rule *r, uint32_t term)
+static double min_sum_without(const Solver *s, const Constraint *r, uint32_t term)
 {
-    double sum = r->plus;
+    double sum = r->offset;
     for (uint32_t i = 0; i < r->terms.len; i++)
         if (i != term)
-            sum += least(&s->ranges[r->terms.data[i].of], r->terms.data[i].times);
+            sum += min_term(&s->ranges[r->terms.data[i].of], r->terms.data[i].coeff);
     return sum;
 }
 
 /* Narrows the ranges so that the sum of a rule can be at most 0. */
-static bool narrow(Solving *s, const Rule *r, bool *changed)
+static bool narrow(Solver *s, const Constraint *r, bool *changed)
 {
     for (uint32_t i = 0; i < r->terms.len; i++) {
-        const RuleTerm *t = &r->terms.data[i];
+        const LinearTerm *t = &r->terms.data[i];
         Range *x = &s->ranges[t->of];
-        bool whole = t->of >= s->n || !is_float(s->rules->leaves.data[t->of]);
-        double end = -least_without(s, r, i) / t->times;
+        bool integer = t->of >= s->n || !is_float(s->constraints->leaves.data[t->of]);
+        double end = -min_sum_without(s, r, i) / t->coeff;
         if (r->strict)
-            end -= copysign(fmax(fabs(end), 1) * 1e-9, t->times);
-        if (t->times > 0 && end < x->hi) {
-            x->hi = whole ? floor(end) : end;
+            end -= copysign(fmax(fabs(end), 1) * 1e-9, t->coeff);
+        if (t->coeff > 0 && end < x->hi) {
+            x->hi = integer ? floor(end) : end;
             *changed = true;
-        } else if (t->times < 0 && end > x->lo) {
-            x->lo = whole ? ceil(end) : end;
+        } else if (t->coeff < 0 && end > x->lo) {
+            x->lo = integer ? ceil(end) : end;
             *changed = true;
         }
         if (!(x->lo <= x->hi))
             return false;
     }
-    return r->terms.len || r->plus <= 0;
+    return r->terms.len || r->offset <= 0;
 }
 
-static bool narrow_all(Solving *s)
+static bool narrow_all(Solver *s)
 {
     bool changed = true;
-    for (int round = 0; changed && round < MOST_ROUNDS; round++) {
+    for (int sweep = 0; changed && sweep < MAX_SWEEPS; sweep++) {
         changed = false;
-        for (uint32_t i = 0; i < s->most.len; i++)
-            if (!narrow(s, s->most.data[i], &changed))
+        for (uint32_t i = 0; i < s->inequalities.len; i++)
+            if (!narrow(s, s->inequalities.data[i], &changed))
                 return false;
     }
     return true;
 }
 
 /* Narrows what the rules with the number i relate to it, and if need be everything. */
-static bool narrow_around(Solving *s, uint32_t i)
+static bool narrow_around(Solver *s, uint32_t i)
 {
     bool changed = false;
-    for (uint32_t k = 0; k < s->most_of[i].len; k++)
-        if (!narrow(s, s->most.data[s->most_of[i].data[k]], &changed))
+    for (uint32_t k = 0; k < s->inequalities_of[i].len; k++)
+        if (!narrow(s, s->inequalities.data[s->inequalities_of[i].data[k]], &changed))
             return false;
     return !changed || narrow_all(s);
 }
 
-static bool fix_number(Solving *s, uint32_t i)
+static bool fix_number(Solver *s, uint32_t i)
 {
-    HType *t = s->rules->leaves.data[i % s->n];
+    HType *t = s->constraints->leaves.data[i % s->n];
     Range *r = &s->ranges[i];
     if (i < s->n) {
         if (!is_number(t))
             return true;
         r->lo = r->hi = pick(s->m, t, *r);
     } else if (r->lo > 0 || r->hi < s->m->size) { /* a rule speaks of the length */
-        double most = fmin(r->hi, r->lo + s->m->size);
-        r->lo = r->hi = r->lo + random_below(&s->m->random, (uint32_t)(most - r->lo) + 1);
+        double max = fmin(r->hi, r->lo + s->m->size);
+        r->lo = r->hi = r->lo + random_below(&s->m->random, (uint32_t)(max - r->lo) + 1);
     }
     return narrow_around(s, i);
 }
 
 /* Finds the limits before anything is chosen. */
-static bool begin(Solving *s)
+static bool begin(Solver *s)
 {
     Arena *a = s->m->arena;
-    s->n = s->rules->leaves.len;
+    s->n = s->constraints->leaves.len;
     s->ranges = ARENA_ARRAY(a, Range, 2 * s->n);
     s->cases = ARENA_ARRAY(a, uint64_t, s->n);
-    s->texts = ARENA_ARRAY(a, const Rule *, s->n);
+    s->strings = ARENA_ARRAY(a, const Constraint *, s->n);
     for (uint32_t i = 0; i < s->n; i++) {
-        const HType *t = s->rules->leaves.data[i];
+        const HType *t = s->constraints->leaves.data[i];
         uint32_t cases = t->kind == HT_BOOL ? 2 : t->kind == HT_VARIANT ? t->cases.len : 64;
         s->ranges[i] = range_of(t);
-        s->ranges[s->n + i] = (Range){0, t->kind == HT_STRING ? MOST_BYTES : MOST_ITEMS};
+        s->ranges[s->n + i] = (Range){0, t->kind == HT_STRING ? MAX_STRING_BYTES : MAX_ITEMS};
         s->cases[i] = cases >= 64 ? UINT64_MAX : (UINT64_C(1) << cases) - 1;
     }
-    return apply(s, s->rules->all) && narrow_all(s);
+    return apply(s, s->constraints->all) && narrow_all(s);
 }
 
-bool make_limits(ValueGenerator *m, const Rules *rules, Range *ranges, uint64_t *cases)
+bool generator_bounds(ValueGenerator *m, const Constraints *constraints, Range *ranges,
+                      uint64_t *cases)
 {
-    Solving s = {.m = m, .rules = rules};
+    Solver s = {.m = m, .constraints = constraints};
     if (!begin(&s))
         return false;
     for (uint32_t i = 0; i < s.n; i++) {
@@ -303,15 +305,15 @@ bool make_limits(ValueGenerator *m, const Rules *rules, Range *ranges, uint64_t 
 
 /* Chooses the numbers one after the other, beginning anywhere, and narrows what is left. Lengths
    come first, so that they are not made long to fit a great number. */
-static bool solve(Solving *s)
+static bool solve(Solver *s)
 {
     Arena *a = s->m->arena;
     if (!begin(s))
         return false;
-    s->most_of = arena_alloc(a, 2 * s->n * sizeof *s->most_of);
-    for (uint32_t i = 0; i < s->most.len; i++)
-        for (uint32_t k = 0; k < s->most.data[i]->terms.len; k++)
-            vec_push(a, &s->most_of[s->most.data[i]->terms.data[k].of], i);
+    s->inequalities_of = arena_alloc(a, 2 * s->n * sizeof *s->inequalities_of);
+    for (uint32_t i = 0; i < s->inequalities.len; i++)
+        for (uint32_t k = 0; k < s->inequalities.data[i]->terms.len; k++)
+            vec_push(a, &s->inequalities_of[s->inequalities.data[i]->terms.data[k].of], i);
     uint32_t first = s->n ? random_below(&s->m->random, s->n) : 0;
     for (uint32_t i = 0; i < s->n; i++)
         if (!fix_number(s, s->n + (first + i) % s->n))
@@ -326,12 +328,12 @@ static bool solve(Solving *s)
 
 static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth);
 
-static Sample *make_items(ValueGenerator *m, HType *t, Range length, uint32_t depth)
+static Sample *generate_items(ValueGenerator *m, HType *t, Range length, uint32_t depth)
 {
     uint32_t width = t->key ? 2 : 1;
-    double most = fmin(length.hi, length.lo + (depth < MOST_DEPTH ? m->size : 0));
+    double max = fmin(length.hi, length.lo + (depth < MAX_DEPTH ? m->size : 0));
     uint32_t n = (uint32_t)length.lo;
-    n += random_below(&m->random, (uint32_t)(most - length.lo) + 1);
+    n += random_below(&m->random, (uint32_t)(max - length.lo) + 1);
     Sample *s = sample_new(m->arena, t, n * width);
     for (uint32_t i = 0; i < s->n; i++) {
         s->parts[i] = attempt(m, t->key && i % 2 == 0 ? t->key : t->elem, depth + 1);
@@ -350,13 +352,13 @@ static uint32_t choose_case(ValueGenerator *m, const HType *t, uint64_t allowed,
         if (!(allowed >> at & 1))
             continue;
         c = at;
-        if (depth < MOST_DEPTH || !t->cases.data[at].fields.len)
+        if (depth < MAX_DEPTH || !t->cases.data[at].fields.len)
             break;
     }
     return c;
 }
 
-static Sample *make_variant(ValueGenerator *m, HType *t, uint64_t allowed, uint32_t depth)
+static Sample *generate_variant(ValueGenerator *m, HType *t, uint64_t allowed, uint32_t depth)
 {
     uint32_t c = choose_case(m, t, allowed, depth);
     const HCase *chosen = &t->cases.data[c];
@@ -368,21 +370,21 @@ static Sample *make_variant(ValueGenerator *m, HType *t, uint64_t allowed, uint3
     return s;
 }
 
-static Sample *make_leaf(ValueGenerator *m, HType *t, const Solving *s, uint32_t leaf,
-                         uint32_t depth)
+static Sample *generate_leaf(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf,
+                             uint32_t depth)
 {
     Range length = s ? s->ranges[s->n + leaf] : (Range){0, UINT32_MAX};
     uint64_t allowed = s ? s->cases[leaf] : UINT64_MAX;
     if (t->kind == HT_VARIANT)
-        return make_variant(m, t, allowed, depth);
+        return generate_variant(m, t, allowed, depth);
     if (t->kind == HT_LIST || t->kind == HT_SET || t->kind == HT_MAP)
-        return make_items(m, t, length, depth);
-    if (t->kind == HT_STRING && !(s && s->texts[leaf]))
-        return make_text(m, t, length);
+        return generate_items(m, t, length, depth);
+    if (t->kind == HT_STRING && !(s && s->strings[leaf]))
+        return generate_string(m, t, length);
     Sample *v = sample_new(m->arena, t, 0);
     if (t->kind == HT_STRING) {
-        v->text = s->texts[leaf]->text;
-        v->len = s->texts[leaf]->len;
+        v->text = s->strings[leaf]->text;
+        v->len = s->strings[leaf]->len;
     } else if (t->kind == HT_BOOL) {
         v->bits = (allowed & 3) == 3 ? random_below(&m->random, 2) : (allowed & 2) != 0;
     } else if (t->kind == HT_CHAR) {
@@ -393,15 +395,15 @@ static Sample *make_leaf(ValueGenerator *m, HType *t, const Solving *s, uint32_t
     return v;
 }
 
-static Sample *build(ValueGenerator *m, HType *t, const Solving *s, uint32_t leaf)
+static Sample *build(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf)
 {
     if (t->kind != HT_RECORD)
-        return make_leaf(m, t, s, leaf, s->depth);
+        return generate_leaf(m, t, s, leaf, s->depth);
     Sample *v = sample_new(m->arena, t, t->fields.len);
     for (uint32_t i = 0; i < v->n; i++) {
         if (!(v->parts[i] = build(m, t->fields.data[i].type, s, leaf)))
             return NULL;
-        leaf += rule_leaves(t->fields.data[i].type);
+        leaf += count_leaves(t->fields.data[i].type);
     }
     return v;
 }
@@ -409,14 +411,14 @@ static Sample *build(ValueGenerator *m, HType *t, const Solving *s, uint32_t lea
 static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth)
 {
     if (t->kind != HT_RECORD)
-        return make_leaf(m, t, NULL, 0, depth);
-    Rules *rules = map_get(&m->rules, map_key(t));
-    if (!rules) {
-        rules = rules_of(m->arena, m->ev, t);
-        map_put(m->arena, &m->rules, map_key(t), rules);
+        return generate_leaf(m, t, NULL, 0, depth);
+    Constraints *constraints = map_get(&m->constraints, map_key(t));
+    if (!constraints) {
+        constraints = constraints_of(m->arena, m->ev, t);
+        map_put(m->arena, &m->constraints, map_key(t), constraints);
     }
-    for (int i = 0; i < MOST_TRIES; i++) {
-        Solving s = {.m = m, .rules = rules, .depth = depth};
+    for (int i = 0; i < MAX_TRIES; i++) {
+        Solver s = {.m = m, .constraints = constraints, .depth = depth};
         if (solve(&s))
             return build(m, t, &s, 0);
     }
@@ -424,16 +426,16 @@ static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth)
 }
 
 /* `inside` is where the search is, innermost first, since types can contain themselves. */
-typedef struct Inside {
+typedef struct TypeStack {
     const HType *type;
-    const struct Inside *outer;
-} Inside;
+    const struct TypeStack *outer;
+} TypeStack;
 
-static bool has_system(const HType *t, const Inside *outer)
+static bool has_system(const HType *t, const TypeStack *outer)
 {
-    const Inside here = {t, outer};
+    const TypeStack here = {t, outer};
     bool found = false;
-    for (const Inside *i = outer; i; i = i->outer)
+    for (const TypeStack *i = outer; i; i = i->outer)
         if (i->type == t)
             return false;
     if (t->kind == HT_RECORD && t->origin == HR_SYSTEM)
@@ -448,12 +450,12 @@ static bool has_system(const HType *t, const Inside *outer)
     return found;
 }
 
-bool can_make(const HType *t)
+bool can_generate(const HType *t)
 {
     return !t->has_fun && t->kind != HT_FUN && !has_system(t, NULL);
 }
 
-bool make_is_valid(Eval *ev, const Sample *s)
+bool sample_is_valid(Eval *ev, const Sample *s)
 {
     EvalViolations violations = {0};
     return !s->type->validated ||
@@ -463,19 +465,19 @@ bool make_is_valid(Eval *ev, const Sample *s)
 Sample *generate_value(ValueGenerator *m, HType *t)
 {
     assert(!t->has_fun);
-    for (int i = 0; i < MOST_TRIES && m->left; i++) {
+    for (int i = 0; i < MAX_TRIES && m->left; i++) {
         m->left--;
         Sample *s = attempt(m, t, 0);
-        if (s && make_is_valid(m->ev, s))
+        if (s && sample_is_valid(m->ev, s))
             return s;
     }
     return NULL;
 }
 
-Sample *make_parts(ValueGenerator *m, HType *t)
+Sample *generate_fields(ValueGenerator *m, HType *t)
 {
     if (t->kind != HT_RECORD)
-        return make_leaf(m, t, NULL, 0, 0);
+        return generate_leaf(m, t, NULL, 0, 0);
     Sample *s = sample_new(m->arena, t, t->fields.len);
     for (uint32_t i = 0; i < s->n; i++)
         if (!(s->parts[i] = generate_value(m, t->fields.data[i].type)))
@@ -485,33 +487,33 @@ Sample *make_parts(ValueGenerator *m, HType *t)
 
 /* Returns the type of the first argument that could not be made, or NULL. */
 static const HType *attempt_arguments(ValueGenerator *m, const HFunc *f, uint32_t first,
-                                      const Rules *rules, Sample **args)
+                                      const Constraints *constraints, Sample **args)
 {
-    Solving s = {.m = m, .rules = rules};
+    Solver s = {.m = m, .constraints = constraints};
     bool solved = solve(&s);
     for (uint32_t i = first, leaf = 0; i < f->nparams; i++) {
         HType *t = f->locals.data[i]->type;
         args[i - first] = solved ? build(m, t, &s, leaf) : generate_value(m, t);
-        if (!args[i - first] || !make_is_valid(m->ev, args[i - first]))
+        if (!args[i - first] || !sample_is_valid(m->ev, args[i - first]))
             return t;
-        leaf += rule_leaves(t);
+        leaf += count_leaves(t);
     }
     return NULL;
 }
 
 const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t first, Sample **args)
 {
-    Rules *rules = map_get(&m->rules, map_key(f));
+    Constraints *constraints = map_get(&m->constraints, map_key(f));
     const HType *missing = NULL;
-    if (!rules) {
-        rules = rules_of_call(m->arena, m->ev, f, first);
-        map_put(m->arena, &m->rules, map_key(f), rules);
+    if (!constraints) {
+        constraints = constraints_of_call(m->arena, m->ev, f, first);
+        map_put(m->arena, &m->constraints, map_key(f), constraints);
     }
-    if (!rules->leaves.len)
+    if (!constraints->leaves.len)
         return NULL;
-    for (int i = 0; i < MOST_TRIES && m->left; i++) {
+    for (int i = 0; i < MAX_TRIES && m->left; i++) {
         m->left--;
-        missing = attempt_arguments(m, f, first, rules, args);
+        missing = attempt_arguments(m, f, first, constraints, args);
         if (!missing)
             return NULL;
     }
@@ -520,36 +522,36 @@ const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t firs
 
 /* ---- what occurred before ---- */
 
-static void remember_number(ValueGenerator *m, Word w)
+static void pool_integer(ValueGenerator *m, Word w)
 {
-    m->seen.words[m->seen.nwords++ % MADE_KEPT] = w;
+    m->seen.words[m->seen.nwords++ % POOL_SIZE] = w;
 }
 
-void generator_add_constants(ValueGenerator *m, const Sample *s)
+void generator_add_sample(ValueGenerator *m, const Sample *s)
 {
     if (s->type->kind == HT_STRING && s->len)
-        m->seen.texts[m->seen.ntexts++ % MADE_KEPT] = s;
+        m->seen.strings[m->seen.nstrings++ % POOL_SIZE] = s;
     else if (is_number(s->type) && !is_float(s->type))
-        remember_number(m, s->bits);
+        pool_integer(m, s->bits);
     for (uint32_t i = 0; i < s->n; i++)
-        generator_add_constants(m, s->parts[i]);
+        generator_add_sample(m, s->parts[i]);
 }
 
-static void remember_constant(void *user, HExpr **e)
+static void pool_constant(void *user, HExpr **e)
 {
     ValueGenerator *m = user;
     if ((*e)->kind == HX_CONST && is_number((*e)->type) && !is_float((*e)->type)) {
-        remember_number(m, (*e)->bits);
-        remember_number(m, (*e)->bits + 1);
+        pool_integer(m, (*e)->bits);
+        pool_integer(m, (*e)->bits + 1);
     } else if ((*e)->kind == HX_STRING) {
         Sample *s = sample_new(m->arena, (*e)->type, 0);
         s->text = (*e)->str.text;
         s->len = (*e)->str.len;
-        generator_add_constants(m, s);
+        generator_add_sample(m, s);
     }
 }
 
-void make_remember_function(ValueGenerator *m, HFunc *f)
+void generator_add_function(ValueGenerator *m, HFunc *f)
 {
-    hir_block_exprs(&f->body, remember_constant, m);
+    hir_block_exprs(&f->body, pool_constant, m);
 }

@@ -11,8 +11,8 @@ enum { M_UNIT, M_DWARF, M_VERSION, M_TYPE, M_FIRST };
 
 static uint32_t add(LGen *g, const char *text)
 {
-    out_printf(&g->places, "!%u = %s\n", g->next_place, text);
-    return g->next_place++;
+    out_printf(&g->debug_info, "!%u = %s\n", g->next_metadata, text);
+    return g->next_metadata++;
 }
 
 static const char *quoted(LGen *g, const char *s)
@@ -42,11 +42,11 @@ static uint32_t file_of(LGen *g, const SourceFile *f)
 }
 
 /* Begins the metadata with what the module needs. `f` is any file of the program. */
-static void open_places(LGen *g, const SourceFile *f)
+static void open_debug_info(LGen *g, const SourceFile *f)
 {
-    g->next_place = M_FIRST;
+    g->next_metadata = M_FIRST;
     uint32_t file = file_of(g, f);
-    out_printf(&g->places,
+    out_printf(&g->debug_info,
                "!llvm.dbg.cu = !{!%d}\n!llvm.module.flags = !{!%d, !%d}\n"
                "!%d = distinct !DICompileUnit(language: DW_LANG_C11, file: !%u, "
                "producer: \"dolc " PACKAGE_VERSION "\", isOptimized: %s, emissionKind: FullDebug)\n"
@@ -65,8 +65,8 @@ void ll_source(LFunc *f, Span at)
         file = sources_find(&g->hp->session->sources, at.lo);
     if (!file)
         return;
-    if (!g->next_place)
-        open_places(g, file);
+    if (!g->next_metadata)
+        open_debug_info(g, file);
     LineCol lc = source_linecol(file, at.lo);
     if (!f->scope) {
         uint32_t in = file_of(g, file);
@@ -77,27 +77,27 @@ void ll_source(LFunc *f, Span at)
                                        g->c.funcs[f->fn->id].name, in, in, lc.line, M_TYPE, lc.line,
                                        M_UNIT));
     }
-    f->place = add(g, arena_printf(g->arena, "!DILocation(line: %u, column: %u, scope: !%u)",
-                                   lc.line, lc.column, f->scope));
+    f->location = add(g, arena_printf(g->arena, "!DILocation(line: %u, column: %u, scope: !%u)",
+                                      lc.line, lc.column, f->scope));
 }
 
 /* ---- types, as structures of C ---- */
 
-static uint32_t shape_of(LGen *g, const HType *t);
+static uint32_t di_type_of(LGen *g, const HType *t);
 
-static void add_part(LGen *g, Out *parts, const char *name, uint32_t shape, uint32_t offset,
+static void add_part(LGen *g, Out *parts, const char *name, uint32_t di_type, uint32_t offset,
                      uint32_t size)
 {
     uint32_t n = add(g, arena_printf(g->arena,
                                      "!DIDerivedType(tag: DW_TAG_member, name: %s, baseType: !%u, "
                                      "size: %u, offset: %u)",
-                                     quoted(g, name), shape, size * 8, offset * 8));
+                                     quoted(g, name), di_type, size * 8, offset * 8));
     out_printf(parts, "%s!%u", parts->len ? ", " : "", n);
 }
 
 static void add_field(LGen *g, Out *parts, const char *name, const HType *t, uint32_t offset)
 {
-    add_part(g, parts, name, shape_of(g, t), offset, ll_layout(g, t)->size);
+    add_part(g, parts, name, di_type_of(g, t), offset, ll_layout(g, t)->size);
 }
 
 static const char *structure(LGen *g, const char *name, uint32_t size, const Out *parts)
@@ -109,7 +109,7 @@ static const char *structure(LGen *g, const char *name, uint32_t size, const Out
                         quoted(g, name), size * 8, all);
 }
 
-static const char *number_shape(LGen *g, const HType *t)
+static const char *scalar_di_type(LGen *g, const HType *t)
 {
     const char *coding = t->kind == HT_BOOL                       ? "boolean"
                          : t->kind == HT_CHAR                     ? "UTF"
@@ -121,19 +121,19 @@ static const char *number_shape(LGen *g, const HType *t)
                         ll_layout(g, t)->size * 8, coding);
 }
 
-static uint32_t pointer_to(LGen *g, uint32_t shape)
+static uint32_t pointer_to(LGen *g, uint32_t di_type)
 {
     return add(g, arena_printf(g->arena,
                                "!DIDerivedType(tag: DW_TAG_pointer_type, baseType: !%u, "
                                "size: %u)",
-                               shape, g->word * 8));
+                               di_type, g->word * 8));
 }
 
 /* Strings, lists, sets and maps: where their items are, and how many. */
 static void sequence_parts(LGen *g, const HType *t, Out *parts)
 {
     const HType *length = t->kind == HT_STRING ? ll_address_type(g) : hir_type(g->hp, HT_U32);
-    uint32_t item = shape_of(g, t->kind == HT_STRING ? hir_type(g->hp, HT_U8) : t->elem);
+    uint32_t item = di_type_of(g, t->kind == HT_STRING ? hir_type(g->hp, HT_U8) : t->elem);
     if (t->kind == HT_MAP) {
         const Layout *l = ll_layout(g, t);
         Out entry = {.arena = g->arena};
@@ -146,7 +146,7 @@ static void sequence_parts(LGen *g, const HType *t, Out *parts)
 }
 
 /* The number that tells which case a value is. */
-static uint32_t tag_shape(LGen *g, const HType *t)
+static uint32_t tag_di_type(LGen *g, const HType *t)
 {
     Out cases = {.arena = g->arena};
     for (uint32_t i = 0; i < t->cases.len; i++)
@@ -164,7 +164,7 @@ static uint32_t tag_shape(LGen *g, const HType *t)
 /* The payloads of all cases, of which only that of the tag has a meaning. */
 static void variant_parts(LGen *g, const HType *t, Out *parts)
 {
-    add_part(g, parts, "tag", tag_shape(g, t), 0, layout_tag_size(t));
+    add_part(g, parts, "tag", tag_di_type(g, t), 0, layout_tag_size(t));
     for (uint32_t i = 0; i < t->cases.len; i++) {
         const HCase *c = &t->cases.data[i];
         for (uint32_t j = 0; j < c->fields.len; j++)
@@ -176,13 +176,13 @@ static void variant_parts(LGen *g, const HType *t, Out *parts)
     }
 }
 
-static uint32_t shape_of(LGen *g, const HType *t)
+static uint32_t di_type_of(LGen *g, const HType *t)
 {
-    uintptr_t known = (uintptr_t)map_get(&g->shapes, map_key(t));
+    uintptr_t known = (uintptr_t)map_get(&g->di_types, map_key(t));
     if (known)
         return (uint32_t)known;
-    uint32_t number = g->next_place++; /* a type may contain itself, behind a pointer */
-    map_put(g->arena, &g->shapes, map_key(t), (void *)(uintptr_t)number);
+    uint32_t number = g->next_metadata++; /* a type may contain itself, behind a pointer */
+    map_put(g->arena, &g->di_types, map_key(t), (void *)(uintptr_t)number);
     Out parts = {.arena = g->arena};
     if (t->kind == HT_VARIANT)
         variant_parts(g, t, &parts);
@@ -191,10 +191,10 @@ static uint32_t shape_of(LGen *g, const HType *t)
     for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++)
         add_field(g, &parts, t->fields.data[i].name, t->fields.data[i].type,
                   ll_layout(g, t)->offsets[i]);
-    const char *text = t->kind <= HT_F64 ? number_shape(g, t)
+    const char *text = t->kind <= HT_F64 ? scalar_di_type(g, t)
                                          : structure(g, hir_type_spelled(g->arena, t),
                                                      ll_layout(g, t)->size, &parts);
-    out_printf(&g->places, "!%u = %s\n", number, text);
+    out_printf(&g->debug_info, "!%u = %s\n", number, text);
     return number;
 }
 
@@ -204,14 +204,14 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
     const LHome *h = &f->homes[l->index];
     HTypeKind k = ll_kind(g, l->type);
     SourceFile *file = l->span.lo ? sources_find(&g->hp->session->sources, l->span.lo) : NULL;
-    if (!f->place || !file || l->made || k == HT_UNIT)
+    if (!f->location || !file || l->made || k == HT_UNIT)
         return;
-    uint32_t in = file_of(g, file), shape = shape_of(g, l->type);
+    uint32_t in = file_of(g, file), di_type = di_type_of(g, l->type);
     uint32_t v = add(g, arena_printf(g->arena,
                                      "!DILocalVariable(name: %s, arg: %u, scope: !%u, file: !%u, "
                                      "line: %u, type: !%u)",
                                      quoted(g, l->name), argument, f->scope, in,
-                                     source_linecol(file, l->span.lo).line, shape));
+                                     source_linecol(file, l->span.lo).line, di_type));
     const char *how = h->kind == HOME_VALUE ? "value" : "declare", *through = "";
     LVal at = h->at;
     if (h->kind == HOME_POINTER) { /* in a register, the address would soon be lost */
@@ -223,5 +223,5 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
         g, arena_printf(g->arena, "declare void @llvm.dbg.%s(metadata, metadata, metadata)", how));
     ll_emit_void(f,
                  "call void @llvm.dbg.%s(metadata %s %s, metadata !%u, metadata !DIExpression(%s))",
-                 how, h->kind == HOME_VALUE ? ll_number(k) : "ptr", at, v, through);
+                 how, h->kind == HOME_VALUE ? ll_scalar_type(k) : "ptr", at, v, through);
 }

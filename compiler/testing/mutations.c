@@ -1,4 +1,4 @@
-#include "testing/sites.h"
+#include "testing/mutations.h"
 
 #include "hir/walk.h"
 
@@ -7,16 +7,16 @@
 typedef struct Finder {
     Session *session;
     Arena *arena;
-    Mutations *sites;
+    Mutations *mutations;
     HFunc *fn;
-    Map begun; /* the variables that were declared with a value */
+    Map initialized; /* the variables that were declared with a value */
 } Finder;
 
-static void add(Finder *f, Mutation site)
+static void add(Finder *f, Mutation mutation)
 {
-    site.fn = f->fn;
-    if (site.span.lo)
-        vec_push(f->arena, f->sites, site);
+    mutation.fn = f->fn;
+    if (mutation.span.lo)
+        vec_push(f->arena, f->mutations, mutation);
 }
 
 static void look_for_case(void *found, HExpr **e)
@@ -45,20 +45,20 @@ static bool is_written(const HExpr *e, const HExpr *left, const HExpr *right)
 static void visit_expr(void *user, HExpr **e)
 {
     Finder *f = user;
-    Mutation site = {.expr = e, .span = (*e)->span};
+    Mutation mutation = {.expr = e, .span = (*e)->span};
     if ((*e)->kind == HX_BINARY ? !is_written(*e, (*e)->binary.left, (*e)->binary.right)
                                 : ((*e)->kind == HX_AND || (*e)->kind == HX_OR) &&
                                       !is_written(*e, (*e)->logic.left, (*e)->logic.right))
         return;
     if ((*e)->kind == HX_AND || (*e)->kind == HX_OR) {
-        site.change = CHANGE_LEFT;
-        add(f, site);
-        site.change = CHANGE_RIGHT;
+        mutation.kind = MUTATION_KEEP_LEFT;
+        add(f, mutation);
+        mutation.kind = MUTATION_KEEP_RIGHT;
         if (!is_relied_on((*e)->logic.left))
-            add(f, site);
+            add(f, mutation);
     } else if ((*e)->kind == HX_BINARY && (*e)->binary.op >= HB_LT) {
-        site.change = CHANGE_BOUND;
-        add(f, site);
+        mutation.kind = MUTATION_BOUNDARY;
+        add(f, mutation);
     }
 }
 
@@ -103,7 +103,7 @@ static bool can_skip(Finder *f, const HStmt *s)
         return false; /* tests do not see what leaves the program */
     if (!place || place->kind != HX_LOCAL || place->local->kind != HL_VAR)
         return place || s->kind == HS_EXPR;
-    return map_get(&f->begun, map_key(place->local)) && !place->local->made;
+    return map_get(&f->initialized, map_key(place->local)) && !place->local->made;
 }
 
 /* The word `if` stands before its condition. Other conditions were added by lowering. */
@@ -121,18 +121,18 @@ static void visit_block(void *user, HBlock *b)
         if (traps_with(s, HTRAP_ENSURES))
             continue;
         if (s->kind == HS_LET && s->let.init)
-            map_put(f->arena, &f->begun, map_key(s->let.local), f);
+            map_put(f->arena, &f->initialized, map_key(s->let.local), f);
         if (can_skip(f, s))
-            add(f, (Mutation){.change = CHANGE_SKIP, .block = b, .at = i, .span = s->span});
+            add(f, (Mutation){.kind = MUTATION_DELETE, .block = b, .at = i, .span = s->span});
         if (is_written_if(s) && !is_relied_on(s->if_.cond))
             add(f, (Mutation){
-                       .change = CHANGE_NEVER, .expr = &s->if_.cond, .span = s->if_.cond->span});
+                       .kind = MUTATION_FALSE, .expr = &s->if_.cond, .span = s->if_.cond->span});
         hir_stmt_exprs(s, visit_tree, f);
         hir_stmt_blocks(s, visit_block, f);
     }
 }
 
-static bool is_changed(const HFunc *f)
+static bool is_mutable_code(const HFunc *f)
 {
     return f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM ||
            f->kind == HF_CLOSURE;
@@ -148,13 +148,13 @@ static void visit_constraints(Finder *f, HType *t)
 
 void mutations_find(HProgram *p, Arena *a, Mutations *out)
 {
-    Finder f = {.session = p->session, .arena = a, .sites = out};
+    Finder f = {.session = p->session, .arena = a, .mutations = out};
     for (uint32_t i = 0; i < p->types.len; i++)
         if (p->types.data[i]->module && hir_is_requested(p, p->types.data[i]->module))
             visit_constraints(&f, p->types.data[i]);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         f.fn = p->funcs.data[i];
-        if (is_changed(f.fn) && f.fn->module[0] && hir_is_requested(p, f.fn->module))
+        if (is_mutable_code(f.fn) && f.fn->module[0] && hir_is_requested(p, f.fn->module))
             visit_block(&f, &f.fn->body);
     }
 }
@@ -173,12 +173,12 @@ static HBinary other_bound(HBinary op)
 void mutation_apply(HProgram *p, const Mutation *s)
 {
     HExpr *e = s->expr ? *s->expr : NULL;
-    switch (s->change) {
-    case CHANGE_LEFT: *s->expr = e->logic.left; break;
-    case CHANGE_RIGHT: *s->expr = e->logic.right; break;
-    case CHANGE_BOUND: e->binary.op = other_bound(e->binary.op); break;
-    case CHANGE_NEVER: *s->expr = hir_expr(p, HX_CONST, e->type, e->span); break;
-    case CHANGE_SKIP: s->block->stmts.data[s->at] = hir_stmt(p, HS_BLOCK, s->span); break;
+    switch (s->kind) {
+    case MUTATION_KEEP_LEFT: *s->expr = e->logic.left; break;
+    case MUTATION_KEEP_RIGHT: *s->expr = e->logic.right; break;
+    case MUTATION_BOUNDARY: e->binary.op = other_bound(e->binary.op); break;
+    case MUTATION_FALSE: *s->expr = hir_expr(p, HX_CONST, e->type, e->span); break;
+    case MUTATION_DELETE: s->block->stmts.data[s->at] = hir_stmt(p, HS_BLOCK, s->span); break;
     }
 }
 
@@ -194,12 +194,12 @@ static const char *bound_text(HBinary op)
 
 const char *mutation_text(const Mutation *s)
 {
-    switch (s->change) {
-    case CHANGE_LEFT: return "the right side of this condition is left out";
-    case CHANGE_RIGHT: return "the left side of this condition is left out";
-    case CHANGE_BOUND: return bound_text((*s->expr)->binary.op);
-    case CHANGE_NEVER: return "this condition is never true";
-    case CHANGE_SKIP: break;
+    switch (s->kind) {
+    case MUTATION_KEEP_LEFT: return "the right side of this condition is left out";
+    case MUTATION_KEEP_RIGHT: return "the left side of this condition is left out";
+    case MUTATION_BOUNDARY: return bound_text((*s->expr)->binary.op);
+    case MUTATION_FALSE: return "this condition is never true";
+    case MUTATION_DELETE: break;
     }
     return "this statement is left out";
 }

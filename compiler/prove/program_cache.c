@@ -38,8 +38,8 @@ bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *
     all = sources_of(s, program, o, &names);
     bool found = cache_find(open_run(p.own, o, names), &p, all, 0);
     arena_free(p.own);
-    for (uint32_t i = 0; o->confirm && i < out->claims.len; i++)
-        found = found && !claim_is_unconfirmed(&out->claims.data[i]);
+    for (uint32_t i = 0; o->confirm && i < out->properties.len; i++)
+        found = found && !property_is_unconfirmed(&out->properties.data[i]);
     return found;
 }
 
@@ -52,7 +52,7 @@ void prove_cache_store(Session *s, const Program *program, const ProveOptions *o
     Arena *a = arena_new(0, NULL, NULL);
     all = sources_of(s, program, o, &names);
     Cache *c = open_run(a, o, names);
-    cache_add(c, all, 0, proof->claims.data, proof->claims.len);
+    cache_add(c, all, 0, proof->properties.data, proof->properties.len);
     cache_close(c, 1);
     arena_free(a);
 }

@@ -1,23 +1,23 @@
 /* Small changes of a program that a test should notice. */
-#ifndef DOLC_TESTING_SITES_H
-#define DOLC_TESTING_SITES_H
+#ifndef DOLC_TESTING_MUTATIONS_H
+#define DOLC_TESTING_MUTATIONS_H
 
 #include "hir/hir.h"
 
-typedef enum Change {
-    CHANGE_LEFT,  /* `a and b` becomes a */
-    CHANGE_RIGHT, /* `a and b` becomes b */
-    CHANGE_BOUND, /* `a < b` becomes `a <= b`, and the like */
-    CHANGE_NEVER, /* the block of an `if` does not run */
-    CHANGE_SKIP   /* a statement is left out */
-} Change;
+typedef enum MutationKind {
+    MUTATION_KEEP_LEFT,  /* `a and b` becomes a */
+    MUTATION_KEEP_RIGHT, /* `a and b` becomes b */
+    MUTATION_BOUNDARY,   /* `a < b` becomes `a <= b`, and the like */
+    MUTATION_FALSE,      /* the block of an `if` does not run */
+    MUTATION_DELETE      /* a statement is left out */
+} MutationKind;
 
 /* A place where the program can be changed. */
 typedef struct Mutation {
     HFunc *fn;
-    Change change;
-    HExpr **expr;  /* of the condition; NULL for CHANGE_SKIP */
-    HBlock *block; /* CHANGE_SKIP: it has the statement at index `at` */
+    MutationKind kind;
+    HExpr **expr;  /* of the condition; NULL for MUTATION_DELETE */
+    HBlock *block; /* MUTATION_DELETE: it has the statement at index `at` */
     uint32_t at;
     Span span;
 } Mutation;
