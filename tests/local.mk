@@ -116,8 +116,12 @@ smith: dolc libdol.la $(smith_programs)
 coverage: check
 	@$(SHELL) $(top_srcdir)/tests/harness/coverage.sh "$(abs_top_srcdir)"
 
+# Applies .clang-format to all hand-written C.
+format:
+	@srcdir="$(abs_top_srcdir)" $(SHELL) $(top_srcdir)/tests/tidy/clang_format.sh --write
+
 CLEANFILES += $(EXTRA_PROGRAMS)
-.PHONY: check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
+.PHONY: format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
 
 # --- the consensus engine in a simulated world with faults; arguments select longer runs or
 # measurements

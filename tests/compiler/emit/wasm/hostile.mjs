@@ -41,7 +41,7 @@ const float = (bits) => ({
   make: () => pick([0, -0, 0.1, -1.5, 3e38, 1e-45, NaN, Infinity, -Infinity, 2 ** 60]),
 })
 const bool = { read: (v) => check(typeof v === 'boolean', v), make: () => below(2) === 1 }
-const text = { read: (v) => check(typeof v === 'string' && v.isWellFormed(), v), make: () => pick(['', 'a', 'é\u0000', '😀b', '\ufeffx']) }
+const text = { read: (v) => check(typeof v === 'string' && !/\p{Cs}/u.test(v), v), make: () => pick(['', 'a', 'é\u0000', '😀b', '\ufeffx']) }
 const char = { read: (v) => check(text.read(v) && [...v].length === 1, v), make: () => pick(['a', '😀', '\u0000', '\uffff']) }
 const option = (inner, nullable) => ({
   read: (v) => {
