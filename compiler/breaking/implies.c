@@ -134,8 +134,8 @@ static bool quantifier_implies(Arena *a, const Term *p, const Term *q, uint32_t 
 
 static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
 {
-    enum { MOST_DEPTH = 4, STEPS = 100000 };
-    if (p == q || depth > MOST_DEPTH)
+    enum { MAX_DEPTH = 4, STEPS = 100000 };
+    if (p == q || depth > MAX_DEPTH)
         return p == q;
     Reading r = {.syms = {.f = formulas_new(a), .arena = a}};
     Formulas *f = r.syms.f;

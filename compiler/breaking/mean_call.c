@@ -6,7 +6,7 @@
 
 #include <inttypes.h>
 
-enum { MOST_CALLS = 500 }; /* limit on the depth of nested calls */
+enum { MAX_CALLS = 500 }; /* limit on the depth of nested calls */
 
 /* ---- names --------------------------------------------------------------------------------- */
 
@@ -53,7 +53,7 @@ static const Term *call(Reader *r, Def *d, TypeArgs types, const Term *self,
         TypeArgs outer = r->types;
         r->types = types;
         vec_push(r->arena, &r->running, d);
-        if (r->running.len == MOST_CALLS)
+        if (r->running.len == MAX_CALLS)
             r->left = 0;
         const Term *t = mean_body(r, d->fun, self, args, n);
         r->running.len--;

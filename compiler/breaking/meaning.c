@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { MOST_NODES = 20000 }; /* limit for a condition with the bodies of the functions it calls */
+enum { MAX_NODES = 20000 }; /* limit for a condition with the bodies of the functions it calls */
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
 {
@@ -16,7 +16,7 @@ Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
                     .values = values,
                     .arena = p->session->arena,
                     .mode = mode,
-                    .left = mode == READ_THROUGH ? MOST_NODES : UINT32_MAX};
+                    .left = mode == READ_THROUGH ? MAX_NODES : UINT32_MAX};
 }
 
 static const Term *make(Reader *r, const char *text, const Term *const *parts, uint32_t n)

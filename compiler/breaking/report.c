@@ -139,8 +139,8 @@ static void explain(const Comparison *c, Diag *d, const Cause *cause)
     if (!cause->new.len)
         return;
     const char *way = "";
-    enum { MOST_NAMED = 8 };
-    uint32_t n = cause->new.len, left_out = n > MOST_NAMED ? n - MOST_NAMED : 0;
+    enum { MAX_NAMED = 8 };
+    uint32_t n = cause->new.len, left_out = n > MAX_NAMED ? n - MAX_NAMED : 0;
     for (uint32_t i = left_out; i < n; i++)
         way = arena_printf(c->session->arena, "%s%s`%s`", way, i > left_out ? ", which uses " : "",
                            cause->new.data[i]->name->text);

@@ -172,7 +172,7 @@ typedef struct Evaluation {
     const Term *result;
 } Evaluation;
 
-enum { MOST_STEPS = 1000000, MOST_PARTS = 10000 };
+enum { MAX_STEPS = 1000000, MAX_PARTS = 10000 };
 
 static void evaluate(void *user)
 {
@@ -182,11 +182,11 @@ static void evaluate(void *user)
     if (!v->hir)
         v->hir = lower_nothing(v->program);
     HFunc *f = lower_expression(v->hir, v->program, &fun);
-    EvalOptions options = {.steps = MOST_STEPS};
+    EvalOptions options = {.steps = MAX_STEPS};
     Eval *ev = eval_new(v->hir, &options);
     EvalValue value;
     if (eval_call(ev, f, NULL, 0, &value)) {
-        Reading r = {v->terms, {.arena = v->program->session->arena}, MOST_PARTS};
+        Reading r = {v->terms, {.arena = v->program->session->arena}, MAX_PARTS};
         const Term *t = term_of(&r, value.type, value.words);
         e->result = r.left ? t : NULL;
     }

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { MOST_KEPT = 64 << 20 };
+enum { MAX_KEPT = 64 << 20 };
 
 static const DiagCode codes[] = {
     [EVAL_JSON_SYNTAX] = DIAG_DATA_SYNTAX,   [EVAL_JSON_TYPE] = DIAG_DATA_TYPE,
@@ -22,7 +22,7 @@ static uint32_t base_of(const DataCheck *c, DataText *t)
         return t->source->base;
     if (diags_full(s->diags))
         return 0;
-    if (*t->kept + t->len > MOST_KEPT) {
+    if (*t->kept + t->len > MAX_KEPT) {
         diags_close(s->diags);
         return 0;
     }
@@ -175,6 +175,6 @@ void data_check_value(DataBatch *b, DataText *t, const JsonValue *json)
             vec_push(b->arena, &lost.places, errors.data[i].lost);
     }
     /* When the limit of errors is reached, the list of lost parts may be incomplete. */
-    if (value.words && errors.len < EVAL_JSON_MOST_ERRORS)
+    if (value.words && errors.len < EVAL_JSON_MAX_ERRORS)
         check_constraints(b, t, json, value, &lost);
 }

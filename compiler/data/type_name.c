@@ -45,7 +45,7 @@ static HType *gene_named(const HProgram *p, const char *name, const char **near)
 
 /* ---- types made of others: "List<shop.Order>", "Map<String, (UInt8, Bool)>" ---- */
 
-enum { DEEPEST = 100, MOST_PARTS = 32 };
+enum { DEEPEST = 100, MAX_PARTS = 32 };
 
 typedef struct Reader {
     HProgram *program;
@@ -65,14 +65,14 @@ static bool take(Reader *r, char c)
 
 /* Reads types separated by commas, up to the closing bracket. Returns their number, or 0 if there
    is a syntax error. */
-static uint32_t read_parts(Reader *r, char close, HType *parts[static MOST_PARTS])
+static uint32_t read_parts(Reader *r, char close, HType *parts[static MAX_PARTS])
 {
     uint32_t n = 0;
     do {
-        parts[n] = n < MOST_PARTS ? read_type(r) : NULL;
+        parts[n] = n < MAX_PARTS ? read_type(r) : NULL;
         if (!parts[n++])
             return 0;
-    } while (n < MOST_PARTS && take(r, ','));
+    } while (n < MAX_PARTS && take(r, ','));
     return take(r, close) ? n : 0;
 }
 
@@ -127,7 +127,7 @@ static HType *read_named(Reader *r)
     const char *from = r->at + strspn(r->at, " ");
     size_t n = strcspn(from, "<>(), ");
     const char *word = arena_strndup(a, from, n);
-    HType *parts[MOST_PARTS], *scalar = scalar_named(r->program, word);
+    HType *parts[MAX_PARTS], *scalar = scalar_named(r->program, word);
     r->at = from + n;
     if (is_container(word) && take(r, '<'))
         return container(r->program, word, parts, read_parts(r, '>', parts));
@@ -140,7 +140,7 @@ static HType *read_named(Reader *r)
 
 static HType *read_type(Reader *r)
 {
-    HType *parts[MOST_PARTS], *type;
+    HType *parts[MAX_PARTS], *type;
     if (r->depth == DEEPEST)
         return NULL;
     r->depth++;

@@ -141,7 +141,7 @@ Eval *eval_new(HProgram *p, const EvalOptions *o)
         ev->options.steps = limits->eval_steps;
     ev->step_limit = ev->options.steps;
     ev->heap = ev_new_heap(ev, 0);
-    ev->patience = ev->options.small_blocks ? 0 : ev->options.memory / 16;
+    ev->reuse_after_bytes = ev->options.small_blocks ? 0 : ev->options.memory / 16;
     ev->layouts.arena = tables;
     ev->walker = (Walker){.layouts = &ev->layouts, .deep = too_deep, .user = ev};
     /* Layouts are made in this order, so that parts come before what contains them and the

@@ -17,7 +17,7 @@
    "label = JSON". If a value was read with errors, some of its parts are missing. They are listed
    in `lost`, and a constraint that reads one of them is not checked.
 
-   Calls run on a large stack (base/stack.h). A host that makes very many calls should run on one
+   Calls run on a large stack (util/stack.h). A host that makes very many calls should run on one
    itself. */
 #ifndef DOLC_EVAL_EVAL_H
 #define DOLC_EVAL_EVAL_H

@@ -58,13 +58,13 @@ typedef struct StackMark {
 struct Eval {
     HProgram *program;
     Session *session;
-    Arena *heap;        /* values */
-    VEC(Arena *) heaps; /* older values: see reuse.c */
-    size_t below;       /* their size in bytes when they were added */
-    size_t patience;    /* bytes that a loop allocates before it reuses memory */
-    uint32_t pins;      /* counts allocations that must stay where they are */
-    Arena *to, *notes;  /* used by reuse.c */
-    Arena *tables;      /* layouts, function tables, the trap */
+    Arena *heap;              /* values */
+    VEC(Arena *) heaps;       /* older values: see reuse.c */
+    size_t below;             /* their size in bytes when they were added */
+    size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
+    uint32_t pins;            /* counts allocations that must stay where they are */
+    Arena *to, *notes;        /* used by reuse.c */
+    Arena *tables;            /* layouts, function tables, the trap */
     EvalOptions options;
     EvalFast fast;
     Layouts layouts;
@@ -140,7 +140,7 @@ typedef struct LoopMemory {
 } LoopMemory;
 static inline LoopMemory ev_loop(const Eval *ev)
 {
-    return (LoopMemory){ev->below + arena_used(ev->heap) + ev->patience, 0, 0};
+    return (LoopMemory){ev->below + arena_used(ev->heap) + ev->reuse_after_bytes, 0, 0};
 }
 void ev_reuse(Eval *ev, const Frame *fr, const HStmt *loop, LoopMemory *l);
 static inline void ev_again(Eval *ev, const Frame *fr, const HStmt *loop, LoopMemory *l)

@@ -47,7 +47,7 @@ typedef struct EvalJsonError {
     uint32_t line, column;
 } EvalJsonError;
 typedef VEC(EvalJsonError) EvalJsonErrors;
-enum { EVAL_JSON_MOST_ERRORS = 100 };
+enum { EVAL_JSON_MAX_ERRORS = 100 };
 
 /* Reads a value of type t from JSON. If there are errors, returns false and stores all of them (at
    most 100). Constraints are not checked: see eval_validate. */

@@ -35,7 +35,7 @@ static EvalJsonError *add_error(JsonReader *r, EvalJsonKind kind, uint32_t offse
 {
     Arena *a = r->ev->tables;
     r->good = false;
-    if (r->errors->len >= EVAL_JSON_MOST_ERRORS)
+    if (r->errors->len >= EVAL_JSON_MAX_ERRORS)
         return NULL;
     EvalJsonError e = {.kind = kind, .message = message, .offset = offset};
     e.path = arena_strndup(a, r->path.data ? r->path.data : "", r->path.len);

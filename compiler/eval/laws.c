@@ -4,7 +4,7 @@
 #include "eval/interp.h"
 #include "hir/order.h"
 
-enum { MOST_COMBINATIONS = 100000 }; /* for laws of no system, which `dolc check` tries */
+enum { MAX_COMBINATIONS = 100000 }; /* for laws of no system, which `dolc check` tries */
 
 static _Noreturn void broken(Eval *ev, const HSystem *s, const HLaw *l, Word *const *args,
                              uint32_t n)
@@ -47,7 +47,7 @@ static void try_law(Eval *ev, const HSystem *s, const HLaw *l, const Domain *dom
         ev_call(ev, l->holds, args, &good, l->span);
         if (!good)
             broken(ev, s, l, args, n);
-    } while ((s || ++tries < MOST_COMBINATIONS) && advance(domains, n, position, args));
+    } while ((s || ++tries < MAX_COMBINATIONS) && advance(domains, n, position, args));
 }
 
 /* ---- states that are known to be lawful ---- */

@@ -5,25 +5,25 @@
 
 #include <assert.h>
 
-enum { MOST_WORDS = 3, MOST_GIVEN = 8 };
+enum { MAX_WORDS = 3, MAX_GIVEN = 8 };
 
 typedef struct Kept {
     struct Kept *next;
     const HFunc *part;
-    Word given[MOST_GIVEN], result[MOST_WORDS]; /* given: the numbers besides the list */
+    Word given[MAX_GIVEN], result[MAX_WORDS]; /* given: the numbers besides the list */
 } Kept;
 
 typedef struct Whole {
     HFunc *f;
-    Word given[MOST_GIVEN]; /* the list, then numbers */
+    Word given[MAX_GIVEN]; /* the list, then numbers */
     Span at;
-    Word result[MOST_WORDS];
+    Word result[MAX_WORDS];
     bool failed; /* the results cannot be combined, so f is called for the whole list */
 } Whole;
 
 static void of_items(Eval *ev, const Whole *w, const Seq *items, Word *result)
 {
-    Word given[MOST_GIVEN];
+    Word given[MAX_GIVEN];
     memcpy(given, w->given, sizeof given);
     given[0] = word_of(items);
     Word *args[] = {given};
@@ -55,13 +55,13 @@ static void join(Eval *ev, Whole *w, Word *a, const Word *b)
     switch ((int)w->f->kind) {
     case HF_SUM: w->failed |= __builtin_add_overflow(a[0], b[0], &a[0]); return;
     case HF_SIGNED_SUM: go_on(w, a, b); return;
-    case HF_LEAST:
-    case HF_MOST:
+    case HF_MIN:
+    case HF_MAX:
         order = a[0] && b[0]
                     ? value_compare(&ev->walker, t->cases.data[1].fields.data[0].type, b + 1, a + 1)
                     : 0;
-        if (!a[0] || (w->f->kind == HF_MOST ? order > 0 : order < 0))
-            memcpy(a, b, MOST_WORDS * sizeof *a);
+        if (!a[0] || (w->f->kind == HF_MAX ? order > 0 : order < 0))
+            memcpy(a, b, MAX_WORDS * sizeof *a);
         return;
     default: /* HF_ALL, HF_ANY: no part has decided the result yet */ a[0] = b[0];
     }
@@ -88,12 +88,12 @@ static void of_node(Eval *ev, Whole *w, Seq *s, Word *result)
 {
     if (find(w, s, result))
         return;
-    memset(result, 0, MOST_WORDS * sizeof *result);
+    memset(result, 0, MAX_WORDS * sizeof *result);
     result[0] = w->f->kind == HF_ALL;
     if (!s->height)
         of_items(ev, w, s, result);
     for (uint32_t i = 0; i < s->count && !is_decided(w, result); i++) {
-        Word part[MOST_WORDS];
+        Word part[MAX_WORDS];
         of_node(ev, w, seq_children(s)[i].node, part);
         join(ev, w, result, part);
     }
@@ -117,7 +117,7 @@ void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result)
     const HType *t = f->locals.data[0]->type;
     Whole w = {.f = f, .at = at};
     uint32_t n = ev_words(ev, t);
-    assert(n <= MOST_GIVEN && ev_words(ev, f->result) <= MOST_WORDS);
+    assert(n <= MAX_GIVEN && ev_words(ev, f->result) <= MAX_WORDS);
     ev_copy_words(w.given, given, n);
     bool good = seq_of(given[0])->height && ev->in_laws && ev_attempt(ev, run_whole, &w);
     if (!good || w.failed)

@@ -212,5 +212,6 @@ void ev_reuse(Eval *ev, const Frame *fr, const HStmt *loop, LoopMemory *l)
     } else {
         live = move_values(ev, fr, loop, l->first);
     }
-    l->limit = ev->below + arena_used(ev->heap) + (live > ev->patience ? live : ev->patience);
+    l->limit = ev->below + arena_used(ev->heap) +
+               (live > ev->reuse_after_bytes ? live : ev->reuse_after_bytes);
 }

@@ -9,14 +9,14 @@
 
 #include <assert.h>
 
-enum { BLOCK_WORDS = 256, FAN = 16, LEAST = 4, MOVED_AT_MOST = 4096 };
+enum { BLOCK_WORDS = 256, FAN = 16, MIN_CAPACITY = 4, MAX_MOVED = 4096 };
 
 static uint64_t leaf_room(const Eval *ev, uint32_t stride)
 {
     uint64_t n = BLOCK_WORDS / stride;
     if (ev->options.small_blocks)
         return 2;
-    return n < LEAST ? LEAST : n;
+    return n < MIN_CAPACITY ? MIN_CAPACITY : n;
 }
 
 static uint64_t fan(const Eval *ev)
@@ -351,7 +351,7 @@ static Seq *open_below(Change *c, Seq *s, uint64_t at)
 
 static bool wants_tree(const Eval *ev, const Seq *s, uint64_t tail, uint32_t stride)
 {
-    uint64_t moved = ev->options.small_blocks ? 0 : MOVED_AT_MOST;
+    uint64_t moved = ev->options.small_blocks ? 0 : MAX_MOVED;
     return may_be_tree(ev, s, stride) && tail * stride > moved;
 }
 

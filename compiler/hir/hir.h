@@ -345,8 +345,8 @@ typedef enum HFuncKind {
     /* … -> (i64, i64, i64): the sum and the minimum and maximum prefix sums; a call returns only
        the sum */
     HF_SIGNED_SUM,
-    HF_LEAST, /* … -> Option of an integer: the minimum or maximum */
-    HF_MOST,
+    HF_MIN, /* … -> Option of an integer: the minimum or maximum */
+    HF_MAX,
     HF_ALL, /* … -> Bool: whether a predicate holds for all items */
     HF_ANY, /* … -> Bool: whether a predicate holds for some item */
     HF_MIGRATE,

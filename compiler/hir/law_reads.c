@@ -5,11 +5,11 @@
 #include "hir/reads.h"
 #include "hir/walk.h"
 
-enum { MOST_STEPS = 8, MOST_CALLS = 64 };
+enum { MAX_STEPS = 8, MAX_CALLS = 64 };
 
 /* A path of field indexes from the state to one of its parts. */
 typedef struct Route {
-    uint32_t n, fields[MOST_STEPS];
+    uint32_t n, fields[MAX_STEPS];
 } Route;
 
 /* What a function's parameter is bound to in the call being analysed. */
@@ -67,7 +67,7 @@ static bool follow(const Look *k, const HExpr *place, Route *r, const HExpr **re
     *r = s->route;
     *rest = NULL;
     for (uint32_t i = way.n; i-- > 0 && !*rest;) {
-        if (way.steps[i]->kind == HX_FIELD && r->n < MOST_STEPS && !way.cut)
+        if (way.steps[i]->kind == HX_FIELD && r->n < MAX_STEPS && !way.cut)
             r->fields[r->n++] = way.steps[i]->field.index;
         else
             *rest = way.steps[i];
@@ -190,7 +190,7 @@ static void look_at_block(void *user, HBlock *b)
 static void look_at_function(const Look *from, HFunc *f, const Stands *params)
 {
     Look k = *from;
-    if (!f->body.stmts.len || ++*k.calls > MOST_CALLS) {
+    if (!f->body.stmts.len || ++*k.calls > MAX_CALLS) {
         *k.good = false;
         return;
     }

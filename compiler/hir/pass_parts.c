@@ -14,7 +14,7 @@
 
 #include <assert.h>
 
-enum { MOST_NUMBERS = 4 };
+enum { MAX_NUMBERS = 4 };
 
 typedef struct Parts {
     HProgram *p;
@@ -27,8 +27,8 @@ typedef struct Parts {
     HLocal *acc; /* the loop's accumulator */
     HFuncKind kind;
     bool good;
-    VEC(HLocal *) inner;          /* variables declared in the loop */
-    HExpr *numbers[MOST_NUMBERS]; /* the loop-invariant places that the loop reads */
+    VEC(HLocal *) inner;         /* variables declared in the loop */
+    HExpr *numbers[MAX_NUMBERS]; /* the loop-invariant places that the loop reads */
     uint32_t nnumbers;
     HLocal *given, *result; /* parameter and result of the new function */
     HLocal *least, *most;   /* HF_SIGNED_SUM: the minimum and maximum prefix sums */
@@ -94,7 +94,7 @@ static bool take_number(Parts *m, HExpr *e)
         return false;
     const HLocal *root = hir_place_root(e);
     uint32_t at = number_at(m, e);
-    if (root == m->loop->range.local || root == m->acc || is_inner(m, root) || at == MOST_NUMBERS)
+    if (root == m->loop->range.local || root == m->acc || is_inner(m, root) || at == MAX_NUMBERS)
         return false;
     m->numbers[at] = e;
     m->nnumbers += at == m->nnumbers;
@@ -196,7 +196,7 @@ static bool is_extreme(const Parts *m, const HStmt *s, HLocal **best, HFuncKind 
         !is_local(set->set.value->make.args.data[0], x->local))
         return false;
     *best = of->local;
-    *kind = cmp->binary.op == HB_GT ? HF_MOST : cmp->binary.op == HB_LT ? HF_LEAST : HF_FUN;
+    *kind = cmp->binary.op == HB_GT ? HF_MAX : cmp->binary.op == HB_LT ? HF_MIN : HF_FUN;
     return *kind != HF_FUN;
 }
 
@@ -353,7 +353,7 @@ static void take_locals(Parts *m, HFunc *part)
 
 static HExpr *start_of(Parts *m, HType *type)
 {
-    bool extreme = m->kind == HF_LEAST || m->kind == HF_MOST;
+    bool extreme = m->kind == HF_MIN || m->kind == HF_MAX;
     HExpr *e = hir_expr(m->p, extreme ? HX_VARIANT : HX_CONST, type, m->loop->span);
     if (!extreme)
         e->bits = m->kind == HF_ALL;
@@ -372,8 +372,8 @@ static HLocal *declare(Parts *m, HFunc *f, const char *name, HType *type)
 
 static HType *tuple_of(Parts *m, HExpr *const *items, uint32_t n)
 {
-    HType *types[MOST_NUMBERS + 1];
-    assert(n > 0 && n <= MOST_NUMBERS + 1);
+    HType *types[MAX_NUMBERS + 1];
+    assert(n > 0 && n <= MAX_NUMBERS + 1);
     for (uint32_t i = 0; i < n; i++)
         types[i] = items[i]->type;
     return hir_tuple(m->p, types, n);
@@ -392,7 +392,7 @@ static HExpr *record(Parts *m, HExpr *const *items, uint32_t n)
 /* Returns the argument of the call that replaces the loop. */
 static HExpr *argument(Parts *m)
 {
-    HExpr *items[MOST_NUMBERS + 1] = {m->list};
+    HExpr *items[MAX_NUMBERS + 1] = {m->list};
     for (uint32_t i = 0; i < m->nnumbers; i++)
         items[i + 1] = m->numbers[i];
     return m->nnumbers ? record(m, items, m->nnumbers + 1) : m->list;
@@ -445,7 +445,7 @@ static HFunc *make_function(Parts *m, HType *given_type)
 static HExpr *put_together(Parts *m, HExpr *call)
 {
     HExpr *both;
-    if (m->kind == HF_LEAST || m->kind == HF_MOST || m->kind == HF_SIGNED_SUM)
+    if (m->kind == HF_MIN || m->kind == HF_MAX || m->kind == HF_SIGNED_SUM)
         return call; /* acc was None or 0 */
     both = hir_expr(m->p,
                     m->kind == HF_SUM   ? HX_BINARY

@@ -16,7 +16,7 @@
 
 /* Two or three iterations are typical. The limit keeps the time linear for long chains of
    variables. */
-enum { MOST_ROUNDS = 16 };
+enum { MAX_ROUNDS = 16 };
 
 /* How the function uses a variable. Later enumerators allow less sharing. */
 typedef enum Role {
@@ -199,7 +199,7 @@ bool pass_share(HProgram *p)
                    .role = ARENA_ARRAY(p->arena, Role, f->locals.len + 1),
                    .changed = true};
         for (uint32_t round = 1; s.changed; round++) {
-            for (uint32_t k = 0; round == MOST_ROUNDS && k < f->locals.len; k++)
+            for (uint32_t k = 0; round == MAX_ROUNDS && k < f->locals.len; k++)
                 s.role[k] = OWNER;
             s.changed = false;
             follow_block(&s, &f->body);

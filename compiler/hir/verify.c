@@ -2,11 +2,11 @@
 #include "hir/verify.h"
 #include "hir/walk.h"
 
-enum { MOST_ERRORS = 5 };
+enum { MAX_ERRORS = 5 };
 
 void verify_fail(Verify *v, Span at, const HExpr *e, const HStmt *s, const char *fmt, ...)
 {
-    if (++v->errors > MOST_ERRORS)
+    if (++v->errors > MAX_ERRORS)
         return;
     Arena *a = v->p->arena;
     va_list ap;

@@ -3,7 +3,7 @@
    `a.and_then(|x| b.map(|y| f(x, y)))`, which is then checked. */
 #include "sema/check.h"
 
-enum { MOST_ARGUMENTS = 16 };
+enum { MAX_ARGUMENTS = 16 };
 
 static Expr *node(Sema *sm, ExprKind kind, Span at, uint32_t below)
 {
@@ -63,14 +63,14 @@ bool expand_idiom(Sema *sm, Expr *e)
 {
     uint32_t n = e->list.items.len ? e->list.items.len - 1 : 0;
     Expr **items = e->list.items.data;
-    if (!n || n > MOST_ARGUMENTS) {
+    if (!n || n > MAX_ARGUMENTS) {
         Diag *d = diag_add(sm->d, DIAG_UNSUPPORTED, e->span,
                            n ? "an idiom bracket with so many arguments"
                              : "an idiom bracket without arguments");
         diag_note(sm->d, d,
                   "`[| f a b |]` calls f with the values inside the Options a and b; it takes 1 to "
                   "%d of them",
-                  MOST_ARGUMENTS);
+                  MAX_ARGUMENTS);
         return false;
     }
     Expr **names = ARENA_ARRAY(sm->a, Expr *, n);

@@ -119,7 +119,7 @@ static void out_fun(Out *o, const Program *p, const Def *d)
     out_printf(o, ") -> %s", type_text(p, f->result));
 }
 
-enum { MOST_SHOWN = 12 };
+enum { MAX_SHOWN = 12 };
 
 static void out_variant(Out *o, const Program *p, const VariantInfo *v)
 {
@@ -137,11 +137,11 @@ static void out_variant(Out *o, const Program *p, const VariantInfo *v)
 static void out_variants(Out *o, const Program *p, const EnumInfo *e)
 {
     out_str(o, "enum {");
-    for (uint32_t i = 0; i < e->variants.len && i < MOST_SHOWN; i++) {
+    for (uint32_t i = 0; i < e->variants.len && i < MAX_SHOWN; i++) {
         out_str(o, i ? ", " : " ");
         out_variant(o, p, &e->variants.data[i]);
     }
-    out_str(o, e->variants.len > MOST_SHOWN ? ", … }" : " }");
+    out_str(o, e->variants.len > MAX_SHOWN ? ", … }" : " }");
 }
 
 static void out_type_head(Out *o, const Program *p, const Def *d)

@@ -4,7 +4,7 @@
 
 /* An expression that reads more places than this is assumed to read everything, which keeps the
    analysis linear. */
-enum { MOST_READS = 32 };
+enum { MAX_READS = 32 };
 
 /* ---- mutations ------------------------------------------------------------------------------ */
 
@@ -55,7 +55,7 @@ bool flow_changes(Expr *e)
 /* ---- reads ---------------------------------------------------------------------------------- */
 
 typedef struct Reads {
-    Place places[MOST_READS];
+    Place places[MAX_READS];
     uint32_t count;
     bool disturbed;
 } Reads;
@@ -73,7 +73,7 @@ static void add_reads(void *user, Expr *e)
             add_reads(r, e->call.args.data[i]);
     } else if (root->kind != EX_NAME && root->kind != EX_THIS) {
         flow_children(e, add_reads, r);
-    } else if (r->count == MOST_READS) {
+    } else if (r->count == MAX_READS) {
         r->disturbed = true;
     } else {
         r->places[r->count] = place_of(e);

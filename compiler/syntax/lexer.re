@@ -700,9 +700,9 @@ static const char *checked_text(Session *s, const SourceFile *f)
    memory. */
 static uint32_t first_capacity(const SourceFile *f)
 {
-    enum { LEAST = 256, MOST = 1 << 16, BYTES_OF_A_TOKEN = 5 };
+    enum { MIN_CAPACITY = 256, MAX_CAPACITY = 1 << 16, BYTES_OF_A_TOKEN = 5 };
     uint32_t guess = (uint32_t)(f->len / BYTES_OF_A_TOKEN);
-    return guess < LEAST ? LEAST : guess > MOST ? MOST : guess;
+    return guess < MIN_CAPACITY ? MIN_CAPACITY : guess > MAX_CAPACITY ? MAX_CAPACITY : guess;
 }
 
 void lex(Session *s, SourceFile *f, bool dedent_ends_text, Tokens *out)

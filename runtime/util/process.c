@@ -30,13 +30,13 @@ static int start(char *const argv[], const int in[2], const int out[2], pid_t *c
 /* Writes `text` to the pipe *to and reads the output from the pipe `from`. Reads and writes are
    interleaved, because the child blocks when either pipe is full. Once `text` is written, *to is
    closed and set to -1. */
-static ProcessEnd exchange(int *to, int from, const Out *text, Out *answer, int patience)
+static ProcessEnd exchange(int *to, int from, const Out *text, Out *answer, int idle_timeout_ms)
 {
     size_t written = 0;
     char part[65536];
     for (;;) {
         struct pollfd fds[] = {{.fd = from, .events = POLLIN}, {.fd = *to, .events = POLLOUT}};
-        int ready = poll(fds, 2, patience);
+        int ready = poll(fds, 2, idle_timeout_ms);
         if (ready < 0 && errno == EINTR)
             continue;
         if (ready <= 0)
@@ -73,7 +73,7 @@ static bool cloexec_pipe(int fds[2])
     return true;
 }
 
-ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int patience)
+ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idle_timeout_ms)
 {
     int in[2], out[2], status = -1;
     pid_t child;
@@ -95,7 +95,7 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int pat
     if (started && fcntl(in[1], F_SETFL, O_NONBLOCK) != 0)
         end = PROCESS_FAILED;
     if (end == PROCESS_FINE)
-        end = exchange(&in[1], out[0], text, answer, patience);
+        end = exchange(&in[1], out[0], text, answer, idle_timeout_ms);
     if (in[1] >= 0)
         close(in[1]);
     close(out[0]);

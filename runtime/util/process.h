@@ -14,6 +14,6 @@ typedef enum ProcessEnd {
 /* Runs argv[0], searched in PATH, with `text` as its standard input, and appends its standard
    output to *answer. Standard error is discarded. The process is killed if it neither reads nor
    writes for `idle_timeout_ms`; -1 means no timeout. */
-ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int patience);
+ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idle_timeout_ms);
 
 #endif

@@ -258,13 +258,13 @@ static void arguments(Fn *fn, HExpr *const *args, uint32_t n, const bool *refs)
 static void call_in_parts(Fn *fn, const HExpr *e)
 {
     static const char *const names[] = {
-        [HF_SUM] = "sum",     [HF_SIGNED_SUM] = "signed_sum",
-        [HF_LEAST] = "least", [HF_MOST] = "most",
-        [HF_ALL] = "all",     [HF_ANY] = "any",
+        [HF_SUM] = "sum",   [HF_SIGNED_SUM] = "signed_sum",
+        [HF_MIN] = "least", [HF_MAX] = "most",
+        [HF_ALL] = "all",   [HF_ANY] = "any",
     };
     const HFunc *f = e->call.fn;
     const HExpr *given = e->call.args.data[0];
-    bool extreme = f->kind == HF_LEAST || f->kind == HF_MOST;
+    bool extreme = f->kind == HF_MIN || f->kind == HF_MAX;
     if (extreme)
         c_printf(fn->o, "*(%s *)", c_type(fn->g, fn->u, e->type));
     c_printf(fn->o, "dol_%s(ctx, ", names[f->kind]);

@@ -206,14 +206,14 @@ static void arguments(LCall *c, HExpr *const *args, uint32_t n, const bool *refs
 static LVal call_in_parts(LFunc *f, HExpr *e, LVal to)
 {
     static const char *const names[] = {
-        [HF_SUM] = "dol_sum",     [HF_SIGNED_SUM] = "dol_signed_sum",
-        [HF_LEAST] = "dol_least", [HF_MOST] = "dol_most",
-        [HF_ALL] = "dol_all",     [HF_ANY] = "dol_any",
+        [HF_SUM] = "dol_sum",   [HF_SIGNED_SUM] = "dol_signed_sum",
+        [HF_MIN] = "dol_least", [HF_MAX] = "dol_most",
+        [HF_ALL] = "dol_all",   [HF_ANY] = "dol_any",
     };
     LGen *g = f->g;
     HFunc *callee = e->call.fn;
     HExpr *given = e->call.args.data[0];
-    bool extreme = callee->kind == HF_LEAST || callee->kind == HF_MOST;
+    bool extreme = callee->kind == HF_MIN || callee->kind == HF_MAX;
     LVal list = ll_address(f, given, false);
     LCall c = ll_call(f, extreme ? ll_address_type(g) : e->type, NULL);
     ll_arg(&c, "ptr", list);

@@ -52,8 +52,8 @@ static WExpr call_in_parts(WFunc *f, HExpr *e, const WDest *to)
         return RT(g, all ? "dol_all" : "dol_any", i32, list, type, part);
     if (callee->kind == HF_SUM || callee->kind == HF_SIGNED_SUM)
         return RT(g, callee->kind == HF_SUM ? "dol_sum" : "dol_signed_sum", i64, list, type, part);
-    return g->b->Drop(g->module, RT(g, callee->kind == HF_LEAST ? "dol_least" : "dol_most", i32,
-                                    list, type, part, wasm_desc(g, e->type), wasm_dest(f, *to)));
+    return g->b->Drop(g->module, RT(g, callee->kind == HF_MIN ? "dol_least" : "dol_most", i32, list,
+                                    type, part, wasm_desc(g, e->type), wasm_dest(f, *to)));
 }
 
 static WExpr call(WFunc *f, HExpr *e, const WDest *to)
