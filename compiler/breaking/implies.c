@@ -20,7 +20,8 @@ static const Formula *fact(Reading *r, const char *kind, const Term *t)
                       0);
 }
 
-/* Different constants are different numbers; texts are far from all integers. */
+/* Encodes a term as a number. Distinct constants get distinct numbers; strings are mapped outside
+   the range of 64-bit integers. */
 static const Formula *number(Reading *r, const Term *t)
 {
     Formulas *f = r->syms.f;
@@ -121,7 +122,8 @@ static const Formula *read(Reading *r, const Term *t)
 
 static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth);
 
-/* Whether a quantifier implies another, because what it says of each element does. */
+/* Whether quantifier `p` implies quantifier `q`: both range over the same list, and the predicate
+   of `p` implies that of `q`. */
 static bool quantifier_implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
 {
     if (p == q || p->kind != q->kind || p->parts.data[0] != q->parts.data[0])

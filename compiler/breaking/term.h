@@ -10,7 +10,7 @@
 
 typedef enum TermKind {
     TERM_OTHER, /* `text` says which operation it is */
-    TERM_INT,   /* a whole number that fits int64_t; larger ones are TERM_OTHER */
+    TERM_INT,   /* an integer that fits int64_t; larger ones are TERM_OTHER */
     TERM_FLOAT,
     TERM_STRING,
     TERM_TRUE,

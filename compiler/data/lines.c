@@ -15,7 +15,7 @@ typedef struct Lines {
     const DataCheck *check;
     DataBatch batch;
     JitChecker *quick; /* NULL until it is made */
-    uint64_t pays;     /* from this number of bytes on, making `quick` may save time */
+    uint64_t pays;     /* input size in bytes above which compiling `quick` pays off */
     const char *path;
     Out text;       /* text that was read but not checked yet */
     uint32_t line;  /* number of lines checked so far */

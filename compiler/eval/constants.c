@@ -8,9 +8,8 @@ static void body(void *later, HFunc *f)
     lower_body(later, f);
 }
 
-/* Most programs have no errors here, and most functions that constants name are not called. So
-   bodies are first made on demand, and nothing is reported. Only if something is wrong, everything
-   is made and computed again, with reports. */
+/* Most programs have no errors here, so the first attempt lowers bodies lazily and reports nothing.
+   Only if it fails is everything lowered and evaluated again, with diagnostics. */
 bool eval_constants(Program *p)
 {
     const DiagBag *diags = p->session->diags;

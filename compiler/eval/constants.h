@@ -1,4 +1,4 @@
-/* Computes constants and tries laws for the command `check`. */
+/* Evaluates constants and checks laws for `dolc check`. */
 #ifndef DOLC_EVAL_CONSTANTS_H
 #define DOLC_EVAL_CONSTANTS_H
 

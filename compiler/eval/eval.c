@@ -274,9 +274,9 @@ static bool run_within(Eval *ev, Outermost *o, uint64_t steps)
     return good;
 }
 
-/* Begins a call here. If it takes long, it begins again in the fast way. When that traps, the
-   evaluator repeats the call without a limit, because it can say more about the trap. A call that
-   has asked the host never begins again, because the host may answer differently. */
+/* Starts a call in the evaluator, and restarts it in the faster executor if it runs long. If that
+   traps, the evaluator repeats the call to get a more detailed trap. A call that has called the
+   host is never restarted, because the host may return different results. */
 static bool run_call(Eval *ev, Outermost *o)
 {
     uint64_t first = ev->fast.steps, limit = ev->options.steps;

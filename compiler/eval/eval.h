@@ -44,15 +44,15 @@ typedef struct EvalHost {
     void (*effect)(void *user, Eval *ev, const HHost *host, const EvalValue *args, uint32_t nargs);
 } EvalHost;
 
-/* Another way to make calls, for those that take long (jit/caller.h). */
+/* The interface to a faster executor for long-running calls (jit/caller.h). */
 typedef enum EvalOutcome {
     EVAL_RETURNED,
-    EVAL_TRAPPED, /* and the evaluator will trap as well, after a finite number of steps */
-    EVAL_CANNOT   /* the evaluator has to do it */
+    EVAL_TRAPPED, /* the evaluator will also trap, after a finite number of steps */
+    EVAL_CANNOT   /* unsupported: fall back to the evaluator */
 } EvalOutcome;
 typedef struct EvalFast {
     void *user;
-    uint64_t steps; /* a call that takes more steps begins again with `call`; 0: never */
+    uint64_t steps; /* longer calls are restarted with `call`; 0 disables this */
     /* `args` is a JSON array. Appends the array of the result and the new values of the `mut`
        arguments. */
     EvalOutcome (*call)(void *user, const HFunc *f, const Out *args, Out *results);
@@ -104,7 +104,8 @@ typedef struct EvalTrap {
 Eval *eval_new(HProgram *p, const EvalOptions *o);
 void eval_free(Eval *ev);
 
-/* Sets the other way for calls that take long. It is not used while EvalOptions.ran is set. */
+/* Attaches a faster executor for long-running calls. It is not used while EvalOptions.ran is
+   set. */
 void eval_attach_jit(Eval *ev, EvalFast fast);
 /* Sets EvalOptions.ran. */
 void eval_watch(Eval *ev, void (*ran)(void *user, const HFunc *f, Span at), void *user);
@@ -151,7 +152,8 @@ uint64_t eval_hash(Eval *ev, EvalValue v);
 /* Moves the given values to new memory and frees everything else, so that a long run does not need
    ever more memory. Call it between outermost calls. It invalidates all other values of `ev`. */
 void eval_settle(Eval *ev, EvalValue *roots, uint32_t n);
-/* Does the same if the latest call has run out of memory. Without that, nothing else can run. */
+/* Like eval_settle, but only if the last call ran out of memory, after which no other call could
+   run. */
 void eval_recover(Eval *ev, EvalValue *roots, uint32_t n);
 
 /* Whether all constants of p can be computed and the laws that belong to no system hold. It does

@@ -60,7 +60,7 @@ struct Eval {
     Session *session;
     Arena *heap;              /* values */
     VEC(Arena *) heaps;       /* older values: see reuse.c */
-    size_t below;             /* their size in bytes when they were added */
+    size_t below;             /* total size of `heaps` in bytes */
     size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
     uint32_t pins;            /* counts allocations that must stay where they are */
     Arena *to, *notes;        /* used by reuse.c */
@@ -106,8 +106,8 @@ void ev_trap_text(Eval *ev, const char *text);
 void ev_trap_value(Eval *ev, const HType *t, const Word *v);
 _Noreturn void ev_trap_throw(Eval *ev);
 
-/* Returns an arena that holds as much as all values may take, without the bytes that are taken
-   already. It traps if that is not enough. */
+/* Returns a new arena whose limit is the memory limit minus the `taken` bytes already in use.
+   Exceeding the limit traps. */
 Arena *ev_new_heap(Eval *ev, size_t taken);
 
 /* Runs fn as an outermost call and catches traps. Returns false if fn trapped (eval.c). */
@@ -134,7 +134,7 @@ Str *ev_str_room(Eval *ev, uint64_t n); /* bytes to be filled in */
 
 /* ---- loops reuse memory (reuse.c) ---- */
 typedef struct LoopMemory {
-    size_t limit;         /* ev_again has work to do when all values are larger */
+    size_t limit;         /* ev_again reclaims memory once the heaps exceed this size */
     uint32_t first, pins; /* index of the first heap that belongs to the loop, or 0; ev->pins when
                              it was made */
 } LoopMemory;

@@ -3,7 +3,7 @@
 
 #include "hir/walk.h"
 
-/* Returns the rest of the path `part` behind `place`, or NULL if it does not begin with `place`. */
+/* Returns the suffix of the path `part` after `place`, or NULL if `place` is not a prefix. */
 static const char *below(const char *part, const Out *place)
 {
     if (place->len && strncmp(part, place->data, place->len) != 0)
@@ -30,7 +30,7 @@ typedef struct Reads {
     bool found;
 } Reads;
 
-/* Looks for a read of the field. Whoever reads the whole value reads every field. */
+/* Searches for a read of the field. A read of the whole value counts as a read of every field. */
 static void look(void *user, HExpr **e)
 {
     Reads *r = user;

@@ -9,7 +9,7 @@ __extension__ typedef __int128 WideSigned;
 
 /* ---- floats ---- */
 
-/* Every double above this is a whole number. */
+/* Every double above this value is an integer. */
 static const double WHOLE = 4503599627370496.0; /* 2^52 */
 
 static double round_even(double v)

@@ -77,7 +77,7 @@ static void move_items(Moving *m, const HType *t, Seq *s)
     if (!known || known->count < s->len) {
         Block *b = ARENA_NEW(m->notes, Block);
         b->count = s->len;
-        /* The room for more items stays. Otherwise the next one would move all of them again. */
+        /* Preserve the spare capacity; otherwise the next append would move all items again. */
         b->items = arena_alloc(m->to, (size_t)s->cap * stride * sizeof(Word));
         memcpy(b->items, s->items, (size_t)s->len * stride * sizeof(Word));
         map_put(m->notes, &m->moved, map_key(s->items), b);

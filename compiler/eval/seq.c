@@ -367,7 +367,7 @@ Word *ev_seq_insert(Eval *ev, const HType *t, Seq *s, uint64_t at)
     }
     Change c = {ev, t, stride, at == s->len, NULL};
     Seq *right = open_below(&c, s, at);
-    if (right) { /* others refer to the root, so its contents move down */
+    if (right) { /* the root's address must stay valid, so its contents move down */
         Seq *left = ev_alloc(ev, sizeof *left);
         *left = *s;
         left->shared = false;

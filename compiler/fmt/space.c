@@ -1,4 +1,4 @@
-/* Decides whether there is a blank between two tokens on a line. */
+/* Decides whether a space separates two tokens on a line. */
 #include "fmt/print.h"
 
 uint32_t fmt_columns(const char *s, uint32_t len)
@@ -23,7 +23,7 @@ uint32_t fmt_width(const Printer *p, uint32_t i)
     return len;
 }
 
-/* Whether there is no blank after the token. */
+/* Whether no space follows the token. */
 static bool hugs_next(const Token *t)
 {
     switch (t->pkind) {
@@ -50,7 +50,7 @@ static bool hugs_next(const Token *t)
     }
 }
 
-/* Whether there is no blank before the token. */
+/* Whether no space precedes the token. */
 static bool hugs_previous(const Token *t)
 {
     switch (t->pkind) {
