@@ -148,7 +148,7 @@ typedef struct Solver {
     const Constraint **strings;
     VEC(const Constraint *) inequalities;
     VEC(uint32_t)
-        *inequalities_of; /* for each range, the positions of the rules in `most` that use it */
+    *inequalities_of; /* for each range, the positions of the rules in `most` that use it */
     uint32_t depth;
 } Solver;
 

@@ -12,24 +12,21 @@
 
 #include <stdbool.h>
 
-#define LLVM_FUNCTIONS(F)                                                                         \
-    F(ContextCreate)                                                                              \
-    F(ContextDispose)                                                                             \
-    F(CreateMemoryBufferWithMemoryRange) F(ParseIRInContext) F(VerifyModule) F(DisposeModule) F(  \
-        DisposeMessage) F(DisposeMemoryBuffer) F(GetBufferStart) F(GetBufferSize)                 \
-        F(PrintModuleToString) F(WriteBitcodeToMemoryBuffer) F(GetTargetFromTriple) F(            \
-            NormalizeTargetTriple) F(GetDefaultTargetTriple) F(CreateTargetMachine)               \
-            F(DisposeTargetMachine) F(TargetMachineEmitToMemoryBuffer) F(                         \
-                CreateTargetDataLayout) F(SetModuleDataLayout) F(SetTarget) F(DisposeTargetData)  \
-                F(CreatePassBuilderOptions) F(DisposePassBuilderOptions) F(RunPasses) F(          \
-                    ConsumeError) F(GetErrorMessage) F(DisposeErrorMessage)                       \
-                    F(CreateMemoryBufferWithMemoryRangeCopy) F(OrcCreateLLJIT) F(OrcDisposeLLJIT) \
-                        F(OrcLLJITGetMainJITDylib) F(OrcLLJITGetGlobalPrefix)                     \
-                            F(OrcLLJITMangleAndIntern) F(OrcLLJITAddObjectFile) F(OrcLLJITLookup) \
-                                F(OrcAbsoluteSymbols) F(OrcJITDylibDefine)                        \
-                                    F(OrcDisposeMaterializationUnit)                              \
-                                        F(OrcCreateDynamicLibrarySearchGeneratorForProcess)       \
-                                            F(OrcJITDylibAddGenerator)
+/* clang-format off */
+#define LLVM_FUNCTIONS(F) \
+    F(ContextCreate) F(ContextDispose) F(CreateMemoryBufferWithMemoryRange) F(ParseIRInContext) \
+    F(VerifyModule) F(DisposeModule) F(DisposeMessage) F(DisposeMemoryBuffer) F(GetBufferStart) \
+    F(GetBufferSize) F(PrintModuleToString) F(WriteBitcodeToMemoryBuffer) F(GetTargetFromTriple) \
+    F(NormalizeTargetTriple) F(GetDefaultTargetTriple) F(CreateTargetMachine) \
+    F(DisposeTargetMachine) F(TargetMachineEmitToMemoryBuffer) F(CreateTargetDataLayout) \
+    F(SetModuleDataLayout) F(SetTarget) F(DisposeTargetData) F(CreatePassBuilderOptions) \
+    F(DisposePassBuilderOptions) F(RunPasses) F(ConsumeError) F(GetErrorMessage) \
+    F(DisposeErrorMessage) F(CreateMemoryBufferWithMemoryRangeCopy) F(OrcCreateLLJIT) \
+    F(OrcDisposeLLJIT) F(OrcLLJITGetMainJITDylib) F(OrcLLJITGetGlobalPrefix) \
+    F(OrcLLJITMangleAndIntern) F(OrcLLJITAddObjectFile) F(OrcLLJITLookup) F(OrcAbsoluteSymbols) \
+    F(OrcJITDylibDefine) F(OrcDisposeMaterializationUnit) \
+    F(OrcCreateDynamicLibrarySearchGeneratorForProcess) F(OrcJITDylibAddGenerator)
+/* clang-format on */
 
 typedef struct Llvm {
     void *handle;

@@ -72,10 +72,22 @@ static BinaryenOp int_op(WFunc *f, Op op, bool wide)
     switch (op) {
         ROW(ADD, Add)
         ROW(SUB, Sub)
-        ROW(MUL, Mul) ROW(DIVS, DivS) ROW(DIVU, DivU) ROW(REMS, RemS) ROW(REMU, RemU) ROW(AND, And)
-            ROW(OR, Or) ROW(XOR, Xor) ROW(SHL, Shl) ROW(SHRS, ShrS) ROW(SHRU, ShrU) ROW(EQ, Eq)
-                ROW(NE, Ne) ROW(LTS, LtS) ROW(LTU, LtU) ROW(LES, LeS) ROW(LEU, LeU) ROW(GTS, GtS)
-                    ROW(GTU, GtU) ROW(GES, GeS) ROW(GEU, GeU)
+        ROW(MUL, Mul)
+        ROW(DIVS, DivS)
+        ROW(DIVU, DivU)
+        ROW(REMS, RemS)
+        ROW(REMU, RemU)
+        ROW(AND, And)
+        ROW(OR, Or)
+        ROW(XOR, Xor)
+        ROW(SHL, Shl)
+        ROW(SHRS, ShrS)
+        ROW(SHRU, ShrU)
+        ROW(EQ, Eq)
+        ROW(NE, Ne)
+        ROW(LTS, LtS)
+        ROW(LTU, LtU)
+        ROW(LES, LeS) ROW(LEU, LeU) ROW(GTS, GtS) ROW(GTU, GtU) ROW(GES, GeS) ROW(GEU, GeU)
     }
 #undef ROW
     return b->AddInt32();
@@ -290,9 +302,13 @@ static WExpr float_binary(WFunc *f, HBinary op, bool wide, WExpr a, WExpr b)
     switch (op) {
         ROW(HB_ADD, Add)
         ROW(HB_SUB, Sub)
-        ROW(HB_MUL, Mul) ROW(HB_DIV, Div) ROW(HB_EQ, Eq) ROW(HB_NE, Ne) ROW(HB_LT, Lt)
-            ROW(HB_LE, Le) ROW(HB_GT, Gt) ROW(HB_GE, Ge) case HB_REM
-            : return float_remainder(f, wide, a, b);
+        ROW(HB_MUL, Mul)
+        ROW(HB_DIV, Div)
+        ROW(HB_EQ, Eq)
+        ROW(HB_NE, Ne)
+        ROW(HB_LT, Lt)
+        ROW(HB_LE, Le)
+        ROW(HB_GT, Gt) ROW(HB_GE, Ge) case HB_REM : return float_remainder(f, wide, a, b);
     case HB_POW: break; /* the checker allows no powers of floats */
     }
 #undef ROW

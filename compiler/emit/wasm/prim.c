@@ -85,9 +85,10 @@ static WExpr round_float(WFunc *f, HExpr *e)
     case HP_##name: op = wide ? b->fn##Float64() : b->fn##Float32(); break;
         ROW(SQRT, Sqrt)
         ROW(FLOOR, Floor)
-        ROW(CEIL, Ceil) ROW(ROUND, Nearest)
+        ROW(CEIL, Ceil)
+        ROW(ROUND, Nearest)
 #undef ROW
-            default : break;
+    default: break;
     }
     return b->Unary(M(f), op, wasm_value(f, arg(e, 0)));
 }
