@@ -59,7 +59,7 @@ static void add_parts(Arena *a, const Module *m, const TypeInfo *info, Defs *out
             add_private(a, m, e->variants.data[i].fields.data[k].type, out);
 }
 
-/* Nobody can name private types, but data written before may contain their values. */
+/* Private types cannot be named by users, but previously written data may contain their values. */
 static void compare_private(Comparison *c)
 {
     Defs found = {0};
@@ -71,7 +71,7 @@ static void compare_private(Comparison *c)
             add_parts(a, m, d->info, &found);
     }
     c->counts = WIRE;
-    for (uint32_t i = 0; i < found.len; i++) { /* the loop appends to it */
+    for (uint32_t i = 0; i < found.len; i++) { /* worklist: grows during the loop */
         const Def *d = found.data[i], *now = map_get(&c->new_module->names, map_key(d->name));
         add_parts(a, m, d->info, &found);
         if (now && now->kind == DEF_GENE && !now->is_pub)

@@ -52,7 +52,7 @@ static const Term *mean_by_names(Reader *r, const Said *s)
 {
     TermVec parts = {0};
     vec_push(r->arena, &parts, mean_said(r, s));
-    for (uint32_t i = 0; i < r->named.len; i++) /* the loop appends to it */
+    for (uint32_t i = 0; i < r->named.len; i++) /* worklist: grows during the loop */
         vec_push(r->arena, &parts, mean_declaration(r, r->named.data[i].def));
     return term_make(r->terms, TERM_OTHER, "with", parts.data, parts.len);
 }
@@ -115,7 +115,7 @@ Cause find_cause(const Comparison *c, const Said *old, const Said *new)
     Reader before = reader_of(c, false, READ_NAMES), after = reader_of(c, true, READ_NAMES);
     if (mean_said(&before, old) != mean_said(&after, new))
         return cause;
-    for (uint32_t i = 0; i < before.named.len; i++) { /* the loop appends to it */
+    for (uint32_t i = 0; i < before.named.len; i++) { /* worklist: grows during the loop */
         Def *d = before.named.data[i].def, *e = same_name(&after, d);
         const Said was = {.def = d}, is = {.def = e};
         if (!e)

@@ -1,5 +1,5 @@
-/* Implications between terms: they become formulas, which reason/ decides. Whatever is not a
-   comparison with a constant becomes an unknown fact. */
+/* Decides implications between terms by translating them to formulas for the solver. Anything but a
+   comparison with a constant becomes an uninterpreted Boolean variable. */
 #include "breaking/term.h"
 
 #include "prove/sym.h"
@@ -56,7 +56,8 @@ static const Formula *read_equal(Reading *r, const Term *a, const Term *b)
         return float_equal(&r->syms, real(r, a), real(r, b));
     if (is_constant(a) || is_constant(b))
         return f_equal(r->syms.f, number(r, a), number(r, b));
-    /* The operands may be floats, and then equality is no identity. */
+    /* Keep the equality uninterpreted: the operands may be floats, whose equality is not
+       identity. */
     const Formula *parts[2] = {number(r, a->id < b->id ? a : b), number(r, a->id < b->id ? b : a)};
     return f_bool_var(r->syms.f, "equal", parts, 2);
 }

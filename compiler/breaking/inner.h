@@ -26,8 +26,8 @@ typedef struct Comparison {
     Program *before, *after;
     Module *old_module, *new_module; /* the modules that are being compared */
     const Def *gene;                 /* the new gene whose members are being compared, or NULL */
-    unsigned counts;                 /* the breakage that counts (SOURCE, WIRE, ABI): a private
-                                        member breaks no sources */
+    /* the relevant kinds of breakage (SOURCE, WIRE, ABI); private members cannot break SOURCE */
+    unsigned counts;
     Terms *terms;
     Values *old_values, *new_values;
     HProgram *old_hir, *new_hir; /* made when a proof needs them */
@@ -53,8 +53,8 @@ typedef struct Said {
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;
-/* Returns LOOSER if the new condition accepts all that the old one accepted. OTHER may also mean
-   that the relation could not be determined. */
+/* Compares two conditions. LOOSER means that the new condition accepts everything that the old one
+   accepted. OTHER includes the case that the relation is unknown. */
 Difference compare_said(const Comparison *c, const Said *old, const Said *new);
 /* Returns the edit that makes the conditions differ. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new);

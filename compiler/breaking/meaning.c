@@ -196,8 +196,8 @@ static const Term *mean_binary(Reader *r, Expr *e)
     return make(r, binary_op_text(op), parts, 2);
 }
 
-/* Returns whether only total comparisons were read since the caller cleared r->partial. `partial`
-   is its value before that, and is added again. */
+/* Returns whether only total comparisons were read since the caller cleared r->partial, then merges
+   the saved value `partial` back in. */
 static bool is_total(Reader *r, bool partial)
 {
     bool total = !r->partial;

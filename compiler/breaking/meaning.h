@@ -22,8 +22,9 @@ typedef struct TypeArgs {
 /* A constant or function that a condition depends on, and the one that mentions it first. */
 typedef struct Named {
     Def *def;
-    uint32_t by; /* 0 if the condition itself mentions it, else 1 + the index in the list of the
-                    constant or function that does */
+    /* 0 if the condition mentions it directly, otherwise 1 + the list index of the referring
+       declaration */
+    uint32_t by;
 } Named;
 
 typedef struct Reader {
@@ -39,8 +40,8 @@ typedef struct Reader {
     TypeArgs types;
     uint32_t level; /* number of visible variables that are not replaced by their values */
     bool changes;   /* the body changes variables, so they are not replaced by values */
-    bool either;    /* it is inside a later alternative of a pattern `a | b` */
-    bool partial;   /* it contains a comparison that is not a total order */
+    bool either;    /* inside a later alternative of the pattern `a | b` */
+    bool partial;   /* a comparison that is not a total order has been read */
     uint32_t left;  /* how many more nodes may be read; 0 means that the limit was reached */
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
     VEC(Named) named;         /* READ_NAMES: the constants and functions mentioned, in the order of

@@ -7,7 +7,7 @@
 
 static const Span nowhere = {0, 0};
 
-/* Says that a value or call is no longer accepted. Returns NULL if none is known. */
+/* Returns a note that the value or call `what` is no longer accepted, or NULL if `what` is NULL. */
 static const char *no_longer(const Comparison *c, const char *what, const char *was)
 {
     return what ? arena_printf(c->session->arena, "`%s` was %s, and is not any more", what, was)
@@ -19,8 +19,8 @@ static Said said(Expr **parts, uint32_t n)
     return (Said){.parts = {parts, n}};
 }
 
-/* Reports a condition that no longer accepts all that it accepted before. `lost` names a value
-   that it accepted, or is NULL. */
+/* Reports a condition that rejects something that it used to accept. `lost` describes a
+   counterexample, or is NULL. */
 static void report_condition(Comparison *c, ChangeKind kind, Sym name, const Said *old, Span was,
                              const Said *new, Span is, const char *lost)
 {
@@ -76,7 +76,7 @@ void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new
         bool looser = d == SAME || d == LOOSER;
         if (looser && was && same_text(c->session, was->body->span, k->body->span))
             continue;
-        /* Terms leave out that parts of a condition may trap; the proof does not. */
+        /* Terms ignore that parts of a condition may trap; the prover accounts for traps. */
         const Acceptance accepts = compare_acceptance(c, k);
         if (accepts.kind == ACCEPTS_ALL || (looser && accepts.kind == ACCEPTANCE_UNKNOWN))
             continue;
@@ -118,8 +118,8 @@ static Said said_by_law(LawInfo *l)
     return s;
 }
 
-/* Returns the old law of this name, or NULL. Sets *held if the old laws already demanded as
-   much. */
+/* Returns the old law with the name of `l`, or NULL. Sets *held if an old law already implies
+   `l`. */
 static LawInfo *law_before(Comparison *c, LawInfo *const *old, uint32_t n, LawInfo *l, bool *held)
 {
     LawInfo *named = NULL;

@@ -169,7 +169,7 @@ static double real_of(const Term *t)
     return t->kind == TERM_INT ? (double)t->integer : t->real;
 }
 
-/* -1, 0, 1 */
+/* Compares two numbers. Returns -1, 0 or 1. */
 static int number_order(const Term *a, const Term *b)
 {
     if (a->kind == TERM_INT && b->kind == TERM_INT)

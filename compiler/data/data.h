@@ -28,7 +28,7 @@ typedef struct DataCheck {
 } DataCheck;
 
 /* Checks a file ("-" is standard input) and reports errors as diagnostics in the session. JSON
-   Lines are read in pieces, so that memory does not grow with the file. Only lines with errors are
+   Lines are read in chunks, so that memory does not grow with the file. Only lines with errors are
    kept, at most 64 MiB of them. A single value may have at most the session's file_size. */
 void data_check_file(const DataCheck *c, const char *path, DataFormat format);
 
@@ -57,7 +57,7 @@ typedef struct DataText {
     uint32_t lines_before; /* number of lines before it in the file */
     uint64_t bytes_before;
     SourceFile *source; /* NULL until there is an error */
-    size_t *kept;       /* total size of these texts, or NULL if the text is kept anyway */
+    size_t *kept;       /* total size of retained texts, or NULL if the text is retained anyway */
 } DataText;
 
 void data_report_syntax(const DataCheck *c, DataText *t, const char *language, const JsonError *e);

@@ -1,4 +1,4 @@
-/* Reads JSON Lines, a format with one value per line, in pieces. */
+/* Streams JSON Lines, a format with one value per line, in chunks. */
 #include "data/data.h"
 
 #include "eval/json.h"
@@ -14,7 +14,7 @@
 typedef struct Lines {
     const DataCheck *check;
     DataBatch batch;
-    JitChecker *quick; /* NULL until it is made */
+    JitChecker *quick; /* the compiled checker, or NULL */
     uint64_t pays;     /* input size in bytes above which compiling `quick` pays off */
     const char *path;
     Out text;       /* text that was read but not checked yet */

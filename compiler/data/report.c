@@ -13,8 +13,8 @@ static const DiagCode codes[] = {
     [EVAL_JSON_MISSING] = DIAG_DATA_MISSING, [EVAL_JSON_TWICE] = DIAG_DATA_TWICE,
 };
 
-/* Adds the text to the sources of the session and returns its base. Returns 0 if a limit is
-   exceeded: errors in the text are then counted, but have no place. */
+/* Adds the text to the session's sources and returns its base offset. Returns 0 if a limit is
+   exceeded: errors in the text are then counted but have no location. */
 static uint32_t base_of(const DataCheck *c, DataText *t)
 {
     Session *s = c->session;

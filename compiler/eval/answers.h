@@ -13,9 +13,9 @@
 typedef struct EvalAnswers EvalAnswers;
 
 EvalAnswers *eval_answers_new(Arena *a);
-/* Adds one answer, or a list of answers if the name ends in "[]". It replaces an earlier answer for
-   the same name. The texts are kept, not copied. Returns false and sets *error if the JSON is
-   wrong. */
+/* Adds one canned result, or a list of results if the name ends in "[]", replacing any earlier
+   result for that name. The strings are borrowed, not copied. Returns false and sets *error if the
+   JSON is malformed. */
 bool eval_answers_add(EvalAnswers *h, const char *name, const char *json, size_t len,
                       JsonError *error);
 /* Adds the answers of a JSON object, whose keys are names of functions. */

@@ -190,8 +190,8 @@ static bool may_change(const HExpr *e)
            (e->kind == HX_PRIM && hir_prim(e->prim.op)->mutates);
 }
 
-/* Keeps both sides of a comparison for the message of a trap. If the compiler has made it, such as
-   that of an index in `xs.contains(x)`, both sides have the same place in the source. */
+/* Saves both operands of a comparison for a trap message. Skips compiler-generated comparisons,
+   whose operands have overlapping source spans. */
 static void keep_compared(Eval *ev, const HExpr *e, const Word *a, const Word *b)
 {
     const HType *t = e->binary.left->type;
@@ -284,7 +284,7 @@ static bool convert(HTypeKind from, HTypeKind to, Word v, Word *out)
     if (is_float(from))
         return float_to_int(to, double_of_word(v), out);
     if (is_float(to)) {
-        /* 64-bit integers are converted directly, since a double in between would round twice. */
+        /* Convert 64-bit integers directly: going through a double would round twice. */
         bool single = to == HT_F32, neg = ev_is_signed(from);
         double d = single ? (double)(neg ? (float)(int64_t)v : (float)v)
                           : (neg ? (double)(int64_t)v : (double)v);

@@ -136,8 +136,8 @@ static Diag *report(Eval *ev, const char *name, Span at, const char *peer)
     return d;
 }
 
-/* Whether other constants can be computed after an error. A constant that is used by others fails
-   again for each of them, but since the place is the same, it is reported only once. */
+/* Whether evaluation of other constants can continue after an error. A failed constant fails again
+   for each user, but at the same location, so it is reported only once. */
 static bool may_go_on(const Eval *ev)
 {
     HTrap kind = eval_trap(ev)->kind;

@@ -4,8 +4,8 @@
 
 #include "sema/sema.h"
 
-/* Whether the constants and defaults of the requested modules can be computed, and the laws that
-   need no system hold. Reports what is wrong. */
+/* Whether the constants and defaults of the requested modules can be evaluated, and the laws that
+   belong to no system hold. Reports any errors. */
 bool eval_constants(Program *p);
 
 #endif

@@ -117,7 +117,8 @@ static bool comes_from(const Seq *is, const Seq *was)
 
 static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const Seq *is);
 
-/* Compares the children of two branches, each with the one that it was cloned from. */
+/* Diffs the children of two branch nodes, pairing each child with the node that it was cloned
+   from. */
 static void differ_in_children(Gathering *g, const HType *t, const SeqChild *a, uint32_t m,
                                const SeqChild *b, uint32_t n)
 {
@@ -146,7 +147,7 @@ static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const S
         differ_in_leaves(g, t, was, is);
         return;
     }
-    /* The root of the lower tree may now be a child in the higher one. */
+    /* The root of the shorter tree may now be a child in the taller tree. */
     const SeqChild a = {(Seq *)(uintptr_t)was, 0}, b = {(Seq *)(uintptr_t)is, 0};
     bool higher = was->height >= is->height, lower = was->height <= is->height;
     differ_in_children(g, t, higher ? seq_children(was) : &a, higher ? was->count : 1,

@@ -242,7 +242,8 @@ static void run_outermost(Eval *ev, void *arg)
         args[i] = o->args[i].words;
         if (o->fn->locals.data[i]->kind == HL_REF)
             continue;
-        /* The callee may keep a part of a value that the caller goes on using. */
+        /* Snapshot the argument: the callee may retain part of a value that the caller still
+           uses. */
         uint32_t n = ev_words(ev, o->args[i].type);
         args[i] = ev_alloc(ev, n * sizeof(Word));
         ev_copy_words(args[i], o->args[i].words, n);

@@ -59,21 +59,23 @@ typedef struct EvalFast {
 } EvalFast;
 
 typedef struct EvalOptions {
-    uint64_t steps; /* statements, calls and 64-byte pieces of bulk work; 0: session's limit */
-    uint32_t depth; /* calls; 0: session's limit */
-    size_t memory;  /* bytes for values; 0: 1 GiB */
+    /* limit on statements, calls and 64-byte units of bulk work; 0: the session's limit */
+    uint64_t steps;
+    uint32_t depth;       /* maximum call depth; 0: the session's limit */
+    size_t memory;        /* bytes for values; 0: 1 GiB */
     const EvalHost *host; /* NULL: a call of a host function traps */
     bool no_laws;
-    bool by_handle;    /* lists, maps and sets are changed in place wherever HIR has no COPY, as in
-                          back ends: this reveals missing COPYs */
-    bool small_blocks; /* for tests: lists of more than two elements are trees, and loops reuse
-                          memory after every round */
-    /* Called before a function runs for the first time, so that its body can be made then; may be
-       NULL. If it is set, every function counts towards the depth. */
+    bool by_handle; /* lists, maps and sets are changed in place wherever HIR has no COPY, as in
+                       back ends: this reveals missing COPYs */
+    /* for tests: store lists of more than two elements as trees, and reclaim memory after every
+       iteration */
+    bool small_blocks;
+    /* Optional hook, called before a function first runs so that its body can be lowered lazily. If
+       it is set, every function counts towards the call depth. */
     void (*body)(void *user, HFunc *f);
     void *body_user;
-    /* Called when a function begins, and for each statement and chosen side of a conditional
-       expression, with its place; may be NULL. */
+    /* Optional hook, called with the source location on entry to a function, for each statement,
+       and for the chosen branch of each conditional expression. */
     void (*ran)(void *user, const HFunc *f, Span at);
     void *ran_user;
 } EvalOptions;
@@ -82,13 +84,13 @@ enum { EVAL_TRACE = 16 };
 
 typedef struct EvalCall {
     const HFunc *fn;
-    Span at; /* where it was when it trapped, or when it made the next call */
+    Span at; /* location of the trap, or of the next call in the trace */
 } EvalCall;
 
 typedef struct EvalTrap {
     HTrap kind;
     Span span;
-    const char *at;               /* "file:line:column", "" when there is no place */
+    const char *at;               /* "file:line:column", or "" if there is no location */
     const char *message;          /* message given by the program (expect, trap, assert), or NULL */
     size_t message_len;           /* in bytes; the message may contain NUL, and is not empty */
     VEC(const char *) values;     /* operands as JSON */
@@ -99,7 +101,7 @@ typedef struct EvalTrap {
                                      JSON; or NULL */
 } EvalTrap;
 
-/* Makes an evaluator. The program must have been through hir_finish_types and is not changed. Never
+/* Creates an evaluator. hir_finish_types must have run on the program, which is not modified. Never
    returns NULL. */
 Eval *eval_new(HProgram *p, const EvalOptions *o);
 void eval_free(Eval *ev);
@@ -116,8 +118,8 @@ EvalValue eval_alloc(Eval *ev, HType *t);
 Word eval_string(Eval *ev, const char *s, size_t n);
 HFunc *eval_find(const HProgram *p, const char *name); /* NULL when unknown */
 
-/* Calls f from outside. There is one argument for each parameter, of the same type; the call
-   changes `mut` arguments in place. Returns false when it trapped: see eval_trap. */
+/* Makes an outermost call of `f`. `args` must match the parameters in number and type; `mut`
+   arguments are mutated in place. Returns false if the call trapped: see eval_trap. */
 bool eval_call(Eval *ev, HFunc *f, const EvalValue *args, uint32_t nargs, EvalValue *result);
 /* Returns why the latest outermost call failed. */
 const EvalTrap *eval_trap(const Eval *ev);
@@ -125,7 +127,7 @@ uint64_t eval_steps(const Eval *ev); /* steps of the latest outermost call */
 
 typedef struct EvalViolation {
     const char *gene, *constraint, *path, *conjunct;
-    const char *place; /* place in the JSON that the value came from: eval_json_place */
+    const char *place; /* path in the source JSON: see eval_json_place */
     const HConstraint *of;
     Span span; /* the conjunct in the source */
     VEC(const char *) values;
@@ -144,13 +146,12 @@ typedef struct EvalLost {
 /* Finds the violations of a value; like the value, they are in the evaluator's memory. Returns
    false when a constraint trapped. `lost` may be NULL. */
 bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *out);
-/* Checks the laws of the system whose state v is, except those that compare two states. Returns
-   true if v is not the state of a system, and false if a law does not hold: see eval_trap. The
-   constraints of v must hold. */
+/* Checks the single-state laws of the system whose state is `v`. Returns false if a law does not
+   hold (see eval_trap), and true if `v` is not a system state. `v` must satisfy its constraints. */
 bool eval_lawful(Eval *ev, EvalValue v);
 uint64_t eval_hash(Eval *ev, EvalValue v);
-/* Moves the given values to new memory and frees everything else, so that a long run does not need
-   ever more memory. Call it between outermost calls. It invalidates all other values of `ev`. */
+/* Garbage-collects: moves `roots` to a new heap and frees everything else, invalidating all other
+   values of `ev`. Call it between outermost calls. */
 void eval_settle(Eval *ev, EvalValue *roots, uint32_t n);
 /* Like eval_settle, but only if the last call ran out of memory, after which no other call could
    run. */
@@ -160,15 +161,15 @@ void eval_recover(Eval *ev, EvalValue *roots, uint32_t n);
    not change p. Errors are reported, unless `silent` is set: then it stops at the first one. */
 bool eval_const_check(HProgram *p, const EvalOptions *o, bool silent);
 
-/* Tries out a law that belongs to no system, for all values of its parameters. Returns NULL if it
-   holds, else the error that was reported. */
+/* Checks a law that belongs to no system for all values of its parameters. Returns NULL if it
+   holds, otherwise the reported error. */
 Diag *eval_try_law(Eval *ev, const HLaw *l);
 
 /* Writes {"trap": {"kind", "at", "message"?, "values", "violations"?}}. */
 void eval_trap_json(Out *o, const EvalTrap *t);
-/* Writes the same with "compared" and "trace", which only the evaluator knows. */
+/* Like eval_trap_json, plus "compared" and "trace", which only the evaluator provides. */
 void eval_trap_trace_json(Out *o, const Eval *ev);
-/* Writes the trap for people: the message, then a line for each call. */
+/* Writes the trap in human-readable form: the message, then one line per call. */
 void eval_trap_text(Out *o, const Eval *ev);
 /* Writes {"gene", "constraint", "path", "conjunct", "values"}. */
 void eval_violation_json(Out *o, const EvalViolation *v);

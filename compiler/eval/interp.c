@@ -210,7 +210,8 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     const char *error = NULL;
     EvalValue result = eval_alloc(ev, h->result);
     ev->asked_host = true;
-    ev->step_limit = ev->options.steps; /* this call cannot begin again in a faster way */
+    /* after a host call, the call cannot restart in the faster executor */
+    ev->step_limit = ev->options.steps;
     if (!table || !table->call)
         error = arena_printf(ev->tables, "no host is given for '%s'", h->name);
     else if (table->call(table->user, ev, h, args, e->host.args.len, &result, &error))
@@ -418,8 +419,8 @@ static void let(Eval *ev, Frame *fr, const HStmt *s)
         memset(slot, 0, ev_words(ev, l->type) * sizeof *slot);
 }
 
-/* Evaluates the value before the place, since it may be made from what it replaces, or change where
-   the place is. */
+/* Evaluates the value before the place, because the value may read the old contents or move the
+   place. */
 static void set(Eval *ev, Frame *fr, const HStmt *s)
 {
     uint32_t n = ev_words(ev, s->set.value->type);
@@ -519,7 +520,7 @@ static void check(Eval *ev, Frame *fr, const HStmt *s)
     ev_check(ev, s->check.value->type, ev_view(ev, fr, s->check.value), parts, s->span);
 }
 
-/* Runs a statement that is always followed by the next one. */
+/* Runs a statement that always falls through. */
 static void simple(Eval *ev, Frame *fr, const HStmt *s)
 {
     StackMark m = ev_mark(ev);

@@ -20,13 +20,13 @@ typedef struct Frame {
     const FuncInfo *info;
     Word *words;
     Word *result;   /* where RETURN writes */
-    uint32_t label; /* target of the BREAK or CONTINUE that is being carried out */
+    uint32_t label; /* target of the pending BREAK or CONTINUE */
     const struct Frame *caller;
-    Span from; /* place of the call */
+    Span from; /* location of the call */
 } Frame;
 
 enum { COMPARED_WORDS = 6 }; /* larger values are not kept */
-typedef struct Compared {    /* the latest comparison that stands in the source */
+typedef struct Compared {    /* the last evaluated comparison that appears in the source */
     Span span;
     const HType *type;
     Word left[COMPARED_WORDS], right[COMPARED_WORDS];
@@ -62,7 +62,7 @@ struct Eval {
     VEC(Arena *) heaps;       /* older values: see reuse.c */
     size_t below;             /* total size of `heaps` in bytes */
     size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
-    uint32_t pins;            /* counts allocations that must stay where they are */
+    uint32_t pins;            /* number of pinned (immovable) allocations */
     Arena *to, *notes;        /* used by reuse.c */
     Arena *tables;            /* layouts, function tables, the trap */
     EvalOptions options;
@@ -74,7 +74,7 @@ struct Eval {
     Map consts;      /* HConst → Word[] */
     Map strings;     /* HExpr of a STRING → Str */
     WordStack stack;
-    Span span;          /* place of the running statement */
+    Span span;          /* location of the current statement */
     const Frame *frame; /* the running function, for the trace of a trap */
     Compared compared;
     uint64_t steps, step_limit, call_steps;
@@ -82,12 +82,12 @@ struct Eval {
     uint32_t nesting; /* depth of C calls, which is limited to protect the C stack */
     uint32_t nesting_limit;
     VEC(Effect) effects;
-    Map active;       /* HSystem → how many of its methods run */
+    Map active;       /* HSystem → number of its active method calls */
     bool in_laws;     /* laws are being checked */
     bool asked_host;  /* the outermost call has called a host function */
     Map law_reads;    /* HLaw → HLawReads, for the laws that were examined */
     Lawful *lawful;   /* states whose laws hold (laws.c) */
-    VEC(Out *) texts; /* buffers for texts under construction; the first texts_open in use */
+    VEC(Out *) texts; /* string buffers; the first `texts_open` are in use */
     uint32_t texts_open;
     EvalTrap trap;
     jmp_buf *escape; /* leaves the outermost call */
@@ -112,8 +112,8 @@ Arena *ev_new_heap(Eval *ev, size_t taken);
 
 /* Runs fn as an outermost call and catches traps. Returns false if fn trapped (eval.c). */
 bool ev_protect(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
-/* Runs fn during a call and catches traps: it returns false, and the call continues. It restores no
-   state, so fn must not change any. Used for constraints. */
+/* Runs `fn` inside a call and catches traps: returns false on a trap, and the enclosing call
+   continues. No state is restored, so `fn` must be pure. Used for constraints. */
 bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 /* For functions that a host may use both during a call and outside. During a call, a trap in fn
    ends that call; outside, it is caught and this function returns false. */
@@ -162,11 +162,11 @@ void ev_seq_clear(Seq *s);
 Seq *ev_seq_clone(Eval *ev, const HType *t, const Seq *s);
 /* Returns a deep copy: later changes of the original do not affect it. */
 Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at);
-/* Makes sure that the sequence at a place is not shared, by cloning it if necessary, and returns
-   it. */
+/* Copy on write: clones the sequence at `place` if it is shared, and returns the unshared
+   sequence. */
 Seq *ev_own(Eval *ev, const HType *t, Word *place);
 size_t ev_branch_size(const Eval *ev); /* bytes for the children of a node */
-/* Returns an item for changing it. The sequence itself must not be shared. */
+/* Returns a writable pointer to an item. The sequence itself must not be shared. */
 Word *ev_own_item(Eval *ev, const HType *t, Seq *s, uint64_t index);
 /* Returns the items as one array for reading. If the sequence is a tree, this is a copy. */
 const Word *ev_flat(Eval *ev, const HType *t, const Seq *s);
@@ -200,11 +200,11 @@ static inline void ev_leave(Eval *ev)
 /* Evaluates e; dst has room for its type. */
 void ev_expr(Eval *ev, Frame *fr, const HExpr *e, Word *dst);
 Word ev_word(Eval *ev, Frame *fr, const HExpr *e); /* for types of one word */
-/* The address of a place. With `write`, shared sequences that contain the place, or are at it, are
-   cloned first, so that the place can be changed. */
+/* Returns the address of a place. If `write` is set, shared sequences on the path to the place, or
+   at it, are cloned first (copy on write). */
 Word *ev_place(Eval *ev, Frame *fr, const HExpr *e, bool write);
-/* Evaluates e for reading. The result is the place itself or a temporary, so it is not valid for
-   long. */
+/* Evaluates `e` for reading. The result points to the place itself or to a temporary, so use it
+   immediately. */
 const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e);
 const FuncInfo *ev_func(Eval *ev, HFunc *f);
 /* Calls f with the arguments in `words`, which have the layout of the beginning of its frame. */
@@ -220,8 +220,8 @@ void ev_convert(Eval *ev, Frame *fr, const HExpr *e, Word *dst);
 bool ev_fits(HTypeKind k, int64_t v, bool is_unsigned);
 uint32_t ev_bits(HTypeKind k);
 bool ev_is_signed(HTypeKind k);
-/* Reads s[0, n) as a decimal integer of kind k. Returns false if any of it is something else.
-   Unsigned integers must have no sign. */
+/* Parses all of s[0, n) as a decimal integer of kind `k`. Returns false if it is invalid. Unsigned
+   integers must have no sign. */
 bool ev_parse_int(const char *s, size_t n, HTypeKind k, Word *out);
 Word ev_float(HTypeKind k, double v); /* rounded to the type */
 
@@ -254,13 +254,13 @@ void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at
 void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
                    EvalViolations *out);
 Word ev_violation_list(Eval *ev, const EvalViolations *all);
-/* lost.c: whether the part at `place` has no value; whether `holds`, a constraint of a value of
-   type t at `place`, reads a part that has none. */
+/* lost.c: ev_is_lost returns whether the part at `place` is missing. The next function returns
+   whether `holds`, a constraint of the value of type `t` at `place`, reads a missing part. */
 bool ev_is_lost(const EvalLost *lost, const Out *place);
 bool ev_reads_lost(const EvalLost *lost, const Out *place, const HType *t, HFunc *holds);
 /* What a parameter of a law ranges over (domain.c). */
 typedef struct Domain {
-    Word **values; /* in order, each once */
+    Word **values; /* sorted, without duplicates */
     uint64_t len;
 } Domain;
 /* Returns the values of type t that occur in the state after a method or in the state before it,
@@ -271,8 +271,8 @@ Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before,
    differ. */
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
                      const Word *after, Span at);
-/* Calls a function whose result for a list follows from those for its parts, and caches results for
-   parts (parts.c). `given` are the words of its argument. */
+/* Evaluates an incrementally computable fold over a list, caching its results per segment
+   (parts.c). `given` points to the words of its argument. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
 void ev_law(Eval *ev, const HLaw *l); /* checks a law that belongs to no system */

@@ -53,8 +53,8 @@ enum { EVAL_JSON_MAX_ERRORS = 100 };
    most 100). Constraints are not checked: see eval_validate. */
 bool eval_json_read(Eval *ev, HType *t, const char *text, size_t len, EvalValue *out,
                     EvalJsonErrors *errors);
-/* Returns the part of a JSON text that belongs to a place ("items[3].x") in the value that was read
-   from it. If there is none, returns the innermost part around that place. */
+/* Returns the JSON node for the path `place` ("items[3].x"), or the innermost enclosing node if the
+   path does not exist. */
 const JsonValue *eval_json_place(const JsonValue *json, const char *place);
 bool eval_json_convert(Eval *ev, HType *t, const JsonValue *json, const char *text, EvalValue *out,
                        EvalJsonErrors *errors);

@@ -1,4 +1,4 @@
-/* JSON text to values, with every error at its place. */
+/* Deserializes JSON to values, reporting every error with its location. */
 #include "eval/interp.h"
 #include "eval/json.h"
 #include "hir/json_type.h"

@@ -1,6 +1,6 @@
 /* Checks the laws of systems. A parameter ranges over values of its type (domain.c). If the old
-   state was lawful, only values that the method changed are tried, unless the law reads something
-   else that changed (hir/law_reads.c). */
+   state satisfied the laws, only the values that the method modified are checked, unless the law
+   reads other modified state (hir/law_reads.c). */
 #include "eval/interp.h"
 #include "hir/order.h"
 

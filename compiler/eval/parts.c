@@ -1,6 +1,6 @@
-/* Evaluates sums, extremes and quantifiers of laws (hir/pass_parts.c). The result of such a
-   function for a list follows from its results for parts of the list. While laws are checked, the
-   results are cached in the nodes of large lists. A node drops them before it changes (seq.c). */
+/* Incrementally evaluates the sums, extrema and quantifiers of laws (hir/pass_parts.c) by combining
+   results for segments of a list. While laws are checked, the results are cached in the tree nodes
+   of large lists. A node drops its cache before it is modified (seq.c). */
 #include "eval/interp.h"
 
 #include <assert.h>

@@ -1,7 +1,7 @@
-/* Loops reuse memory, as in libdol (runtime/dol/reuse.c). The values of a call are in a stack of
-   heaps. When a loop has allocated much, it begins a heap of its own. From then on, only what the
-   loop changes can refer to that heap and to those above it. When they have grown, the loop moves
-   what it still needs to a new heap and frees them. */
+/* Garbage collection in loops, as in libdol (runtime/dol/reuse.c). A call's values live in a stack
+   of heaps. A loop that allocates heavily starts its own heap, which, like later heaps, is
+   reachable only from the variables that the loop mutates. When those heaps have grown, the loop
+   copies its live values to a new heap and frees them. */
 #include "eval/interp.h"
 #include "hir/passes.h"
 
@@ -12,7 +12,8 @@ typedef struct Todo {
     bool items;
 } Todo;
 
-/* The new place of a block. Lists can share the first items of one, so it may be moved twice. */
+/* The new address of a moved block. Lists can share a prefix of a block, so a block may be moved
+   twice. */
 typedef struct Block {
     Word *items;
     uint64_t count;
@@ -179,14 +180,14 @@ static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t
     size_t older = 0;
     for (uint32_t i = 0; i < first; i++)
         older += arena_used(ev->heaps.data[i]);
-    /* If there is not enough memory, this traps, and they are freed later. */
+    /* Free the arenas left over if an earlier collection trapped for lack of memory. */
     arena_free(ev->to);
     arena_free(ev->notes);
     ev->notes = NULL;
     ev->to = ev_new_heap(ev, older);
     ev->notes = arena_new(0, NULL, NULL);
     Moving m = {.ev = ev, .first = first, .to = ev->to, .notes = ev->notes};
-    /* Functions that have not run yet may have no body. So this cannot be computed once for all. */
+    /* Functions are lowered lazily, so this result cannot be cached. */
     const HReuse *r = hir_loop_changes(ev->program, fr->fn, (HStmt *)(uintptr_t)loop);
     for (uint32_t i = 0; i < r->live.len; i++) {
         const HLocal *l = r->live.data[i]->local;

@@ -1,5 +1,4 @@
-/* Values as trees, which can be changed part by part: generated inputs are made and shrunk in this
-   form. */
+/* Values as mutable trees, the form in which test inputs are generated and shrunk. */
 #ifndef DOLC_EVAL_SAMPLE_H
 #define DOLC_EVAL_SAMPLE_H
 

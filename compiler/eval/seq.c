@@ -187,7 +187,7 @@ Seq *ev_seq_clone(Eval *ev, const HType *t, const Seq *s)
         memcpy(c->items, s->items, (size_t)s->len * y->stride * sizeof *c->items);
     for (uint64_t i = 0; t->elem->has_heap && i < s->len; i++)
         ev_share(ev, t->elem, c->items + i * y->stride + y->key);
-    /* Keys that contain sequences are never changed in place, so these need no mark. */
+    /* Keys are never mutated in place, so sequences in them need not be marked as shared. */
     return c;
 }
 
@@ -262,7 +262,7 @@ typedef struct Change {
     Eval *ev;
     const HType *type;
     uint32_t stride;
-    bool last; /* the item comes after all others: full nodes stay full */
+    bool last; /* appending at the end: splits leave full nodes full */
     Word *item;
 } Change;
 

@@ -1,4 +1,4 @@
-/* Traps: what happened is written as text, then the outermost call is left. */
+/* Traps: formats the details, then unwinds to the outermost call. */
 #include "eval/interp.h"
 
 #include "eval/json.h"

@@ -124,8 +124,8 @@ static inline bool is_seq(const HType *t)
     return t->kind == HT_LIST || t->kind == HT_SET || t->kind == HT_MAP;
 }
 
-/* The state of a walk through values. If they are nested more than `limit` deep, also through
-   lists, value_compare, value_equal and value_hash call `deep`, which must not return. */
+/* The state of a traversal of values. If nesting, including through lists, exceeds `limit`,
+   value_compare, value_equal and value_hash call `deep`, which must not return. */
 typedef struct Walker {
     Layouts *layouts;
     uint32_t depth, limit;

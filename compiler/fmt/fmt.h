@@ -1,6 +1,6 @@
-/* The formatter produces the canonical layout of a source text. It only changes blanks and
-   newlines, and keeps all tokens and comments in their order. The exceptions are trailing commas
-   and the position of a body's '{'. Formatting a formatted text changes nothing. */
+/* The formatter produces the canonical layout of a source file. It changes only whitespace and
+   keeps all tokens and comments in order, except for trailing commas and the position of a body's
+   '{'. Formatting is idempotent. */
 #ifndef DOLC_FMT_FMT_H
 #define DOLC_FMT_FMT_H
 

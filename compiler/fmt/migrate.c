@@ -143,7 +143,7 @@ static bool is_declared(const Migration *m, const char *name)
         case T_AS:
         case T_LB_USE: return true;
         case T_COMMA:
-            /* This may be a name in the braces of a `use`. If not, treating it so does no harm. */
+            /* Possibly a name in the braces of a `use`; a false positive is safe. */
             if (t[1].kind == T_COMMA || t[1].kind == T_RBRACE)
                 return true;
             break;

@@ -1,5 +1,5 @@
-/* Translates between the two spellings of DOL. It only replaces words; blanks, comments and texts
-   are kept. */
+/* Translates between the two spellings of DOL. Only words are replaced; whitespace, comments and
+   strings are preserved. */
 #ifndef DOLC_FMT_MIGRATE_H
 #define DOLC_FMT_MIGRATE_H
 

@@ -19,7 +19,7 @@ typedef struct Level { /* an open bracket, or the whole file */
 } Level;
 
 typedef struct Aligned { /* a line that ends in a comment; kept until a line without one follows */
-    size_t blank;        /* offset in the output of the blank before the comment */
+    size_t blank;        /* output offset of the space before the comment */
     uint32_t column;     /* column of the comment */
     uint32_t token;      /* last token before the comment */
 } Aligned;
@@ -39,16 +39,17 @@ typedef struct Printer {
 } Printer;
 
 /* --- space.c */
-bool fmt_space_before(const Printer *p, uint32_t i); /* if token i is on the line of token i-1 */
-uint32_t fmt_columns(const char *s, uint32_t len);   /* counts code points */
-uint32_t fmt_width(const Printer *p, uint32_t i);    /* columns of the first line of the token */
+/* assuming that tokens i-1 and i share a line */
+bool fmt_space_before(const Printer *p, uint32_t i);
+uint32_t fmt_columns(const char *s, uint32_t len); /* counts code points */
+uint32_t fmt_width(const Printer *p, uint32_t i);  /* columns of the first line of the token */
 
 /* --- breaks.c */
 void fmt_breaks(Printer *p);
 bool fmt_is_body(const Token *open); /* whether the items are on separate lines */
 void fmt_expand_body(Printer *p, uint32_t open);
-/* Must be called when the item at i was broken into lines while printing, because it may now need a
-   blank line around it. */
+/* Call after the item at `i` was wrapped during printing, because it may now need blank lines
+   around it. */
 void fmt_separate_item(Printer *p, uint32_t i);
 /* Puts each item between the brackets on a line of its own. */
 void fmt_break_items(Printer *p, uint32_t open);

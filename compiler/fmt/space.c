@@ -72,7 +72,7 @@ static bool hugs_previous(const Token *t)
     }
 }
 
-/* Whether an opening bracket follows the token without a blank: `f(`, `xs[`, `List<T>(`, `fun(`. */
+/* Whether an opening bracket follows the token without a space: `f(`, `xs[`, `List<T>(`, `fun(`. */
 static bool takes_bracket(const Token *t)
 {
     switch (t->pkind) {
@@ -98,7 +98,7 @@ static bool is_opening_bar(const Token *t)
     return (t->flags & TF_CLOSURE_BAR) && !(t->flags & TF_LAST_BAR);
 }
 
-/* Whether the two tokens would become another one without a blank: `- -x`, `? ?`, `- 1 as T`,
+/* Whether the two tokens would lex differently without a space: `- -x`, `? ?`, `- 1 as T`,
    `2 .0`. */
 static bool would_join(const Printer *p, const Token *prev, const Token *t)
 {

@@ -1,4 +1,4 @@
-/* Breaks a line that is too wide, with as few brackets as possible around the break. */
+/* Wraps a line that is too wide, at the shallowest possible bracket depth. */
 #include "fmt/print.h"
 
 /* Returns the precedence of a binary operator after which a line may be broken, or 0. */
@@ -34,8 +34,8 @@ typedef struct Line {
     uint32_t from, to, indent;
 } Line;
 
-/* Returns the next token from i on that is inside of `depth` brackets, or UINT32_MAX. Brackets do
-   not count as inside of themselves. *at is the depth at i. */
+/* Returns the first token at or after `i` with bracket depth `depth`, or UINT32_MAX. A bracket has
+   the depth of its surroundings. *at tracks the current depth. */
 static uint32_t next_at_depth(const Line *l, uint32_t i, int depth, int *at)
 {
     for (; i < l->to; i++) {
