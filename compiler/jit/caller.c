@@ -7,16 +7,16 @@
 
 enum {
     JIT_THRESHOLD_STEPS =
-        2000000,           /* steps; making the code of a small function takes about as long */
-    MAX_IR_BYTES = 1 << 20 /* bytes of LLVM's text, for which it needs about a second */
+        2000000, /* compiling a small function takes about as long as evaluating this many steps */
+    MAX_IR_BYTES = 1 << 20 /* LLVM compiles this much IR in about a second */
 };
 
 struct JitCaller {
-    JitProgram *finished; /* NULL after it has been called */
+    JitProgram *finished; /* reset to NULL after its only call */
     void *user;
-    HProgram *program;     /* what it returned */
-    const HFunc *function; /* the one that was called last */
-    JitEngine *engine;     /* its code, or NULL if there can be none */
+    HProgram *program;     /* the result of `finished` */
+    const HFunc *function; /* the most recently called function */
+    JitEngine *engine;     /* the code for `function`, or NULL if it cannot be compiled */
 };
 
 JitCaller *jit_caller_new(JitProgram *finished, void *user)
@@ -35,7 +35,7 @@ void jit_caller_free(JitCaller *c)
     free(c);
 }
 
-/* Whether the arguments and the result can be written as JSON, and nothing leaves the program. */
+/* Whether the arguments and the result can be passed as JSON, and `f` has no external effects. */
 static bool is_suitable(const HFunc *f)
 {
     if (f->effects & (HEFF_HOST | HEFF_EMITS) || f->result->has_fun)
@@ -68,7 +68,7 @@ static void compile(JitCaller *c, const HFunc *f)
 typedef struct Job {
     const dol_Function *function;
     dol_String given;
-    dol_String *results; /* the result and the new values of `mut` arguments */
+    dol_String *results; /* JSON of the result, then of each updated `mut` argument */
     uint32_t n;
 } Job;
 

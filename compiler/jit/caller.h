@@ -1,4 +1,4 @@
-/* Runs calls that take the evaluator long as machine code. */
+/* Runs long-running calls as JIT-compiled code, on behalf of the evaluator. */
 #ifndef DOLC_JIT_CALLER_H
 #define DOLC_JIT_CALLER_H
 
@@ -6,13 +6,14 @@
 
 typedef struct JitCaller JitCaller;
 
-/* Returns the program after all passes, with functions of the same names, or NULL. */
+/* Returns the program after all passes, or NULL on failure. Its functions must have the same names
+   as in the evaluator's program. */
 typedef HProgram *JitProgram(void *user);
 
-/* Returns NULL if there is no memory. The caller asks for the program and makes machine code when
-   it is first needed. */
+/* Returns NULL if out of memory. `finished` is called, and code is compiled, only when a call first
+   needs it. */
 JitCaller *jit_caller_new(JitProgram *finished, void *user);
-void jit_caller_free(JitCaller *c); /* NULL is fine */
-EvalFast jit_fast(JitCaller *c);    /* for eval_attach_jit */
+void jit_caller_free(JitCaller *c); /* accepts NULL */
+EvalFast jit_fast(JitCaller *c);    /* returns the argument for eval_attach_jit */
 
 #endif

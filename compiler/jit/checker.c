@@ -2,8 +2,8 @@
 
 #include "jit/engine.h"
 
-/* The evaluator checks this many bytes of JSON in the time in which LLVM compiles one byte of its
-   text. */
+/* The evaluator validates this many bytes of JSON in the time that LLVM needs to compile one byte
+   of IR. */
 enum { JSON_BYTES_PER_IR_BYTE = 16 };
 
 JitChecker *jit_checker_new(HProgram *p, HType *t, size_t bytes)

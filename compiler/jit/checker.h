@@ -1,5 +1,6 @@
-/* Tells quickly whether a JSON text is a valid value of a type. It gives no reasons: for a text
-   that it does not accept, the evaluator finds them (data/data.h). */
+/* A JIT-compiled validator that checks whether a JSON document is a valid value of a type. It only
+   accepts or rejects; the evaluator produces the diagnostics for a rejected document
+   (data/data.h). */
 #ifndef DOLC_JIT_CHECKER_H
 #define DOLC_JIT_CHECKER_H
 
@@ -7,16 +8,16 @@
 
 typedef struct JitEngine JitChecker;
 
-/* A checker can pay if there are more than these bytes of JSON to check. */
+/* Compiling a checker is not worthwhile for less JSON than this. */
 enum { JIT_MIN_INPUT_BYTES = 1 << 20 };
 
-/* Makes a checker for a program that has gone through all passes. Returns NULL where there is no
-   LLVM, or if making it would take longer than the evaluator needs for `bytes` of JSON. The caller
-   frees it; one thread at a time may use it. */
+/* Compiles a checker for type `t`; all passes must have run on `p`. Returns NULL if LLVM is
+   unavailable, or if compiling would take longer than evaluating `bytes` bytes of JSON. The caller
+   frees the checker. It is not thread-safe. */
 JitChecker *jit_checker_new(HProgram *p, HType *t, size_t bytes);
-void jit_checker_free(JitChecker *c); /* NULL is fine */
-/* Returns true if the text is one valid value. Returns false if it is not, if this cannot be
-   decided within the limits of the session, or if c is NULL. */
+void jit_checker_free(JitChecker *c); /* accepts NULL */
+/* Returns true if `text` is exactly one valid value. Returns false if it is invalid, if the check
+   exceeds the session's limits, or if `c` is NULL. */
 bool jit_accepts(JitChecker *c, const char *text, size_t len);
 
 #endif

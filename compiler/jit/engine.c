@@ -2,16 +2,16 @@
 
 #include <stdlib.h>
 
-/* In bytes, as for the evaluator (EvalOptions.memory). */
+/* The same heap limit as the evaluator's (EvalOptions.memory). */
 enum { MAX_HEAP_BYTES = 1 << 30 };
-/* The values of earlier calls are freed when they take more than these bytes, so that the memory in
-   use fits the cache of the processor. */
+/* Memory from earlier calls is released once it exceeds this size, so that the working set stays in
+   the CPU cache. */
 enum { RESET_THRESHOLD_BYTES = 128 << 10 };
 
 struct JitEngine {
     JitModule *module;
     dol_Context *ctx;
-    size_t used; /* bytes that ctx has taken */
+    size_t used; /* bytes currently allocated by `ctx` */
     int64_t steps;
 };
 

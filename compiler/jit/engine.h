@@ -1,4 +1,4 @@
-/* Runs machine code in the memory of this process, within the limits of the session. */
+/* The JIT engine: runs compiled code in this process, under the session's resource limits. */
 #ifndef DOLC_JIT_ENGINE_H
 #define DOLC_JIT_ENGINE_H
 
@@ -7,13 +7,14 @@
 
 typedef struct JitEngine JitEngine;
 
-/* Makes code as jit_load does; NULL if that fails. One thread at a time may use a machine. */
+/* Compiles and loads the program with jit_load. Returns NULL on failure. An engine is not
+   thread-safe. */
 JitEngine *jit_engine_new(HProgram *p, const EmitEntry *entry);
-void jit_engine_free(JitEngine *e); /* NULL is fine */
+void jit_engine_free(JitEngine *e); /* accepts NULL */
 const EmitCode *jit_engine_code(const JitEngine *e);
-/* Runs `body` as an outermost call. Returns false if it trapped. What the call has allocated is
-   valid until the next one. */
+/* Runs `body` as an outermost call, and returns false if it trapped. Memory that the call allocates
+   is valid until the next call. */
 bool jit_engine_run(JitEngine *e, void (*body)(dol_Context *, void *), void *data);
-dol_TrapKind jit_engine_trap(const JitEngine *e); /* why the latest call trapped */
+dol_TrapKind jit_engine_trap(const JitEngine *e); /* why the last call trapped */
 
 #endif

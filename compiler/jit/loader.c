@@ -16,8 +16,8 @@ struct JitModule {
     const EmitCode *code;
 };
 
-/* Makes the object file. Its errors are hidden from the user, because the evaluator can go on. A
-   checked build reports those that are faults of dolc. */
+/* Compiles the program to an object file. Errors are suppressed, because the evaluator is the
+   fallback; only internal errors are reported, and only if session->verify is set. */
 static bool emit_object(HProgram *p, const EmitEntry *entry, EmitFiles *files)
 {
     Session *s = p->session;
@@ -34,7 +34,7 @@ static bool emit_object(HProgram *p, const EmitEntry *entry, EmitFiles *files)
     return made;
 }
 
-/* Returns true if there was no error. Reports one only in a checked build. */
+/* Consumes `error`, and returns true if it is NULL. Reports it only if session->verify is set. */
 static bool no_error(const JitModule *m, LLVMErrorRef error)
 {
     if (!error)
@@ -46,7 +46,8 @@ static bool no_error(const JitModule *m, LLVMErrorRef error)
     return false;
 }
 
-/* Tells the linker where libdol is. This process need not export its names. */
+/* Gives the JIT linker the addresses of libdol's symbols, so that the process need not export
+   them. */
 static bool define_runtime(JitModule *m, LLVMOrcJITDylibRef names)
 {
     const Llvm *l = &m->llvm;
@@ -69,7 +70,7 @@ static bool define_runtime(JitModule *m, LLVMOrcJITDylibRef names)
     return false;
 }
 
-/* The functions of C and its mathematics come from the process. */
+/* Makes the JIT linker resolve libc and libm symbols from this process. */
 static bool define_c(JitModule *m, LLVMOrcJITDylibRef names)
 {
     const Llvm *l = &m->llvm;

@@ -1,5 +1,5 @@
-/* Machine code in the memory of this process, made with LLVM. No memory is writable and executable
-   at once. */
+/* Compiles a program with LLVM and loads it into this process with the ORC JIT. No page is ever
+   both writable and executable. */
 #ifndef DOLC_JIT_LOADER_H
 #define DOLC_JIT_LOADER_H
 
@@ -7,10 +7,10 @@
 
 typedef struct JitModule JitModule;
 
-/* Makes code for a program that has gone through all passes. Returns NULL if there is no LLVM for
-   this machine, or if it fails: the evaluator can do the same. The caller frees the memory. */
+/* Compiles and loads a program on which all passes have run. Returns NULL if LLVM is unavailable
+   for this host or fails; use the evaluator in that case. Free the result with jit_free. */
 JitModule *jit_load(HProgram *p, const EmitEntry *entry);
-const EmitCode *jit_code(const JitModule *m); /* valid as long as the memory */
-void jit_free(JitModule *m);                  /* NULL is fine */
+const EmitCode *jit_code(const JitModule *m); /* valid until jit_free */
+void jit_free(JitModule *m);                  /* accepts NULL */
 
 #endif

@@ -1,4 +1,4 @@
-/* The functions and types of libdol that generated code uses. */
+/* The symbol table of the libdol functions and type descriptors that JIT-compiled code uses. */
 #ifndef DOLC_JIT_RUNTIME_H
 #define DOLC_JIT_RUNTIME_H
 
@@ -6,8 +6,8 @@
 
 typedef struct JitSymbol {
     const char *name;
-    void (*function)(void); /* or NULL */
-    const void *data;       /* or NULL */
+    void (*function)(void); /* NULL for a type descriptor */
+    const void *data;       /* NULL for a function */
 } JitSymbol;
 
 extern const JitSymbol jit_symbols[];

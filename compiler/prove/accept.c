@@ -1,5 +1,5 @@
-/* Two versions of a gene or function: whether values that were valid still are, and whether calls
-   that were allowed still are. */
+/* Compatibility checks for `dolc breaking`: does the new version of a gene or function still accept
+   every value or call that the old version accepted? */
 #include "prove/inner.h"
 
 #include "util/stack.h"
@@ -17,7 +17,8 @@ typedef struct Versions {
     Acceptance found;
 } Versions;
 
-/* Carries a valid old value over as data. If the new version does not accept it, keeps it. */
+/* Converts a valid old value to the new version through JSON. If the new version rejects the value,
+   records it as the counterexample and returns true. */
 static bool is_lost(void *user, const Sample *old)
 {
     Versions *v = user;
@@ -39,7 +40,7 @@ static bool is_lost(void *user, const Sample *old)
     return lost;
 }
 
-/* Tries the value of a model, and random ones if that does not help. */
+/* Tries the value from the model `m`, if there is one, and then falls back to random values. */
 static void find_counterexample(Versions *v, Prover *p, const Model *m)
 {
     enum { RANDOM_INPUTS = 3000 };
@@ -61,7 +62,7 @@ static void compare(void *user)
     v->was = sym_new(&v->first->syms, v->old, "$value", NULL, 0, true);
     const Formula *valid = symex_assumptions(v->first, v->was);
     v->second = symex_new(v->after, v->arena, 0);
-    v->second->syms = v->first->syms; /* formulas and constant texts have to be the same */
+    v->second->syms = v->first->syms; /* both must share formulas and string constants */
     v->second->syms.program = v->after;
     v->second->syms.version = "new ";
     v->second->state.path_cond = f_bool(v->second->syms.f, true);
@@ -81,7 +82,7 @@ static void compare(void *user)
         a = RESULT_UNKNOWN;
     if (a == RESULT_UNSAT)
         v->found.kind = ACCEPTS_ALL;
-    if (a != RESULT_UNSAT || p.by_solver) /* which may be wrong */
+    if (a != RESULT_UNSAT || p.by_solver) /* the external solver's unsat is cross-checked */
         find_counterexample(v, &p, a == RESULT_SAT ? &m : NULL);
 }
 
@@ -107,11 +108,11 @@ typedef struct Callee {
     HFunc *old, *new;
     Span requires;
     Eval *earlier, *later;
-    EvalValue *args; /* those of `new` */
+    EvalValue *args; /* arguments for the new version */
     const char *refused;
 } Callee;
 
-/* Carries arguments over as data. Returns false if the new version has no such values. */
+/* Converts the arguments to the new version through JSON. Returns false if one does not convert. */
 static bool carry_over(const Callee *c, Sample *const *args)
 {
     bool good = true;

@@ -1,6 +1,7 @@
-/* Verdicts that are kept between runs: a file for each module, with the prints of what was proved.
-   Its last line is a checksum. A file that is damaged, or was written by another dolc, counts as
-   empty. Claims name places by their distance from the function or gene that they are about. */
+/* The on-disk verdict cache: one file per module, with records keyed by fingerprint and a checksum
+   at the end. A file that is corrupt, or was written by a different build of dolc, is treated as
+   empty. Spans are stored relative to their function or gene, so moving it keeps its record
+   valid. */
 #include "prove/inner.h"
 
 #include "util/fs.h"
@@ -13,18 +14,18 @@
 
 enum { MAX_FILE_BYTES = 64 << 20 };
 
-/* All claims about one function or gene. */
+/* All properties of one function or gene. */
 typedef struct Record {
     Fingerprint fingerprint;
-    const char *text; /* the claims, as they are in the file */
+    const char *text; /* the serialised properties */
     size_t len;
-    bool used; /* in this run */
+    bool used; /* looked up or added in this run */
 } Record;
 
 struct Cache {
     Arena *arena;
     const char *dir, *path;
-    Map records; /* Print.a -> Record */
+    Map records; /* Fingerprint.a -> Record */
     bool changed;
 };
 
@@ -45,7 +46,8 @@ static uint64_t take_number(const char **at)
     return v;
 }
 
-/* Takes "5:abcde ", or "- " for NULL. The text is as it was written, because its checksum fits. */
+/* Parses a length-prefixed string such as "5:abcde ", or "- " for NULL. The input needs no
+   validation, because the file's checksum has been verified. */
 static const char *take_text(Arena *a, const char **at)
 {
     if (**at == '-') {
@@ -75,7 +77,7 @@ static const char header[] = "dolc proofs " PROVER_IDENTITY "\n";
 
 Cache *cache_open(Arena *a, const char *dir, const char *module)
 {
-    enum { CHECKSUM_BYTES = 34 }; /* two numbers of 16 digits, a blank and a newline */
+    enum { CHECKSUM_BYTES = 34 }; /* two 16-digit numbers, a space and a newline */
     Cache *c = ARENA_NEW(a, Cache);
     char *text, sum[CHECKSUM_BYTES + 1];
     size_t n, first = sizeof header - 1;
@@ -177,7 +179,7 @@ void cache_add(Cache *c, Fingerprint fingerprint, uint32_t anchor, const Propert
     c->changed = true;
 }
 
-/* Writes the records of this run, or the others, as long as there are not too many. */
+/* Writes up to *left of the records whose `used` flag equals `used`, and decrements *left. */
 static void put_records(const Cache *c, Out *o, bool used, uint32_t *left)
 {
     for (uint32_t i = 0; i < c->records.len && *left; i++) {
@@ -200,6 +202,6 @@ void cache_close(Cache *c, uint32_t max_records)
     put_records(c, &o, false, &max_records);
     Fingerprint sum = checksum(o.data, o.len);
     out_printf(&o, "%016" PRIx64 " %016" PRIx64 "\n", sum.a, sum.b);
-    fs_write_output(c->path, o.data, o.len); /* without it, the next run takes longer */
+    fs_write_output(c->path, o.data, o.len); /* a failure only costs time in the next run */
     out_free(&o);
 }

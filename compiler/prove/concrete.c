@@ -1,17 +1,18 @@
-/* Random valid arguments, to try what a solver calls proved. */
+/* Concrete testing for the prover. Random and exhaustive inputs find counterexamples and
+   cross-check the solvers' proofs. */
 #include "prove/inner.h"
 
-/* Each batch has an arena of its own. The work is limited by the memory that the arguments take,
-   not by time, so that it is the same on every machine. */
+/* Each batch of calls has its own arena. Effort is limited by the memory that the arguments use,
+   not by time, so that results are the same on every machine. */
 enum { BATCH = 1000, TRIES = 4, MAX_SLOW = 10, MAX_MEMORY_BYTES = 64 << 20 };
 
-/* Whether the latest call was stopped because it took too many steps. */
+/* Whether the last call hit the step limit. */
 static bool was_slow(const Prover *p)
 {
     return eval_trap(p->eval)->kind == HTRAP_STEPS;
 }
 
-/* `reach` is large enough for the greatest numbers of all types. */
+/* Returns a generator whose `reach` covers the full range of every integer type. */
 static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
 {
     ValueGenerator m = {.arena = arena_new(0, NULL, NULL),
@@ -55,16 +56,16 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
             trapped(user, args);
         }
         used += m.left ? arena_used(m.arena)
-                       : MAX_MEMORY_BYTES; /* there is hardly any valid argument */
+                       : MAX_MEMORY_BYTES; /* stop if valid arguments are too rare */
         arena_free(m.arena);
     }
 }
 
-/* ---- all values of small types ------------------------------------------------------------- */
+/* ---- enumerating small types ----------------------------------------------------------------- */
 
 enum { FEW_VALUES = 1 << 16, MANY_VALUES };
 
-/* These return a number of values, or MANY_VALUES if there are more than FEW_VALUES. */
+/* Returns the number of values of the type, or MANY_VALUES if it exceeds FEW_VALUES. */
 static uint32_t count_values(const HType *t);
 
 static uint32_t count_pairs(uint32_t a, uint32_t b)
@@ -100,7 +101,8 @@ static uint32_t count_values(const HType *t)
     }
 }
 
-/* Makes the value with this number, and divides the number by how many there are. */
+/* Decodes one digit of a mixed-radix number: with n values in type `t`, returns the value with
+   index *number % n, and divides *number by n. */
 static Sample *value_at(Arena *a, HType *t, uint32_t *number)
 {
     const HField *fields = t->fields.data;

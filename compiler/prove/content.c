@@ -1,5 +1,6 @@
-/* What verdicts depend on. The program is a graph of functions, types, constants and systems; the
-   verdicts about one of them depend on the texts of all that it reaches, and on nothing else. */
+/* Fingerprints for the verdict cache. The program is a dependency graph of functions, types,
+   constants and systems. The verdicts for a node depend only on the HIR of the nodes that are
+   reachable from it, so the fingerprint is a hash of that HIR. */
 #include "prove/inner.h"
 
 #include "hir/order.h"
@@ -10,19 +11,19 @@
 
 typedef struct Item {
     bool known;
-    Fingerprint own;    /* of its HIR text */
-    VEC(uint32_t) uses; /* indexes of other items */
-    uint32_t seen;      /* the latest search that came here */
+    Fingerprint own;    /* hash of the item's own HIR dump */
+    VEC(uint32_t) uses; /* indexes of the items that it depends on */
+    uint32_t seen;      /* number of the last search that visited the item */
 } Item;
 
 struct Contents {
     HProgram *program;
     Arena *arena;
-    Item *items; /* by id: functions, then types, constants and systems */
+    Item *items; /* all functions by id, then all types, constants and systems */
     uint32_t first_type, first_const, first_system;
     uint32_t searches;
     Item *reading;
-    VEC(uint32_t) found; /* by the latest search */
+    VEC(uint32_t) found; /* result of the last search */
     Out text;
 };
 
@@ -62,7 +63,7 @@ void fingerprint_add(Fingerprint *to, const void *data, size_t n)
     mix(to, word);
 }
 
-/* ---- reading one item ---------------------------------------------------------------------- */
+/* ---- dependencies of one item ---------------------------------------------------------------- */
 
 static void use(Contents *c, uint32_t item)
 {
@@ -112,8 +113,8 @@ static void read_constraint(Contents *c, const HConstraint *one)
         use_function(c, one->conjuncts.data[i].holds);
 }
 
-/* The laws of a system are about all values of its state, also those that a function without
-   HFunc.system takes or returns. */
+/* The state type of a system depends on the system, because the laws apply to every value of the
+   type, even in functions that are not methods of the system. */
 static void read_type(Contents *c, const HType *t)
 {
     const HSystem *lawful = hir_lawful_state(c->program, t);
@@ -172,9 +173,9 @@ static Item *item_at(Contents *c, uint32_t i)
     return item;
 }
 
-/* ---- searching ----------------------------------------------------------------------------- */
+/* ---- reachability ---------------------------------------------------------------------------- */
 
-/* Puts everything that the item reaches into `found`, nearest first. */
+/* Collects the items reachable from `from` in c->found, in breadth-first order. */
 static void search(Contents *c, uint32_t from)
 {
     c->searches++;
@@ -202,14 +203,14 @@ static Fingerprint fingerprint_of(Contents *c, uint32_t item)
     return all;
 }
 
-/* ---- places -------------------------------------------------------------------------------- */
+/* ---- source spans ---------------------------------------------------------------------------- */
 
 typedef struct SpanHasher {
     Fingerprint *fingerprint;
     uint32_t anchor;
 } SpanHasher;
 
-/* Claims name places by their distance from the anchor. */
+/* Hashes a span relative to the anchor, which is how the cache stores spans. */
 static void add_span(const SpanHasher *p, Span at)
 {
     const uint32_t distance[2] = {at.lo - p->anchor, at.hi - p->anchor};

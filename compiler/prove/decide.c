@@ -1,11 +1,11 @@
-/* Which procedure decides a formula. */
+/* Runs a query on the built-in or the external solver, each with its budget. */
 #include "prove/inner.h"
 
 #include "solver/smt.h"
 
 enum { BUILT_IN_STEPS = 200000, SOLVER_TIMEOUT_MS = 30000, MAX_FAILURES = 3 };
-/* z3 takes a million steps in some tenths of a second. It gets many for a proof, and few after it
-   has failed in this function, or to look for a counterexample. */
+/* Resource limits for z3, which needs a few tenths of a second per million steps. The lower limit
+   applies to unrolled loops, and after z3 has given up once on the current function. */
 enum { MANY_STEPS = 2000000, FEW_STEPS = 300000 };
 
 SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why)
@@ -31,7 +31,7 @@ SatResult solve_external(Prover *p, SymExec *ex, const Formula *f, Model *m, con
     if (p->solver_failures >= MAX_FAILURES)
         return RESULT_UNKNOWN;
     SatResult a = smt_solve(ex->syms.f, f, &options, m, why);
-    *why = arena_strndup(p->arena, *why, strlen(*why)); /* it outlives the formulas */
+    *why = arena_strndup(p->arena, *why, strlen(*why)); /* it must outlive the formula arena */
     p->solver_failures += a == RESULT_UNKNOWN;
     p->by_solver = p->by_solver || a == RESULT_UNSAT;
     return a;

@@ -1,4 +1,6 @@
-/* Claims about functions: they trap for no valid arguments, and methods keep the laws. */
+/* Verifies one function: it must not trap on valid arguments, and a method must preserve the laws
+   of its system. Symbolic execution yields the obligations. prove_subject then tries ever more
+   expensive ways to decide them, and every counterexample is replayed in the evaluator. */
 #include "prove/inner.h"
 
 #include "eval/json.h"
@@ -8,7 +10,7 @@
 
 #include <assert.h>
 
-/* A function that was walked, with unknown arguments. */
+/* One symbolic execution of a function, with its symbolic arguments. */
 typedef struct Run {
     SymExec *symex;
     const SVal **inputs;
@@ -17,20 +19,21 @@ typedef struct Run {
 typedef struct Subject {
     Prover *prover;
     HFunc *fn;
-    uint32_t constraint; /* fn is this constraint of a gene: only those before it hold; or
-                            UINT32_MAX */
+    /* If `fn` is a constraint of a gene, its index, and only earlier constraints are assumed;
+       otherwise UINT32_MAX. */
+    uint32_t constraint;
     Arena *arena;
-    Run unbounded; /* loops are not followed */
-    Run unrolled;  /* loops are followed for some rounds; made when it is needed */
+    Run unbounded; /* loops are abstracted by invariants */
+    Run unrolled;  /* loops are unrolled; executed on first use */
 } Subject;
 
-/* Whether a gene that is the state of a system keeps its laws when f gets it. */
+/* Whether `f` may assume that an argument which is a system's whole state satisfies the laws. */
 static bool assumes_laws(const HFunc *f)
 {
     return f->kind == HF_FUN || f->kind == HF_METHOD;
 }
 
-/* ---- running ------------------------------------------------------------------------------- */
+/* ---- symbolic execution ---------------------------------------------------------------------- */
 
 static Run run(Subject *s, uint32_t unroll)
 {
@@ -72,7 +75,7 @@ typedef struct Replay {
     Sample **args;
 } Replay;
 
-/* Whether the goal's constraint is among the violations of a trap, or trapped itself. */
+/* Whether the trap reports a violation of the obligation's constraint, or occurred inside it. */
 static bool names_constraint(const Obligation *g, const EvalTrap *t)
 {
     for (uint32_t i = 0; t->kind != HTRAP_VIOLATION && i < t->calls && i < EVAL_TRACE; i++)
@@ -93,8 +96,8 @@ static bool is_at(const Obligation *g, Span at)
     return g->span.lo == at.lo && g->span.hi == at.hi;
 }
 
-/* Whether the trap is the one that the goal is about. With `only_own`, traps in functions that are
-   subjects themselves do not count. */
+/* Whether the concrete trap `t` is the one that the obligation describes. If `only_own` is set,
+   traps inside callees that are verified on their own do not match. */
 static bool is_same_trap(const Subject *s, const Obligation *g, const EvalTrap *t, bool only_own)
 {
     bool known = g->trap != HTRAP_DEPTH && g->trap != HTRAP_USER && g->trap != HTRAP_VIOLATION;
@@ -105,7 +108,7 @@ static bool is_same_trap(const Subject *s, const Obligation *g, const EvalTrap *
         return false;
     if (g->trap == HTRAP_LAW)
         return is_at(g, t->span);
-    /* A precondition is the duty of the caller. */
+    /* A violated precondition is reported in the caller, so skip the innermost frame. */
     for (uint32_t i = t->kind == HTRAP_REQUIRES; i < t->calls && i < EVAL_TRACE; i++) {
         if (t->trace[i].fn == s->fn && i + 1 == t->calls && is_at(g, t->trace[i].at))
             return true;
@@ -115,7 +118,7 @@ static bool is_same_trap(const Subject *s, const Obligation *g, const EvalTrap *
     return false;
 }
 
-/* Whether a value may be given to the subject. */
+/* Whether `v` satisfies the constraints and laws that the subject assumes of an argument. */
 static bool is_valid(const Subject *s, EvalValue v)
 {
     Eval *ev = s->prover->eval;
@@ -133,7 +136,7 @@ static bool is_valid(const Subject *s, EvalValue v)
     return s->constraint != UINT32_MAX || eval_lawful(ev, v);
 }
 
-/* Whether all arguments may be given to the subject. */
+/* Whether all arguments satisfy the assumptions under which the subject is verified. */
 static bool are_valid(const Subject *s, Sample *const *args)
 {
     Eval *ev = s->prover->eval;
@@ -162,8 +165,9 @@ static bool still_traps(void *user)
            is_same_trap(r->subject, r->obligation, eval_trap(ev), false);
 }
 
-/* The call as a test, which fails until the fault is mended. A constraint that traps does so when
-   the value is made. It may refuse the value instead. */
+/* Returns the body of a DOL test that fails until the bug is fixed, or NULL if the call cannot be
+   written as a test. For a constraint, the test constructs the value, under `try` where possible:
+   the fixed constraint may reject the value, but must not trap. */
 static const char *test_of(const Subject *s, Sample *const *args)
 {
     const HFunc *f = s->fn;
@@ -184,7 +188,7 @@ static const char *test_of(const Subject *s, Sample *const *args)
     return o.data;
 }
 
-/* Adds the call to the claim as data, if JSON can hold it. */
+/* Stores the call in c->call: as JSON, if the arguments can be serialised, and as a test. */
 static void record_call(const Subject *s, Sample *const *args, Property *c)
 {
     Eval *ev = s->prover->eval;
@@ -213,7 +217,7 @@ static void record_call(const Subject *s, Sample *const *args, Property *c)
     out_free(&rest);
 }
 
-/* Makes arguments that trap smaller, and adds them to the claim. */
+/* Shrinks arguments that trap, and attaches them to the property as its counterexample. */
 static void add_counterexample(Subject *s, const Obligation *g, Sample **args, Property *c)
 {
     enum { MAX_ATTEMPTS = 2000 };
@@ -230,7 +234,8 @@ static void add_counterexample(Subject *s, const Obligation *g, Sample **args, P
     record_call(s, args, c);
 }
 
-/* Tries the model in the evaluator. */
+/* Runs the model's inputs in the evaluator. If they reproduce the trap, attaches them to the
+   property and returns true. */
 static bool replay(Subject *s, const Run *r, const Obligation *g, const Model *m, Property *c)
 {
     uint32_t n = s->fn->nparams;
@@ -274,7 +279,7 @@ static const char *text_of(Prover *p, const Obligation *g)
     }
 }
 
-/* Finds the goal at the same place in another run. */
+/* Returns the obligation of run `r` that corresponds to `g` from another run, or NULL. */
 static const Obligation *same_obligation(const Run *r, const Obligation *g)
 {
     for (uint32_t i = 0; i < r->symex->obligations.len; i++) {
@@ -286,9 +291,9 @@ static const Obligation *same_obligation(const Run *r, const Obligation *g)
     return NULL;
 }
 
-/* ---- steps of a proof ---------------------------------------------------------------------- */
+/* ---- deciding obligations -------------------------------------------------------------------- */
 
-/* Answers that need no solver are tried for all goals before the solver is asked about any. */
+/* solve_builtin or solve_external. The built-in solver is tried on all obligations first. */
 typedef SatResult SolveFn(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
 
 static const char SPURIOUS[] = "it depends on a part that cannot be followed";
@@ -298,7 +303,7 @@ static bool is_open(const Property *c)
     return c->verdict == VERDICT_UNKNOWN || c->verdict == VERDICT_BOUNDED;
 }
 
-/* Decides a goal for loops of any length. */
+/* Tries to decide an obligation for any number of loop iterations. */
 static void decide_unbounded(Subject *s, Obligation *g, Property *c, SolveFn *solver)
 {
     Model m;
@@ -308,7 +313,7 @@ static void decide_unbounded(Subject *s, Obligation *g, Property *c, SolveFn *so
     }
     const char *why;
     if (solver == solve_external && !g->unbounded_is_hard)
-        return; /* there are values, but they do not trap */
+        return; /* the built-in solver already found a spurious model */
     SatResult a = solver(s->prover, s->unbounded.symex, g->path_cond, &m, &why);
     g->unbounded_is_hard = a == RESULT_UNKNOWN;
     if (a == RESULT_UNSAT)
@@ -319,12 +324,12 @@ static void decide_unbounded(Subject *s, Obligation *g, Property *c, SolveFn *so
         c->reason = a == RESULT_SAT ? SPURIOUS : why;
 }
 
-/* Decides a goal for loops of a few rounds, because a proof for any number of them has failed. */
+/* Tries to decide an obligation with unrolled loops, after the unbounded proof has failed. */
 static void decide_unrolled(Subject *s, Obligation *g, Property *c, SolveFn *solver)
 {
     Model m;
     if (solver == solve_external && (!g->unrolled_is_hard || g->unbounded_is_hard))
-        return; /* with loops that are followed it is harder still */
+        return; /* already decided, or harder than an unbounded query that z3 gave up on */
     if (!s->unrolled.symex)
         s->unrolled = run(s, s->prover->unroll);
     const SymExec *ex = s->unrolled.symex;
@@ -342,13 +347,13 @@ static void decide_unrolled(Subject *s, Obligation *g, Property *c, SolveFn *sol
     } else if (a == RESULT_UNKNOWN) {
         c->reason = why;
     } else if (!g->unbounded_is_hard) {
-        c->reason = SPURIOUS; /* the old reason may be that a solver is needed */
+        c->reason = SPURIOUS; /* replaces a reason that may ask for an external solver */
     }
 }
 
 typedef void DecideFn(Subject *s, Obligation *g, Property *c, SolveFn *solver);
 
-/* Takes one more step for the goals that are still open. Returns whether some are left. */
+/* Applies `step` to each undecided obligation. Returns whether any remain undecided. */
 static bool decide_open(Subject *s, uint32_t first, DecideFn *step, SolveFn *solver)
 {
     bool open = false;
@@ -366,15 +371,15 @@ static bool decide_open(Subject *s, uint32_t first, DecideFn *step, SolveFn *sol
     return open;
 }
 
-/* ---- trials -------------------------------------------------------------------------------- */
+/* ---- concrete tests -------------------------------------------------------------------------- */
 
 typedef struct ConcreteTests {
     Subject *subject;
-    uint32_t first;   /* the claims from here on belong to the goals, in order */
-    bool unexplained; /* a call has trapped at a place that no claim is about */
+    uint32_t first;   /* index of the property for the first obligation; the rest follow in order */
+    bool unexplained; /* a call trapped at a location that has no obligation */
 } ConcreteTests;
 
-/* Whether a trap is the fault of the function itself, as the walk counts it. */
+/* Whether the trap occurred in the subject itself and should have had an obligation. */
 static bool is_own_trap(const Subject *s, const EvalTrap *t)
 {
     return t->calls == 1 && t->trace[0].fn == s->fn && t->kind != HTRAP_USER &&
@@ -382,7 +387,8 @@ static bool is_own_trap(const Subject *s, const EvalTrap *t)
            t->kind != HTRAP_HOST && t->kind != HTRAP_REQUIRES && t->kind != HTRAP_LAW;
 }
 
-/* A call has trapped. That refutes what was not decided, and whatever was called proved. */
+/* Handles a trap in a concrete test by refuting the matching property. If that property was proved,
+   or no property matches, the prover has a bug, and the property's reason reports it. */
 static void note_trap(void *user, Sample **args)
 {
     ConcreteTests *t = user;
@@ -391,7 +397,7 @@ static void note_trap(void *user, Sample **args)
     const SymExec *ex = s->unbounded.symex;
     if (!are_valid(s, args))
         return;
-    inputs_trap(p->eval, s->fn, args); /* again, because the test has changed eval_trap */
+    inputs_trap(p->eval, s->fn, args); /* rerun, because are_valid overwrote eval_trap */
     const EvalTrap trap = *eval_trap(p->eval);
     for (uint32_t i = 0; i < ex->obligations.len; i++) {
         Property *c = &p->proof->properties.data[t->first + i];
@@ -422,7 +428,7 @@ static void test_randomly(Subject *s, uint32_t first, uint32_t count)
     concrete_run(s->prover, s->fn, s->constraint, count, note_trap, &t);
 }
 
-/* If there are few arguments, calling the function with each of them proves what is left. */
+/* Decides the remaining properties by exhaustive testing, if the argument types are small. */
 static void decide_by_enumeration(Subject *s, uint32_t first)
 {
     Prover *p = s->prover;
@@ -441,7 +447,8 @@ static void decide_by_enumeration(Subject *s, uint32_t first)
     }
 }
 
-/* A function without parameters does the same each time, so one run proves what it does. */
+/* A function without parameters or host calls is deterministic, so one run without a trap proves
+   all its properties. Returns whether that happened. */
 static bool decide_by_running(Subject *s, uint32_t first)
 {
     Prover *p = s->prover;
@@ -455,7 +462,7 @@ static bool decide_by_running(Subject *s, uint32_t first)
     return true;
 }
 
-/* Reports branches that no valid arguments lead to. Nothing is claimed about the others. */
+/* Reports each branch that is provably unreachable. Other branches yield no property. */
 static void find_dead_branches(Subject *s)
 {
     const SymExec *ex = s->unbounded.symex;

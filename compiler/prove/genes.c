@@ -1,13 +1,13 @@
-/* Claims about the conditions of a gene: some value satisfies them all, and none follows from the
-   others. */
+/* Checks the conditions of a gene's constraints: together they must be satisfiable, and none may be
+   implied by the others. */
 #include "prove/inner.h"
 
 #include <assert.h>
 
 typedef struct Condition {
     const HConjunct *conjunct;
-    const Formula *holds, *rejects; /* neither is true if it traps */
-    bool redundant;                 /* follows from others */
+    const Formula *holds, *rejects; /* both are false if the condition traps */
+    bool redundant;                 /* implied by other conditions, or not part of the unsat core */
 } Condition;
 
 typedef struct Gene {
@@ -15,7 +15,7 @@ typedef struct Gene {
     HType *type;
     SymExec *symex;
     const SVal *value;
-    const Formula *parts; /* the parts of the value are valid */
+    const Formula *parts; /* the assumption that the value's fields are valid */
     VEC(Condition) conditions;
 } Gene;
 
@@ -43,7 +43,7 @@ static void read_conditions(Gene *g)
     }
 }
 
-/* All conditions that are not idle, without the one at `except`. */
+/* Returns the conjunction of the non-redundant conditions, omitting the one at index `except`. */
 static const Formula *others(const Gene *g, uint32_t except)
 {
     const Formula *all = g->parts;
@@ -60,7 +60,7 @@ static SatResult check_sat(Gene *g, const Formula *f, Model *m)
     return a == RESULT_UNKNOWN ? solve_external(g->prover, g->symex, f, m, &why) : a;
 }
 
-/* Marks conditions idle until each of the rest is needed for the contradiction. */
+/* Reports a minimal unsatisfiable core: drops each condition that the conflict does not need. */
 static void find_unsat_core(Gene *g, Property *c)
 {
     Model m;
@@ -78,7 +78,7 @@ static bool is_valid_value(Gene *g, const Model *m)
     return s && sample_is_valid(g->prover->eval, s);
 }
 
-/* Looks for a value with short lists, whose loops can be followed. */
+/* Searches for a valid value with short lists, so that loops in the constraints can be unrolled. */
 static bool has_short_value(const Gene *g)
 {
     Model m;
@@ -97,7 +97,7 @@ static bool is_any(void *user, const Sample *s)
     return true;
 }
 
-/* Looks for a value at random, for conditions that no procedure understands. */
+/* Searches for a valid value at random, which can succeed where both solvers give up. */
 static bool has_random_value(const Gene *g)
 {
     enum { RANDOM_VALUES = 500 };
@@ -111,7 +111,7 @@ static bool check_satisfiable(Gene *g)
     Property *c = property_add(p, VERDICT_PROVED, g->type->span, g->type->name,
                                "some value satisfies all constraints");
     SatResult a = check_sat(g, others(g, UINT32_MAX), &m);
-    if (a == RESULT_UNSAT && has_random_value(g)) /* the solver was wrong */
+    if (a == RESULT_UNSAT && has_random_value(g)) /* a witness overrules the solver */
         a = RESULT_UNKNOWN;
     p->proof->count[VERDICT_PROVED]--;
     if (a == RESULT_UNSAT) {
@@ -126,8 +126,8 @@ static bool check_satisfiable(Gene *g)
     return a != RESULT_UNSAT;
 }
 
-/* No other condition refuses the value. If one traps, that does not make this one idle, which may
-   be there to prevent it. */
+/* Returns the condition that no condition except the one at `except` evaluates to false. A trap
+   does not count as false, because the condition at `except` may be the guard that prevents it. */
 static const Formula *no_other_rejects(const Gene *g, uint32_t except)
 {
     Formulas *f = g->symex->syms.f;
@@ -138,7 +138,7 @@ static const Formula *no_other_rejects(const Gene *g, uint32_t except)
     return all;
 }
 
-/* Reports conditions that say nothing new. The last of several equal ones is the idle one. */
+/* Reports redundant conditions. Among equivalent conditions, all but the first are reported. */
 static void find_redundant(Gene *g)
 {
     Model m;

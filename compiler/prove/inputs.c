@@ -1,4 +1,4 @@
-/* Values for the evaluator, from the model of a solver. */
+/* Converts a solver's model into concrete values for the evaluator. */
 #include "prove/inner.h"
 
 #include <string.h>
@@ -31,7 +31,8 @@ static void set_string(Sample *s, const char *text, size_t len)
     s->len = (uint32_t)len;
 }
 
-/* Different numbers give different texts, as far as their length allows. */
+/* Builds a string from its identity and length. Different identities yield different strings, as
+   far as the length allows. */
 static Sample *concretize_string(Input *m, const SVal *v)
 {
     SVals *s = &m->symex->syms;
@@ -55,7 +56,8 @@ static Sample *concretize_string(Input *m, const SVal *v)
     return to;
 }
 
-/* Keys of sets and maps: the first numbers, texts or cases, also as the first field of a record. */
+/* Returns the i-th key for padding a map or set: an integer, a letter, a case without payload, or a
+   record with such a key in its first field. */
 static Sample *filler_key(Input *m, HType *t, uint32_t i)
 {
     Sample *s = alloc_sample(m, t, t->kind == HT_RECORD ? t->fields.len : 0);
@@ -88,8 +90,8 @@ static Sample *concretize_list(Input *m, const SVal *v)
     return s;
 }
 
-/* The keys that the program has looked for, as far as the map has them in the model, and some
-   others if it is longer. */
+/* Builds a map or set from the looked-up keys that are present in the model, then pads it with
+   other keys to the model's length. */
 static Sample *concretize_map(Input *m, const SVal *v)
 {
     SVals *s = &m->symex->syms;

@@ -1,13 +1,16 @@
-/* The laws of systems. A gene that is the whole state of a system is made and changed only by its
-   methods, so a function that gets such a gene is proved for those that keep the laws. At each call
-   this has to be shown. Otherwise the traps in the function are reported at the call. */
+/* Assumes and asserts the laws of systems.
+
+   A gene that is the entire state of a system is created and modified only by that system's
+   methods. A function that takes such a gene is therefore verified under the assumption that the
+   laws hold. Each caller must establish this assumption; where it cannot, the callee's traps are
+   reported at the call site. */
 #include "prove/symex.h"
 
 #include "hir/order.h"
 #include "hir/walk.h"
 #include "solver/solve.h"
 
-/* Whether the law holds for the state `new`, and for the state `old` before if it compares two. */
+/* Returns the condition that the law holds in state `new`. Only a two-state law uses `old`. */
 static const Formula *law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
                                 const SVal *new)
 {
@@ -23,8 +26,9 @@ static const Formula *law_holds(SymExec *ex, const HSystem *s, const HLaw *l, co
     return symex_holds(ex, l->holds, args);
 }
 
-/* Whether the parameters of a law range over all values of their types. Those of other types range
-   over what occurs in the states. */
+/* Whether every quantified parameter of the law ranges over its whole type. That is true of Bool
+   and of enumerations without payloads; other types range over the values that occur in the
+   state. */
 static bool is_for_all_values(const HSystem *s, const HLaw *l)
 {
     for (uint32_t i = 0; i < hir_law_quantified(s, l); i++) {
@@ -83,8 +87,9 @@ const HSystem *symex_system_around(const HProgram *p, const HType *t)
     return NULL;
 }
 
-/* The laws that functions of the gene rely on: those about numbers. Whether something is true of
-   all elements changes too often while a method runs. */
+/* Returns the laws that a function taking the gene `v` may assume: single-state laws without
+   quantifiers. Laws with a loop that exits early, such as `all`, are excluded too, because methods
+   often break them temporarily. */
 static const Formula *laws_around(SymExec *ex, const HSystem *s, const SVal *v)
 {
     const SVal *state = sym_make(&ex->syms, s->state, 0, &v, 1);

@@ -1,12 +1,11 @@
-/* Verdicts about whole programs: one that has not changed since the latest run is not even
-   lowered. */
+/* Caches the verdicts of a whole program, so that an unchanged program need not even be lowered. */
 #include "prove/inner.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-/* Everything that the verdicts about a program and their places depend on. *names identifies the
-   program itself, so that only its latest verdicts are kept. */
+/* Returns a fingerprint of all sources and options. *names receives a fingerprint of the file paths
+   alone. It selects the cache file, so each program keeps only its latest verdicts. */
 static Fingerprint sources_of(const Session *s, const Program *program, const ProveOptions *o,
                               Fingerprint *names)
 {

@@ -67,7 +67,7 @@ bool is_subject(const HProgram *p, const HFunc *f)
     return is_kind && is_requested(p, f->module);
 }
 
-/* ---- verdicts of earlier runs -------------------------------------------------------------- */
+/* ---- proving, with the cache ----------------------------------------------------------------- */
 
 static Cache *cache_of(Prover *p, const char *module)
 {
@@ -83,7 +83,7 @@ static Cache *cache_of(Prover *p, const char *module)
     return c;
 }
 
-/* Proves a gene or a function; the other one is NULL. */
+/* Verifies the gene `t` or the function `f`, unless it is cached. Exactly one is non-NULL. */
 static void prove_one(Prover *p, HType *t, HFunc *f)
 {
     Cache *c = cache_of(p, t ? t->module : f->module);
@@ -95,7 +95,7 @@ static void prove_one(Prover *p, HType *t, HFunc *f)
         fingerprint_add(&fingerprint, options, sizeof options);
     }
     bool found = c && cache_find(c, p, fingerprint, anchor);
-    p->solver_unavailable = false; /* so far */
+    p->solver_unavailable = false;
     if (t && !found)
         prove_gene(p, t);
     else if (!found)
@@ -111,7 +111,7 @@ static void prove_one(Prover *p, HType *t, HFunc *f)
 
 static void store_findings(Prover *p)
 {
-    enum { MAX_RECORDS = 20000 }; /* of each module */
+    enum { MAX_RECORDS = 20000 }; /* per module */
     for (uint32_t i = 0; i < p->findings.len; i++) {
         const Finding *f = &p->findings.data[i];
         const Property *properties = f->count ? &p->proof->properties.data[f->first] : NULL;

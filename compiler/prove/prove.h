@@ -1,94 +1,101 @@
-/* Proves that a program keeps its rules for all inputs, or finds inputs that break them. The claims
-   are: No function traps for valid arguments that meet its preconditions; so every constraint holds
-   where a value is built or changed, and every postcondition holds. Methods keep the laws of their
-   system. The conditions of a constraint neither contradict nor imply each other. Limits of memory,
-   steps and depth, and the answers of the host, are not part of the claims. */
+/* `dolc prove`: verifies a program by symbolic execution, or finds counterexamples. It checks these
+   properties:
+
+     - No function traps on valid arguments that satisfy its preconditions. This covers the
+       postconditions, and the constraints of every value that is built or modified.
+     - Methods preserve the laws of their system.
+     - The conditions of a gene's constraints are satisfiable, and none is redundant.
+
+   Resource limits (memory, steps, call depth) and the behaviour of the host are out of scope. */
 #ifndef DOLC_PROVE_PROVE_H
 #define DOLC_PROVE_PROVE_H
 
 #include "eval/eval.h"
 #include "sema/sema.h"
 
-/* In ascending order: the worst verdict of several decides. */
+/* Ordered from best to worst. The verdict of a set of properties is the worst among them. */
 typedef enum Verdict {
     VERDICT_PROVED,
-    VERDICT_BOUNDED, /* holds for all inputs that need only some rounds of each loop */
+    VERDICT_BOUNDED, /* holds as long as lists and loops stay within the unroll bound */
     VERDICT_UNKNOWN,
     VERDICT_REFUTED,
     VERDICT_COUNT
 } Verdict;
 const char *verdict_name(Verdict v);
 
-/* A call that shows a fault, as data, so that other code can repeat it. */
+/* A call that violates a property, serialised so that another executor can replay it. */
 typedef struct Counterexample {
-    const char *function; /* NULL: there is none */
-    const char *state;    /* JSON of the state of a system's method, else NULL */
-    const char *args;     /* JSON array of the other arguments */
-    const char *trap;     /* the name of the trap: "overflow" */
-    const char *test;     /* the same as statements of a test in DOL, or NULL */
-    bool is_confirmed;    /* another executor has trapped in the same way */
+    const char *function; /* NULL if there is no replayable call */
+    const char *state;    /* for a method of a system, the state as JSON; otherwise NULL */
+    const char *args;     /* JSON array of the remaining arguments */
+    const char *trap;     /* name of the trap, such as "overflow" */
+    const char *test;     /* the call as the body of a DOL test, or NULL */
+    bool is_confirmed;    /* a second executor reproduced the trap */
 } Counterexample;
 
 typedef struct Property {
     Verdict verdict;
     Span span;
     const char *about;        /* the function or gene: "bank.Account.withdraw" */
-    const char *text;         /* what is claimed: "`a - b` fits its type" */
-    const char *reason;       /* BOUNDED, UNKNOWN: why it is not proved */
-    VEC(const char *) inputs; /* REFUTED: "amount = 3" */
-    VEC(Span) conflict;       /* REFUTED: conditions that exclude each other */
-    Counterexample call;      /* REFUTED */
+    const char *text;         /* the statement: "the result fits its type" */
+    const char *reason;       /* an explanation of the verdict, or NULL */
+    VEC(const char *) inputs; /* REFUTED: the counterexample, such as "amount = 3" */
+    VEC(Span) conflict;       /* REFUTED: the conditions that cause the conflict or redundancy */
+    Counterexample call;      /* REFUTED only */
 } Property;
 
 typedef struct Proof {
-    VEC(Property) properties; /* in the order of the program */
+    VEC(Property) properties; /* genes first, then functions, each in program order */
     uint32_t count[VERDICT_COUNT];
-    bool is_final; /* another run would find the same; a solver has not failed */
+    bool is_final; /* the verdicts may be cached: no solver failed and the run was not cancelled */
 } Proof;
 
-/* Repeats the calls of all claims for which property_is_unconfirmed. If one of them does not trap,
-   the claim is unknown. */
+/* Replays the counterexample of every property for which property_is_unconfirmed is true. If a
+   replay does not trap, the callback must change the verdict to VERDICT_UNKNOWN. */
 typedef void ProveConfirm(void *user, Proof *proof);
 
 typedef struct ProveOptions {
-    const char *solver; /* program that speaks SMT-LIB 2, "" for none; NULL: z3, if there is one */
-    ProveConfirm *confirm; /* or NULL */
+    const char *solver;    /* an SMT-LIB 2 solver; "" for none; NULL for z3, if installed */
+    ProveConfirm *confirm; /* may be NULL */
     void *confirm_user;
-    const char *cache; /* folder in which verdicts are kept for the next run; NULL: none */
-    uint32_t unroll;   /* rounds of each loop that are tried; 0: 3 */
-    uint32_t trials;   /* random calls by which everything that is proved is tried, too; 0: only
-                          what the solver calls proved is tried, 10,000 times */
+    const char *cache; /* directory of the verdict cache; NULL disables the cache */
+    uint32_t unroll;   /* unroll bound for loops; 0 selects the default of 3 */
+    /* Number of random calls that cross-check every function. If 0, only functions with a proof
+       from the external solver are cross-checked, with 10,000 calls. */
+    uint32_t trials;
 } ProveOptions;
 
-/* Proves the requested modules. The program must have been through the passes `const` and
-   `effects`. The results are in the session's arena. */
+/* Verifies the requested modules. The passes `const` and `effects` must have run on the program.
+   The results are allocated in the session's arena. */
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out);
 bool property_is_unconfirmed(const Property *c);
-void proof_set_verdict(Proof *p, Property *c, Verdict v); /* gives the claim another verdict */
-/* Finds the verdicts that prove_cache_store has kept about the same sources. Returns false if there
-   are none. */
+void proof_set_verdict(Proof *p, Property *c, Verdict v); /* also updates p->count */
+/* Loads the verdicts that prove_cache_store saved for identical sources and options. Returns false
+   on a miss. */
 bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out);
 void prove_cache_store(Session *s, const Program *program, const ProveOptions *o,
                        const Proof *proof);
 Verdict proof_verdict(const Proof *p);
-/* Returns the worst verdict of the claims whose places are in the span, or VERDICT_COUNT if there
+/* Returns the worst verdict among the properties located within `span`, or VERDICT_COUNT if there
    are none. */
 Verdict proof_within(const Proof *p, Span span);
-/* Adds a diagnostic for each claim that is not proved (E0971, W1151, W1152). */
+/* Emits a diagnostic (E0971, W1151 or W1152) for each property that is not proved. */
 void prove_report(Session *s, const Proof *p);
 
-/* How a constraint of the new version of a gene treats the values that were valid before. */
+/* Whether a constraint in the new version of a gene accepts every value that was valid before. */
 typedef struct Acceptance {
     enum { ACCEPTS_ALL, ACCEPTS_FEWER, ACCEPTANCE_UNKNOWN } kind;
-    const char *lost; /* ACCEPTS_FEWER: a value that was valid and is not any more, as DOL */
+    const char *lost; /* ACCEPTS_FEWER: a value that is no longer valid, as DOL source */
 } Acceptance;
 
-/* `old` and `new` are types of the programs `before` and `after`, which must have been through the
-   pass `effects`. The value was tested in both versions. */
+/* Checks whether every valid value of type `old` in program `before` satisfies `constraint` of type
+   `new` in program `after`. The pass `effects` must have run on both programs. A counterexample is
+   confirmed by evaluating it in both versions. */
 Acceptance prove_acceptance(HProgram *before, HType *old, HProgram *after, HType *new,
                             const HConstraint *constraint);
-/* Returns a call, as DOL, that worked in the old version of a function, while the new one refuses
-   it: the precondition at `requires` does not hold. Returns NULL if none was found. */
+/* Searches for a call that succeeds in the old version of a function, but violates the new
+   version's precondition at `requires`. Returns the call as DOL source, or NULL if none was
+   found. */
 const char *prove_refusal(HProgram *before, HFunc *old, HProgram *after, HFunc *new, Span requires);
 
 #endif

@@ -1,4 +1,4 @@
-/* Claims as diagnostics. */
+/* Reports properties that are not proved as diagnostics. */
 #include "prove/prove.h"
 
 static void add_counterexample(DiagBag *b, Diag *d, const Property *c)

@@ -20,7 +20,7 @@ static bool has_length(const HType *t)
     return t->kind == HT_STRING || t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET;
 }
 
-enum { INFINITE_HIGH = 0x7ff00000 }; /* upper half of the bits of infinity */
+enum { INFINITE_HIGH = 0x7ff00000 }; /* upper 32 bits of the double +infinity */
 
 void type_bounds(const HType *t, Wide *low, Wide *high)
 {
@@ -91,7 +91,7 @@ static HType *part_type(const HType *t, uint32_t index)
     return t->kind == HT_RECORD ? t->fields.data[index].type : payload_type(t, index);
 }
 
-/* Parts are called by their names, so that two versions of a type agree on them. */
+/* Names a part after its field, not its index, so that two versions of a type share variables. */
 static const char *part_name(Arena *a, const char *parent, const HType *t, uint32_t index)
 {
     if (t->kind == HT_RECORD)
@@ -103,7 +103,7 @@ static const char *part_name(Arena *a, const char *parent, const HType *t, uint3
                         t->cases.data[c].fields.data[index].name);
 }
 
-/* ---- making -------------------------------------------------------------------------------- */
+/* ---- constructors ---------------------------------------------------------------------------- */
 
 static SVal *alloc_value(SVals *s, HType *t)
 {
@@ -128,7 +128,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
     } else if (t->kind != HT_RECORD) {
         Wide low, high;
         type_bounds(t, &low, &high);
-        /* Equal names must have equal limits, so the type belongs to the name. */
+        /* Variables with the same name must have the same bounds, so the name includes the type. */
         const char *full = arena_printf(s->arena, "%s:%s", name, hir_type_keyword(t->kind));
         for (uint32_t i = 0; t->kind == HT_VARIANT && i < t->cases.len; i++)
             full = arena_printf(s->arena, "%s %s", full, t->cases.data[i].name);
@@ -167,7 +167,7 @@ const SVal *sym_string(SVals *s, const char *text, uint32_t len)
         vec_push(s->arena, &s->lengths, len);
     }
     SVal *v = alloc_value(s, hir_type(s->program, HT_STRING));
-    v->value = f_number(s->f, i + 1); /* 0 is left to strings that are not constant */
+    v->value = f_number(s->f, i + 1); /* identity 0 is left for non-constant strings */
     v->length = f_number(s->f, len);
     return v;
 }
@@ -251,7 +251,8 @@ const SVal *sym_element(SVals *s, const SVal *list, const Formula *index)
                    args, 2, list->valid);
 }
 
-enum { MAX_DEPTH = 8 }; /* reading an element follows both lists, so this limits the work */
+/* Of derived lists; reading an element visits both branches at each level. */
+enum { MAX_DEPTH = 8 };
 
 static void join_lists(SVal *v, const SVal *first, const SVal *second, bool both)
 {
@@ -303,7 +304,7 @@ const Formula *sym_length(SVals *s, const SVal *of)
     if (of->length)
         return of->length;
     const Formula *n = f_symbol(s->f, "length", (const Formula *[]){of->value}, 1, 0, MAX_LENGTH);
-    if (sym_is_map(of->type)) { /* no key is there twice */
+    if (sym_is_map(of->type)) { /* keys are unique, so the key type bounds the length */
         Wide low, high;
         type_bounds(sym_key_type(of->type), &low, &high);
         bool few = type_is_integer(sym_key_type(of->type)) && high - low < MAX_LENGTH;
@@ -357,22 +358,22 @@ void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
     }
     if (of->value)
         vec_push(s->arena, out, of->value);
-    uint32_t case_ = 0, before = out->len; /* after the case itself */
+    uint32_t case_ = 0, before = out->len; /* skips the tag */
     for (uint32_t i = 0; i < of->n && !has_length(of->type); i++) {
         sym_flatten(s, sym_part(s, of, i), out);
         if (of->type->kind != HT_VARIANT)
             continue;
         while (payload_index(of->type, case_ + 1, 0) <= i)
             case_++;
-        for (; before < out->len; before++) /* payloads of other cases do not count */
+        for (; before < out->len; before++) /* zero the payloads of inactive cases */
             out->data[before] =
                 f_ite(s->f, sym_is_case(s, of, case_), out->data[before], f_number(s->f, 0));
     }
 }
 
-/* ---- comparing and choosing ---------------------------------------------------------------- */
+/* ---- equality and if-then-else --------------------------------------------------------------- */
 
-/* Whether the payloads of a case are equal, unless both values are of another case. */
+/* Returns the condition that the payloads for `case_` are equal, or that `a` has another case. */
 static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uint32_t case_)
 {
     const Formula *all = f_bool(s->f, true);
@@ -382,7 +383,8 @@ static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uin
     return n ? f_or(s->f, f_not(s->f, sym_is_case(s, a, case_)), all) : all;
 }
 
-/* What is also true of equal values, because one of them is a constant. */
+/* Equal identities imply equal lengths, but the solver must be told, because the length of a
+   constant is not an application of the function "length". */
 static const Formula *equal_lengths(SVals *s, const SVal *a, const SVal *b)
 {
     return f_equal(s->f, sym_length(s, a), sym_length(s, b));
@@ -416,7 +418,7 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
     case HT_STRING:
     case HT_FUN:
         if (a->type->has_float || a->type->kind == HT_FUN)
-            return f_fresh_bool(s->f, "equal"); /* NaN is not equal to itself */
+            return f_fresh_bool(s->f, "equal"); /* identity does not decide it: NaN != NaN */
         if (a->type->kind == HT_STRING && (is_empty_string(a) || is_empty_string(b)))
             return equal_lengths(s, a, b);
         all = f_equal(s->f, a->value, b->value);
@@ -493,7 +495,7 @@ uint64_t float_of_sym(Wide number)
     return number < 0 ? (uint64_t)(-number - 1) | SIGN : (uint64_t)number;
 }
 
-/* -0 and 0 are the numbers -1 and 0, but compare as equal. */
+/* Maps -0 (encoded as -1) to +0 (encoded as 0), because they compare equal. */
 static const Formula *as_compared(SVals *s, const Formula *a)
 {
     const Formula *zero = f_number(s->f, 0);

@@ -1,6 +1,6 @@
-/* Maps and sets. A changed map is a chain: each change has its key and value, and the original map
-   is at the end. A look-up asks the latest change first. The theory of arrays of SMT solvers calls
-   this `select` and `store`; here every answer is a formula, so no solver has to know it. */
+/* Symbolic maps and sets. A modified map is a chain of stores that ends in the original map, and a
+   lookup checks the newest store first. This is the `select` and `store` of the SMT theory of
+   arrays, expanded eagerly into formulas so that the solver does not need that theory. */
 #include "prove/sym.h"
 
 enum { MAX_STORES = 16 };
@@ -26,7 +26,7 @@ static bool is_empty(const SVal *map)
            map->length->constant == 0;
 }
 
-/* The number of the map, and those of the key. */
+/* Returns the arguments of an uninterpreted lookup: the map's identity and the flattened key. */
 static FormulaVec numbers_of(SVals *s, const SVal *map, const SVal *key)
 {
     FormulaVec args = {0};
@@ -108,7 +108,7 @@ const SVal *sym_key_at(SVals *s, const SVal *map, const Formula *index)
                    args, 2, map->valid);
 }
 
-/* ---- changes ------------------------------------------------------------------------------- */
+/* ---- stores ---------------------------------------------------------------------------------- */
 
 static uint32_t count_stores(const SVal *map)
 {
@@ -118,7 +118,8 @@ static uint32_t count_stores(const SVal *map)
     return n;
 }
 
-/* Adds a change. The caller sets the length. */
+/* Returns the map with one more store, or an unconstrained map if the chain is too long. The caller
+   sets the length. */
 static SVal *store(SVals *s, const SVal *map, const SVal *key, const Formula *present,
                    const SVal *value)
 {
@@ -134,7 +135,7 @@ static SVal *store(SVals *s, const SVal *map, const SVal *key, const Formula *pr
     return v;
 }
 
-/* The map without what is known of a key, because a later change tells all about it. */
+/* Returns the map without its stores to `key`, which a new store is about to overwrite. */
 static const SVal *without(SVals *s, const SVal *map, const SVal *key)
 {
     if (!map->key)
@@ -168,7 +169,7 @@ const SVal *sym_with_entry(SVals *s, const SVal *map, const SVal *key, const SVa
     return with_length(s, map, key, f_bool(s->f, true), value, sym_length(s, map));
 }
 
-/* ---- choices ------------------------------------------------------------------------------- */
+/* ---- merging --------------------------------------------------------------------------------- */
 
 typedef struct Join {
     SVals *s;
@@ -177,7 +178,7 @@ typedef struct Join {
     const SVal *merged;
 } Join;
 
-/* Adds the keys that were changed in `map` since `base`, the oldest first. */
+/* Adds a merged store for each key that was written in `map` since `base`, oldest first. */
 static void join_keys(Join *j, const SVal *map, const Formula *base)
 {
     SVals *s = j->s;

@@ -1,4 +1,4 @@
-/* Frames, slots, places, calls and traps. */
+/* The core of symbolic execution: states, places, obligations and calls. */
 #include "prove/symex.h"
 
 #include "hir/walk.h"
@@ -7,8 +7,8 @@
 #include <string.h>
 
 enum { MAX_CALL_DEPTH = 40, MAX_STATEMENTS = 200000 };
-/* Some 10 million take a second. Loops that are followed for some rounds get less, because they are
-   tried only after a proof for any number of rounds has failed. */
+/* Budgets in units of f_work; 10 million take about a second. Execution with unrolled loops gets
+   less, because it is only the fallback after an unbounded proof has failed. */
 enum { MAX_WORK = 16000000, MAX_WORK_UNROLLED = 2000000 };
 
 SymExec *symex_new(HProgram *p, Arena *a, uint32_t unroll)
@@ -34,7 +34,7 @@ bool symex_is_reachable(const SymExec *ex)
     return !f_is_false(ex->state.path_cond);
 }
 
-/* ---- slots --------------------------------------------------------------------------------- */
+/* ---- states ---------------------------------------------------------------------------------- */
 
 static void state_resize(SymExec *ex, uint32_t len)
 {
@@ -173,14 +173,15 @@ Place symex_place(SymExec *ex, HExpr *e)
     }
     default: break;
     }
-    /* A value that is no place, for instance the result of a call. */
+    /* Any other expression, such as a call, is evaluated into a temporary slot. */
     return *symex_slot(ex, symex_expr(ex, e));
 }
 
 /* ---- traps --------------------------------------------------------------------------------- */
 
-/* A value that is being changed part by part may be invalid, so a function that gets it may trap
-   where it would not for a valid one. Returns whether such a trap is reported at the call. */
+/* Whether a trap in this frame is reported when the callee is verified, and so need not be reported
+   at the call site. That requires valid arguments: a value that is being modified field by field
+   can be temporarily invalid, and cause traps that the callee's proof does not cover. */
 static bool is_reported_in_callee(const SymExec *ex, const Activation *fr)
 {
     return fr->assumptions_met && is_subject(ex->program, fr->fn);
@@ -206,7 +207,7 @@ void symex_trap_with(SymExec *ex, Obligation g, const Formula *bad)
     const Activation *owner = ex->frame;
     if (f_is_false(ex->state.path_cond))
         return;
-    /* A precondition is the duty of whoever calls; that of the first function is assumed. */
+    /* The caller is responsible for a precondition. The outermost function's is assumed. */
     if (owner && g.trap == HTRAP_REQUIRES) {
         g.span = owner->called_at;
         owner = owner->outer;
@@ -270,7 +271,8 @@ static uint32_t running(const SymExec *ex, const HFunc *f, uint32_t *depth)
     return n;
 }
 
-/* Appends what a function reads of its parameter: whole, or only some fields of it. */
+/* Collects the parameters, or the fields of parameters, that a function reads. They become the
+   arguments of the uninterpreted function that abstracts the call. */
 typedef struct Reads {
     SymExec *symex;
     HFunc *fn;
@@ -318,7 +320,7 @@ static bool args_are_valid(SymExec *ex, const HFunc *f, const Arg *args)
     return true;
 }
 
-/* Whether the function gets what it is proved for. */
+/* Whether the arguments satisfy the assumptions under which `f` was verified. */
 static bool meets_assumptions(SymExec *ex, const HFunc *f, const Arg *args)
 {
     bool good = args_are_valid(ex, f, args);
@@ -327,7 +329,7 @@ static bool meets_assumptions(SymExec *ex, const HFunc *f, const Arg *args)
     return good;
 }
 
-/* Opens the frame of a call. */
+/* Pushes the frame `fr` and binds the parameters. */
 static void enter(SymExec *ex, Activation *fr, const Arg *args)
 {
     HFunc *f = fr->fn;
@@ -349,8 +351,9 @@ static void enter(SymExec *ex, Activation *fr, const Arg *args)
             fr->before[i] = place_read(ex, args[i].place);
 }
 
-/* The postconditions of a call hold even if its body is not followed. They are tested at the end of
-   the body, where the result has a name. Other locals in them are unknown. */
+/* Assumes the postconditions of a call that is not inlined. They are taken from the checks before
+   the body's final `return`, with the returned local bound to `result`. Any other local that they
+   mention is unconstrained. */
 static void assume_postconditions(SymExec *ex, HFunc *f, const Arg *args, Span at,
                                   const SVal *result)
 {
@@ -358,7 +361,7 @@ static void assume_postconditions(SymExec *ex, HFunc *f, const Arg *args, Span a
     const HStmt *last = n ? f->body.stmts.data[n - 1] : NULL;
     uint32_t depth = 0;
     if (!last || last->kind != HS_RETURN || !last->value || last->value->kind != HX_LOCAL ||
-        running(ex, f, &depth) > 1) /* a postcondition can call its own function */
+        running(ex, f, &depth) > 1) /* a postcondition may call its own function */
         return;
     Activation fr = {.fn = f, .called_at = at};
     SymState before = state_copy(ex, &ex->state);
@@ -382,8 +385,8 @@ static void assume_postconditions(SymExec *ex, HFunc *f, const Arg *args, Span a
     symex_assume(ex, all);
 }
 
-/* The result of a call that is not followed. Equal arguments give an equal result, if the function
-   depends on nothing else. */
+/* Abstracts a call that is not inlined. The result of a pure function is an uninterpreted function
+   of what it reads. Any other call returns a fresh value and havocs its REF arguments. */
 static const SVal *abstract_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     Formulas *fs = ex->syms.f;
@@ -425,7 +428,7 @@ static void look_for_requires(void *user, HBlock *b)
     }
 }
 
-/* How many statements of the body test the preconditions. */
+/* Returns the number of leading statements in the body that check preconditions. */
 static uint32_t preconditions(HFunc *f)
 {
     uint32_t n = 0;
@@ -468,8 +471,8 @@ static const SVal *merge_returns(SymExec *ex, Activation *fr)
     return result;
 }
 
-/* Whether a call is replaced by an unknown result. What can trap in there must then be told
-   elsewhere. */
+/* Whether to execute the callee's body at the call site. Unless loops are unrolled, a callee with a
+   loop is inlined only if it has REF parameters, or has traps that must be reported here. */
 static bool should_inline(SymExec *ex, HFunc *f, const Arg *args)
 {
     uint32_t depth = 0, again = running(ex, f, &depth);
@@ -483,8 +486,8 @@ static bool should_inline(SymExec *ex, HFunc *f, const Arg *args)
     return (f->effects & HEFF_TRAPS) && !reported && !ex->silent;
 }
 
-/* A function that gets valid values checks what it changes and returns. The walk cannot always see
-   that, for example after a loop. */
+/* Marks the result and the REF arguments of a call as valid. A function with valid arguments checks
+   everything that it modifies or returns, but a havoc can lose that information. */
 static const SVal *leave_valid(SymExec *ex, const HFunc *f, const Arg *args, const SVal *result)
 {
     for (uint32_t i = 0; i < f->nparams; i++) {
@@ -501,7 +504,7 @@ static const SVal *inline_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
     bool valid = ex->frame && is_subject(ex->program, f) && args_are_valid(ex, f, args);
     enter(ex, &fr, args);
     symex_block(ex, &f->body);
-    if (symex_is_reachable(ex)) { /* a function without result may end without `return` */
+    if (symex_is_reachable(ex)) { /* a function without a result may end without `return` */
         vec_push(ex->syms.arena, &fr.returns, state_copy(ex, &ex->state));
         vec_push(ex->syms.arena, &fr.results, sym_fresh(&ex->syms, f->result, "nothing"));
     }
@@ -511,7 +514,8 @@ static const SVal *inline_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
     return result && valid ? leave_valid(ex, f, args, result) : result;
 }
 
-/* Follows a function whose loops compute sums. Returns NULL if they do more. */
+/* Executes a function with its loops summarised as reductions. Returns NULL, and leaves the state
+   unchanged, if that is not possible. */
 static const SVal *summarize_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     uint32_t depth = 0;

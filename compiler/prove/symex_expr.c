@@ -1,4 +1,4 @@
-/* Expressions. */
+/* Symbolic execution of expressions. */
 #include "prove/symex.h"
 
 #include "eval/value.h"
@@ -25,7 +25,7 @@ const SVal *symex_uninterpreted(SymExec *ex, HType *t, const char *name, const S
     return sym_new(&ex->syms, t, name, parts.data, parts.len, false);
 }
 
-/* ---- numbers ------------------------------------------------------------------------------- */
+/* ---- arithmetic and comparisons -------------------------------------------------------------- */
 
 static const Formula *outside(SymExec *ex, const HType *t, const Formula *v)
 {
@@ -46,7 +46,8 @@ static const SVal *checked(SymExec *ex, HTrap trap, const HExpr *e, const Formul
     return sym_scalar(&ex->syms, e->type, v);
 }
 
-/* A power whose exponent is not constant is unknown; it never overflows for a base of 0 or 1. */
+/* Expands a power with a small constant exponent into products. Any other power is uninterpreted,
+   and may overflow unless the base is 0 or 1. */
 static const SVal *power(SymExec *ex, const HExpr *e, const Formula *a, const Formula *n)
 {
     enum { MAX_FACTORS = 64 };
@@ -156,9 +157,9 @@ static const SVal *convert(SymExec *ex, HExpr *e)
     return is_float(to) ? symex_to_float(ex, e->type, v) : symex_from_float(ex, e, v);
 }
 
-/* ---- choices ------------------------------------------------------------------------------- */
+/* ---- conditional expressions ----------------------------------------------------------------- */
 
-/* Evaluates e for the inputs that make `cond` true; the others skip it. */
+/* Evaluates `e` only on the path where `cond` holds. Returns NULL if that path is unreachable. */
 static const SVal *only_if(SymExec *ex, const Formula *cond, HExpr *e)
 {
     SymState skipped = state_copy(ex, &ex->state);
@@ -270,7 +271,7 @@ static const SVal *closure(SymExec *ex, HExpr *e)
     return v;
 }
 
-/* ---- parts --------------------------------------------------------------------------------- */
+/* ---- aggregates ------------------------------------------------------------------------------ */
 
 static const SVal *element(SymExec *ex, HExpr *e)
 {
@@ -293,7 +294,7 @@ static const SVal *entry(SymExec *ex, HExpr *e)
     return v;
 }
 
-/* A map or set with these keys and values. The keys of a map must differ. */
+/* Builds a map or set literal. A map literal traps if two of its keys are equal. */
 static const SVal *map_literal(SymExec *ex, HExpr *e, const SVal *const *parts, uint32_t n)
 {
     SVals *s = &ex->syms;

@@ -1,5 +1,6 @@
-/* Floats. The results of operations are unknown numbers, about which it is known what follows from
-   rounding being monotonic: a sum of numbers that are not negative is not less than either. */
+/* Symbolic execution of floating-point operations. They are uninterpreted functions, constrained by
+   lemmas that follow from the monotonicity of rounding. For example, the sum of two non-negative
+   floats is at least as large as either operand. */
 #include "prove/symex.h"
 
 #include "eval/value.h"
@@ -49,7 +50,7 @@ static const Formula *is_not_nan(const Floats *x, const Formula *a)
     return at_most(x, a, a);
 }
 
-/* Notes that `then` is true of r whenever `given` is true. */
+/* Attaches the lemma "`given` implies `then`" to the result `r`. */
 static void add_lemma(const Floats *x, const SVal *r, const Formula *given, const Formula *then)
 {
     f_add_lemma(x->f, r->value, f_or(x->f, f_not(x->f, given), then));
@@ -111,7 +112,8 @@ static double double_of(const Formula *constant)
     return double_of_word(float_of_sym(constant->constant));
 }
 
-/* A whole number that occurs in the program may be a limit. Rounding respects such limits. */
+/* Records `a` as a threshold if it is an integral constant greater than 1. Later lemmas state that
+   rounding or truncating a value below a threshold does not exceed the threshold. */
 static void note_constant(SymExec *ex, const Formula *a)
 {
     enum { MAX_CONSTANTS = 8 };
@@ -148,8 +150,9 @@ static const Formula *converted(const Floats *x, const HType *to, Wide n)
     return number(x->f, to->kind == HT_F32 ? (double)(float)n : (double)n);
 }
 
-/* Rounding keeps the order of whole numbers. This relates r, the float for n, to the limits of n,
-   to 0 and 1, and to the first few other conversions. */
+/* Adds lemmas for `r`, the integer `n` converted to a float. The conversion is monotonic, so `r` is
+   ordered like `n` relative to the bounds of `n`, to 0 and 1, and to the first few other converted
+   integers. */
 static void conversion_lemmas(SymExec *ex, const SVal *r, const Formula *n)
 {
     enum { MAX_RELATED = 6 };
@@ -181,7 +184,7 @@ const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v)
             d = from_float ? (double)(float)d : (double)(float)v->value->constant;
         return sym_constant(&ex->syms, to, word_of_double(d));
     }
-    /* Floats are represented by whole numbers, too, so their conversions need other names. */
+    /* Floats are encoded as integers, so a float source needs different function names. */
     static const char *const names[2][2] = {{"as f64", "as f32"}, {"float as f64", "float as f32"}};
     const SVal *r = symex_uninterpreted(ex, to, names[from_float][to->kind == HT_F32], &v, 1);
     if (!from_float && f_is_number(v->value))
@@ -189,7 +192,8 @@ const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v)
     return r;
 }
 
-/* Values between low - 1 and low are cut off to low; with 64 bits there is no double in between. */
+/* Truncation accepts values strictly between low - 1 and high + 1. For Int64, low - 1 rounds to low
+   as a double, so the lower comparison includes low instead. */
 const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v)
 {
     Wide low, high;
@@ -207,9 +211,9 @@ const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v)
     return r;
 }
 
-/* ---- operations of the runtime ------------------------------------------------------------- */
+/* ---- primitives ------------------------------------------------------------------------------ */
 
-/* The result is one of the two numbers, or NaN if one of them is. */
+/* `min` and `max` return one of their operands, and bound both unless an operand is NaN. */
 static void min_max_lemmas(const Floats *x, HPrim op, const SVal *r, const Formula *a,
                            const Formula *b)
 {
@@ -221,7 +225,7 @@ static void min_max_lemmas(const Floats *x, HPrim op, const SVal *r, const Formu
     add_lemma(x, r, numbers, both(x, first, second));
 }
 
-/* Of the square root, and of rounding to a whole number. */
+/* Adds lemmas for `sqrt`, `floor`, `ceil` and `round`. */
 static void rounding_lemmas(const Floats *x, HPrim op, const SVal *r, const Formula *a)
 {
     const Formula *positive = at_most(x, x->zero, a);

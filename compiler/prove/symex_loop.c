@@ -1,8 +1,8 @@
-/* Loops. If a loop is not unrolled, one round represents all of them. The variables that the body
-   changes are unknown before this round, except for the loop invariants: conditions that hold
-   before the loop and that each round preserves. Such conditions are found by trying the usual ones
-   and dropping those that do not stay true (Flanagan and Leino, "Houdini, an Annotation Assistant
-   for ESC/Java", 2001). */
+/* Symbolic execution of loops. Unless a loop is unrolled, one arbitrary iteration represents all
+   iterations: the variables that the body modifies are havocked, then constrained by loop
+   invariants. The invariants are inferred by proposing candidates from templates and dropping those
+   that are not inductive (Flanagan and Leino, "Houdini, an Annotation Assistant for ESC/Java",
+   2001). */
 #include "prove/symex.h"
 
 #include "hir/walk.h"
@@ -15,7 +15,7 @@ static Formulas *formulas(SymExec *ex)
     return ex->syms.f;
 }
 
-/* ---- what a loop changes ------------------------------------------------------------------- */
+/* ---- havoc ----------------------------------------------------------------------------------- */
 
 typedef struct Havoc {
     SymExec *symex;
@@ -23,7 +23,7 @@ typedef struct Havoc {
     VEC(Place) places;
 } Havoc;
 
-/* Makes a place unknown, up to the first element on its way. */
+/* Havocs a modified place. For a place inside a collection, the whole collection is havocked. */
 static void havoc_place(void *user, HExpr **at)
 {
     Havoc *f = user;
@@ -39,7 +39,7 @@ static void havoc_place(void *user, HExpr **at)
         for (uint32_t i = 0; i < slot->place->steps.len; i++)
             vec_push(ex->syms.arena, &p.steps, slot->place->steps.data[i]);
     } else if (!slot->value) {
-        return; /* declared in the loop */
+        return; /* the variable is local to the loop body */
     }
     for (uint32_t i = path.n; !path.cut && i > 0 && path.steps[i - 1]->kind == HX_FIELD; i--)
         vec_push(ex->syms.arena, &p.steps,
@@ -48,7 +48,7 @@ static void havoc_place(void *user, HExpr **at)
     vec_push(ex->syms.arena, &f->places, p);
 }
 
-/* ---- conditions that stay true ------------------------------------------------------------- */
+/* ---- invariant inference --------------------------------------------------------------------- */
 
 enum {
     MAX_TRACKED = 12,
@@ -61,24 +61,25 @@ enum {
     MAX_VISITED = 400
 };
 
-/* A changed place, and its value before the loop. */
+/* A place that the loop modifies, and its value before the loop. */
 typedef struct Tracked {
     Place at;
     const SVal *start;
-    bool valid; /* the value keeps its constraints */
+    bool valid; /* candidate invariant: the value satisfies its constraints */
 } Tracked;
 
 typedef struct Loop {
     SymExec *symex;
     HStmt *stmt;
     HBlock *body;
-    SymState before, havocked; /* before the loop, and before any round */
+    SymState before, havocked; /* the state on entry to the loop, before and after the havoc */
     VEC(Tracked) tracked;
-    Wide thresholds[MAX_THRESHOLDS]; /* how much a number may grow in a round, or in all */
+    /* Candidate bounds on a value or on its growth per iteration. */
+    Wide thresholds[MAX_THRESHOLDS];
     uint32_t nthresholds;
     bool dropped[MAX_CANDIDATES];
-    const Formula *index, *within; /* of a range: the number of the round; it is in the range */
-    const Formula *done;           /* of a range: how many rounds were before this one; else NULL */
+    const Formula *index, *within; /* range loops: the loop variable, and that it is in range */
+    const Formula *done; /* range loops: the number of completed iterations; otherwise NULL */
     Accumulators accumulators;
 } Loop;
 
@@ -119,7 +120,8 @@ static bool is_plain(const HExpr *e)
            (e->kind == HX_FIELD && is_plain(e->field.base));
 }
 
-/* `while a < b` often ends with a = b. */
+/* Proposes a <= b and b <= a for a loop guard such as `a < b`, since such a loop often ends with a
+   == b. For a non-strict guard, the bounds are relaxed by 1. */
 static void propose_guard(Loop *l, FormulaVec *out)
 {
     SymExec *ex = l->symex;
@@ -139,7 +141,8 @@ static void propose_guard(Loop *l, FormulaVec *out)
     vec_push(ex->syms.arena, out, f_le(f, b, f_add(f, a, f_number(f, more))));
 }
 
-/* One number often counts a part of what another one counts. */
+/* Proposes an order between pairs of integer variables, since one often counts a subset of what
+   another counts. */
 static void propose_order(Loop *l, FormulaVec *out)
 {
     enum { MAX_NUMBERS = 3 };
@@ -158,7 +161,8 @@ static void propose_order(Loop *l, FormulaVec *out)
     }
 }
 
-/* Lists what may be true of the present values. The order is always the same. */
+/* Instantiates the candidate invariants in the current state. Their order is always the same, so
+   that Loop.dropped can refer to them by index. */
 static FormulaVec list_candidates(Loop *l, const Formula *iterations)
 {
     SymExec *ex = l->symex;
@@ -199,7 +203,7 @@ static const Formula *conjunction(Loop *l, const FormulaVec *candidates)
     return all;
 }
 
-/* Drops the claims that may be false where the walk is now. Returns whether there are any. */
+/* Drops the candidates that may be false in the current state. Returns whether any was dropped. */
 static bool drop_false(Loop *l, const FormulaVec *candidates)
 {
     SymExec *ex = l->symex;
@@ -215,7 +219,8 @@ static bool drop_false(Loop *l, const FormulaVec *candidates)
     }
     if (any || a == RESULT_UNSAT)
         return any;
-    /* The loops of the function that is being proved deserve more work than those that it calls. */
+    /* Check each candidate alone, with a larger budget in the function under verification than in
+       callees or nested loops. */
     uint64_t steps = ex->frame->outer || ex->inference_depth > 1 ? SOLVER_STEPS : 5 * SOLVER_STEPS;
     for (uint32_t i = 0; i < candidates->len; i++) {
         const Formula *one = f_and(f, ex->state.path_cond, f_not(f, candidates->data[i]));
@@ -234,7 +239,7 @@ static void add_threshold(Loop *l, Wide threshold)
         l->thresholds[l->nthresholds++] = threshold;
 }
 
-/* Adds by how much a number can grow, and how great it can be. */
+/* Adds two thresholds: a variable's maximum growth in one iteration, and its upper bound. */
 static void find_growth(Loop *l, const Formula *before, const Formula *after)
 {
     if (after->kind == F_ITE) {
@@ -246,7 +251,7 @@ static void find_growth(Loop *l, const Formula *before, const Formula *after)
     add_threshold(l, after->high);
 }
 
-/* Adds upper limits of single numbers in a formula to the sizes. */
+/* Adds a threshold c for each comparison "x <= c" in the formula. */
 static void find_thresholds(Loop *l, const Formula *a, Map *seen, uint32_t *left)
 {
     if (!*left || f_is_number(a) || map_get(seen, a->id + 1))
@@ -260,7 +265,7 @@ static void find_thresholds(Loop *l, const Formula *a, Map *seen, uint32_t *left
         find_thresholds(l, a->operands[i], seen, left);
 }
 
-/* Begins a round that follows any number of other rounds. */
+/* Starts an arbitrary iteration: takes the havocked state and assumes the remaining candidates. */
 static void enter_iteration(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -281,7 +286,8 @@ static void enter_iteration(Loop *l)
                         sym_scalar(&ex->syms, l->stmt->range.local->type, l->index));
 }
 
-/* Follows a round, and drops what is not true after it. Returns whether something was dropped. */
+/* Executes one iteration. If `first`, only collects thresholds; otherwise drops the candidates that
+   the iteration does not preserve. Returns false when a fixed point is reached. */
 static bool try_iteration(Loop *l, bool first)
 {
     SymExec *ex = l->symex;
@@ -333,7 +339,8 @@ static void drop_all(Loop *l)
         l->tracked.data[i].valid = false;
 }
 
-/* Finds the loop invariants. The search has its own, small limit of statements. */
+/* Infers the loop invariants, with a small statement budget of its own. If the budget runs out, all
+   candidates are dropped. */
 static void infer_invariants(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -364,7 +371,7 @@ static void infer_invariants(Loop *l)
     ex->stmts_left = !ex->inference_depth ? steps : steps > used ? steps - used : 0;
 }
 
-/* Makes unknown what the body may change. */
+/* Computes l->havocked, and chooses the modified places for which to propose invariants. */
 static void havoc_loop(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -380,9 +387,9 @@ static void havoc_loop(Loop *l)
     }
 }
 
-/* ---- following ----------------------------------------------------------------------------- */
+/* ---- executing loops ------------------------------------------------------------------------- */
 
-/* In a function that must be written with sums, a loop that is no sum ends the attempt. */
+/* Abandons the summary of a function, because one of its loops is not a reduction. */
 static void give_up(SymExec *ex)
 {
     ex->summary_failed = true;
@@ -417,7 +424,7 @@ void symex_loop(SymExec *ex, HStmt *s)
     symex_merge_jumps(ex, label, false);
 }
 
-/* Follows one arbitrary round of a range loop, and then the state after the loop. */
+/* Executes one arbitrary iteration of a range loop, then sets up the state after the loop. */
 static void arbitrary_iteration(SymExec *ex, HStmt *s, const Formula *lo, const Formula *last)
 {
     Formulas *f = formulas(ex);

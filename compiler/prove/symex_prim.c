@@ -1,4 +1,4 @@
-/* Operations of the runtime. Those that are not followed give an unknown value. */
+/* Symbolic execution of primitives. A primitive without a model is an uninterpreted function. */
 #include "prove/symex.h"
 
 #include <assert.h>
@@ -8,7 +8,7 @@ typedef struct Prim {
     Formulas *f;
     HExpr *e;
     const SVal *args[3];
-    Place place; /* the first argument, if the operation changes it */
+    Place place; /* of the first argument, if the primitive modifies it */
     const Formula *a, *b, *c;
 } Prim;
 
@@ -48,7 +48,7 @@ static const SVal *fitting(const Prim *p, const Formula *v)
     return scalar(p, v);
 }
 
-/* Some(v) if the condition holds, else None. */
+/* Returns Some(v) if `some` holds, otherwise None. */
 static const SVal *option(const Prim *p, const Formula *some, const SVal *v)
 {
     SVals *s = &p->symex->syms;
@@ -70,7 +70,7 @@ static const Formula *exact(const Prim *p)
     }
 }
 
-/* A sum or difference is at most one range away. */
+/* Wraps a sum or difference into its type. Adding or subtracting the modulus once is enough. */
 static const SVal *wrapped(const Prim *p, const Formula *v)
 {
     Wide low, high;
@@ -100,7 +100,7 @@ static const SVal *checked(const Prim *p, const Formula *v)
     return option(p, good, sym_scalar(&p->symex->syms, p->args[0]->type, v));
 }
 
-/* a * b / c is at most a, if b is at most c. All are unsigned. */
+/* Adds the lemma that v = a * b / c is at most `a` if b <= c. All operands are unsigned. */
 static void add_fraction_lemma(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
 {
     f_add_lemma(p->f, v, f_or(p->f, f_less(p->f, p->c, b), f_le(p->f, v, a)));
@@ -125,7 +125,8 @@ static const SVal *mul_div(const Prim *p)
     return fitting(p, v);
 }
 
-/* A constant that is shifted to the left grows with the count, until bits are lost. */
+/* Models a left shift by a variable count. If the shifted value is a constant, lemmas bound the
+   result for each count at which no bits are lost. */
 static const SVal *shifted_constant(const Prim *p, Wide high)
 {
     const SVal *v = unknown(p);
@@ -153,7 +154,7 @@ static const SVal *shifted(const Prim *p)
     return scalar(p, f_rem(p->f, f_mul(p->f, p->a, by), number(p, range)));
 }
 
-/* The low bits of a number that is not negative are a remainder. */
+/* Models `x & (2^k - 1)` as `x % 2^k` for non-negative x. Other masks are uninterpreted. */
 static const SVal *masked(const Prim *p)
 {
     const Formula *mask = f_is_constant(p->a) ? p->a : p->b, *of = mask == p->a ? p->b : p->a;
@@ -199,7 +200,7 @@ static const Formula *length(const Prim *p)
     return sym_length(&p->symex->syms, p->args[0]);
 }
 
-/* Gives the changed place an unknown value of this length. */
+/* Havocs the modified collection, and sets its length to `new_length` (NULL if unknown). */
 static void change(const Prim *p, const Formula *new_length, bool valid)
 {
     SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
@@ -209,8 +210,8 @@ static void change(const Prim *p, const Formula *new_length, bool valid)
     place_write(p->symex, &p->place, v);
 }
 
-/* Inserts or removes a key of a map or set. Returns what was there before: the old value of a map,
-   or whether a set has changed. */
+/* Inserts or removes a key. Returns the previous value as an Option for a map, and whether the set
+   changed for a set. */
 static const SVal *change_key(const Prim *p, bool present)
 {
     SVals *s = &p->symex->syms;
@@ -264,7 +265,8 @@ static const SVal *changing(const Prim *p)
     return sym_fresh(&p->symex->syms, p->e->type, "old");
 }
 
-/* The position of a key in a map or set. Only its sign counts, and the key that it stands for. */
+/* Models a key lookup, which returns a position or -1. The position is uninterpreted, and carries
+   the key so that a later access by position finds the right entry. */
 static const SVal *found(const Prim *p)
 {
     SVals *s = &p->symex->syms;
@@ -288,7 +290,7 @@ static const SVal *key_at(const Prim *p)
     return key;
 }
 
-/* Positions are below the length; -1 means that nothing was found. */
+/* Models `index_of`: the result is less than the length, and -1 means not found. */
 static const SVal *position(const Prim *p)
 {
     const SVal *v = unknown(p);
@@ -312,7 +314,7 @@ static const SVal *slice(const Prim *p)
 {
     const Formula *good = f_and(p->f, f_le(p->f, p->b, p->c), f_le(p->f, p->c, length(p)));
     symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_not(p->f, good));
-    /* An offset may be inside a character, unless it is an end of the string. */
+    /* Unless the slice is the whole string, an offset may fall inside a UTF-8 sequence. */
     const Formula *from = f_equal(p->f, p->b, number(p, 0)), *to = f_equal(p->f, p->c, length(p));
     const Formula *inside = f_not(p->f, f_and(p->f, from, to));
     symex_trap(p->symex, HTRAP_UTF8, p->e->span, f_and(p->f, inside, f_fresh_bool(p->f, "inside")));

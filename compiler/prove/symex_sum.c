@@ -1,9 +1,10 @@
-/* What a loop over all elements of a list, map or set computes, as one formula: sums and counts,
-   and whether something holds for all or for some. Each of them is a total over the elements: of a
-   number, or of 1 where the loop ends early. The total of a map that was changed is that of the map
-   before, without the part of the old entry and with the part of the new one. Of a map about which
-   nothing else is known, the total is an unknown number, and the parts of different keys together
-   never exceed it. */
+/* Loop summarisation: turns a loop over a whole collection into a closed formula. It handles
+   reductions: sums, counts, `all` and `any`. Each is a total of per-element contributions; for
+   `all` and `any`, an element contributes 1 if the loop exits early on it.
+
+   After a store, the total is the previous total minus the old entry's contribution plus the new
+   entry's. The total of an unmodified collection is uninterpreted, with the lemma that it is at
+   least the combined contribution of any distinct keys. */
 #include "prove/symex.h"
 
 #include "hir/walk.h"
@@ -12,27 +13,27 @@
 #include <string.h>
 
 enum { MAX_VARIABLES = 6, FEW_STEPS = 5000 };
-static const Wide MAX_TOTAL = (Wide)1 << 112; /* MAX_LENGTH numbers of 64 bits */
+static const Wide MAX_TOTAL = (Wide)1 << 112; /* exceeds any sum of MAX_LENGTH 64-bit integers */
 
-/* A loop, and the state before it, in which its body can be run again for any element. */
+/* A total that a loop computes, with the state needed to rerun the body on any element. */
 struct Reduction {
     HStmt *loop;
     Activation frame;
-    SymState before; /* what the body changes is unknown */
+    SymState before; /* the state before the loop, with the modified variables havocked */
     Place list;
     const HLocal *accumulators[MAX_VARIABLES]; /* variables that the body only adds to */
     uint32_t naccumulators;
-    const HLocal *of; /* one of them; NULL: whether the loop ends early */
-    const char *name; /* the same for all loops that add the same parts */
-    bool is_zero;     /* no element adds anything */
-    Wide max_term;    /* what one element adds */
+    const HLocal *of; /* the accumulator that is totalled; NULL to count early exits */
+    const char *name; /* shared by all reductions with the same contribution formula */
+    bool is_zero;     /* every element contributes 0 */
+    Wide max_term;    /* upper bound on the contribution of one element */
 };
 
-/* A total of a map that was not changed. */
+/* The uninterpreted total of a reduction over an unmodified collection. */
 struct SymSum {
     const Reduction *total;
     const SVal *map;
-    const Formula *sum, *parts; /* the parts of the first `keys` keys together */
+    const Formula *sum, *parts; /* `parts` is the contribution of the first `keys` looked-up keys */
     uint32_t keys;
 };
 
@@ -46,14 +47,14 @@ static const Formula *number(SymExec *ex, Wide v)
     return f_number(formulas(ex), v);
 }
 
-/* ---- which variables grow ------------------------------------------------------------------ */
+/* ---- finding accumulators -------------------------------------------------------------------- */
 
 static bool is_unsigned(const HType *t)
 {
     return t->kind >= HT_U8 && t->kind <= HT_U64;
 }
 
-/* An amount: a record of one number. */
+/* Whether the type is an unconstrained record around one unsigned integer, such as an amount. */
 static bool is_wrapped(const HType *t)
 {
     return t->kind == HT_RECORD && t->fields.len == 1 && !t->constraints.len &&
@@ -71,7 +72,7 @@ static bool reads(const HExpr *e, const HLocal *l)
            (e->kind == HX_FIELD && is_wrapped(l->type) && is_local(e->field.base, l));
 }
 
-/* Whether the statement adds something to the variable. */
+/* Whether the statement has the form `l = l + ...`. */
 static bool adds(const HStmt *s, const HLocal *l)
 {
     if (s->kind != HS_SET || !reads(s->set.place, l))
@@ -110,7 +111,7 @@ static void count_added(void *user, HBlock *b)
     }
 }
 
-/* Whether the body only adds to the variable, and uses it for nothing else. */
+/* Whether the body uses the unsigned variable only in statements of the form `l = l + ...`. */
 static bool is_accumulator(HBlock *body, const HLocal *l)
 {
     Uses u = {.of = l};
@@ -135,15 +136,16 @@ static const Formula *number_of(SymExec *ex, const SVal *v)
 
 /* ---- one element --------------------------------------------------------------------------- */
 
-/* What one round does. */
+/* The result of executing the loop body on one element. */
 typedef struct Iteration {
-    const Formula *given; /* the constraints of the element */
-    SymState next;        /* before the next round */
-    uint32_t jumps;       /* those from here on end the loop early */
-    const Formula *ends;  /* it ends early */
+    const Formula *given; /* the assumption that the element is valid */
+    SymState next;        /* the state at the end of the iteration */
+    uint32_t jumps;       /* index in SymExec.jumps of the iteration's first early exit */
+    const Formula *ends;  /* the condition under which the loop exits early */
 } Iteration;
 
-/* Runs the body for an element. The caller drops its jumps and returns. */
+/* Executes the body on one element, with all accumulators starting at 0. The caller must discard
+   the jumps and returns that this records. */
 static Iteration run_iteration(SymExec *ex, const Reduction *t, Activation *frame, const SVal *key,
                                const SVal *item)
 {
@@ -181,7 +183,7 @@ static Iteration run_iteration(SymExec *ex, const Reduction *t, Activation *fram
     return r;
 }
 
-/* What must stay the same while a body is run on its own. */
+/* The executor state that is saved while a loop body is executed in isolation. */
 typedef struct Saved {
     SymState state;
     Activation *frame;
@@ -204,7 +206,7 @@ static void restore(SymExec *ex, const Saved *k)
     ex->jumps.len = k->jumps;
 }
 
-/* The part that an element adds to a total. */
+/* Returns the amount that one element adds to the total. */
 static const Formula *contribution(SymExec *ex, const Reduction *t, const SVal *key,
                                    const SVal *item)
 {
@@ -263,7 +265,8 @@ static const Formula *total_of(SymExec *ex, const Reduction *t, const SVal *v)
                  f_ite(f, has, more, number(ex, 0)));
 }
 
-/* Notes that the parts of the keys that were looked for do not exceed their sum. */
+/* Extends the lower bound on a map's total by the next looked-up key. Returns false if no key is
+   left, or the maximum number of keys is reached. */
 static bool add_key_lemma(SymExec *ex, SymSum *sum)
 {
     enum { MAX_KEYS = 10 };
@@ -296,14 +299,14 @@ void symex_add_sum_lemmas(SymExec *ex)
     }
 }
 
-/* ---- loops --------------------------------------------------------------------------------- */
+/* ---- summarising loops ----------------------------------------------------------------------- */
 
 typedef struct Changes {
     HBlock *body;
     HExpr **alias_of;
     const HLocal *all[MAX_VARIABLES];
     uint32_t n;
-    bool others; /* the body changes something else, too */
+    bool others; /* the body also modifies something that is not in `all` */
 } Changes;
 
 static void add_change(void *user, HExpr **at)
@@ -332,7 +335,8 @@ static HExpr *list_of(const HStmt *s)
     return whole && hir_is_place(hi->prim.args.data[0]) ? hi->prim.args.data[0] : NULL;
 }
 
-/* How a loop ends early: with constants in the variables, or with a constant result. */
+/* How a loop exits early. A plain exit returns a constant, or breaks with a constant in every
+   modified variable. */
 typedef struct EarlyExit {
     bool is_plain, returns;
     const SVal *result;
@@ -361,7 +365,7 @@ static EarlyExit end_of(const SymExec *ex, const Iteration *r, const Activation 
     return e;
 }
 
-/* Whether variables that do not only grow are the same before the next round. */
+/* Whether an iteration that does not exit leaves all variables but the accumulators unchanged. */
 static bool is_unchanged(const Iteration *r, const Reduction *t, const Changes *c)
 {
     for (uint32_t i = 0; i < c->n && !f_is_false(r->next.path_cond); i++) {
@@ -373,9 +377,9 @@ static bool is_unchanged(const Iteration *r, const Reduction *t, const Changes *
     return true;
 }
 
-/* Describes the total that a loop computes in a variable, or with `of` NULL whether it ends early.
-   Returns NULL if the parts depend on more than the element. What the loop changes is unknown in
-   `any`, through unknown numbers from `mark` on. `end` may be NULL. */
+/* Returns the reduction that the loop computes in `of`, or the count of early exits if `of` is
+   NULL. Returns NULL if the body may trap, or a contribution depends on earlier iterations. See
+   symex_find_sums for `havocked` and `mark`. If `end` is not NULL, it receives the early exit. */
 static Reduction *find_reduction(SymExec *ex, HStmt *s, const SymState *havocked, uint32_t mark,
                                  const HLocal *of, const Changes *c, EarlyExit *end)
 {
@@ -425,7 +429,7 @@ static Reduction *find_reduction(SymExec *ex, HStmt *s, const SymState *havocked
     return good ? t : NULL;
 }
 
-/* The number in a variable after the loop: it was `start` before. */
+/* Returns an accumulator's value after the loop, given its value `start` before the loop. */
 static const Formula *final_sum(SymExec *ex, const Reduction *t, const SVal *start)
 {
     const Formula *sum = total_of(ex, t, place_read(ex, &t->list));
@@ -437,7 +441,8 @@ static const SVal *local_value(const SymExec *ex, const HLocal *l)
     return ex->state.data[ex->frame->first + l->index].value;
 }
 
-/* Sets a variable after the loop. The program has trapped if the number does not fit. */
+/* Sets an accumulator to its final value. The sum is assumed to fit its type, because the loop
+   would have trapped otherwise. */
 static void set_accumulator(SymExec *ex, const HLocal *l, const Formula *sum)
 {
     Wide low, high;
@@ -461,7 +466,7 @@ static void set_ended(SymExec *ex, const Changes *c, const EarlyExit *end, const
     ex->state = state_merge(ex, &next, &ex->state);
 }
 
-/* What the body changes, apart from variables that it declares. */
+/* Returns the variables that the body modifies, excluding those declared inside it. */
 static Changes changes_of(SymExec *ex, HStmt *s)
 {
     Changes c = {.body = &s->range.body, .alias_of = hir_aliases(ex->program, ex->frame->fn)};
@@ -506,7 +511,7 @@ bool symex_summarize_loop(SymExec *ex, HStmt *s)
     return true;
 }
 
-/* ---- loops that are followed --------------------------------------------------------------- */
+/* ---- sums as loop invariants ----------------------------------------------------------------- */
 
 void symex_find_sums(SymExec *ex, HStmt *s, const SymState *havocked, uint32_t mark,
                      Accumulators *found)

@@ -1,18 +1,20 @@
-/* Constraints: what may be assumed of a valid value, and what a CHECK claims. */
+/* Constraints of symbolic values: the assumptions that a valid value provides, and the obligations
+   that a CHECK statement creates. */
 #include "prove/symex.h"
 
 #include "solver/solve.h"
 
 #include <assert.h>
 
-enum { MAX_ASSUME_DEPTH = 3 }; /* values in lists of values in lists */
+/* Constraints can read elements that have constraints of their own. */
+enum { MAX_ASSUME_DEPTH = 3 };
 
 static Formulas *formulas(SymExec *ex)
 {
     return ex->syms.f;
 }
 
-/* The condition that f returns `wanted`, and does not trap. */
+/* Returns the condition under which `f` returns `wanted` without trapping. */
 static const Formula *returns(SymExec *ex, HFunc *f, const SVal *const *args, bool wanted)
 {
     const Formula *before = ex->state.path_cond;
@@ -47,7 +49,7 @@ const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args)
     return returns(ex, f, args, false);
 }
 
-/* The payloads of a case matter only if the value is of that case. */
+/* Guards the condition `of` on a payload, so that it applies only if `v` has the payload's case. */
 static const Formula *in_case(SymExec *ex, const SVal *v, uint32_t part, const Formula *of)
 {
     if (v->type->kind != HT_VARIANT || f_is_true(of))
@@ -65,8 +67,9 @@ static bool is_opaque(const SVal *v)
 
 typedef void ItemFn(void *user, const SVal *item, const Formula *guard);
 
-/* Calls f for each known item of a list, map or set that may be invalid, and passes the condition
-   under which the item exists. Returns the condition under which there are other items. */
+/* Calls `f` on each known item of a collection that may be invalid, passing the condition under
+   which the item exists. Returns the condition under which the collection also has unknown
+   items. */
 static const Formula *each_item(SymExec *ex, const SVal *v, const Formula *guard, ItemFn *f,
                                 void *user)
 {
@@ -113,8 +116,9 @@ static const Formula *valid_items(SymExec *ex, const SVal *v)
     return f_and(f, items.all, f_or(f, f_not(f, more), f_fresh_bool(f, "valid")));
 }
 
-/* If `given`, the value is known to be valid, and only what follows from that is wanted. Of the
-   constraints of the value itself, only the first `count` are used. */
+/* Returns the conjunction of the first `count` constraints of `v` and all constraints of its parts.
+   If `given`, the result will be assumed; otherwise it will be checked, so values already known to
+   be valid are skipped, and unknown items may be invalid. */
 static const Formula *conditions(SymExec *ex, const SVal *v, bool given, uint32_t count)
 {
     const HType *t = v->type;
@@ -159,8 +163,8 @@ const Formula *symex_assumptions_before(SymExec *ex, const SVal *v, uint32_t cou
 
 /* ---- CHECK --------------------------------------------------------------------------------- */
 
-/* Claims the constraints of v and its parts. `when` limits the claim to the inputs for which the
-   part exists. */
+/* Records an obligation for each constraint of `v` and its parts. `guard` is the condition under
+   which `v` exists. */
 static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *guard);
 
 typedef struct Asserting {
@@ -185,7 +189,7 @@ static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *gu
         Asserting c = {ex, s};
         const Formula *more = each_item(ex, v, guard, assert_item, &c);
         g.owner = t->elem->validated ? t->elem : t->key;
-        if (!f_is_false(more)) /* these elements cannot be seen */
+        if (!f_is_false(more)) /* the unknown elements may be invalid */
             symex_trap_with(ex, g, f_and(f, more, f_fresh_bool(f, "violation")));
         return;
     }
@@ -200,8 +204,9 @@ static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *gu
     }
 }
 
-/* After a change, a program first tests the constraints that it can have broken, and checks the
-   value only if they do not hold. So it is valid on both ways. */
+/* After a modification, lowered code tests the affected constraints and runs CHECK only if one
+   fails. The value is thus valid on both branches; this marks it so if the solver can confirm
+   it. */
 void symex_try_mark_valid(SymExec *ex, HStmt *check)
 {
     enum { FEW_STEPS = 5000 };

@@ -6,11 +6,11 @@
 
 struct Formulas {
     Arena *arena;
-    Map table;   /* hash of a formula -> the latest one with it, linked through `chain` */
-    Map chain;   /* id + 1 -> an older formula with the same hash */
-    Map negated; /* id + 1 -> its negation */
-    Map lemmas;  /* id + 1 -> what is always true of it */
-    Map defined; /* id + 1 -> a FormulaVec: see f_definition */
+    Map table;   /* hash -> the newest formula with that hash; older ones are in `chain` */
+    Map chain;   /* id + 1 -> the next older formula with the same hash */
+    Map negated; /* id + 1 -> negation of the formula */
+    Map lemmas;  /* id + 1 -> conjunction of the formula's lemmas */
+    Map defined; /* id + 1 -> FormulaVec; see f_definition */
     uint32_t count, fresh_count;
     uint64_t work;
     const Formula *true_, *false_;
@@ -21,7 +21,7 @@ Arena *formulas_arena(Formulas *f)
     return f->arena;
 }
 
-/* ---- one address for equal formulas -------------------------------------------------------- */
+/* ---- hash-consing ---------------------------------------------------------------------------- */
 
 static uint64_t mix(uint64_t h, uint64_t v)
 {
@@ -54,7 +54,7 @@ static bool is_equal(const Formula *a, const Formula *b)
     return true;
 }
 
-/* The parts and factors of `x` are copied only if the formula is new. */
+/* Returns the canonical copy of `x`. Operands and coefficients are copied only if `x` is new. */
 static const Formula *intern(Formulas *f, const Formula *x)
 {
     uint64_t h = hash_of(x);
@@ -124,7 +124,7 @@ FormulaVec *f_definition(Formulas *f, const Formula *of, bool *is_new)
     return all;
 }
 
-/* ---- limits -------------------------------------------------------------------------------- */
+/* ---- bounds ---------------------------------------------------------------------------------- */
 
 static Wide low_sum(Wide a, Wide b)
 {
@@ -138,7 +138,8 @@ static Wide high_sum(Wide a, Wide b)
     return a == WIDE_MAX || b == WIDE_MAX || !wide_add(a, b, &sum) ? WIDE_MAX : sum;
 }
 
-/* The least and greatest product of numbers in two ranges, or no limits. */
+/* Computes bounds of a * b by interval arithmetic. If an operand is unbounded or a product
+   overflows, only the sign is kept. */
 static void product_bounds(const Formula *a, const Formula *b, Wide *low, Wide *high)
 {
     const Wide x[2] = {a->low, a->high}, y[2] = {b->low, b->high};
@@ -157,14 +158,14 @@ static void product_bounds(const Formula *a, const Formula *b, Wide *low, Wide *
     }
 }
 
-/* A quotient or remainder is not further from 0 than the dividend. */
+/* Bounds a remainder, or a quotient with a non-negative divisor: both lie between 0 and `a`. */
 static void quotient_bounds(const Formula *a, Wide *low, Wide *high)
 {
     *low = a->low > 0 ? 0 : a->low;
     *high = a->high < 0 ? 0 : a->high;
 }
 
-/* ---- numbers ------------------------------------------------------------------------------- */
+/* ---- integer terms --------------------------------------------------------------------------- */
 
 const Formula *f_number(Formulas *f, Wide v)
 {
@@ -195,7 +196,8 @@ uint32_t f_fresh_count(const Formulas *f)
     return f->fresh_count;
 }
 
-/* Names tell which unknown numbers they were made from: "x?12.amount". */
+/* Whether the name mentions a fresh variable numbered `fresh_count` or higher. A derived name such
+   as "x?12.amount" contains the number of each fresh variable that it was derived from. */
 static bool is_newer_name(const char *name, uint32_t fresh_count)
 {
     for (const char *at = strchr(name, '?'); at; at = strchr(at + 1, '?'))
@@ -222,13 +224,13 @@ bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count)
     return predates(f->arena, &seen, a, fresh_count);
 }
 
-/* A sum under construction: parts in ascending order of their ids. */
+/* A sum under construction. Its operands are sorted by id. */
 typedef struct Sum {
     const Formula **operands;
     Wide *coeffs;
     uint32_t n;
     Wide constant;
-    bool overflow; /* a number did not fit */
+    bool overflow; /* a coefficient or the constant overflowed */
 } Sum;
 
 static uint32_t terms_of(const Formula *a)
@@ -250,7 +252,7 @@ static void put_term(Sum *s, const Formula *part, Wide coeff)
     s->coeffs[s->n++] = coeff;
 }
 
-/* Appends a + scale * b. */
+/* Stores a + scale * b in the empty sum `s`. */
 static void combine(Sum *s, const Formula *a, const Formula *b, Wide scale)
 {
     uint32_t i = 0, k = 0, n = terms_of(a), m = terms_of(b);
@@ -389,7 +391,7 @@ const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const F
                                 .high = a->high > b->high ? a->high : b->high});
 }
 
-/* ---- truths -------------------------------------------------------------------------------- */
+/* ---- Boolean formulas ------------------------------------------------------------------------ */
 
 const Formula *f_bool(Formulas *f, bool v)
 {
@@ -419,7 +421,7 @@ static const Formula *known_negation(Formulas *f, const Formula *a)
 
 enum { LOOK_BACK = 64 };
 
-/* Whether x, or its negation, is one of the latest conditions that were joined to a. */
+/* Whether `x` is among the last LOOK_BACK conjuncts of `a`. */
 static bool has_conjunct(const Formula *a, const Formula *x)
 {
     for (int i = 0; i < LOOK_BACK; i++) {
@@ -456,7 +458,7 @@ static uint32_t length_of(const Formula *a)
     return n;
 }
 
-/* The conditions of `a` after the first ones, which are `common`. */
+/* Returns the conjuncts of `a` that follow its prefix `common`. */
 static const Formula *rest_after(Formulas *f, const Formula *a, const Formula *common)
 {
     if (a == common)
@@ -464,7 +466,7 @@ static const Formula *rest_after(Formulas *f, const Formula *a, const Formula *c
     return f_and(f, rest_after(f, a->operands[0], common), a->operands[1]);
 }
 
-/* Returns the formula with which both begin, or NULL. */
+/* Returns the longest common prefix of two conjunctions, or NULL if there is none. */
 static const Formula *common_prefix(const Formula *a, const Formula *b)
 {
     uint32_t n = length_of(a), m = length_of(b);
@@ -485,8 +487,8 @@ const Formula *f_without_prefix(Formulas *f, const Formula *a, const Formula *b)
     return common ? rest_after(f, a, common) : a;
 }
 
-/* Two ways through a program begin with the same conditions. What they share is taken out, so that
-   a condition does not grow where the ways meet. */
+/* Factors out the conjuncts that `a` and `b` both start with. Path conditions share a prefix up to
+   the branch where they split, so this keeps them from growing when the paths merge again. */
 const Formula *f_or(Formulas *f, const Formula *a, const Formula *b)
 {
     if (f_is_true(a) || f_is_false(b) || a == b)
@@ -517,7 +519,7 @@ static const Formula *negate(Formulas *f, const Formula *a)
     case F_MUL:
     case F_DIV:
     case F_REM:
-    case F_ITE: assert(!f_is_number(a)); /* a number has no negation */
+    case F_ITE: assert(!f_is_number(a)); /* only Boolean formulas can be negated */
     }
     return intern(f, &(Formula){.kind = F_NOT, .operands = &a, .n = 1});
 }
@@ -533,7 +535,8 @@ const Formula *f_not(Formulas *f, const Formula *a)
     return n;
 }
 
-/* Divides the factors by what they have in common. The constant is handled by the caller. */
+/* Normalises the left side of "a <= 0", or of "a == 0" if `zero`, by dividing it by the GCD of its
+   coefficients. Sets *unsat if the equation has no integer solution. */
 static const Formula *divide_by_gcd(Formulas *f, const Formula *a, bool zero, bool *unsat)
 {
     Wide common = 0;
@@ -557,14 +560,15 @@ typedef const Formula *CompareFn(Formulas *f, const Formula *a);
 
 static const Formula *at_most_zero(Formulas *f, const Formula *a);
 
-/* Whether the limits of a number tell whether it is at most 0, or whether it is 0. */
+/* Whether the bounds of `a` alone decide "a <= 0" (if `at_most`) or "a == 0" (otherwise). */
 static bool is_decided(const Formula *a, bool at_most)
 {
     return a->low > 0 || (at_most ? a->high <= 0 : a->high < 0 || f_is_constant(a));
 }
 
-/* If a sum has only one part, and that is a choice between numbers whose limits decide the
-   comparison, what is left is a condition. Otherwise returns NULL. */
+/* Simplifies the comparison of `a` with zero if `a` is a linear function of one if-then-else term,
+   and bounds decide the comparison in every branch. Returns an equivalent formula over the branch
+   conditions, or NULL if this does not apply. */
 static const Formula *simplify_ite(Formulas *f, const Formula *a, CompareFn *compare)
 {
     const Formula *ite = a->kind == F_SUM && a->n == 1 ? a->operands[0] : a;
@@ -658,12 +662,12 @@ const Wide *model_get(const Model *m, const Formula *of)
     return map_get(&m->values, of->id + 1);
 }
 
-/* Parts are shared, and some formulas have more ways to a part than anybody can follow. So what was
-   computed is kept, unless the formula is small. */
+/* State for evaluating a formula under a model. A formula is a DAG that can have exponentially many
+   paths to a subformula, so results are memoised unless the formula is small. */
 typedef struct ModelEval {
     const Model *model;
     uint32_t visited;
-    Arena *arena; /* of `done`; made when it is needed */
+    Arena *arena; /* backs `memo`; created on first use */
     Map memo;     /* Formula.id + 1 -> Wide */
 } ModelEval;
 

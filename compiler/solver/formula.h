@@ -1,9 +1,11 @@
-/* Formulas about whole numbers: what is known where a program is, and what is claimed there. Equal
-   formulas have the same address. Sums are kept as linear combinations, and comparisons as
-   "sum <= 0" and "sum = 0" in lowest terms, so that `a < b` and `!(b <= a)` are one formula.
+/* Quantifier-free formulas over the integers, with uninterpreted functions. Formulas are
+   hash-consed, so structurally equal formulas have the same address. Sums are normalised to linear
+   combinations, and comparisons to "sum <= 0" or "sum = 0" in lowest terms, so that `a < b` and
+   `!(b <= a)` are the same formula.
 
-   Numbers are mathematical: nothing wraps. A constant that does not fit 128 bits becomes an unknown
-   number. Proofs stay sound, and a wrong counterexample fails when it is tried. */
+   Integers are mathematical and never wrap. A sum whose constant or coefficient overflows 128 bits
+   is replaced by a fresh variable. That keeps proofs sound; a spurious counterexample is rejected
+   when it is replayed. */
 #ifndef DOLC_SOLVER_FORMULA_H
 #define DOLC_SOLVER_FORMULA_H
 
@@ -12,22 +14,22 @@
 #include "solver/wide.h"
 
 typedef enum FormulaKind {
-    /* numbers */
-    F_SUM,    /* constant + Σ factor · part; a constant is a sum without parts */
-    F_SYMBOL, /* an unknown number, or a function of its parts about which nothing else is known */
-    F_MUL,    /* of two numbers that are no constants */
+    /* Integer terms. */
+    F_SUM,    /* constant + Σ coeff · operand; a constant is a sum without operands */
+    F_SYMBOL, /* an integer variable, or an uninterpreted function of its operands */
+    F_MUL,    /* product of two non-constant terms */
     F_DIV,    /* rounds towards zero */
     F_REM,    /* has the sign of the dividend */
-    F_ITE,    /* condition, number, number */
-    /* truths */
+    F_ITE,    /* if-then-else; the operands are a condition and two integer terms */
+    /* Boolean formulas. */
     F_TRUE,
     F_FALSE,
     F_AND,
     F_OR,
     F_NOT,
-    F_BOOL_VAR, /* an unknown truth, or a predicate of its parts */
-    F_LE_ZERO,  /* a sum that is at most 0 */
-    F_EQ_ZERO   /* a sum that is 0 */
+    F_BOOL_VAR, /* a Boolean variable, or an uninterpreted predicate of its operands */
+    F_LE_ZERO,  /* operand <= 0 */
+    F_EQ_ZERO   /* operand == 0 */
 } FormulaKind;
 
 typedef struct Formula Formula;
@@ -35,40 +37,43 @@ typedef VEC(const Formula *) FormulaVec;
 
 struct Formula {
     FormulaKind kind;
-    uint32_t id; /* in the order of creation */
+    uint32_t id; /* unique; assigned in order of creation */
     uint32_t n;
     const Formula *const *operands;
-    const Wide *coeffs; /* F_SUM: none is 0 */
-    Wide constant;      /* F_SUM */
-    Wide low, high;     /* numbers: the result is always in this range */
-    const char *name;   /* F_SYMBOL, F_BOOL_VAR */
+    const Wide *coeffs; /* F_SUM: one nonzero coefficient per operand */
+    Wide constant;      /* F_SUM only */
+    Wide low, high;     /* integer terms: inclusive bounds on the value */
+    const char *name;   /* F_SYMBOL and F_BOOL_VAR only */
 };
 
 typedef struct Formulas Formulas;
-/* Everything lives in the arena. */
+/* Creates a formula context. The context and all its formulas are allocated in `a`. */
 Formulas *formulas_new(Arena *a);
 Arena *formulas_arena(Formulas *f);
 
-/* How much was done with these formulas: it grows whenever one is asked for, and as `solve` works.
-   It does not depend on the machine, so it can limit the time that a proof takes. */
+/* A counter of the work done in this context. It increases with every formula that is constructed
+   and every step of `solve`. It is deterministic, so it can limit the effort of a proof without
+   making the verdict depend on the speed of the machine. */
 uint64_t f_work(const Formulas *f);
 void f_add_work(Formulas *f, uint64_t work);
 
 const Formula *f_number(Formulas *f, Wide v);
-/* `low` and `high` limit the number (WIDE_MIN, WIDE_MAX: no limit). They belong to the name: equal
-   names have equal limits. */
+/* Returns an integer variable, or an uninterpreted function applied to `n` operands. `low` and
+   `high` are its inclusive bounds (WIDE_MIN, WIDE_MAX: unbounded). All uses of a name must pass the
+   same bounds. */
 const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *operands, uint32_t n,
                         Wide low, Wide high);
-/* A new unknown number that is equal to no other formula. */
+/* Returns a fresh integer variable, distinct from every existing formula. */
 const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high);
-/* How many there are. Whether a formula speaks of none that were made after the first ones. */
+/* f_fresh_count returns the number of fresh variables created so far. Given an earlier count,
+   f_predates returns whether `a` mentions no fresh variable that was created since then. */
 uint32_t f_fresh_count(const Formulas *f);
 bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count);
 const Formula *f_add(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_sub(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_scale(Formulas *f, const Formula *a, Wide coeff);
 const Formula *f_mul(Formulas *f, const Formula *a, const Formula *b);
-/* A divisor of 0 gives 0. Programs trap there, so nobody relies on it. */
+/* Division by zero yields 0. A program traps in that case, so the value is never observed. */
 const Formula *f_div(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_rem(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const Formula *b);
@@ -80,12 +85,12 @@ const Formula *f_fresh_bool(Formulas *f, const char *name);
 const Formula *f_and(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_or(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_not(Formulas *f, const Formula *a);
-/* Returns the conditions of `a` after those with which `b` begins, too. */
+/* Returns the conjunction `a` without the leading conjuncts that it shares with `b`. */
 const Formula *f_without_prefix(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_le(Formulas *f, const Formula *a, const Formula *b); /* a <= b */
 const Formula *f_less(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_equal(Formulas *f, const Formula *a, const Formula *b);
-const Formula *f_iff(Formulas *f, const Formula *a, const Formula *b); /* of two truths */
+const Formula *f_iff(Formulas *f, const Formula *a, const Formula *b); /* a and b are Boolean */
 
 static inline bool f_is_true(const Formula *a)
 {
@@ -104,26 +109,27 @@ static inline bool f_is_constant(const Formula *a)
     return a->kind == F_SUM && a->n == 0;
 }
 
-/* Notes what is always true of a formula, for instance of a product that is written as a symbol.
-   `solve` and `smt_solve` use it wherever the formula occurs. */
+/* Attaches to the formula `of` a lemma that is always true, such as a bound on an uninterpreted
+   function. `solve` and `smt_solve` assume the lemma in every query that contains `of`. */
 void f_add_lemma(Formulas *f, const Formula *of, const Formula *lemma);
-const Formula *f_lemmas(const Formulas *f, const Formula *of); /* true if nothing is noted */
+const Formula *f_lemmas(const Formulas *f, const Formula *of); /* their conjunction; true if none */
 
-/* The conditions that follow from how a number is computed. `solve` keeps them here, because it
-   needs them for each formula that contains the number. *is_new: they are still to be added. */
+/* Returns the cached constraints that define a product, quotient, remainder or if-then-else term.
+   `solve` reuses them in every query that contains the term. *is_new is set if the vector was just
+   created, and the caller must fill it. */
 FormulaVec *f_definition(Formulas *f, const Formula *of, bool *is_new);
 
-/* A value for some symbols and facts. It gives every other one the value nearest to 0 in its
-   limits, or false. */
+/* An assignment of values to variables. An unassigned integer variable has the value closest to 0
+   within its bounds, and an unassigned Boolean variable is false. */
 typedef struct Model {
     Arena *arena;
-    Map values; /* maps Formula.id + 1 to a Wide * (0 and 1 for facts) */
+    Map values; /* Formula.id + 1 -> Wide *; Booleans are 0 or 1 */
 } Model;
 
 void model_set(Model *m, const Formula *of, Wide value);
-/* Returns the value, or NULL if the model has none for this symbol or fact. */
+/* Returns the value assigned to the variable, or NULL if it is unassigned. */
 const Wide *model_get(const Model *m, const Formula *of);
-/* Computes a formula. Returns false if a number does not fit. */
+/* Evaluates a formula under the model. Returns false on overflow. */
 bool model_value(const Model *m, const Formula *of, Wide *out);
 
 #endif

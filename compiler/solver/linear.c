@@ -5,22 +5,23 @@
 #include <string.h>
 
 typedef struct Rational {
-    Wide num, den; /* in lowest terms; `under` is positive */
+    Wide num, den; /* in lowest terms; `den` is positive */
 } Rational;
 
-/* Variables are the columns of the problem that occur in rows, then one for the sum of each row. */
+/* A simplex tableau. Its variables are the problem's columns that occur in some row, followed by
+   one slack variable per row. */
 typedef struct Simplex {
-    uint32_t nvars, nrows, noriginal; /* ninner: number of variables that are columns */
-    Rational *cells;                  /* nrows × nvars: a basic variable as a sum of the others */
+    uint32_t nvars, nrows, noriginal; /* `noriginal` counts the variables that are not slack */
+    Rational *cells; /* nrows × nvars; a row expresses a basic variable in nonbasic ones */
     Rational *value;
-    Wide *low, *high; /* by variable */
-    uint32_t *basic;  /* by row: its variable */
+    Wide *low, *high; /* bounds of each variable */
+    uint32_t *basic;  /* the basic variable of each row */
     bool *is_basic;
-    uint32_t *column; /* by inner variable: the column of the problem */
-    bool overflow;    /* a number did not fit */
+    uint32_t *column; /* the problem column of each original variable */
+    bool overflow;    /* a numerator or denominator overflowed */
 } Simplex;
 
-/* ---- fractions ----------------------------------------------------------------------------- */
+/* ---- rationals ------------------------------------------------------------------------------- */
 
 static const Rational zero = {0, 1};
 
@@ -70,7 +71,7 @@ static Rational inverse(Rational a)
     return a.num < 0 ? (Rational){-a.den, -a.num} : (Rational){a.den, a.num};
 }
 
-/* Compares with a whole number. */
+/* Returns -1, 0 or 1 if `a` is less than, equal to or greater than the integer `b`. */
 static int compare(Rational a, Wide b)
 {
     Wide floor = wide_floor_div(a.num, a.den);
@@ -79,7 +80,7 @@ static int compare(Rational a, Wide b)
     return a.num % a.den != 0;
 }
 
-/* ---- the table ----------------------------------------------------------------------------- */
+/* ---- the tableau ----------------------------------------------------------------------------- */
 
 static void *zeroed(size_t n, size_t size)
 {
@@ -169,7 +170,7 @@ static void simplex_new(Simplex *s, const Linear *l)
 
 /* ---- pivots -------------------------------------------------------------------------------- */
 
-/* Exchanges the basic variable of a row with `enter`. */
+/* Makes `enter` the basic variable of `row`. The row's current basic variable becomes nonbasic. */
 static void pivot(Simplex *s, uint32_t row, uint32_t enter)
 {
     uint32_t leave = s->basic[row];
@@ -191,7 +192,8 @@ static void pivot(Simplex *s, uint32_t row, uint32_t enter)
     s->is_basic[leave] = false;
 }
 
-/* Sets the basic variable of the row to a value by changing `enter`, then exchanges them. */
+/* Adjusts the nonbasic variable `enter` so that the basic variable of `row` equals `value`, then
+   pivots. */
 static void pivot_and_update(Simplex *s, uint32_t row, uint32_t enter, Wide value)
 {
     uint32_t leave = s->basic[row];
@@ -207,7 +209,8 @@ static void pivot_and_update(Simplex *s, uint32_t row, uint32_t enter, Wide valu
     pivot(s, row, enter);
 }
 
-/* The row whose basic variable is outside its limits and comes first, or nrows (Bland's rule). */
+/* Returns the row of the lowest-numbered basic variable that violates its bounds, or nrows if there
+   is none. Always choosing the lowest (Bland's rule) guarantees termination. */
 static uint32_t violated_row(const Simplex *s, bool *too_low)
 {
     uint32_t found = s->nrows;
@@ -263,13 +266,13 @@ SatResult linear_relaxation_feasible(const Linear *l)
     return a;
 }
 
-/* ---- whole numbers ------------------------------------------------------------------------- */
+/* ---- branch and bound ------------------------------------------------------------------------ */
 
 enum { MAX_BRANCH_DEPTH = 60 };
 
 static SatResult branch(const Linear *l, Wide *values, uint32_t depth);
 
-/* Solves with other limits of one column. */
+/* Solves the problem with the bounds of `column` replaced by [low, high]. */
 static SatResult branch_on_bounds(const Linear *l, uint32_t column, Wide low, Wide high,
                                   Wide *values, uint32_t depth)
 {
@@ -296,7 +299,8 @@ static SatResult either(SatResult first, SatResult second)
     return first == RESULT_UNKNOWN || second == RESULT_UNKNOWN ? RESULT_UNKNOWN : RESULT_UNSAT;
 }
 
-/* Solves with one more row, which makes the sum of `r` negative or positive. */
+/* Solves the problem with an extra row that forces the sum of the disequality `r` to be negative
+   (side 1) or positive (side -1). */
 static SatResult branch_on_sign(const Linear *l, const Row *r, int side, Wide *values,
                                 uint32_t depth)
 {
@@ -316,7 +320,7 @@ static SatResult branch_on_sign(const Linear *l, const Row *r, int side, Wide *v
     return a;
 }
 
-/* Returns the row of kind ROW_NE_ZERO whose sum is 0, or NULL. */
+/* Returns a ROW_NE_ZERO row that `values` violate, or NULL. */
 static const Row *violated_disequality(const Linear *l, const Wide *values, bool *overflow)
 {
     for (uint32_t i = 0; i < l->nrows; i++) {

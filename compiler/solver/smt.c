@@ -8,13 +8,13 @@ typedef struct Script {
     Out text;
     Arena *arena;
     const Formulas *formulas;
-    Map written;        /* Formula.id + 1 of what has a name */
-    FormulaVec symbols; /* unknown numbers and facts */
+    Map written;        /* set of Formula.id + 1 for the formulas that are already declared */
+    FormulaVec symbols; /* the integer and Boolean variables declared so far */
 } Script;
 
-enum { MAX_FORMULAS = 20000 }; /* larger ones are hardly ever decided */
+enum { MAX_FORMULAS = 20000 }; /* larger queries are rarely decided */
 
-/* ---- writing ------------------------------------------------------------------------------- */
+/* ---- writing the script ---------------------------------------------------------------------- */
 
 static void put_number(Out *o, Wide v)
 {
@@ -59,8 +59,8 @@ static void put_sum(Out *o, const Formula *a)
     out_str(o, " 0)");
 }
 
-/* `div` and `mod` of SMT-LIB leave a remainder that is never negative. With a dividend that is not
-   negative, that is division towards zero. */
+/* Writes truncating division or remainder. SMT-LIB's `div` and `mod` are Euclidean, which agrees
+   with truncation only for a non-negative dividend, so a negative dividend is negated first. */
 static void put_division(Out *o, const Formula *a)
 {
     Out x = {0}, y = {0};
@@ -74,7 +74,7 @@ static void put_division(Out *o, const Formula *a)
     out_free(&y);
 }
 
-/* Symbols with the same name and as many parts are one function. */
+/* Symbols with the same kind, name and arity are applications of one uninterpreted function. */
 static bool is_same_function(const Formula *a, const Formula *b)
 {
     return a->kind == b->kind && a->n == b->n && strcmp(a->name, b->name) == 0;
@@ -92,8 +92,8 @@ static const Formula *function_of(Script *s, const Formula *a)
     return a;
 }
 
-/* Begins: the name is equal to what follows. z3 takes many times longer for `define-fun`, because
-   it puts the body wherever the name occurs. */
+/* Declares a constant for `a` and opens an assertion that equates it with the body that the caller
+   writes next. `define-fun` would be many times slower, because z3 expands it at every use. */
 static void begin_definition(Out *o, const Formula *a, const char *sort)
 {
     out_printf(o, "(declare-const n%u %s)\n(assert (= n%u ", (unsigned)a->id, sort,
@@ -158,7 +158,7 @@ static void put_lemmas(Script *s, const Formula *of)
     out_str(&s->text, ")\n");
 }
 
-/* Gives a name to the formula and all its parts, parts first. */
+/* Declares the formula and all its subformulas, operands first. */
 static void put(Script *s, const Formula *a)
 {
     if (f_is_constant(a) || f_is_true(a) || f_is_false(a) || map_get(&s->written, a->id + 1) ||
@@ -167,7 +167,7 @@ static void put(Script *s, const Formula *a)
     for (uint32_t i = 0; i < a->n; i++)
         put(s, a->operands[i]);
     if (map_get(&s->written, a->id + 1))
-        return; /* what is known of a part speaks of this formula */
+        return; /* already declared by way of an operand's lemma */
     map_put(s->arena, &s->written, a->id + 1, s);
     if (a->kind == F_SYMBOL || a->kind == F_BOOL_VAR) {
         put_symbol(s, a);
@@ -192,9 +192,9 @@ static void put_script(Script *s, const Formula *query, uint64_t steps)
     out_str(&s->text, "(echo \"done\")\n");
 }
 
-/* ---- reading ------------------------------------------------------------------------------- */
+/* ---- parsing the response -------------------------------------------------------------------- */
 
-/* Takes the next line, and returns false at the end. */
+/* Reads the line at *at and advances past it. Returns false if no complete line is left. */
 static bool next_line(const char **at, const char **line, size_t *n)
 {
     const char *end = *at ? strchr(*at, '\n') : NULL;
@@ -241,8 +241,8 @@ static bool read_model(const Script *s, const char *at, Model *m)
     return true;
 }
 
-/* Whether the solver has come to the end of the script. Its exit code tells nothing: z3 calls it an
-   error that an impossible formula has no values. */
+/* Whether the solver ran the whole script. Its exit code cannot be used for this, because z3
+   reports an error when the script requests values after `unsat`. */
 static bool is_complete(const Out *response)
 {
     static const char end[] = "\ndone\n";

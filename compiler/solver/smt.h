@@ -1,6 +1,6 @@
-/* Asks a separate program that speaks SMT-LIB 2 (https://smt-lib.org), such as z3. Nothing that it
-   does can end this process, and none of its answers is believed alone: a model is computed again,
-   and what it calls impossible should be tried with values. */
+/* Interface to an external solver that speaks SMT-LIB 2 (https://smt-lib.org), such as z3. The
+   solver runs as a child process and is not trusted: this module re-evaluates every model, and
+   callers should cross-check an unsat result with concrete tests. */
 #ifndef DOLC_SOLVER_SMT_H
 #define DOLC_SOLVER_SMT_H
 
@@ -8,13 +8,14 @@
 #include "solver/linear.h"
 
 typedef struct SmtOptions {
-    const char *program; /* found through PATH */
-    uint64_t steps;      /* z3 counts them as `rlimit` */
-    int timeout_ms;      /* milliseconds without any answer, after which the program is ended */
-    bool *failed;        /* set if it is missing, or ended without an answer */
+    const char *program; /* looked up in PATH */
+    uint64_t steps;      /* resource limit, passed to z3 as `rlimit` */
+    int timeout_ms;      /* the solver is killed after this long without output */
+    bool *failed;        /* set if the solver is missing, times out or exits without a result */
 } SmtOptions;
 
-/* Like `solve`. For RESULT_UNKNOWN, *why is a text in the arena of the formulas. */
+/* Like `solve`, but runs the external solver. For RESULT_UNKNOWN, *why is set to an explanation
+   that is valid as long as the arena of `f`. */
 SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Model *m,
                     const char **why);
 

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A number or fact that conditions are about. */
+/* A variable of the linear problem: an integer or Boolean variable, or a nonlinear term. */
 typedef struct Column {
     const Formula *of;
     const Formula *lemmas;
-    FormulaVec defined; /* conditions that follow from how the number is computed */
+    FormulaVec defined; /* constraints that relate the term to its operands */
 } Column;
 
 typedef struct Problem {
@@ -17,19 +17,19 @@ typedef struct Problem {
     VEC(Column) columns;
     Map column_of; /* Formula.id + 1 -> column + 1 */
     Map rows;      /* Formula.id + 1 of a comparison -> its Row */
-    Map seen;      /* Formula.id + 1 of what was collected */
+    Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
     uint64_t steps;
     Model *model;
     const Formula *query;
 } Problem;
 
-/* What is assumed on one way through the disjunctions. */
+/* A node of the search tree: everything that is assumed on one branch. */
 typedef struct Node {
-    Wide *low, *high; /* by column */
-    bool *active;     /* by column: whether what defines it has been assumed */
+    Wide *low, *high; /* current bounds of each column */
+    bool *active;     /* per column: its lemmas and definition have been assumed */
     VEC(const Row *) rows;
-    FormulaVec open; /* disjunctions that are not decided */
-    bool checked;    /* the rows were found possible, and none was added since */
+    FormulaVec open; /* disjunctions that are still undecided */
+    bool checked;    /* the rational relaxation has been checked since the last row was added */
     bool conflict;
 } Node;
 
@@ -49,7 +49,8 @@ static bool is_small(Wide a)
     return a > -max && a < max;
 }
 
-/* (x - a)(y - b) has a known sign if a and b are limits of x and y. */
+/* Adds the McCormick envelope of z = x * y: if a is a bound of x and b is a bound of y, the sign of
+   (x - a)(y - b) is known, which gives a linear bound on z. */
 static void define_product(Formulas *f, FormulaVec *to, const Formula *z)
 {
     const Formula *x = z->operands[0], *y = z->operands[1];
@@ -126,7 +127,7 @@ static void add_column(Problem *p, const Formula *a)
         collect(p, new.defined.data[i]);
 }
 
-/* Finds the columns of everything that may be assumed, including negations. */
+/* Creates a column for every variable and nonlinear term in `a`, its lemmas and its definitions. */
 static void collect(Problem *p, const Formula *a)
 {
     if (map_get(&p->seen, a->id + 1))
@@ -154,7 +155,7 @@ static void collect(Problem *p, const Formula *a)
         collect(p, a->operands[i]);
 }
 
-/* ---- conditions ---------------------------------------------------------------------------- */
+/* ---- assumptions ----------------------------------------------------------------------------- */
 
 static const Row *row_of(Problem *p, const Formula *a)
 {
@@ -179,7 +180,7 @@ static const Row *row_of(Problem *p, const Formula *a)
     return r;
 }
 
-/* The least and greatest sum within the limits of the node. */
+/* Computes the bounds of the row's sum from the node's column bounds. */
 static void row_bounds(const Node *n, const Row *r, Wide *low, Wide *high)
 {
     *low = *high = r->constant;
@@ -213,7 +214,7 @@ static Ternary evaluate_row(const Node *n, const Row *r)
     return apart == (r->kind == ROW_NE_ZERO) ? TERNARY_TRUE : TERNARY_FALSE;
 }
 
-/* Whether a formula is decided by the limits; looks at no more than *left parts of it. */
+/* Evaluates `a` using only the node's bounds. Gives up after visiting *left subformulas. */
 static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *left)
 {
     if (*left == 0)
@@ -285,9 +286,10 @@ static void assume(Problem *p, Node *n, const Formula *a)
     }
 }
 
-/* ---- limits -------------------------------------------------------------------------------- */
+/* ---- bound propagation ----------------------------------------------------------------------- */
 
-/* Limits the i-th column of a sum that must be at most 0. `least` is the least sum of the row. */
+/* Tightens the bounds of the row's i-th column, given that side * sum <= 0. `min_sum` is the
+   minimum of side * sum. Returns whether a bound changed. */
 static bool tighten(Node *n, const Row *r, uint32_t i, int side, Wide min_sum)
 {
     uint32_t c = r->columns[i];
@@ -343,7 +345,7 @@ static bool propagate_row(Node *n, const Row *r)
     return changed;
 }
 
-/* The limits of a number within those of the node. */
+/* Copies the term `a` to *out, with the bounds that follow from the node's column bounds. */
 static void term_bounds(const Problem *p, const Node *n, const Formula *a, Formula *out)
 {
     *out = *a;
@@ -366,7 +368,8 @@ static void term_bounds(const Problem *p, const Node *n, const Formula *a, Formu
     }
 }
 
-/* Products and quotients of numbers that are not negative grow with the first operand. */
+/* Tightens the bounds of a product or quotient of non-negative operands by interval arithmetic.
+   Returns whether a bound changed. */
 static bool propagate_operation(const Problem *p, Node *n, uint32_t c)
 {
     const Formula *of = p->columns.data[c].of;
@@ -404,7 +407,8 @@ static bool propagate_bounds(Problem *p, Node *n)
     return changed;
 }
 
-/* Drops disjunctions that hold, and assumes the only side that can hold. */
+/* Unit propagation: drops each disjunction that is already true, and where one side is false,
+   assumes the other. Returns whether anything was assumed. */
 static bool propagate_open(Problem *p, Node *n)
 {
     bool changed = false;
@@ -470,8 +474,8 @@ static Node copy_node(Problem *p, const Node *n)
     return c;
 }
 
-/* Finds whole numbers, and computes the goal with them. The goal may still be false, because
-   products are only limited. */
+/* Solves a node that has no open disjunctions, and checks the solution against the query. The check
+   can fail because nonlinear terms are only approximated; the result is then unknown. */
 static SatResult finish(Problem *p, const Node *n)
 {
     Linear l = linear_of(p, n);
@@ -492,7 +496,8 @@ static SatResult finish(Problem *p, const Node *n)
     return RESULT_SAT;
 }
 
-/* Returns a disjunction with few parts, so that a split decides much. */
+/* Returns the index of the disjunction to split on, preferring one whose sides are both
+   literals. */
 static uint32_t choose_split(const Node *n)
 {
     uint32_t best = 0;
@@ -532,22 +537,22 @@ static SatResult search(Problem *p, Node *n)
     if (first == RESULT_SAT)
         return first;
     const Formula *not_first = f_not(p->f, split->operands[0]);
-    if (not_first->kind > F_OR) /* without a further split */
+    if (not_first->kind > F_OR) /* a literal, so assuming it causes no further split */
         assume(p, n, not_first);
     assume(p, n, split->operands[1]);
     SatResult second = n->conflict ? RESULT_UNSAT : search(p, n);
     return second == RESULT_UNSAT ? first : second;
 }
 
-/* ---- functions ----------------------------------------------------------------------------- */
+/* ---- uninterpreted functions ----------------------------------------------------------------- */
 
 static bool is_same_function(const Formula *a, const Formula *b)
 {
     return a->kind == b->kind && a->n == b->n && a->n && strcmp(a->name, b->name) == 0;
 }
 
-/* If a and b are the same function of equal numbers, but the model gives them different results,
-   returns the condition that forbids this, otherwise NULL. */
+/* `a` and `b` are applications of one function. If the model gives them equal arguments but
+   different results, returns the congruence lemma that rules this out; otherwise returns NULL. */
 static const Formula *congruence_lemma(Formulas *f, const Model *m, const Formula *a,
                                        const Formula *b)
 {
@@ -602,7 +607,8 @@ static SatResult solve_once(Formulas *f, const Formula *query, uint64_t *steps, 
     return a;
 }
 
-/* That a function gives equal results for equal numbers is assumed only where a model breaks it. */
+/* Uninterpreted functions are handled by lazy Ackermann expansion: a congruence lemma is added only
+   when a model violates it, and the query is then solved again. */
 SatResult solve(Formulas *f, const Formula *query, uint64_t steps, Model *m)
 {
     enum { MAX_REFINEMENTS = 20 };

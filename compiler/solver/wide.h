@@ -1,15 +1,15 @@
-/* Whole numbers of 128 bits. Every operation tells whether its result fits, so that no conclusion
-   ever rests on a number that wrapped. */
+/* 128-bit integers with checked arithmetic. Addition and multiplication report overflow, so that no
+   proof depends on a wrapped value. */
 #ifndef DOLC_SOLVER_WIDE_H
 #define DOLC_SOLVER_WIDE_H
 
 #include "util/out.h"
 
-/* Aligned as arenas align. */
+/* The alignment is lowered to 8 bytes, which is all that arenas guarantee. */
 __extension__ typedef __int128 Wide __attribute__((aligned(8)));
 __extension__ typedef unsigned __int128 UWide __attribute__((aligned(8)));
 
-/* The least and the greatest number stand for "no limit"; no operation returns them. */
+/* The two extreme values mean "unbounded". wide_add and wide_mul never produce them. */
 #define WIDE_MAX ((Wide)(~(UWide)0 >> 1))
 #define WIDE_MIN (-WIDE_MAX - 1)
 
@@ -18,7 +18,7 @@ static inline bool wide_is_finite(Wide a)
     return a != WIDE_MIN && a != WIDE_MAX;
 }
 
-/* Each returns false, and leaves *out alone, if the result does not fit. */
+/* wide_add and wide_mul return false on overflow, and then leave *out unchanged. */
 static inline bool wide_add(Wide a, Wide b, Wide *out)
 {
     UWide sum = (UWide)a + (UWide)b;
@@ -72,7 +72,8 @@ static inline Wide wide_gcd(Wide a, Wide b)
 }
 
 void wide_print(Out *o, Wide v);
-/* Parses all of s[0, n) as digits. Returns false if it has other characters or does not fit. */
+/* Parses s[0, n) as a decimal number without a sign. Returns false if the string is empty, contains
+   a non-digit or overflows. */
 bool wide_parse(const char *s, size_t n, Wide *out);
 
 #endif

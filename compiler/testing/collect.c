@@ -1,4 +1,4 @@
-/* Finds the tests that a program contains. */
+/* Test discovery: lists the tests of a program. */
 #include "testing/generated.h"
 
 #include "sema/flow.h"
@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the text of `#[fails("text")]`, "" for `#[fails]`, and NULL if there is neither. */
+/* Returns "text" for `#[fails("text")]`, "" for `#[fails]`, and NULL without the attribute. */
 static const char *expected_trap(const Tests *t, const Attrs *attrs)
 {
     for (uint32_t i = 0; attrs && i < attrs->len; i++) {
@@ -32,7 +32,7 @@ static void add(Tests *t, const Test *one)
         vec_push(t->session->arena, &t->all, *one);
 }
 
-/* Returns the text between the quotes of the symbol `test "…"`. */
+/* Returns the quoted title from a symbol of the form `test "…"`. */
 static const char *title(const Tests *t, Sym name)
 {
     const char *first = strchr(name->text, '"'), *last = strrchr(name->text, '"');
@@ -49,7 +49,7 @@ static void add_written(Tests *t, const Def *d, HFunc *run)
     add(t, &one);
 }
 
-/* The tests of other DOL tools are sentences, such as "when container starts". */
+/* Adds, as skipped, the tests in the prose style of other DOL tools ("when container starts"). */
 static void add_prose(Tests *t, const Module *m)
 {
     for (uint32_t i = 0; m->unit && i < m->unit->decls.len; i++) {

@@ -20,7 +20,7 @@ void coverage_note(void *user, const HFunc *f, Span at)
 typedef struct Counter {
     const Tests *tests;
     Coverage *out;
-    const uint64_t *spans; /* that have run, sorted */
+    const uint64_t *spans; /* the span_key of each executed span, sorted */
     uint32_t n;
 } Counter;
 
@@ -30,7 +30,7 @@ static int by_key(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Whether something in the text has run. */
+/* Whether any executed span lies within `in`. */
 static bool has_run(const Counter *c, Span in)
 {
     uint32_t lo = 0, hi = c->n;
@@ -56,7 +56,7 @@ static void count(Counter *c, CoveredKind kind, Span at, bool ran)
         vec_push(c->tests->session->arena, &c->out->never, never);
 }
 
-/* A branch without a statement has nothing that could run. */
+/* Counts a branch, unless it is empty and so has nothing to execute. */
 static void branch(Counter *c, const Expr *e)
 {
     bool empty =

@@ -1,4 +1,4 @@
-/* Which functions, branches and constraints the tests run. */
+/* Test coverage of functions, branches and constraints. */
 #ifndef DOLC_TESTING_COVERAGE_H
 #define DOLC_TESTING_COVERAGE_H
 
@@ -14,12 +14,12 @@ typedef struct Uncovered {
 
 typedef struct Coverage {
     uint32_t all[COVERED_KINDS], run[COVERED_KINDS];
-    VEC(Uncovered) never; /* what no test runs, by place */
+    VEC(Uncovered) never; /* the items that no test executed, in source order */
 } Coverage;
 
-/* Is called by the evaluator (EvalOptions.ran) with `t`; notes the place in `t->ran_by`. */
+/* Callback for EvalOptions.ran, where `t` is the Tests. Records the span in `t->ran_by`. */
 void coverage_note(void *t, const HFunc *f, Span at);
-/* Compares what has run with the sources of the requested modules. */
+/* Computes the coverage of the requested modules from the recorded spans. */
 void coverage_of(const Tests *t, Coverage *out);
 
 #endif

@@ -1,5 +1,5 @@
-/* Calls pure functions with generated arguments. Arguments keep the constraints of their types, so
-   each trap that the function does not announce with `requires` is a fault. */
+/* Property-based testing of pure functions. The generated arguments are valid, so a trap is a bug,
+   unless it is a deliberate rejection or a resource limit. */
 #include "testing/generated.h"
 
 #include "testing/shrink.h"
@@ -13,9 +13,9 @@ typedef struct TestCase {
     ValueGenerator *generator;
     HFunc *fn;
     Sample **args;
-    bool was_slow; /* it was stopped after GENERATED_STEPS */
-    bool rejected; /* the arguments break what the function requires */
-    HTrap kind;    /* of the trap that is being shrunk */
+    bool was_slow; /* the last call exceeded GENERATED_STEPS */
+    bool rejected; /* the last arguments violated a precondition */
+    HTrap kind;    /* with `at`, the trap that shrinking must preserve */
     Span at;
 } TestCase;
 
@@ -34,10 +34,9 @@ bool generated_applies(const HFunc *f)
 bool generated_is_failure(const EvalTrap *t)
 {
     switch (t->kind) {
-    case HTRAP_REQUIRES: /* the caller's fault, and here the caller is the generator */
-        return t->calls > 1;
+    case HTRAP_REQUIRES: /* in the outermost call, the generator is to blame */ return t->calls > 1;
     case HTRAP_USER:
-    case HTRAP_EXPECT: /* a refusal with a reason */
+    case HTRAP_EXPECT: /* a deliberate rejection */
     case HTRAP_UNFINISHED:
     case HTRAP_STEPS:
     case HTRAP_DEPTH:
@@ -47,15 +46,15 @@ bool generated_is_failure(const EvalTrap *t)
     }
 }
 
-/* `a - b` traps where the difference does not exist. That is what an operator is expected to do, so
-   it is a fault only of functions that use it. */
+/* Whether the trap is an overflow or a division by zero directly inside a user-defined operator.
+   Built-in operators trap in the same way, so only the operator's callers are blamed. */
 static bool is_arithmetic(const HFunc *f, const EvalTrap *t)
 {
     return t->calls == 1 && text_operator(f) &&
            (t->kind == HTRAP_OVERFLOW || t->kind == HTRAP_DIV_ZERO);
 }
 
-/* Calls the function. Returns whether it has a fault; then eval_trap tells which. */
+/* Calls the function and returns whether the test case fails. If so, eval_trap has the details. */
 static bool call_fails(TestCase *t)
 {
     Eval *ev = t->generator->ev;
@@ -87,7 +86,7 @@ static void shrink(TestCase *t)
     t->kind = eval_trap(t->generator->ev)->kind;
     t->at = eval_trap(t->generator->ev)->span;
     shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
-    call_fails(t); /* runs the smallest input again, because its trap is reported */
+    call_fails(t); /* rerun the shrunk input, so that eval_trap describes its trap */
 }
 
 static void report(Tests *t, Test *one, TestCase *test_case)
@@ -106,7 +105,8 @@ static void report(Tests *t, Test *one, TestCase *test_case)
     test_notes(t->session, d, trap);
 }
 
-/* Tries one set of arguments. Returns NULL if the function accepted them, else why not. */
+/* Generates and runs one test case. Returns NULL if the function accepted the arguments, and
+   otherwise the reason why the case does not count. */
 static const char *try_once(Tests *t, Test *one, TestCase *test_case)
 {
     ValueGenerator *m = test_case->generator;
@@ -126,7 +126,7 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
 
 void generated_function(Tests *t, Test *one)
 {
-    /* Some arguments make a function run for long. They are no fault, and not waited for. */
+    /* Some arguments make a function run for a long time. Such calls are cut off, and pass. */
     const EvalOptions options = {.steps = GENERATED_STEPS, .ran = t->ran, .ran_user = t};
     Eval *ev = eval_new(t->hir, &options);
     ValueGenerator m = generator_for_test(t, one, ev);

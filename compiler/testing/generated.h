@@ -1,4 +1,5 @@
-/* What the generated tests of functions and systems share. */
+/* Property-based testing of functions and systems, in the style of QuickCheck (Claessen and Hughes,
+   2000): generate inputs, run them, and shrink any that fail. */
 #ifndef DOLC_TESTING_GENERATED_H
 #define DOLC_TESTING_GENERATED_H
 
@@ -7,15 +8,16 @@
 
 enum { SHRINK_TRIES = 3000 };
 
-/* Returns a generator whose values depend only on the seed and the name of the test. The caller
-   frees its arena. */
+/* Returns a generator that is seeded from the run's seed and the test's name, so that tests do not
+   influence each other. The caller frees its arena. */
 ValueGenerator generator_for_test(const Tests *t, const Test *one, Eval *ev);
-/* Whether the function is exported, pure, and takes arguments that can be made. */
+/* Whether `f` can be tested: it is public and pure, and its arguments can be generated. */
 bool generated_applies(const HFunc *f);
-/* Whether a trap in an outermost call with valid arguments is a fault of the program. */
+/* Whether a trap in a call with valid arguments is a bug, as opposed to a deliberate rejection or a
+   resource limit. */
 bool generated_is_failure(const EvalTrap *t);
 
-/* Both make an evaluator of their own. */
+/* Each of these runs one test in a new evaluator, and sets the test's status. */
 void generated_function(Tests *t, Test *one);
 void generated_system(Tests *t, Test *one);
 

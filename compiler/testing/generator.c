@@ -8,7 +8,8 @@
 #include <string.h>
 
 enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000 };
-enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 }; /* if a constraint wants so many */
+/* Upper bounds on the lengths that constraints can require. */
+enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 };
 
 /* splitmix64, by Sebastiano Vigna: https://prng.di.unimi.it/splitmix64.c */
 uint64_t random_next(uint64_t *state)
@@ -53,7 +54,8 @@ static Range range_of(const HType *t)
     }
 }
 
-/* 2^63 and 2^64 stand for the greatest integers, which a double cannot hold. */
+/* Converts a number to a value of type `t`. A double cannot represent INT64_MAX or UINT64_MAX, so
+   2^63 and 2^64 are mapped to them. */
 static Word word_of_number(const HType *t, double v)
 {
     if (t->kind == HT_F32)
@@ -77,7 +79,7 @@ static Range in_reach(const ValueGenerator *m, Range r)
     return r;
 }
 
-/* Prefers the ends of the range, zero, small numbers, and those that occurred before. */
+/* Picks a number in the range, with a bias to the endpoints, zero, small numbers and the pool. */
 static double pick(ValueGenerator *m, const HType *t, Range r)
 {
     uint64_t *random = &m->random;
@@ -94,7 +96,7 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
         if (seen)
             v = number_of_word(t, m->seen.words[random_below(random, seen)]);
         break;
-    default: { /* small numbers as often as large ones; in a narrow range, all equally often */
+    default: { /* log-uniform; for a narrow integer range, uniform half of the time */
         double unit = (double)(random_next(random) >> 11) * 0x1p-53, width = r.hi - r.lo;
         if (width <= NARROW && !is_float(t) && random_below(random, 2)) {
             v = r.lo + floor(unit * (width + 1));
@@ -109,7 +111,7 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
     return v >= r.lo && v <= r.hi ? v : r.lo + floor((r.hi - r.lo) / 2);
 }
 
-/* ---- texts ---- */
+/* ---- strings ---- */
 
 static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
 {
@@ -137,22 +139,22 @@ static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
     return s;
 }
 
-/* ---- what the rules of a record leave open ---- */
+/* ---- solving the linear constraints ---- */
 
 typedef struct Solver {
     ValueGenerator *m;
     const Constraints *constraints;
-    uint32_t n;      /* leaves */
-    Range *ranges;   /* of the values, then of the lengths */
-    uint64_t *cases; /* the allowed cases, a bit each; of 64 and more only the first are used */
+    uint32_t n;      /* number of leaves */
+    Range *ranges;   /* 2n ranges: of each leaf's value, then of each leaf's length */
+    uint64_t *cases; /* per leaf, a bit set of allowed cases; only the first 64 cases are used */
     const Constraint **strings;
     VEC(const Constraint *) inequalities;
-    VEC(uint32_t)
-    *inequalities_of; /* for each range, the positions of the rules in `most` that use it */
+    /* Per range, the indexes of the inequalities that mention it. */
+    VEC(uint32_t) *inequalities_of;
     uint32_t depth;
 } Solver;
 
-/* Whether a value that keeps the rule as far as it is known may still break it. */
+/* Whether the constraint is opaque or has an opaque conjunct, so that a solution may violate it. */
 static bool has_opaque(const Constraint *r)
 {
     if (r->kind == CONSTRAINT_OPAQUE)
@@ -163,7 +165,7 @@ static bool has_opaque(const Constraint *r)
     return false;
 }
 
-/* Prefers an alternative that is known in full. */
+/* Picks a random branch of a disjunction, preferring one without opaque parts. */
 static const Constraint *choose(Solver *s, const Constraint *any)
 {
     const Constraint *r = NULL;
@@ -198,8 +200,8 @@ static double min_term(const Range *r, double coeff)
     return coeff > 0 ? coeff * r->lo : coeff * r->hi;
 }
 
-/* Returns the least sum of a rule without one of its terms. It is not the difference of two sums,
-   because a range such as that of UInt64 would swallow small numbers. */
+/* Returns the minimum of an inequality's sum without the term at index `term`. Subtracting the term
+   from the full sum would lose small values to rounding when a range is as wide as UInt64. */
 static double min_sum_without(const Solver *s, const Constraint *r, uint32_t term)
 {
     double sum = r->offset;
@@ -209,7 +211,7 @@ static double min_sum_without(const Solver *s, const Constraint *r, uint32_t ter
     return sum;
 }
 
-/* Narrows the ranges so that the sum of a rule can be at most 0. */
+/* Narrows the range of each variable in the inequality. Returns false if it is unsatisfiable. */
 static bool narrow(Solver *s, const Constraint *r, bool *changed)
 {
     for (uint32_t i = 0; i < r->terms.len; i++) {
@@ -244,7 +246,8 @@ static bool narrow_all(Solver *s)
     return true;
 }
 
-/* Narrows what the rules with the number i relate to it, and if need be everything. */
+/* Propagates a change of variable `i` through the inequalities that mention it, and then through
+   all inequalities if another range changed. Returns false on a conflict. */
 static bool narrow_around(Solver *s, uint32_t i)
 {
     bool changed = false;
@@ -262,14 +265,14 @@ static bool fix_number(Solver *s, uint32_t i)
         if (!is_number(t))
             return true;
         r->lo = r->hi = pick(s->m, t, *r);
-    } else if (r->lo > 0 || r->hi < s->m->size) { /* a rule speaks of the length */
+    } else if (r->lo > 0 || r->hi < s->m->size) { /* the length is constrained */
         double max = fmin(r->hi, r->lo + s->m->size);
         r->lo = r->hi = r->lo + random_below(&s->m->random, (uint32_t)(max - r->lo) + 1);
     }
     return narrow_around(s, i);
 }
 
-/* Finds the limits before anything is chosen. */
+/* Initialises the ranges and propagates the constraints. Returns false on a conflict. */
 static bool begin(Solver *s)
 {
     Arena *a = s->m->arena;
@@ -303,8 +306,8 @@ bool generator_bounds(ValueGenerator *m, const Constraints *constraints, Range *
     return true;
 }
 
-/* Chooses the numbers one after the other, beginning anywhere, and narrows what is left. Lengths
-   come first, so that they are not made long to fit a great number. */
+/* Fixes the variables one by one, starting at a random leaf, and propagates after each choice.
+   Lengths are fixed first, so that a large number cannot force a long string or list. */
 static bool solve(Solver *s)
 {
     Arena *a = s->m->arena;
@@ -324,7 +327,7 @@ static bool solve(Solver *s)
     return true;
 }
 
-/* ---- building ---- */
+/* ---- building values ---- */
 
 static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth);
 
@@ -425,7 +428,8 @@ static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth)
     return NULL;
 }
 
-/* `inside` is where the search is, innermost first, since types can contain themselves. */
+/* The types that has_system is visiting, innermost first. It stops the search on recursive
+   types. */
 typedef struct TypeStack {
     const HType *type;
     const struct TypeStack *outer;
@@ -485,7 +489,7 @@ Sample *generate_fields(ValueGenerator *m, HType *t)
     return s;
 }
 
-/* Returns the type of the first argument that could not be made, or NULL. */
+/* Returns the type of the first argument that could not be generated, or NULL on success. */
 static const HType *attempt_arguments(ValueGenerator *m, const HFunc *f, uint32_t first,
                                       const Constraints *constraints, Sample **args)
 {
@@ -520,7 +524,7 @@ const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t firs
     return missing ? missing : f->locals.data[first]->type;
 }
 
-/* ---- what occurred before ---- */
+/* ---- the pool ---- */
 
 static void pool_integer(ValueGenerator *m, Word w)
 {

@@ -1,55 +1,57 @@
-/* Makes values that keep the constraints of their types. The same seed gives the same values. */
+/* Generates random values that satisfy the constraints of their types. Linear constraints are
+   solved by bound propagation, and all others by rejection sampling. The output is determined by
+   the seed. */
 #ifndef DOLC_TESTING_GENERATOR_H
 #define DOLC_TESTING_GENERATOR_H
 
 #include "eval/sample.h"
 #include "testing/linear_constraints.h"
 
-enum { POOL_SIZE = 64 }; /* how many values of each kind are remembered */
+enum { POOL_SIZE = 64 }; /* capacity of each ring buffer in a Pool */
 
 typedef struct Range {
     double lo, hi;
 } Range;
 
 typedef struct Pool {
-    Word words[POOL_SIZE]; /* numbers */
+    Word words[POOL_SIZE]; /* integers */
     const Sample *strings[POOL_SIZE];
-    uint32_t nwords, nstrings; /* how many were added so far; the oldest are replaced */
+    uint32_t nwords, nstrings; /* total number added; new entries overwrite the oldest */
 } Pool;
 
 typedef struct ValueGenerator {
     Arena *arena;
     Eval *ev;
-    uint64_t random; /* state of the generator */
-    double reach;    /* greatest absolute number that is made unless a constraint wants more */
-    uint32_t size;   /* greatest length of lists and texts, likewise */
-    uint32_t left;   /* how many more attempts may be made for all values together */
-    Map constraints; /* maps an HType to its Rules */
-    Pool seen;       /* constants of the program, and values that occurred before */
+    uint64_t random; /* PRNG state */
+    double reach;    /* maximum magnitude of a number, unless a constraint requires more */
+    uint32_t size;   /* maximum length of a string or collection beyond its required minimum */
+    uint32_t left;   /* remaining attempts, shared by all values */
+    Map constraints; /* cache: HType or HFunc -> Constraints */
+    Pool seen;       /* constants from the program, and values seen earlier */
 } ValueGenerator;
 
 uint64_t random_next(uint64_t *state);
-uint32_t random_below(uint64_t *state, uint32_t n); /* n is at least 1 */
+uint32_t random_below(uint64_t *state, uint32_t n); /* uniform in [0, n); n must be > 0 */
 
-bool sample_is_valid(Eval *ev, const Sample *s); /* whether its constraints hold */
-/* Returns NULL if no value with the constraints of t was found. */
+bool sample_is_valid(Eval *ev, const Sample *s); /* evaluates its constraints */
+/* Returns a random valid value of type `t`, or NULL if none was found. */
 Sample *generate_value(ValueGenerator *m, HType *t);
-/* What the rules leave of the limits of each leaf, as LinearTerm numbers them, and of the cases
-   that it can have. Returns false if nothing is left. */
+/* Computes the range and the bit set of allowed cases for each leaf (see LinearTerm). Returns false
+   if the constraints leave no value. */
 bool generator_bounds(ValueGenerator *m, const Constraints *constraints, Range *ranges,
                       uint64_t *cases);
-/* Makes a value whose parts are valid, while its own constraints may be broken. Returns NULL if no
-   valid part was found. */
+/* Returns a value whose fields are valid, but which may violate its own constraints. Returns NULL
+   if no valid value was found for a field. */
 Sample *generate_fields(ValueGenerator *m, HType *t);
-/* Makes arguments for the parameters of f from `first` on, which also keep what f requires as
-   far as it speaks of them alone. Returns the type of which no value was found, or NULL. */
+/* Generates valid arguments for the parameters of `f` from index `first` on, guided by the linear
+   part of its preconditions. Returns NULL on success, or the type for which no value was found. */
 const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t first, Sample **args);
-/* Lets later values contain the numbers and texts in s. */
+/* Adds the integers and strings in `s` to the pool, so that later values can reuse them. */
 void generator_add_sample(ValueGenerator *m, const Sample *s);
-/* Remembers the constants in a function, which decide where it branches. */
+/* Adds the constants in `f` to the pool, because its branches often compare against them. */
 void generator_add_function(ValueGenerator *m, HFunc *f);
-/* Whether values of the type can be made: they contain no functions, and no systems, whose states
-   only their methods can reach. */
+/* Whether values of the type can be generated. Functions cannot, and neither can systems, whose
+   states must be reached through their methods. */
 bool can_generate(const HType *t);
 
 #endif

@@ -4,12 +4,12 @@
 
 #include <string.h>
 
-/* What a variable of a function means: a place in the record, or an expression of the caller. */
+/* Binds a parameter to a field of the record, or to the argument expression of an inlined call. */
 typedef struct Binding {
     const HLocal *local;
-    uint32_t leaf; /* first leaf of the place; used if `value` is NULL */
+    uint32_t leaf; /* the field's first leaf; used if `value` is NULL */
     const HExpr *value;
-    const struct Scope *outer; /* in which `value` is read */
+    const struct Scope *outer; /* the scope in which `value` is interpreted */
 } Binding;
 typedef struct Scope {
     VEC(Binding) bindings;
@@ -43,7 +43,7 @@ static const Binding *find(const Scope *s, const HLocal *l)
     return NULL;
 }
 
-/* Returns the first leaf of a place in the record, or NOWHERE. */
+/* Returns the first leaf of the field that `e` refers to, or NO_LEAF. */
 static uint32_t leaf_of(const Scope *s, const HExpr *e)
 {
     if (e->kind == HX_COPY)
@@ -62,7 +62,8 @@ static uint32_t leaf_of(const Scope *s, const HExpr *e)
     return leaf;
 }
 
-/* Binds the parameters of a call. Returns false if calls nest too deeply. */
+/* Binds the parameters of a call in *inner, to inline it. Returns false if calls nest too
+   deeply. */
 static bool enter(Reader *r, const Scope *s, const HExpr *e, Scope *inner)
 {
     const HFunc *f = e->call.fn;
@@ -74,7 +75,7 @@ static bool enter(Reader *r, const Scope *s, const HExpr *e, Scope *inner)
     return s->depth < MAX_CALL_DEPTH;
 }
 
-/* ---- numbers ---- */
+/* ---- linear expressions ---- */
 
 static bool is_integer(const HType *t)
 {
@@ -161,7 +162,7 @@ static bool constant(Reader *r, const HExpr *e, double coeff, Constraint *sum)
     return true;
 }
 
-/* Adds `times` times the number e to the sum. Returns false if it is not linear. */
+/* Adds coeff * e to `sum`. Returns false if `e` is not a linear expression. */
 static bool linear(Reader *r, const Scope *s, const HExpr *e, double coeff, Constraint *sum)
 {
     Scope inner;
@@ -210,7 +211,7 @@ static Constraint *both(Reader *r, ConstraintKind kind, const Constraint *a, con
     return constraint;
 }
 
-/* |a| <= b means a <= b and -a <= b. */
+/* Translates |a| <= b into a <= b and -a <= b. */
 static Constraint *distance_at_most(Reader *r, const Scope *s, const HExpr *a, const HExpr *b)
 {
     Constraint *above = new_constraint(r, CONSTRAINT_LE_ZERO),
@@ -221,7 +222,7 @@ static Constraint *distance_at_most(Reader *r, const Scope *s, const HExpr *a, c
     return both(r, CONSTRAINT_ALL, above, below);
 }
 
-/* a <= b, or a < b if `strict` */
+/* Translates a <= b, or a < b if `strict`. */
 static Constraint *at_most(Reader *r, const Scope *s, const HExpr *a, const HExpr *b, bool strict)
 {
     if (a->kind == HX_PRIM && a->prim.op == HP_ABS && !strict)
@@ -244,7 +245,7 @@ static const Constraint *string_equals(Reader *r, const Scope *s, const HExpr *o
     if (leaf == NO_LEAF || text->kind != HX_STRING || (negated && text->str.len))
         return new_constraint(r, CONSTRAINT_OPAQUE);
     Constraint *constraint = new_constraint(r, negated ? CONSTRAINT_LE_ZERO : CONSTRAINT_STRING);
-    if (negated) { /* 1 <= length */
+    if (negated) { /* `s != ""` means length >= 1 */
         LinearTerm t = {leaf + r->constraints->leaves.len, -1};
         vec_push(r->arena, &constraint->terms, t);
         constraint->offset = 1;
@@ -307,7 +308,7 @@ static const Constraint *comparison(Reader *r, const Scope *s, const HExpr *e, b
 
 static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, bool negated);
 
-/* One of the cases applies, and its block returns the wanted value. */
+/* Translates a switch into a disjunction: some case matches, and its block returns `!negated`. */
 static const Constraint *read_switch(Reader *r, const Scope *s, const HStmt *st, bool negated)
 {
     Constraint *any = new_constraint(r, CONSTRAINT_ANY);
@@ -334,7 +335,7 @@ static const Constraint *read_switch(Reader *r, const Scope *s, const HStmt *st,
     return known ? any : new_constraint(r, CONSTRAINT_OPAQUE);
 }
 
-/* Returns what follows if the block returns true, or false if `negated`. */
+/* Returns a constraint that is implied by the block returning `!negated`. */
 static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, bool negated)
 {
     const HStmt *st = b->stmts.len ? b->stmts.data[0] : NULL;
@@ -353,7 +354,7 @@ static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, 
                      read_block(r, s, otherwise, negated)));
 }
 
-/* Returns what follows if e is true, or false if `negated`. */
+/* Returns a constraint that is implied by `e` evaluating to `!negated`. */
 static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool negated)
 {
     Scope *inner = ARENA_NEW(r->arena, Scope);
@@ -379,7 +380,7 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
     }
 }
 
-/* ---- a whole record ---- */
+/* ---- records and calls ---- */
 
 static void add_leaves(Reader *r, HType *t)
 {
@@ -415,7 +416,7 @@ Constraints *constraints_of(Arena *a, Eval *ev, HType *t)
     return r.constraints;
 }
 
-/* Adds the laws about a single state as rules about its leaves, which come first. */
+/* Adds the system's single-state laws as constraints. The state's leaves must start at index 0. */
 static void add_laws(Reader *r, const HSystem *s, Constraint *all)
 {
     for (uint32_t i = 0; i < s->laws.len; i++) {
@@ -429,7 +430,7 @@ static void add_laws(Reader *r, const HSystem *s, Constraint *all)
     }
 }
 
-/* A function begins with its conditions: `if not(…) { trap requires }`. */
+/* Whether the statement is a lowered precondition: `if not(…) { trap requires }`. */
 static bool is_precondition(const HStmt *s)
 {
     return s->kind == HS_IF && s->if_.then.stmts.len == 1 &&

@@ -1,25 +1,25 @@
-/* What the constraints of a record demand of its fields, as far as that is linear arithmetic, a
-   choice of cases, or a text. Generated values satisfy it by construction. */
+/* Extracts from DOL constraints and preconditions the part that the generator can satisfy by
+   construction: linear inequalities, allowed cases and string equalities. */
 #ifndef DOLC_TESTING_LINEAR_CONSTRAINTS_H
 #define DOLC_TESTING_LINEAR_CONSTRAINTS_H
 
 #include "eval/eval.h"
 
-/* A record and the records directly in it are flattened: leaf i is its i-th field that is no
-   record. The number i stands for the value of this leaf (for a Bool or a variant: its case),
-   and i + leaves for the length of its text, list, set or map. */
+/* The term coeff * variable. Nested records are flattened into their non-record fields, called
+   leaves. With n leaves, variable i is the value of leaf i, and variable n + i is its length, if
+   the leaf is a string or collection. */
 typedef struct LinearTerm {
     uint32_t of;
     double coeff;
 } LinearTerm;
 
 typedef enum ConstraintKind {
-    CONSTRAINT_ALL, /* of the parts */
+    CONSTRAINT_ALL, /* conjunction of `parts`; CONSTRAINT_ANY is their disjunction */
     CONSTRAINT_ANY,
-    CONSTRAINT_LE_ZERO, /* the sum of the terms plus `plus` is at most 0, or below 0 if `strict` */
-    CONSTRAINT_CASE,    /* leaf `of` has this case, or another one if `negated` */
-    CONSTRAINT_STRING,  /* leaf `of` is this text */
-    CONSTRAINT_OPAQUE   /* anything else: it must be tried */
+    CONSTRAINT_LE_ZERO, /* Σ terms + offset <= 0, or < 0 if `strict` */
+    CONSTRAINT_CASE,    /* leaf `of` has the case `case_`, or any other case if `negated` */
+    CONSTRAINT_STRING,  /* leaf `of` equals the string `text` */
+    CONSTRAINT_OPAQUE   /* anything else; left to rejection sampling */
 } ConstraintKind;
 
 typedef struct Constraint Constraint;
@@ -40,12 +40,13 @@ typedef struct Constraints {
     const Constraint *all;
 } Constraints;
 
-/* Returns the rules of a RECORD, with those of the records in it. `ev` computes constants. */
+/* Returns the constraints of a record type, including those of nested records. `ev` is used to
+   evaluate constants. */
 Constraints *constraints_of(Arena *a, Eval *ev, HType *t);
-/* Returns the rules of the parameters of f from `first` on, as if they were the fields of a record:
-   those of their types, and what f requires. */
+/* Returns the constraints on the parameters of `f` from index `first` on, treated as the fields of
+   one record. They combine the constraints of the parameter types with the preconditions of `f`. */
 Constraints *constraints_of_call(Arena *a, Eval *ev, const HFunc *f, uint32_t first);
-/* Returns the number of leaves of a type: 1 if it is no record. */
+/* Returns the number of leaves of a type, which is 1 for any type but a record. */
 uint32_t count_leaves(const HType *t);
 
 #endif

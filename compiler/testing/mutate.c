@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-/* A test that needs more steps is not used, because each change that makes a loop endless would
-   take as long as the limit allows. */
+/* Returns the options with a low step limit, because every mutant with an infinite loop runs until
+   the limit. Tests that need more steps are not used for mutation testing. */
 static EvalOptions limit(const EvalOptions *options)
 {
     EvalOptions limited = *options;
@@ -20,7 +20,7 @@ static void note_function(void *user, const HFunc *f, Span at)
     map_put(t->session->arena, t->ran_by, map_key(f), t);
 }
 
-/* Keeps the places in files whose path begins with one of `paths`. */
+/* Keeps only the mutations in files whose path starts with one of `paths`; all, if n is 0. */
 static void restrict_to(const Tests *t, Mutations *s, const char *const *paths, uint32_t n)
 {
     uint32_t kept = 0;
@@ -52,7 +52,8 @@ void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths
     noting.ran = note_function;
     noting.ran_user = t;
     t->ran = note_function;
-    /* The results are known. What fails only because of the limit is neither reported nor kept. */
+    /* Discard the diagnostics: the tests have already run once, and a failure caused by the lower
+       step limit must not be reported. */
     DiagBag *shown = t->session->diags;
     t->session->diags = diags_new(t->session->arena);
     out->reached = ARENA_ARRAY(t->session->arena, Map, t->all.len);
@@ -73,7 +74,7 @@ void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths
     shuffle(&out->mutations, t->seed);
 }
 
-/* Runs the tests that reach the function, either the written or the generated ones. */
+/* Runs the generated or the written tests that execute `changed`. Returns whether one fails. */
 static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed, bool generated)
 {
     for (uint32_t i = 0; i < t->all.len; i++) {

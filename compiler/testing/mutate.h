@@ -1,5 +1,6 @@
-/* Changes the program in small ways and looks whether a test notices: a condition that no test
-   needs may as well be wrong. */
+/* Mutation testing (DeMillo, Lipton and Sayward, "Hints on Test Data Selection", 1978): applies one
+   small change to the program and checks whether a test fails. A mutant that survives points to
+   behaviour that the tests do not check. */
 #ifndef DOLC_TESTING_MUTATE_H
 #define DOLC_TESTING_MUTATE_H
 
@@ -7,17 +8,17 @@
 #include "testing/test.h"
 
 typedef struct Mutants {
-    Mutations mutations; /* in random order */
-    Map *reached;        /* for each test, the functions that it runs; empty if it does not pass */
+    Mutations mutations; /* shuffled */
+    Map *reached; /* per test, the set of functions that it executes; empty if the test fails */
 } Mutants;
 
-/* Finds the places in files whose path begins with one of `paths` (in all if n is 0), and runs each
-   test once, to see what it reaches. */
+/* Lists the mutations in files whose path starts with one of the `n` `paths` (all files if n is 0),
+   and runs each test once to record which functions it executes. */
 void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths, uint32_t n,
                   Mutants *out);
-/* Changes the program at a place and runs the tests that reach it. Returns whether one fails.
-   The program stays changed, and broken as it is, it may crash or run for ever: call this in a
-   process of its own. */
+/* Applies the mutation, runs the tests that execute the mutated function, and returns whether one
+   fails. Call this in a child process: the mutation is not undone, and the mutant may crash or loop
+   forever. */
 bool mutant_is_killed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s);
 
 #endif

@@ -1,34 +1,33 @@
-/* Small changes of a program that a test should notice. */
+/* The mutation operators for mutation testing, which work on HIR. */
 #ifndef DOLC_TESTING_MUTATIONS_H
 #define DOLC_TESTING_MUTATIONS_H
 
 #include "hir/hir.h"
 
 typedef enum MutationKind {
-    MUTATION_KEEP_LEFT,  /* `a and b` becomes a */
-    MUTATION_KEEP_RIGHT, /* `a and b` becomes b */
-    MUTATION_BOUNDARY,   /* `a < b` becomes `a <= b`, and the like */
-    MUTATION_FALSE,      /* the block of an `if` does not run */
-    MUTATION_DELETE      /* a statement is left out */
+    MUTATION_KEEP_LEFT,  /* `a and b` or `a or b` becomes `a` */
+    MUTATION_KEEP_RIGHT, /* `a and b` or `a or b` becomes `b` */
+    MUTATION_BOUNDARY,   /* `<` and `<=` are swapped, as are `>` and `>=` */
+    MUTATION_FALSE,      /* the condition of an `if` becomes false */
+    MUTATION_DELETE      /* a statement is deleted */
 } MutationKind;
 
-/* A place where the program can be changed. */
+/* One mutation operator, applied at one location. */
 typedef struct Mutation {
     HFunc *fn;
     MutationKind kind;
-    HExpr **expr;  /* of the condition; NULL for MUTATION_DELETE */
-    HBlock *block; /* MUTATION_DELETE: it has the statement at index `at` */
+    HExpr **expr;  /* the mutated condition; NULL for MUTATION_DELETE */
+    HBlock *block; /* MUTATION_DELETE: the block that has the statement at index `at` */
     uint32_t at;
     Span span;
 } Mutation;
 typedef VEC(Mutation) Mutations;
 
-/* Finds the places in the functions and constraints of the requested modules. Laws and `ensures`
-   are left out, because they are tests themselves. */
+/* Lists the possible mutations in the functions and constraints of the requested modules. Laws and
+   postconditions are not mutated, because they act as tests. */
 void mutations_find(HProgram *p, Arena *a, Mutations *out);
-/* Makes the change. It cannot be taken back. */
+/* Applies the mutation to the HIR in place. It cannot be undone. */
 void mutation_apply(HProgram *p, const Mutation *s);
-const char *
-mutation_text(const Mutation *s); /* what the change does; call it before mutation_apply */
+const char *mutation_text(const Mutation *s); /* describes it; call before mutation_apply */
 
 #endif

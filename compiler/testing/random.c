@@ -6,7 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-/* Integers are computed as Int64, so they must not be greater than this. */
+/* Maximum magnitude of a generated integer. The emitted code computes in Int64, and the bounds are
+   computed here as doubles, so both must be exact. */
 static const double MAX_MAGNITUDE = 0x1p52;
 
 typedef struct Generator {
@@ -15,7 +16,7 @@ typedef struct Generator {
     const Range *ranges;
     const uint64_t *cases;
     VEC(const Constraint *) inequalities;
-    uint32_t next; /* leaf, while the value is written */
+    uint32_t next; /* the next leaf that put_value writes */
     Arena *arena;
 } Generator;
 
@@ -64,7 +65,7 @@ static bool is_integer(const HType *t)
     return t->kind >= HT_I8 && t->kind <= HT_U64;
 }
 
-/* ---- what can be written ------------------------------------------------------------------- */
+/* ---- supported types ------------------------------------------------------------------------- */
 
 static bool is_simple(const HType *t)
 {
@@ -76,14 +77,16 @@ static bool is_simple(const HType *t)
     for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++)
         if (!is_simple(t->fields.data[i].type))
             return false;
-    /* Other modules cannot name a private type. */
+    /* The generated module cannot refer to a private type. */
     if (t->origin != HR_TUPLE && !t->is_pub)
         return false;
     bool is_enum = t->kind == HT_VARIANT && t->variant_origin == HV_ENUM && t->cases.len <= 64;
     return is_enum || (t->kind == HT_RECORD && t->origin != HR_SYSTEM && !strchr(t->name, '<'));
 }
 
-/* Whether all rules are limits of sums of numbers of one kind, or allowed cases. */
+/* Collects the inequalities, and returns whether all constraints are supported. Case constraints
+   are; an inequality is if its coefficients are ±1 and its leaves are all integers or all
+   floats. */
 static bool collect(Generator *g, const Constraint *r)
 {
     const uint32_t n = g->constraints->leaves.len;
@@ -113,7 +116,7 @@ static void number(Out *o, bool real, double v)
         out_i64(o, (int64_t)v);
 }
 
-/* The limit that a rule sets to leaf `of`, after those before it were chosen. */
+/* Writes the bound that an inequality puts on leaf `of`, in terms of the leaves before it. */
 static void put_bound(Generator *g, const Constraint *r, uint32_t of, double coeff, bool real)
 {
     Out *o = g->out;
@@ -139,7 +142,7 @@ static void put_bound(Generator *g, const Constraint *r, uint32_t of, double coe
     }
 }
 
-/* The least (side -1) or greatest (side 1) value of a leaf. */
+/* Writes an expression for the minimum (side -1) or maximum (side 1) of a leaf. */
 static void bound(Generator *g, uint32_t of, int side, bool real)
 {
     Out bounds = {0};
@@ -148,7 +151,7 @@ static void bound(Generator *g, uint32_t of, int side, bool real)
     for (uint32_t i = 0; i < g->inequalities.len; i++) {
         const Constraint *r = g->inequalities.data[i];
         double coeff = 0;
-        bool late = false; /* it depends on what was chosen */
+        bool late = false; /* the inequality involves an earlier leaf */
         for (uint32_t k = 0; k < r->terms.len; k++) {
             coeff = r->terms.data[k].of == of ? r->terms.data[k].coeff : coeff;
             late = late || r->terms.data[k].of < of;
@@ -236,7 +239,7 @@ static const char *bare(const HType *t)
     return t->name + strlen(t->module) + 1;
 }
 
-/* "OrderLine" becomes "order_line". */
+/* Writes the name in snake case: "OrderLine" becomes "order_line". */
 static void put_name(Out *o, const char *name)
 {
     for (const char *c = name; *c; c++) {
@@ -258,7 +261,8 @@ static void put_function(Generator *g, const HType *t, bool is_unique)
         choose(g, i);
     out_str(o, t->validated ? "match try " : "");
     put_value(g, t);
-    /* Limits are exact for most constraints. The others sometimes need another attempt. */
+    /* The bounds are exact for most constraints. For the rest, the generator retries until the
+       value is valid. */
     out_str(o, t->validated ? " {\nOk(value) => return value,\nErr(_) => ()\n}\n}\n}\n" : "\n}\n");
 }
 
@@ -282,7 +286,7 @@ static bool write_one(Out *o, ValueGenerator *m, HType *t, bool is_unique)
 
 typedef VEC(const char *) Names;
 
-/* Adds the modules that declare the type and its parts. */
+/* Adds the modules that declare the type and its fields, which the generated module must import. */
 static void add_modules(Arena *a, Names *names, const HType *t)
 {
     bool known = !*t->module || strcmp(t->module, "prelude") == 0 || t->origin == HR_TUPLE;
@@ -303,7 +307,7 @@ static bool is_requested(const HProgram *p, const HType *t)
     return found && t->kind == HT_RECORD && t->origin != HR_TUPLE;
 }
 
-/* Whether no other module that was given has a type of that name. */
+/* Whether no other requested module has a type with the same unqualified name. */
 static bool is_unique(const HProgram *p, const HType *t)
 {
     for (uint32_t i = 0; i < p->types.len; i++) {

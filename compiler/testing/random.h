@@ -1,12 +1,14 @@
-/* Generators in DOL: functions that make random valid values in compiled code, on every target. */
+/* `dolc test --emit random`: writes value generators as DOL source, to be compiled for any
+   target. */
 #ifndef DOLC_TESTING_RANDOM_H
 #define DOLC_TESTING_RANDOM_H
 
 #include "eval/eval.h"
 
-/* Writes a module with a function for each gene of the requested modules that consists of numbers,
-   truth values and cases without payload, and whose constraints are linear. `reach` is the greatest
-   number, unless a constraint wants a greater one. Returns the number of functions. */
+/* Writes a module with one generator function per supported gene of the requested modules, and
+   returns the number of functions. A gene is supported if its constraints are linear and it
+   contains only numbers, Booleans and enumerations without payloads. `reach` is the maximum
+   magnitude of a number, unless a constraint requires more. */
 uint32_t random_write(Out *o, HProgram *p, Eval *ev, double reach);
 
 #endif

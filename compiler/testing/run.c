@@ -1,4 +1,4 @@
-/* Runs a test and says why it failed. */
+/* Runs one test and reports why it failed. */
 #include "testing/generated.h"
 
 #include "util/json.h"
@@ -6,16 +6,16 @@
 
 #include <string.h>
 
-enum { LONG_CONDITION = 80 }; /* characters: the place shows it anyway */
+enum { LONG_CONDITION = 80 }; /* a longer condition is not quoted, since the snippet shows it */
 
-/* The place in the function that was called from outside. It is unknown when the trap happened
-   under more calls than the trace has room for. */
+/* Returns the location of the trap in the outermost function, or `otherwise` if the call stack was
+   too deep for the trace to record it. */
 static Span outermost_span(const EvalTrap *t, Span otherwise)
 {
     return t->calls && t->calls <= EVAL_TRACE ? t->trace[t->calls - 1].at : otherwise;
 }
 
-/* Whether a condition of the test itself was false, and not something that it called. */
+/* Whether the failed assertion is in the test itself, not in a function that the test called. */
 static bool is_own_condition(const EvalTrap *t)
 {
     return t->kind == HTRAP_ASSERT && t->calls == 1;

@@ -11,7 +11,7 @@ typedef struct Shrinking {
     bool changed;
 } Shrinking;
 
-/* Keeps the new value at the place if the input fails with it. */
+/* Stores `by` in *place if the input still fails with it, and returns whether it did. */
 static bool replace(Shrinking *s, Sample **place, Sample *by)
 {
     Sample *old = *place;
@@ -45,7 +45,7 @@ static bool with_bits(Shrinking *s, Sample **place, Word bits)
     return replace(s, place, to);
 }
 
-/* Looks for the number closest to zero that fails, as if all numbers beyond it failed, too. */
+/* Bisects towards zero for the smallest failing magnitude, assuming that failure is monotonic. */
 static void integer(Shrinking *s, Sample **place, bool is_signed)
 {
     if (with_bits(s, place, 0))
@@ -93,7 +93,7 @@ static void text(Shrinking *s, Sample **place)
         with_text(s, place, "a", 1);
 }
 
-/* Removes elements: first large parts of the list, then smaller ones. */
+/* Removes chunks of elements, halving the chunk size in each pass. */
 static void items(Shrinking *s, Sample **place)
 {
     uint32_t width = (*place)->type->key ? 2 : 1;
@@ -108,7 +108,7 @@ static void items(Shrinking *s, Sample **place)
     }
 }
 
-/* Tries the cases without payload that come before this one. */
+/* Tries each earlier case that has no payload. */
 static void variant(Shrinking *s, Sample **place)
 {
     const HType *t = (*place)->type;
@@ -143,7 +143,7 @@ static void value(Shrinking *s, Sample **place)
     }
     if (!(*place)->n)
         return;
-    *place = copy(s, *place, (*place)->n); /* other inputs may share it */
+    *place = copy(s, *place, (*place)->n); /* other inputs may share the original */
     for (uint32_t i = 0; i < (*place)->n; i++)
         value(s, &(*place)->parts[i]);
 }
@@ -155,7 +155,7 @@ bool shrink_value(Arena *a, Sample **place, StillFails *fails, void *user, uint3
     return s.changed;
 }
 
-/* ---- two numbers at a time ---- */
+/* ---- shrinking pairs of integers ---- */
 
 enum { MAX_NUMBERS = 12 };
 typedef struct Numbers {
@@ -163,7 +163,8 @@ typedef struct Numbers {
     uint32_t n;
 } Numbers;
 
-/* Finds the places of the integers above zero in a value that shrink_value has copied. */
+/* Collects pointers to the positive integers in a value. shrink_value must have copied the value,
+   so that it is safe to modify. */
 static void find_numbers(Numbers *numbers, Sample **place)
 {
     const Sample *s = *place;
@@ -197,8 +198,8 @@ static bool lower_both(Shrinking *s, Sample **x, Sample **y, uint64_t by)
     return false;
 }
 
-/* Lowers pairs of numbers by the same amount: a rule may only care for their difference, and then
-   neither of them can be lowered alone. */
+/* Reduces pairs of integers by the same amount. If the failure depends on their difference, neither
+   can be reduced alone. */
 static bool shrink_pairs(Shrinking *s, const Numbers *numbers)
 {
     for (uint32_t i = 0; i < numbers->n; i++)
@@ -218,7 +219,7 @@ static bool shrink_pairs(Shrinking *s, const Numbers *numbers)
 void shrink_values(Arena *a, Sample **places, uint32_t n, StillFails *fails, void *user,
                    uint32_t *tries)
 {
-    for (bool changed = true; changed;) { /* one value may allow others to be smaller */
+    for (bool changed = true; changed;) { /* shrinking one value may let others shrink further */
         changed = false;
         for (uint32_t i = 0; i < n; i++)
             changed |= shrink_value(a, &places[i], fails, user, tries);

@@ -1,5 +1,5 @@
-/* Drives a system with random sequences of its methods. It begins as its constructors make it,
-   or in any state that keeps its laws if there is none. */
+/* Stateful property-based testing: calls a system's methods in random sequences. The initial state
+   comes from a constructor or, if there is none, is a random state that satisfies the laws. */
 #include "testing/generated.h"
 
 #include "testing/shrink.h"
@@ -11,25 +11,25 @@
 enum { MAX_STEPS = 30, HOST_RESULTS = 16 };
 
 typedef struct Step {
-    HFunc *fn;          /* NULL: the state itself, as args[0] */
-    Sample **args;      /* without the state */
-    uint64_t host_seed; /* decides what host functions answer during this step */
+    HFunc *fn;          /* NULL if the step sets the initial state to args[0] */
+    Sample **args;      /* excluding the state */
+    uint64_t host_seed; /* seeds the results of host functions during this step */
 } Step;
 
 typedef struct Sequence {
     ValueGenerator *generator;
     const HSystem *system;
     VEC(HFunc *) constructors, methods;
-    Sample *(*host_results)[HOST_RESULTS]; /* of each host function, by its id */
+    Sample *(*host_results)[HOST_RESULTS]; /* a pool of results for each host function, by id */
     Step steps[MAX_STEPS + 1];
     uint32_t n;
-    uint64_t host_seed, clock; /* of the running step, for host functions */
-    bool host_called;          /* a host function answered during the running step */
+    uint64_t host_seed, clock; /* the mock host's PRNG state and current time */
+    bool host_called;          /* the current step has called a host function */
     HTrap kind;
     Span at;
 } Sequence;
 
-/* ---- the host ---- */
+/* ---- the mock host ---- */
 
 static bool mock_host(void *user, Eval *ev, const HHost *host, const EvalValue *args,
                       uint32_t nargs, EvalValue *result, const char **error)
@@ -42,7 +42,7 @@ static bool mock_host(void *user, Eval *ev, const HHost *host, const EvalValue *
     *error = "no answer of this type was found";
     if (s)
         *result = sample_value(ev, s);
-    if (s && strcmp(host->name, "prelude.now") == 0) /* time does not run backwards */
+    if (s && strcmp(host->name, "prelude.now") == 0) /* the clock must be monotonic */
         result->words[0] = d->clock += random_below(&d->host_seed, 5000);
     return s != NULL;
 }
@@ -79,8 +79,8 @@ static bool run_step(Sequence *d, const Step *s, EvalValue *state)
     return good;
 }
 
-/* What the host answers may make no sense, so a system may refuse it with a trap. But it must never
-   break a law or a promise. */
+/* Whether the last trap is a bug. Mocked host results may be nonsensical, so after a host call only
+   a violated law or postcondition counts. */
 static bool is_failure(const Sequence *d)
 {
     const EvalTrap *t = eval_trap(d->generator->ev);
@@ -88,8 +88,8 @@ static bool is_failure(const Sequence *d)
            (!d->host_called || t->kind == HTRAP_LAW || t->kind == HTRAP_ENSURES);
 }
 
-/* Runs all steps. Returns the position of the first one with a fault, or NOTHING. Other traps are
-   refusals, after which the state is as before. */
+/* Replays the sequence, and returns the index of the first failing step, or NO_STEP. A trap that is
+   not a failure rolls the state back, and the replay continues. */
 static uint32_t run(Sequence *d, EvalValue *state)
 {
     d->clock = 1000000;
@@ -99,12 +99,12 @@ static uint32_t run(Sequence *d, EvalValue *state)
         if (is_failure(d))
             return i;
         if (!i)
-            return NO_STEP; /* there is no state */
+            return NO_STEP; /* the constructor trapped, so there is no state */
     }
     return NO_STEP;
 }
 
-/* ---- making sequences ---- */
+/* ---- generating sequences ---- */
 
 static Sample **arguments(Sequence *d, const HFunc *f)
 {
@@ -136,8 +136,8 @@ static bool generate_state(Sequence *d)
     return s->args[0] && eval_lawful(m->ev, sample_value(m->ev, s->args[0]));
 }
 
-/* Makes steps and runs each at once, so that arguments can contain what is in the state. Returns
-   whether there is a fault. */
+/* Generates and runs one step at a time, so that later arguments can reuse values from the state.
+   Returns whether a step failed. */
 static bool explore(Sequence *d, uint32_t steps)
 {
     ValueGenerator *m = d->generator;
@@ -165,7 +165,7 @@ static bool explore(Sequence *d, uint32_t steps)
     return false;
 }
 
-/* ---- the smallest sequence ---- */
+/* ---- shrinking sequences ---- */
 
 static bool fails_again(void *user)
 {
@@ -184,7 +184,7 @@ static bool fails_again(void *user)
     return run(d, &state) == d->n - 1 && t->kind == d->kind && t->span.lo == d->at.lo;
 }
 
-/* Removes steps between the first and the last. */
+/* Removes each step that the failure does not need, except the first and the last. */
 static void drop_steps(Sequence *d)
 {
     for (uint32_t i = d->n - 1; i > 0 && i < d->n; i--) {
@@ -201,7 +201,7 @@ static void drop_steps(Sequence *d)
     }
 }
 
-/* Returns whether an argument got smaller. */
+/* Shrinks the arguments of all steps. Returns whether any changed. */
 static bool shrink_arguments(Sequence *d, uint32_t *tries)
 {
     bool changed = false;
@@ -222,11 +222,11 @@ static void shrink(Sequence *d)
     drop_steps(d);
     while (shrink_arguments(d, &tries))
         ;
-    drop_steps(d);  /* some are needed no more when the values are simple */
-    fails_again(d); /* so that the trap is that of the smallest sequence */
+    drop_steps(d);  /* simpler arguments can make more steps unnecessary */
+    fails_again(d); /* rerun, so that eval_trap describes the shrunk sequence */
 }
 
-/* ---- the report ---- */
+/* ---- reporting ---- */
 
 static const char *step_text(const Tests *t, const Step *s)
 {
@@ -259,12 +259,12 @@ static void report(Tests *t, Test *one, Sequence *d)
         out_printf(&found, i ? "    when %s\n" : "    given mut system = %s\n", text);
         diag_note(bag, diag, i ? "%s" : "system = %s", text);
     }
-    if (d->steps[0].fn) /* only its own `provides` may build a system */
+    if (d->steps[0].fn) /* a saved test can create a system only through a constructor */
         one->found = found.data;
     test_notes(t->session, diag, trap);
 }
 
-/* ---- a whole system ---- */
+/* ---- testing a system ---- */
 
 static void find_functions(Sequence *d, const HSystem *s)
 {

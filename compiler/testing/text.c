@@ -3,14 +3,14 @@
 #include <math.h>
 #include <string.h>
 
-/* Returns the name as it is used in its own module. */
+/* Returns `name` without the prefix "module.". */
 static const char *bare(const char *name, const char *module)
 {
     size_t n = strlen(module);
     return n && strncmp(name, module, n) == 0 && name[n] == '.' ? name + n + 1 : name;
 }
 
-/* The name of a generic type has its arguments, which are inferred here. */
+/* Prints the type's name without type arguments, which the compiler infers. */
 static void type_text(Out *o, const HType *t)
 {
     const char *name = bare(t->name, t->module);
@@ -103,7 +103,7 @@ static void text(Out *o, const Sample *s)
     out_char(o, '"');
 }
 
-/* DOL has no names for NaN and infinity. */
+/* DOL has no literals for NaN and infinity, so they are printed as divisions. */
 static void number(Out *o, HTypeKind kind, double real)
 {
     if (isnan(real))
@@ -149,7 +149,7 @@ void text_value(Out *o, const Sample *s)
     }
 }
 
-/* An operator is called "module.Type.sub_Type". */
+/* Operator methods have names such as "module.Type.sub_Type". */
 const char *text_operator(const HFunc *f)
 {
     static const char *const signs[][2] = {

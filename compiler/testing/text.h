@@ -1,18 +1,17 @@
-/* Writes values and calls as DOL that can stand in a test. */
+/* Prints values and calls as DOL source that can be pasted into a test. */
 #ifndef DOLC_TESTING_TEXT_H
 #define DOLC_TESTING_TEXT_H
 
 #include "eval/sample.h"
 
-/* Writes a value where its type is known. Names are written without their module. */
+/* Prints a value for a context in which its type is known. Type names are not qualified. */
 void text_value(Out *o, const Sample *s);
-/* Returns "+", "-" and the like if the function is an operator of a gene, else NULL. */
+/* Returns the symbol, such as "+", if `f` implements an operator of a gene; otherwise NULL. */
 const char *text_operator(const HFunc *f);
-/* Writes a call: `f(a, b)`, `T::f(a)`, `a.f(b)`, `a - b`. Where `names` has a name, that stands
-   instead of the argument; `names` may be NULL. */
+/* Prints a call as `f(a, b)`, `T::f(a)`, `a.f(b)` or `a - b`. If `names` and names[i] are not NULL,
+   names[i] is printed in place of argument i. */
 void text_call(Out *o, const HFunc *f, const char *const *names, Sample *const *args);
-/* Writes the statements of a test that makes the call. Arguments that the function changes get
-   names first. */
+/* Prints the body of a test that makes the call. `mut` arguments are first bound to variables. */
 void text_test(Out *o, const HFunc *f, Sample *const *args);
 
 #endif

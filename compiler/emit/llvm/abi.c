@@ -1,23 +1,25 @@
-/* How C passes values by value on each machine. dolc passes only small structures by value, of at
-   most two scalars; results can be of any size. The rules are in the documents "System V
-   Application Binary Interface, AMD64 Architecture Processor Supplement" (3.2.3) and "Intel386
-   Architecture Processor Supplement" (2.2), "Procedure Call Standard for the Arm 64-bit
-   Architecture" (6.8), and "RISC-V Calling Conventions" (integer and hardware floating-point
-   convention, LP64D). On i386, all arguments are on the stack. */
+/* The C calling conventions of the supported architectures. By-value arguments are structs of at
+   most two scalars; results can have any size. On i386, all arguments are passed on the stack.
+   Sources:
+
+     - System V Application Binary Interface, AMD64 Architecture Processor Supplement, 3.2.3
+     - System V Application Binary Interface, Intel386 Architecture Processor Supplement, 2.2
+     - Procedure Call Standard for the Arm 64-bit Architecture, 6.8
+     - RISC-V Calling Conventions: integer and hardware floating-point conventions, LP64D */
 #include "emit/llvm/llvm.h"
 
 enum { WORD = 8, MAX_LEAVES = 4, MAX_BYTES = WORD * MAX_LEAVES };
 
-/* The scalars in a value, as far as registers are chosen by them. */
+/* A value flattened into its scalar fields, which determine its register classes. */
 typedef struct Leaves {
     struct {
-        char kind; /* as in LPart */
+        char kind; /* see LPart.kind */
         uint32_t offset, bytes;
     } items[MAX_LEAVES];
     uint32_t n;
-    uint32_t integers; /* a bit for each word that holds an integer */
-    bool many;         /* there are more leaves */
-    bool overlaps;     /* some are in a union */
+    uint32_t integers; /* bit i is set if word i contains an integer */
+    bool many;         /* the value has more than MAX_LEAVES scalars */
+    bool overlaps;     /* some scalars are members of a union */
 } Leaves;
 
 static void add_leaf(Leaves *l, char kind, uint32_t offset, uint32_t bytes)
@@ -48,7 +50,8 @@ static void add_leaves(const LGen *g, Leaves *l, const HType *t, uint32_t offset
             for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
                 add_leaves(g, l, t->cases.data[i].fields.data[j].type,
                            offset + lay->payloads[i][j]);
-    } else if (t->kind > HT_F64) { /* a pointer, and a size or two numbers */
+        /* A pointer, followed by a word of integers or another pointer. */
+    } else if (t->kind > HT_F64) {
         add_leaf(l, 'i', offset, WORD);
         add_leaf(l, 'i', offset + WORD, WORD);
     } else {
@@ -62,7 +65,8 @@ static void add_part(LPass *p, char kind, uint32_t offset, uint32_t bytes, uint3
     p->parts[p->n++] = (LPart){kind, (uint8_t)offset, (uint8_t)bytes, (uint8_t)align, 64};
 }
 
-/* Divides a value into words, each for an integer register or (x86-64) one for floats. */
+/* Splits a value into words. Each takes an integer register, except that on x86-64 a word that
+   contains only floats takes an SSE register. */
 static void by_words(const LGen *g, LPass *p, const Leaves *l, const Layout *lay)
 {
     for (uint32_t at = 0; at < lay->size; at += WORD) {
@@ -72,7 +76,8 @@ static void by_words(const LGen *g, LPass *p, const Leaves *l, const Layout *lay
     }
 }
 
-/* Arm: up to four floats of one type are passed in as many registers. */
+/* AArch64: whether the value is a homogeneous floating-point aggregate, with up to four floats of
+   one type. Each is passed in its own register. */
 static bool only_floats(const Leaves *l)
 {
     for (uint32_t i = 0; i < l->n; i++)
@@ -81,7 +86,8 @@ static bool only_floats(const Leaves *l)
     return l->n && !l->many && !l->overlaps;
 }
 
-/* RISC-V: one or two scalars of which at least one is a float are passed like scalars. */
+/* RISC-V: whether the value has one or two scalars, at least one of them a float. They are then
+   passed like separate arguments. */
 static bool like_scalars(const Leaves *l)
 {
     bool floats = false;
@@ -164,7 +170,7 @@ LPass ll_pass(const LGen *g, const HType *t, LRegs *left)
     if (p.how == L_PARTS && p.n > 1 && !fits && g->arch == L_X86_64)
         return (LPass){.how = L_COPY};
     if (p.how == L_PARTS && !fits && g->arch == L_RISCV64 && floats) {
-        p.n = 0; /* like any other structure */
+        p.n = 0; /* out of registers: fall back to the integer convention */
         by_words(g, &p, &(Leaves){.n = 0}, ll_layout(g, t));
         integers = p.n;
         floats = 0;
@@ -213,8 +219,8 @@ const char *ll_extension(const LGen *g, const HType *t)
 {
     HTypeKind k = ll_kind(g, t);
     if (g->arch == L_AARCH64 || !is_scalar(g, t))
-        return "";    /* the callee extends */
-    switch ((int)k) { /* int permits missing cases: the others need no extension */
+        return "";    /* on AArch64, the callee extends */
+    switch ((int)k) { /* the cast silences -Wswitch; other kinds need no extension */
     case HT_UNIT:
     case HT_BOOL:
     case HT_U8:

@@ -1,4 +1,4 @@
-/* Arithmetic: checked for integers, IEEE for floats. */
+/* Arithmetic: overflow-checked for integers, IEEE 754 for floats. */
 #include "emit/llvm/llvm.h"
 
 static bool is_signed(HTypeKind k)
@@ -25,7 +25,7 @@ static LVal widen(LFunc *f, HTypeKind k, LVal v)
     return ll_emit(f, "%s %s %s to i64", is_signed(k) ? "sext" : "zext", ll_scalar_type(k), v);
 }
 
-/* Returns the least or greatest value of a signed type. */
+/* Returns the minimum or maximum of a signed type, as an operand. */
 static LVal signed_bound(LFunc *f, HTypeKind k, bool is_max)
 {
     int64_t min = (int64_t)(~UINT64_C(0) << (width(k) - 1));
@@ -42,7 +42,7 @@ static LCall trap_call(LFunc *f, HTrap kind, Span at)
     return c;
 }
 
-/* Traps if `cond` is true, and reports both operands. */
+/* Emits a trap that is taken if `cond` is true and reports both operands. */
 static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal a, LVal b)
 {
     uint32_t good = ll_branch_unlikely(f, cond);
@@ -54,7 +54,7 @@ static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, L
     ll_continue_at(f, good);
 }
 
-/* Traps if `cond` is true, and reports a value of type I64, U64 or F64. */
+/* Emits a trap that is taken if `cond` is true and reports `v`, of kind I64, U64 or F64. */
 static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal v)
 {
     uint32_t good = ll_branch_unlikely(f, cond), temps = ll_temps(f);
@@ -70,7 +70,7 @@ static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, L
 
 /* ---- integers ---- */
 
-typedef struct Exact { /* a result, and whether it does not fit */
+typedef struct Exact { /* a wrapped result and its overflow flag */
     LVal value, overflow;
 } Exact;
 
@@ -93,7 +93,7 @@ static LVal checked(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b, Span 
     return r.value;
 }
 
-/* Whether a / b does not fit, which happens only for the least value and -1. */
+/* Emits a test of whether a / b overflows, which happens only for the minimum divided by -1. */
 static LVal quotient_overflows(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
     const char *t = ll_scalar_type(k);
@@ -111,7 +111,7 @@ static LVal divide(LFunc *f, HTypeKind k, LVal a, LVal b, bool rem, Span at)
         trap_two_if(f, quotient_overflows(f, k, a, b), HTRAP_OVERFLOW, at, k, a, b);
         return ll_emit(f, "sdiv %s %s, %s", t, a, b);
     }
-    /* The remainder by -1 is 0, also where the quotient does not fit. */
+    /* x % -1 is 0, but `srem` is undefined if the quotient overflows, so divide by 1 instead. */
     LVal minus = ll_emit(f, "icmp eq %s %s, -1", t, b);
     LVal by = ll_emit(f, "select i1 %s, %s 1, %s %s", minus, t, t, b);
     return ll_emit(f, "srem %s %s, %s", t, a, by);
@@ -162,7 +162,7 @@ LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
     return ll_emit(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_scalar_type(k), a, b);
 }
 
-/* Compares values in memory: for equality, or in the order of maps. */
+/* Compares two values in memory, for equality or by the total order that map keys use. */
 static LVal compare_in_memory(LFunc *f, HExpr *e)
 {
     HProgram *p = f->g->hp;
@@ -188,7 +188,8 @@ static LVal compare_in_memory(LFunc *f, HExpr *e)
     return ll_compare(f, e->binary.op, HT_I32, r, "0");
 }
 
-/* Compares numbers directly. A record of one float is compared like a float only for equality. */
+/* Compares scalars inline. A record with a single float field is compared inline only for equality,
+   because records are ordered by libdol's total order. */
 static LVal compare(LFunc *f, HExpr *e)
 {
     HType *t = e->binary.left->type;
@@ -218,7 +219,7 @@ LVal ll_binary(LFunc *f, HExpr *e)
     if (e->binary.op >= HB_EQ)
         return compare(f, e);
     LVal a = ll_value(f, e->binary.left), b = ll_value(f, e->binary.right);
-    if (is_float(k)) /* the checker allows no powers of floats */
+    if (is_float(k)) /* the type checker rejects powers of floats */
         return float_binary(f, e->binary.op, k, a, b);
     switch (e->binary.op) {
     case HB_ADD: return checked(f, "add", k, a, b, e->span);
@@ -239,7 +240,7 @@ LVal ll_binary(LFunc *f, HExpr *e)
 
 /* ---- conversions (`as`) ---- */
 
-/* Traps if the 64-bit integer v, converted from kind `from`, does not fit kind `to`. */
+/* Emits a trap unless `v`, a value of kind `from` extended to 64 bits, fits kind `to`. */
 static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
 {
     uint32_t bits = width(to) - is_signed(to);
@@ -248,12 +249,12 @@ static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
     LVal bad;
     if (to == HT_CHAR) {
         LVal above = ll_emit(f, "icmp ugt i64 %s, 1114111", v); /* 0x10FFFF */
-        LVal shifted = ll_emit(f, "sub i64 %s, 55296", v);      /* 0xD800: surrogates */
+        LVal shifted = ll_emit(f, "sub i64 %s, 55296", v);      /* 0xD800, the first surrogate */
         bad = ll_emit(f, "or i1 %s, %s", above, ll_emit(f, "icmp ult i64 %s, 2048", shifted));
     } else if (is_signed(from) && is_signed(to)) {
         LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)max_value + 1);
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)max_value * 2 + 1);
-    } else { /* a negative number looks like a large one */
+    } else { /* compared as unsigned, a negative value is out of range too */
         max_value = is_signed(from) && max_value > INT64_MAX ? INT64_MAX : max_value;
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)max_value);
     }
@@ -285,14 +286,14 @@ static LVal int_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
     return resize(f, from, to, v);
 }
 
-/* Truncates a float. NaN and everything outside of (least - 1, greatest + 1) traps. */
+/* Truncates a float. Traps on NaN and on values outside the open interval (min - 1, max + 1). */
 static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
 {
     LGen *g = f->g;
     const HType *f64 = hir_type(g->hp, HT_F64);
     uint32_t bits = width(to) - is_signed(to);
     double power = 2.0 * (double)(UINT64_C(1) << (bits - 1));
-    double low = is_signed(to) ? -power - 1 : -1; /* -2^63 - 1 is no double, and becomes -2^63 */
+    double low = is_signed(to) ? -power - 1 : -1; /* as a double, -2^63 - 1 rounds to -2^63 */
     uint64_t below, above;
     memcpy(&below, &low, sizeof below);
     memcpy(&above, &power, sizeof above);
@@ -324,7 +325,7 @@ LVal ll_convert(LFunc *f, HExpr *e)
     return int_to_int(f, from, to, v, e->span);
 }
 
-/* ---- prims on numbers ---- */
+/* ---- numeric primitives ---- */
 
 static LVal intrinsic(LFunc *f, const char *name, HTypeKind k, LVal a, LVal b)
 {
@@ -374,7 +375,7 @@ static LVal saturated_product(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
     const char *t = ll_scalar_type(k);
     Exact r = exact(f, "mul", k, a, b);
-    LVal bound = "-1"; /* the greatest unsigned number */
+    LVal bound = "-1"; /* all bits set: the unsigned maximum */
     if (is_signed(k)) {
         LVal signs = ll_emit(f, "xor %s %s, %s", t, a, b);
         LVal negative = ll_emit(f, "icmp slt %s %s, 0", t, signs);
@@ -407,7 +408,7 @@ static LVal float_class(LFunc *f, HTypeKind k, LVal v, bool nan)
 {
     if (nan)
         return ll_emit(f, "fcmp uno %s %s, %s", ll_scalar_type(k), v, v);
-    LVal zero = float_binary(f, HB_SUB, k, v, v); /* only finite numbers give 0 */
+    LVal zero = float_binary(f, HB_SUB, k, v, v); /* v - v is 0 if v is finite, else NaN */
     return ll_emit(f, "fcmp oeq %s %s, 0.0", ll_scalar_type(k), zero);
 }
 
@@ -446,7 +447,7 @@ LVal ll_arith_prim(LFunc *f, HExpr *e)
     const char *t = ll_scalar_type(k), *sign = is_signed(k) ? "s" : "u";
     LVal a = ll_value(f, e->prim.args.data[0]);
     LVal b = e->prim.args.len > 1 ? ll_value(f, e->prim.args.data[1]) : NULL;
-    switch ((int)op) { /* int permits missing cases: the others are calls of libdol */
+    switch ((int)op) { /* the cast silences -Wswitch; other primitives call libdol */
     case HP_SQRT: return intrinsic(f, "sqrt", k, a, NULL);
     case HP_FLOOR: return intrinsic(f, "floor", k, a, NULL);
     case HP_CEIL: return intrinsic(f, "ceil", k, a, NULL);

@@ -1,4 +1,4 @@
-/* Calls, with the conventions of C; function values. */
+/* Calls that follow the C calling convention, and function values. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/walk.h"
@@ -49,7 +49,7 @@ void ll_store_part(LFunc *f, LVal to, const LPart *p, LVal v)
     ll_emit_void(f, "store i%u %s, ptr %s, align %u", p->bytes * 8u, v, at, p->align);
 }
 
-/* ---- a call under construction ---- */
+/* ---- building a call ---- */
 
 static void add(LCall *c, const char *type, LVal v)
 {
@@ -123,7 +123,7 @@ void ll_arg_value(LCall *c, const HType *t, LVal v)
             add(c, ll_part_type(&p.parts[i]), ll_load_part(f, v, &p.parts[i]));
 }
 
-/* "zeroext i1", as it stands before the name of the function. */
+/* Returns the call's result type with its attributes, such as "zeroext i1". */
 static const char *result_text(const LCall *c)
 {
     const LGen *g = c->f->g;
@@ -135,7 +135,7 @@ LVal ll_call_end(LCall *c, LVal callee)
 {
     LFunc *f = c->f;
     const char *type = result_text(c), *args = c->args.data ? c->args.data : "";
-    /* Functions that only pass their arguments on need no copy of the function that they call. */
+    /* A wrapper that only forwards its arguments should not get an inlined copy of its callee. */
     const char *end = f->fn || f->inlines ? "" : " noinline";
     HTypeKind k = ll_kind(f->g, c->type);
     if (c->pass.how == L_NOTHING || c->pass.how == L_POINTER) {
@@ -176,9 +176,9 @@ void ll_call_trap(LCall *c, const char *name)
     ll_unreachable(c->f);
 }
 
-/* ---- calls of the program ---- */
+/* ---- call expressions ---- */
 
-/* Evaluates the arguments first, because this may need calls, too. */
+/* Adds the arguments to the call. All are evaluated first, because they may contain calls. */
 static void arguments(LCall *c, HExpr *const *args, uint32_t n, const bool *refs)
 {
     LFunc *f = c->f;
@@ -201,8 +201,8 @@ static void arguments(LCall *c, HExpr *const *args, uint32_t n, const bool *refs
     }
 }
 
-/* Calls a function whose result for a list follows from its results for parts of the list. libdol
-   combines them. */
+/* Emits a reduction over a list, such as a sum. libdol applies the function to each chunk of the
+   list and combines the results. */
 static LVal call_in_parts(LFunc *f, HExpr *e, LVal to)
 {
     static const char *const names[] = {
@@ -280,7 +280,7 @@ LVal ll_invoke(LFunc *f, HExpr *e, LVal to)
 
 /* ---- function values ---- */
 
-/* Returns the descriptor of the record of captures. */
+/* Returns the type descriptor of the closure's environment, the record of its captures. */
 static LVal env_descriptor(LGen *g, const HFunc *fn)
 {
     uint32_t size;

@@ -1,5 +1,5 @@
-/* Constraints: a function for each gene that says whether a value and its parts meet them, and one
-   that lists what is violated. */
+/* Constraint checking. Each gene gets one function that tests whether a value and its parts are
+   valid, and one that lists the violations. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -35,7 +35,7 @@ LVal ll_valid(LFunc *f, HType *t, LVal at)
                : ll_call_runtime(&c, "dol_valid");
 }
 
-/* Returns false from the function if the condition does not hold. */
+/* Emits an early `return false` that is taken unless `cond` holds. */
 static void require(LFunc *f, LVal cond)
 {
     uint32_t bad = ll_label(f), good = ll_label(f);
@@ -55,7 +55,7 @@ static void require_constraint(LFunc *f, const HConstraint *c, LVal value)
     }
 }
 
-/* Parts are checked first, because a constraint of the whole may rely on those of its parts. */
+/* Fields are checked first, because a record's constraints may rely on its fields being valid. */
 void ll_checker(LGen *g, HType *t)
 {
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "valid")),
@@ -81,7 +81,8 @@ void ll_checker(LGen *g, HType *t)
 
 static void define_violations(LGen *g, HType *t)
 {
-    const HType *list = hir_type(g->hp, HT_STRING); /* lists are returned like strings */
+    /* A list is returned the same way as a string. */
+    const HType *list = hir_type(g->hp, HT_STRING);
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "violations")), list);
     LVal value = ll_param(&f, "ptr", "value");
     ll_begin(&f);

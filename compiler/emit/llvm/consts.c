@@ -1,5 +1,5 @@
-/* Constants as data. Lists have cap 0 and are never changed. Maps and sets are sorted by their
-   keys, as libdol requires. */
+/* Constants as static data. Lists have capacity 0, so they are never modified in place. Maps and
+   sets are sorted by key, as libdol requires. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/order.h"
@@ -32,7 +32,7 @@ static void put_variant(LData *d, uint32_t offset, const HExpr *e)
     put_parts(d, offset, e, ll_layout(d->g, e->type)->payloads[e->make.case_]);
 }
 
-/* Writes the head of a list, set or map of n items. */
+/* Writes the header (pointer, length, capacity) of a list, set or map with `n` items. */
 static void put_head(LData *d, uint32_t offset, LVal items, uint32_t n)
 {
     uint32_t word = d->g->word;
@@ -94,7 +94,7 @@ static void put_closure(LData *d, uint32_t offset, const HExpr *e)
 void ll_put_constant(LData *d, uint32_t offset, const HExpr *e)
 {
     uint32_t word = d->g->word;
-    switch ((int)e->kind) { /* int permits missing cases: constants have no others */
+    switch ((int)e->kind) { /* the cast silences -Wswitch; constants have no other kinds */
     case HX_CONST: put_scalar(d, offset, e->type, e->bits); return;
     case HX_STRING:
         ll_put(d, offset, word, "ptr", ll_string(d->g, e->str.text, e->str.len));

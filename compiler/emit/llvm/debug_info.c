@@ -1,12 +1,11 @@
-/* Debugging information (-g): which instructions belong to which line of DOL, and where variables
-   are. */
+/* DWARF debug information (-g): source locations, types and variables. */
 #include "emit/llvm/llvm.h"
 
 #include "config.h"
 
 #include <string.h>
 
-/* The metadata of the module. It comes first, so its numbers are known. */
+/* Fixed ids of the module-level metadata. Other ids are allocated from M_FIRST. */
 enum { M_UNIT, M_DWARF, M_VERSION, M_TYPE, M_FIRST };
 
 static uint32_t add(LGen *g, const char *text)
@@ -41,7 +40,7 @@ static uint32_t file_of(LGen *g, const SourceFile *f)
     return (uint32_t)known;
 }
 
-/* Begins the metadata with what the module needs. `f` is any file of the program. */
+/* Emits the module-level metadata. `f` may be any source file of the program. */
 static void open_debug_info(LGen *g, const SourceFile *f)
 {
     g->next_metadata = M_FIRST;
@@ -81,7 +80,7 @@ void ll_source(LFunc *f, Span at)
                                       lc.line, lc.column, f->scope));
 }
 
-/* ---- types, as structures of C ---- */
+/* ---- types, described as C structs ---- */
 
 static uint32_t di_type_of(LGen *g, const HType *t);
 
@@ -129,7 +128,7 @@ static uint32_t pointer_to(LGen *g, uint32_t di_type)
                                di_type, g->word * 8));
 }
 
-/* Strings, lists, sets and maps: where their items are, and how many. */
+/* Describes a string or collection as a pointer to its items and a length. */
 static void sequence_parts(LGen *g, const HType *t, Out *parts)
 {
     const HType *length = t->kind == HT_STRING ? ll_address_type(g) : hir_type(g->hp, HT_U32);
@@ -145,7 +144,7 @@ static void sequence_parts(LGen *g, const HType *t, Out *parts)
     add_field(g, parts, "len", length, g->word);
 }
 
-/* The number that tells which case a value is. */
+/* Describes the tag of a variant as an enumeration. */
 static uint32_t tag_di_type(LGen *g, const HType *t)
 {
     Out cases = {.arena = g->arena};
@@ -161,7 +160,7 @@ static uint32_t tag_di_type(LGen *g, const HType *t)
                             quoted(g, hir_type_spelled(g->arena, t)), layout_tag_size(t) * 8, all));
 }
 
-/* The payloads of all cases, of which only that of the tag has a meaning. */
+/* Describes a variant as its tag and the overlapping payloads of all its cases. */
 static void variant_parts(LGen *g, const HType *t, Out *parts)
 {
     add_part(g, parts, "tag", tag_di_type(g, t), 0, layout_tag_size(t));
@@ -181,7 +180,7 @@ static uint32_t di_type_of(LGen *g, const HType *t)
     uintptr_t known = (uintptr_t)map_get(&g->di_types, map_key(t));
     if (known)
         return (uint32_t)known;
-    uint32_t number = g->next_metadata++; /* a type may contain itself, behind a pointer */
+    uint32_t number = g->next_metadata++; /* reserved first, because types can be recursive */
     map_put(g->arena, &g->di_types, map_key(t), (void *)(uintptr_t)number);
     Out parts = {.arena = g->arena};
     if (t->kind == HT_VARIANT)
@@ -214,7 +213,7 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
                                      source_linecol(file, l->span.lo).line, di_type));
     const char *how = h->kind == HOME_VALUE ? "value" : "declare", *through = "";
     LVal at = h->at;
-    if (h->kind == HOME_POINTER) { /* in a register, the address would soon be lost */
+    if (h->kind == HOME_POINTER) { /* spill the pointer; a register would soon be reused */
         at = ll_alloca(f, 8, 8);
         ll_emit_void(f, "store ptr %s, ptr %s", h->at, at);
         through = "DW_OP_deref";

@@ -1,4 +1,4 @@
-/* The native target: writes the program as LLVM's text, and the C headers. */
+/* Entry point of the native target: emits the program as LLVM IR, and the C headers. */
 #include "emit/llvm/llvm.h"
 
 #include "config.h"
@@ -9,7 +9,7 @@
 
 _Static_assert(HTRAP_DEPTH == 18, "helpers.c has this number");
 
-/* The structures of runtime/dol/dol.h. LLVM aligns their members as C does. */
+/* IR equivalents of the structs in runtime/dol/dol.h. LLVM lays them out as C does. */
 static const char types[] =
     "%List = type { ptr, i32, i32 }\n"
     "%Run = type { ptr, i64, i64 }\n"
@@ -28,7 +28,7 @@ static const char types[] =
     "attributes #1 = { inlinehint nounwind }\n"
     "attributes #2 = { noinline nounwind optnone uwtable }\n\n";
 
-/* Writes what other modules and C code can refer to. */
+/* Emits every symbol that other modules or C code can refer to. */
 static void emit_public(LGen *g)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++)
@@ -50,7 +50,7 @@ static void emit_public(LGen *g)
     ll_tables(g);
 }
 
-/* Writes the functions that the written ones call, until none is missing. */
+/* Emits the queued functions and validators, which may queue more, until the queues are empty. */
 static void emit_needed(LGen *g)
 {
     uint32_t checks = 0, functions = 0;

@@ -1,5 +1,5 @@
-/* Code for the memory of this process. It begins with an EmitCode, has only what that needs, and
-   counts loops and calls, so that a call that would never return ends with a trap. */
+/* The entry point of JIT-compiled code. The module exports one EmitCode and contains only what that
+   refers to. It counts loop iterations and calls, so that non-terminating code traps. */
 #include "emit/llvm/llvm.h"
 
 _Static_assert(HTRAP_STEPS == 17, "helpers.c has this number");
@@ -12,7 +12,7 @@ void ll_count(LFunc *f, Span at)
                      ll_location(g, at));
 }
 
-/* Makes the function that tells whether a value meets the constraints of its type. */
+/* Defines the function that tests whether a value satisfies the constraints of type `t`. */
 static LVal define_check(LGen *g, HType *t)
 {
     LFunc f = ll_open(g, "internal", "@dol.check", hir_type(g->hp, HT_BOOL));
@@ -39,8 +39,8 @@ void ll_entry(LGen *g)
 
 bool ll_entry_fits(const LGen *g)
 {
-    /* Half of what on_large_stack gives to calls; half of the usual stack, on which libdolc
-       checks. */
+    /* Half of the available stack: calls run under on_large_stack, but libdolc runs checks on an
+       ordinary stack. */
     enum { CALL_STACK_BYTES = 64 << 20, CHECK_STACK_BYTES = 4 << 20 };
     const EmitEntry *e = g->options->entry;
     uint64_t depth = g->recursive ? g->hp->session->limits.eval_depth : 1;

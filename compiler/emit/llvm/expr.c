@@ -1,11 +1,11 @@
-/* Expressions. Numbers become operands, and other values are stored in memory that the caller
-   chooses. */
+/* Expressions. A scalar evaluates to an operand; any other value is stored at an address that the
+   caller provides. */
 #include "emit/llvm/llvm.h"
 
 #include <math.h>
 #include <string.h>
 
-/* ---- numbers in memory ---- */
+/* ---- scalars ---- */
 
 const char *ll_scalar_type(HTypeKind k)
 {
@@ -57,7 +57,7 @@ LVal ll_constant(LGen *g, const HType *t, uint64_t bits)
     if (t->kind != HT_F32 && t->kind != HT_F64)
         return arena_printf(g->arena, "%lld", (long long)bits);
     memcpy(&v, &bits, sizeof v);
-    if (isnan(v)) /* as C writes it */
+    if (isnan(v)) /* the same NaN that the C target emits */
         return "0x7FF8000000000000";
     if (t->kind == HT_F32)
         v = (double)(float)v;
@@ -79,7 +79,7 @@ LVal ll_tag(LFunc *f, HExpr *e)
     return t->variant_origin == HV_RESULT ? ll_emit(f, "xor i32 %s, 1", tag) : tag;
 }
 
-/* Loads a number from a place or from a value in memory. */
+/* Loads a scalar from a place or from a value in memory. */
 static LVal load_value(LFunc *f, HExpr *e)
 {
     if (e->kind == HX_LOCAL && f->homes[e->local->index].kind == HOME_VALUE)
@@ -100,7 +100,7 @@ static LVal global_value(LFunc *f, HExpr *e)
     return ll_call_end(&call, ll_func(f->g, c->init));
 }
 
-/* Joins the values that two blocks compute. Both have ended with a jump to the current block. */
+/* Emits a phi for the values from two predecessors of the current block. */
 static LVal join(LFunc *f, HTypeKind k, LVal a, LVal from_a, LVal b, LVal from_b)
 {
     return k == HT_UNIT ? ""
@@ -158,7 +158,8 @@ LVal ll_value(LFunc *f, HExpr *e)
         return ll_prim(f, e, NULL);
     case HX_IS_CASE: return ll_emit(f, "icmp eq i32 %s, %u", ll_tag(f, e->is.operand), e->is.case_);
     case HX_COPY: return ll_value(f, e->copy.operand);
-    case HX_RECORD: return ll_value(f, e->make.args.data[0]); /* its only field */
+    /* A scalar record is its only field. */
+    case HX_RECORD: return ll_value(f, e->make.args.data[0]);
     case HX_VARIANT: return arena_printf(f->g->arena, "%u", e->make.case_);
     case HX_STRING:
     case HX_LIST:
@@ -166,10 +167,10 @@ LVal ll_value(LFunc *f, HExpr *e)
     case HX_CLOSURE:
     case HX_COUNT: break;
     }
-    return "poison"; /* the others are in memory */
+    return "poison"; /* these kinds are never scalars */
 }
 
-/* ---- into memory ---- */
+/* ---- values in memory ---- */
 
 static void store_parts(LFunc *f, LVal to, HExpr *e, const uint32_t *offsets)
 {
@@ -270,7 +271,7 @@ static void copy(LFunc *f, LVal to, HExpr *e)
 {
     HTypeKind k = e->type->kind;
     if (e->copy.shares || !ll_layout(f->g, e->type)->points || k == HT_STRING || k == HT_FUN) {
-        ll_store(f, to, e->copy.operand); /* strings and captured values never change */
+        ll_store(f, to, e->copy.operand); /* shared or immutable data needs no deep copy */
         return;
     }
     LVal from = ll_address(f, e->copy.operand, false);
@@ -336,7 +337,7 @@ static void store_in_memory(LFunc *f, LVal to, HExpr *e)
     case HX_AND:
     case HX_OR:
     case HX_IS_CASE:
-    case HX_COUNT: return; /* these are numbers */
+    case HX_COUNT: return; /* these kinds are always scalars */
     }
 }
 

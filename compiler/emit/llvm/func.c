@@ -1,4 +1,4 @@
-/* Functions: parameters, blocks, the frame, and the code around a body. */
+/* Functions: parameters, basic blocks, stack slots, prologue and epilogue. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/order.h"
@@ -10,7 +10,7 @@
 
 static void open_block(LFunc *f)
 {
-    if (f->closed) /* what follows a jump is never reached, but must be in a block */
+    if (f->closed) /* code after a terminator is unreachable, but still needs a block */
         ll_begin_block(f, ll_label(f));
 }
 
@@ -113,7 +113,7 @@ void ll_continue_at(LFunc *f, uint32_t label)
     ll_begin_block(f, label);
 }
 
-/* ---- the frame ---- */
+/* ---- stack slots ---- */
 
 LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align)
 {
@@ -144,7 +144,7 @@ void ll_temps_end(LFunc *f, uint32_t before)
         f->temps.data[f->busy.data[--f->busy.len]].busy = false;
 }
 
-/* ---- a function that C code can call ---- */
+/* ---- functions with the C calling convention ---- */
 
 static LVal add_param(LFunc *f, const char *type, const char *name)
 {
@@ -159,7 +159,7 @@ LVal ll_param(LFunc *f, const char *type, const char *name)
     return add_param(f, type, name);
 }
 
-/* Stores the registers that a value came in, and returns its address. */
+/* Adds a parameter that arrives in registers, spills it to a stack slot, and returns the slot. */
 static LVal gather(LFunc *f, const HType *t, const LPass *p, const char *name)
 {
     const Layout *l = ll_layout(f->g, t);
@@ -239,9 +239,9 @@ void ll_return(LFunc *f, LVal number)
     f->closed = true;
 }
 
-/* The time that LLVM's optimiser takes grows with the square of the blocks of a function, so large
-   ones are not optimised, and the code generator does not optimise either. The largest function of
-   specs/enr has about 100 blocks. */
+/* LLVM's optimisation time is quadratic in the number of blocks, so a function above these limits
+   is not optimised, and neither is the module's code generation. For comparison, the largest
+   function in specs/enr has about 100 blocks. */
 enum { MANY_INSTRUCTIONS = 50000, MANY_BLOCKS = 5000 };
 
 void ll_close(LFunc *f)
@@ -263,7 +263,7 @@ void ll_close(LFunc *f)
     out_free(&f->body);
 }
 
-/* ---- functions of the program ---- */
+/* ---- DOL functions ---- */
 
 bool ll_by_pointer(const LGen *g, const HType *t)
 {
@@ -284,7 +284,7 @@ static uint32_t first_param(const HFunc *fn)
     return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
 }
 
-/* Takes the captures from their record. */
+/* Adds a closure's environment parameter, and binds the captured variables to its fields. */
 static void take_captures(LFunc *f)
 {
     uint32_t size;
@@ -317,8 +317,8 @@ static void take_params(LFunc *f)
     }
 }
 
-/* Constraints and functions of parts get the address of their value, and of the memory for a result
-   that is no Bool. */
+/* Adds the parameters of a constraint or reduction that libdol calls generically: a pointer to the
+   value and, unless the result is a Bool, a pointer to the result. */
 static void take_untyped(LFunc *f)
 {
     HTypeKind k = ll_kind(f->g, f->fn->locals.data[0]->type);
@@ -328,15 +328,15 @@ static void take_untyped(LFunc *f)
     f->homes[0] = k > HT_F64 ? (LHome){HOME_POINTER, at} : (LHome){HOME_VALUE, ll_load(f, k, at)};
 }
 
-/* ---- code around the body: depth, undoing, laws ---- */
+/* ---- prologue and epilogue: call depth, rollback, laws ---- */
 
-/* dol_Mark, dol_LawFrame; on i386 they are smaller. */
+/* Sizes of dol_Mark and dol_LawFrame in bytes. They are upper bounds on i386. */
 enum { MARK_SIZE = 32, LAW_FRAME_SIZE = 32 };
 
 typedef struct Prologue {
     const HSystem *lawful;
     LVal laws, mark;
-    LVal *before; /* by parameter: what it was */
+    LVal *before; /* per REF parameter, a copy of its value on entry, for rollback */
     bool recursive;
 } Prologue;
 
@@ -449,7 +449,7 @@ void ll_function(LGen *g, HFunc *fn)
                       c_gives_by_pointer(fn) ? unit : fn->result);
     Prologue prologue;
     f.fn = fn;
-    f.homes = ARENA_ARRAY(g->arena, LHome, fn->locals.len + 1); /* one more for a check */
+    f.homes = ARENA_ARRAY(g->arena, LHome, fn->locals.len + 1); /* one spare entry */
     f.alias_of = hir_aliases(g->hp, fn);
     hir_mark_mutable(fn);
     hir_follow_aliases(g->hp, fn);

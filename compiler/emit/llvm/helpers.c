@@ -1,24 +1,25 @@
-/* The inline functions of libdol's headers (runtime/dol/dol.h, dol_num.h) that work on memory, as
-   private functions of the module. They are added when something calls them, and the optimiser
-   inlines them. emit.c describes the structures. Where libdol expects a size_t, it gets a pointer:
-   all machines pass both in the same way, and inttoptr makes the right size of a number. In the
-   same way a dol_List is passed as its members. */
+/* IR versions of the inline functions in libdol's headers (runtime/dol/dol.h, dol_num.h). Each is
+   emitted as an internal function on first use, for the optimiser to inline. The struct types are
+   defined in emit.c.
+
+   A size_t argument to libdol is passed as `ptr`: every architecture passes both alike, and
+   `inttoptr` converts to the right width. Similarly, a dol_List is passed as its members. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
 
 typedef struct Helper {
     const char *name;
-    const char *symbol, *declaration; /* the function of libdol that it needs, or NULL */
+    const char *symbol, *declaration; /* the libdol function that it calls, or NULL */
     const char *text;
-    const char *uses; /* another helper, or NULL */
+    const char *uses; /* another helper that it calls, or NULL */
 } Helper;
 
 #define TREE_RUN "declare void @dol_tree_run(ptr sret(%Run), ptr, i64, i64, ptr)"
 
 /* clang-format off */
 static const Helper helpers[] = {
-    /* dol_get: the address of item `index`, in one block or (cap 1) in a tree */
+    /* dol_get: returns the address of item `index` in a flat list, or in a tree (cap == 1). */
     {"get", "dol_tree_run", TREE_RUN,
      "define internal ptr @dol.get(ptr %list, i64 %index, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -50,8 +51,8 @@ static const Helper helpers[] = {
      "  %item = getelementptr i8, ptr %items, i64 %bytes\n"
      "  ret ptr %item\n"
      "}\n", NULL},
-    /* dol_run_from: the address at which item 0 would be, if the items from `from` on went back to
-       it; reduces the number at `end` if the items up to there are not contiguous */
+    /* dol_run_from: returns a base address for indexing the contiguous run that contains item
+       `from`, and lowers the index stored at `end` if the run ends earlier. */
     {"run", "dol_tree_run", TREE_RUN,
      "define internal ptr @dol.run(ptr %list, i64 %from, ptr %end, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -95,7 +96,8 @@ static const Helper helpers[] = {
      "  %base = getelementptr i8, ptr %items, i64 %back\n"
      "  ret ptr %base\n"
      "}\n", NULL},
-    /* dol_block_is_fresh: before each block of elements is the serial of its time */
+    /* dol_block_is_fresh: compares the serial number in the block's header with the context's
+       floor. */
     {"fresh", NULL, NULL,
      "define internal i1 @dol.fresh(ptr %ctx, ptr %data) #1 {\n"
      "  %serial.at = getelementptr i8, ptr %data, i64 -8\n"
@@ -105,7 +107,7 @@ static const Helper helpers[] = {
      "  %fresh = icmp uge i64 %serial, %floor\n"
      "  ret i1 %fresh\n"
      "}\n", NULL},
-    /* dol_list_change: the address of an item that will be changed */
+    /* dol_list_change: returns the address of an item for writing, copying shared storage first. */
     {"change", "dol_list_touch", "declare ptr @dol_list_touch(ptr, ptr, i64, ptr)",
      "define internal ptr @dol.change(ptr %ctx, ptr %list, i64 %index, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -125,7 +127,7 @@ static const Helper helpers[] = {
      "  %touched = call ptr @dol_list_touch(ptr %ctx, ptr %list, i64 %index, ptr %bytes.each)\n"
      "  ret ptr %touched\n"
      "}\n", "fresh"},
-    /* dol_list_add: room for one more element */
+    /* dol_list_add: appends an uninitialised element and returns its address. */
     {"add", "dol_list_add_slow", "declare ptr @dol_list_add_slow(ptr, ptr, ptr)",
      "define internal ptr @dol.add(ptr %ctx, ptr %list, i64 %size) #1 {\n"
      "  %len.at = getelementptr %List, ptr %list, i64 0, i32 1\n"
@@ -172,7 +174,7 @@ static const Helper helpers[] = {
      "  %new = call ptr @dol_alloc_slow(ptr %ctx, ptr %bytes)\n"
      "  ret ptr %new\n"
      "}\n", NULL},
-    /* dol_enter, dol_leave: 18 is DOL_TRAP_DEPTH, which emit.c checks */
+    /* dol_enter: checks the call depth. 18 is DOL_TRAP_DEPTH, which emit.c asserts. */
     {"enter", "dol_trap", "declare void @dol_trap(ptr, i32, ptr) cold noreturn",
      "define internal void @dol.enter(ptr %ctx, ptr %at) #1 {\n"
      "  %depth.at = getelementptr %Context, ptr %ctx, i64 0, i32 5\n"
@@ -189,7 +191,7 @@ static const Helper helpers[] = {
      "  call void @dol_trap(ptr %ctx, i32 18, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* ll_count: 17 is DOL_TRAP_STEPS, which entry.c checks */
+    /* For ll_count: charges one step. 17 is DOL_TRAP_STEPS, which entry.c asserts. */
     {"count", "dol_trap", "declare void @dol_trap(ptr, i32, ptr) cold noreturn",
      "define internal void @dol.count(ptr %ctx, ptr %at) #1 {\n"
      "  %left = load i64, ptr @dol.left\n"
@@ -203,7 +205,7 @@ static const Helper helpers[] = {
      "  call void @dol_trap(ptr %ctx, i32 17, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* dol_loop, which writes its result to memory, and dol_again */
+    /* dol_loop, which here returns its result through a pointer, followed by dol_again. */
     {"loop", NULL, NULL,
      "define internal void @dol.loop(ptr %ctx, ptr %loop, ptr %live, $ %count) #1 {\n"
      "  %next.from = getelementptr %Context, ptr %ctx, i64 0, i32 2\n"
@@ -249,7 +251,7 @@ static const Helper helpers[] = {
      "  store i32 %less, ptr %depth.at\n"
      "  ret void\n"
      "}\n", NULL},
-    /* dol_string_equal, of the strings at two addresses; `$` stands for the type of a size_t */
+    /* dol_string_equal, with both strings passed by address. `$` is replaced by the size_t type. */
     {"same_text", "memcmp", "declare i32 @memcmp(ptr, ptr, $)",
      "define internal i1 @dol.same_text(ptr %a, ptr %b) #1 {\n"
      "  %a.at = getelementptr { ptr, $ }, ptr %a, i64 0, i32 1\n"
@@ -269,8 +271,8 @@ static const Helper helpers[] = {
      "}\n", NULL},
 };
 
-/* dol_min_f64 and so on: NaN if an operand is NaN, and -0.0 is less than 0.0. `$` stands for the
-   type, and `#` for the integer of its size. */
+/* dol_min_f64 and its relatives: the result is NaN if an operand is NaN, and -0.0 is less than 0.0.
+   `$` is replaced by the float type, and `#` by the integer type of the same width. */
 static const char min_text[] =
     "define internal $ @dol.min_$($ %a, $ %b) #1 {\n"
     "  %bits = bitcast $ %b to #\n"
@@ -299,8 +301,8 @@ static const char max_text[] =
     "  ret $ %r\n"
     "}\n";
 
-/* dol_pow_i64 and so on, without the trap: the power, and whether it does not fit. `#` stands for
-   "s" or "u". */
+/* dol_pow_i64 and its relatives, returning the power and an overflow flag instead of trapping. `$`
+   is replaced by the integer type, and `#` by "s" or "u". */
 static const char power_text[] =
     "define internal { $, i1 } @dol.#pow.$($ %a, i64 %n) #0 {\n"
     "entry:\n"

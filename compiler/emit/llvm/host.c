@@ -1,5 +1,5 @@
-/* Host functions: for each a function that calls the one in the table that the host has given to
-   the context (see emit/c/host.c). */
+/* Host functions. Each gets a stub that calls through the table that the host registered with the
+   context (see emit/c/host.c). */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -15,8 +15,7 @@ static LVal key_of(LGen *g, const HHost *h)
                         c_derived(&g->c, g->c.units[unit_of(g, h)].cname, "host_key"));
 }
 
-/* Returns the offset of the function in the host's table, which begins with a pointer for the
-   host. */
+/* Returns the function's byte offset in the host's table, whose first member is a user pointer. */
 static uint32_t member_of(const LGen *g, const HHost *h)
 {
     uint32_t before = 1;
@@ -33,7 +32,7 @@ static void pass(LCall *c, const HType *t, LVal v)
         ll_arg_value(c, t, v);
 }
 
-/* Calls the host's function with `values`, an operand for each parameter. */
+/* Calls the host function through `table`. `values` has one operand per parameter. */
 static LVal call_table(LFunc *f, const HHost *h, LVal table, const LVal *values, LVal to)
 {
     LVal user = ll_emit(f, "load ptr, ptr %s", table);
@@ -65,7 +64,7 @@ static void key_args(LCall *c, const HHost *h)
     ll_arg(c, "ptr", ll_location(g, h->span));
 }
 
-/* Checks and copies a result, because it comes from outside. */
+/* Validates and deep-copies a result, because the host is not trusted and owns the memory. */
 static void take_result(LFunc *f, const HHost *h, LVal at)
 {
     LGen *g = f->g;
@@ -113,7 +112,7 @@ static void define_call(LGen *g, const HHost *h, LVal name)
     ll_close(&f);
 }
 
-/* ---- effects: their arguments are kept until the outermost call has succeeded ---- */
+/* ---- effects, which are queued until the outermost call succeeds ---- */
 
 static const uint32_t *argument_offsets(LGen *g, const HHost *h, uint32_t *size)
 {
@@ -125,7 +124,7 @@ static const uint32_t *argument_offsets(LGen *g, const HHost *h, uint32_t *size)
     return offsets;
 }
 
-/* Makes the function send(ctx, table, args), which calls the host. */
+/* Defines send(ctx, table, args), which delivers a queued effect to the host. */
 static LVal define_send(LGen *g, const HHost *h)
 {
     uint32_t size;

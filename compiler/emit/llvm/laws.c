@@ -1,11 +1,12 @@
-/* Laws of systems: a table for each system (dol_Laws). */
+/* Emits the table of laws (dol_Laws) for each system. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/order.h"
 
 #include <string.h>
 
-/* Makes the function that libdol calls for a law, with the addresses of the arguments. */
+/* Defines the thunk through which libdol calls a law, with an array of pointers to the
+   arguments. */
 static LVal caller(LGen *g, HFunc *fn)
 {
     LVal name = arena_printf(g->arena, "@%s", c_derived(&g->c, g->c.funcs[fn->id].name, "holds"));

@@ -11,7 +11,7 @@
 #define TEXT(x) TEXT_(x)
 #define VERSION TEXT(LLVM_VERSION_MAJOR)
 
-/* The version whose headers were used comes first. Debian's names differ between versions. */
+/* Try the version that dolc was built against first. Debian's library names vary by version. */
 static const char *const library_names[] = {"libLLVM.so." VERSION ".1",
                                             "libLLVM-" VERSION ".so.1",
                                             "libLLVM-" VERSION ".so",

@@ -1,4 +1,4 @@
-/* LLVM's C API. Like Binaryen, the library is loaded when native code is made and never linked. */
+/* The LLVM C API. Like Binaryen, LLVM is loaded at run time when it is needed, and never linked. */
 #ifndef DOLC_EMIT_LLVM_LIBRARY_H
 #define DOLC_EMIT_LLVM_LIBRARY_H
 
@@ -35,11 +35,11 @@ typedef struct Llvm {
 #undef F
 } Llvm;
 
-/* Fills in `l`. If the library or one of its functions is missing, returns false and sets *why to a
-   static text or one of dlerror. The library stays loaded, since it cannot be unloaded safely. */
+/* Loads LLVM and fills in `l`. If the library or a function is missing, returns false and sets *why
+   to a static string or a dlerror message. The library is never unloaded, which would be unsafe. */
 bool llvm_load(Llvm *l, const char **why);
-/* Prepares the code generator of an architecture ("X86", "AArch64", "RISCV"). Returns false if the
-   library does not have it. */
+/* Initialises the code generator for an architecture ("X86", "AArch64" or "RISCV"). Returns false
+   if the library was built without it. */
 bool llvm_start_target(const Llvm *l, const char *architecture);
 
 #endif

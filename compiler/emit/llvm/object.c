@@ -1,4 +1,4 @@
-/* From LLVM's text to files: LLVM parses, optimises and writes the module. */
+/* Passes the IR to LLVM, which parses and optimises it and produces the output file. */
 #include "emit/llvm/library.h"
 #include "emit/llvm/llvm.h"
 
@@ -9,10 +9,10 @@
 
 static const struct Target {
     LArch arch;
-    const char *prefix;       /* of the triple */
-    const char *architecture; /* in the names of LLVM's functions */
+    const char *prefix;       /* the start of a matching triple */
+    const char *architecture; /* as spelled in the LLVMInitialize* functions */
     const char *cpu, *features;
-    const char *layout; /* how numbers are aligned where the text does not say it */
+    const char *layout; /* data layout, which sets the default alignments while the IR is parsed */
 } targets[] = {
     {L_X86_64, "x86_64-", "X86", "x86-64", "", ALIGNED_64},
     {L_AARCH64, "aarch64-", "AArch64", "generic", "", ALIGNED_64},
@@ -39,8 +39,8 @@ bool ll_choose_target(LGen *g)
         diag_add(diags(g), DIAG_NATIVE_NO_LLVM, (Span){0, 0}, why);
         return false;
     }
-    /* LLVM reads the parts of a triple by position. It would not see Linux in "i386-linux-gnu", and
-       so would not align the stack as C functions expect it there. */
+    /* LLVM parses a triple by position. Without normalisation it would not recognise Linux in
+       "i386-linux-gnu", and would not align the stack as C functions there expect. */
     char *own = g->options->triple ? g->llvm->NormalizeTargetTriple(g->options->triple)
                                    : g->llvm->GetDefaultTargetTriple();
     g->triple = arena_strndup(g->arena, own, strlen(own));
@@ -49,7 +49,7 @@ bool ll_choose_target(LGen *g)
         const struct Target *m = &targets[i];
         bool unix_like = !strstr(g->triple, "windows") && !strstr(g->triple, "x32");
         if (m->arch == L_I386 && g->options->entry)
-            continue; /* LLVM cannot link such code in memory */
+            continue; /* LLVM's JIT cannot link i386 code */
         if (strncmp(g->triple, m->prefix, strlen(m->prefix)) == 0 && unix_like &&
             llvm_start_target(g->llvm, m->architecture)) {
             g->arch = m->arch;
@@ -84,9 +84,9 @@ static LLVMTargetMachineRef open_machine(const LGen *g)
                                   LLVMCodeModelDefault);
 }
 
-/* The pass that combines equal operations into vectors overlooks a common factor, as w in a * w and
-   b * w, unless it is the same operand everywhere. Another one of LLVM's default passes exchanges
-   some operands, so this pass also runs before it. */
+/* The SLP vectoriser recognises a common factor, such as w in a * w and b * w, only if it is always
+   in the same operand position. The default pipeline reorders some operands before the vectoriser
+   runs, so run the vectoriser early as well. */
 #define EARLY_VECTORS "function(sroa,early-cse,slp-vectorizer),"
 
 static bool optimize(const LGen *g, LLVMModuleRef module, LLVMTargetMachineRef machine)
@@ -115,7 +115,7 @@ static void add_file(const LGen *g, EmitFiles *files, const char *bytes, size_t 
     vec_push(g->arena, files, f);
 }
 
-/* Writes the module in the form that the suffix of the file names. */
+/* Writes the module in the format that the output file's extension selects. */
 static bool write_file(const LGen *g, LLVMModuleRef module, LLVMTargetMachineRef machine,
                        EmitFiles *files)
 {

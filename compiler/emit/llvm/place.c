@@ -1,4 +1,4 @@
-/* Addresses of places and values. */
+/* Computes the addresses of places (lvalues) and of temporary values. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/walk.h"
@@ -17,7 +17,7 @@ LVal ll_copied(LFunc *f, HExpr *e)
     return at;
 }
 
-/* Returns the size of an item of a list or set, or of an entry of a map. */
+/* Returns the size in bytes of a list or set element, or of a map entry. */
 static uint32_t item_size(const LFunc *f, const HType *t)
 {
     return t->kind == HT_MAP ? ll_layout(f->g, t)->entry : ll_layout(f->g, t->elem)->size;
@@ -32,8 +32,8 @@ void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop)
                               stop, item_size(f, j->runs.data[i]->type));
 }
 
-/* If an enclosing loop reads the list in order and `number` is its counter, returns the address of
-   the current item, otherwise NULL. */
+/* If `number` is the counter of an enclosing loop that reads `list` sequentially, returns the
+   address of the current item; otherwise returns NULL. */
 static LVal item_of_run(LFunc *f, const HExpr *list, const HExpr *number, uint32_t size)
 {
     for (const LJump *j = f->jumps; j && number->kind == HX_LOCAL; j = j->outer) {
@@ -46,7 +46,7 @@ static LVal item_of_run(LFunc *f, const HExpr *list, const HExpr *number, uint32
     return NULL;
 }
 
-/* Returns the address of an item of a list, set or map without a check of the index. */
+/* Returns the address of an item of a list, set or map, without a bounds check. */
 static LVal item(LFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t offset)
 {
     LVal current = item_of_run(f, base, number, size);
@@ -58,7 +58,7 @@ static LVal item(LFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t o
     return ll_offset(f, at, offset);
 }
 
-/* Traps if the index is not below the length of the list. */
+/* Emits a bounds check, which traps unless `index` is less than the length of the list. */
 static void check_index(LFunc *f, LVal list, LVal index, Span at)
 {
     LVal len = ll_emit(f, "load i32, ptr %s", ll_offset(f, list, f->g->word));
@@ -98,7 +98,7 @@ static LVal slot(LFunc *f, HExpr *e, bool change)
     return ll_offset(f, at, l->value);
 }
 
-/* Returns the address of a key of a map or an element of a set, given by its index. */
+/* Returns the address of the map key or set element at an index. */
 static LVal keyed_at(LFunc *f, HExpr *e)
 {
     HExpr *base = e->prim.args.data[0];
@@ -110,7 +110,7 @@ static LVal keyed_at(LFunc *f, HExpr *e)
 static bool is_value(const LFunc *f, const HExpr *e)
 {
     while (e->kind == HX_FIELD && !ll_in_memory(f->g, e->field.base->type))
-        e = e->field.base; /* a record of one number is that number */
+        e = e->field.base; /* a record with one scalar field is represented as that scalar */
     return e->kind == HX_LOCAL && f->homes[e->local->index].kind == HOME_VALUE;
 }
 
@@ -118,7 +118,7 @@ LVal ll_address(LFunc *f, HExpr *e, bool change)
 {
     if (is_value(f, e))
         return ll_copied(f, e);
-    switch ((int)e->kind) { /* int permits missing cases: other values go to the frame */
+    switch ((int)e->kind) { /* the cast silences -Wswitch; other kinds go to a temporary */
     case HX_LOCAL: return f->homes[e->local->index].at;
     case HX_FIELD:
         return ll_offset(f, ll_address(f, e->field.base, change),
@@ -143,7 +143,7 @@ LVal ll_address(LFunc *f, HExpr *e, bool change)
     return ll_copied(f, e);
 }
 
-/* Whether the value is in memory of this function that no caller can refer to. */
+/* Whether the value is in this function's own frame, where no caller can alias it. */
 static bool is_own(const LFunc *f, const HExpr *e)
 {
     switch ((int)e->kind) {

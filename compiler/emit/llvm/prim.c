@@ -1,4 +1,4 @@
-/* Primitives: calls of libdol, and arithmetic. */
+/* Primitives: most become calls to libdol, and arithmetic is emitted inline. */
 #include "emit/llvm/llvm.h"
 
 #include "emit/calls.h"
@@ -18,14 +18,14 @@ static LVal size_of(LFunc *f, const HType *t)
     return arena_printf(f->g->arena, "%u", ll_layout(f->g, t)->size);
 }
 
-/* Returns the address of the container of an operation, prepared for a change if the operation
-   changes it. */
+/* Returns the address of the primitive's first argument, made writable if the primitive modifies
+   it. */
 static LVal container(LFunc *f, HExpr *e)
 {
     return ll_address(f, arg(e, 0), hir_prim(e->prim.op)->mutates);
 }
 
-/* Calls name([ctx], arguments by value…, [place]). */
+/* Emits name([ctx], arguments by value…, [source location]). */
 static LVal plain_call(LFunc *f, HExpr *e, const char *name, int how, LVal to)
 {
     LVal values[3];
@@ -48,7 +48,7 @@ static LVal length(LFunc *f, HExpr *e)
     return ll_emit(f, "zext i32 %s to i64", ll_emit(f, "load i32, ptr %s", at));
 }
 
-/* Makes an Option. A function has written its payload and returned whether there is one. */
+/* Completes the Option at `to`, whose payload is already written, by storing the tag `some`. */
 static LVal option(LFunc *f, LVal to, LVal some)
 {
     ll_store_scalar(f, HT_BOOL, to, some);
@@ -70,7 +70,7 @@ static LVal parse(LFunc *f, HExpr *e, LVal to)
     return option(f, to, ll_call_runtime(&c, "dol_parse"));
 }
 
-/* Calls name(ctx, &type, value), which returns a string or list. */
+/* Emits name(ctx, &type, &value), which returns a string or list. */
 static LVal described(LFunc *f, HExpr *e, const char *name, LVal to)
 {
     LVal at = ll_address(f, arg(e, 0), false);
@@ -90,7 +90,7 @@ static LVal to_string(LFunc *f, HExpr *e, LVal to)
 
 /* ---- lists ---- */
 
-/* Evaluates the item first, because it may read the list. */
+/* Evaluates the item before growing the list, because the item may read the list. */
 static void push(LFunc *f, HExpr *e)
 {
     HExpr *item = arg(e, 1);
@@ -128,7 +128,7 @@ static void insert(LFunc *f, HExpr *e)
     ll_call_runtime(&c, "dol_list_insert");
 }
 
-/* Removes an element of any type. Returns it if it is a number. */
+/* Removes the element at an index. Stores it at `to`, or returns it as a scalar if `to` is NULL. */
 static LVal remove_at(LFunc *f, HExpr *e, LVal to)
 {
     LVal list = container(f, e), index = ll_value(f, arg(e, 1));
@@ -151,7 +151,7 @@ static void clear(LFunc *f, HExpr *e)
     ll_call_runtime(&c, "dol_list_clear");
 }
 
-/* Calls name(ctx, list, number or list, size of an element). */
+/* Emits name(ctx, list, count or other list, element size). */
 static void grow(LFunc *f, HExpr *e, const char *name)
 {
     bool number = !ll_in_memory(f->g, arg(e, 1)->type);
@@ -164,7 +164,7 @@ static void grow(LFunc *f, HExpr *e, const char *name)
     ll_call_runtime(&c, name);
 }
 
-/* Calls name(ctx, list, other arguments…, size of an element, result). */
+/* Emits name(ctx, list, other arguments…, element size, result). */
 static LVal by_size(LFunc *f, HExpr *e, const char *name, LVal to)
 {
     LVal values[3] = {ll_address(f, arg(e, 0), false)};
@@ -193,7 +193,7 @@ static LVal sort_keys(LFunc *f, HExpr *e, LVal to)
     return to;
 }
 
-/* Calls name(ctx, &type, addresses of the arguments…, result). */
+/* Emits name(ctx, &type, addresses of the arguments…, result). */
 static LVal by_type(LFunc *f, HExpr *e, const char *name, HType *t, LVal to)
 {
     LVal a = ll_address(f, arg(e, 0), false);
@@ -218,8 +218,8 @@ static LVal chars(LFunc *f, HExpr *e, const char *name, LVal to)
     return to;
 }
 
-/* Calls name([ctx], &type, addresses of the arguments…), which returns a number. For a change of
-   a map, `old` is an additional argument. */
+/* Emits name([ctx], &type, addresses of the arguments…), which returns a scalar. For a map update,
+   `old` is an extra argument that receives the previous value. */
 static LVal generic(LFunc *f, HExpr *e, const char *name, int how, HType *t, LVal old)
 {
     bool mutates = hir_prim(e->prim.op)->mutates;
@@ -241,12 +241,12 @@ static LVal map_change(LFunc *f, HExpr *e, const char *name, LVal to)
     return option(f, to, generic(f, e, name, CALL_CONTEXT, arg(e, 0)->type, payload_of(f, e, to)));
 }
 
-/* ---- dispatch: results that are numbers or unit, then results in memory ---- */
+/* ---- dispatch ---- */
 
 static LVal prim_scalar(LFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* int permits missing cases: see prim_memory */
+    switch ((int)e->prim.op) { /* the cast silences -Wswitch; see also prim_memory */
     case HP_MUL_DIV: return plain_call(f, e, "dol_mul_div", CALL_CONTEXT | CALL_PLACE, NULL);
     case HP_STR_LEN:
     case HP_LIST_LEN:
@@ -267,7 +267,7 @@ static LVal prim_scalar(LFunc *f, HExpr *e)
 static LVal prim_memory(LFunc *f, HExpr *e, LVal to)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* int permits missing cases: see prim_scalar */
+    switch ((int)e->prim.op) { /* the cast silences -Wswitch; see also prim_scalar */
     case HP_CHK_ADD:
     case HP_CHK_SUB:
     case HP_CHK_MUL:

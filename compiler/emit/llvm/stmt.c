@@ -1,4 +1,4 @@
-/* Statements. Room that a statement uses for intermediate values is free after it. */
+/* Statements. The stack slots of a statement's temporaries are released when it ends. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/walk.h"
@@ -60,10 +60,10 @@ static void if_stmt(LFunc *f, HStmt *s)
 
 /* ---- loops ---- */
 
-enum { LIVE_WORDS = 2, LOOP_WORDS = 6 }; /* dol_Live, dol_Loop */
+enum { LIVE_WORDS = 2, LOOP_WORDS = 6 }; /* sizes of dol_Live and dol_Loop, in words */
 
-/* Makes the record with which a loop reuses memory. Returns its address, or NULL if the loop does
-   not need it. */
+/* Initialises the dol_Loop that lets a loop reclaim memory between iterations. Returns its address,
+   or NULL if the loop does not need one. */
 static LVal open_reuse(LFunc *f, const HStmt *s)
 {
     if (!s->reuse)
@@ -113,7 +113,7 @@ static void block_stmt(LFunc *f, HStmt *s)
     f->jumps = jump.outer;
 }
 
-/* Writes the body of a range loop, for one value of its variable, up to where `continue` leads. */
+/* Emits the body of a range loop for the counter value `i`, ending in the `continue` block. */
 static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
 {
     const HLocal *l = s->range.local;
@@ -130,7 +130,7 @@ static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
     reuse(f, loop);
 }
 
-/* Writes a loop over the numbers below `hi`. */
+/* Emits a loop over a range that excludes `hi`. */
 static void open_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
 {
     HTypeKind k = ll_kind(f->g, s->range.local->type);
@@ -145,8 +145,8 @@ static void open_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
     ll_jump(f, next);
 }
 
-/* Writes a loop up to and including `hi`. The counter never goes beyond it, because it may be the
-   greatest integer. */
+/* Emits a loop over a range that includes `hi`. The counter is never incremented past `hi`, which
+   may be the maximum of its type. */
 static void closed_range(LFunc *f, HStmt *s, LVal lo, LVal hi, LVal counter, LVal loop)
 {
     HTypeKind k = ll_kind(f->g, s->range.local->type);
@@ -162,8 +162,8 @@ static void closed_range(LFunc *f, HStmt *s, LVal lo, LVal hi, LVal counter, LVa
     ll_jump(f, body);
 }
 
-/* Writes a loop over the items of lists as two loops: the outer one finds the next contiguous
-   items, and the inner one walks over them as over an array. */
+/* Emits a loop over lists as two nested loops: the outer loop finds the next contiguous run of
+   items, and the inner loop indexes the run like an array. */
 static void run_range(LFunc *f, HStmt *s, LVal hi, LVal counter, LVal loop)
 {
     uint32_t outer = ll_label(f), more = ll_label(f), inner = ll_label(f), body = ll_label(f);
@@ -256,7 +256,7 @@ static void switch_stmt(LFunc *f, HStmt *s)
     ll_begin_block(f, done);
 }
 
-/* ---- leaving ---- */
+/* ---- returns, traps and checks ---- */
 
 static void return_stmt(LFunc *f, HExpr *value)
 {
@@ -309,7 +309,8 @@ static void check_stmt(LFunc *f, HStmt *s)
         return;
     }
     uint32_t good = ll_branch_unlikely(f, ll_emit(f, "xor i1 %s, true", ll_valid(f, t, at)));
-    /* A small variable can stay in registers if only a copy of it reaches the runtime. */
+    /* Pass a copy to the trap, so that a small variable does not escape and can stay in
+       registers. */
     if (s->check.value->kind == HX_LOCAL && ll_layout(g, t)->size <= SMALL)
         at = ll_copied(f, s->check.value);
     LCall c = ll_call(f, hir_type(g->hp, HT_UNIT), NULL);
@@ -351,7 +352,7 @@ void ll_block(LFunc *f, const HBlock *b)
         uint32_t temps = ll_temps(f);
         ll_source(f, s->span);
         stmt(f, s);
-        if (s->kind != HS_ALIAS) /* an alias may name a value in the frame */
+        if (s->kind != HS_ALIAS) /* an alias may refer to a temporary */
             ll_temps_end(f, temps);
     }
 }

@@ -1,5 +1,5 @@
-/* What C code and libdol find by name: functions with their parameters, the tables of modules and
-   traits, and calls of methods on systems. */
+/* Reflection tables for C code and libdol: functions and their parameters, modules and traits. Also
+   the wrappers through which a host calls the methods of a system. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -14,7 +14,7 @@ static const char *name_of(const LGen *g, const HFunc *fn)
     return g->c.funcs[fn->id].name;
 }
 
-/* Adds an argument that is stored at an address. */
+/* Adds the value stored at address `at` as the argument for parameter `l`. */
 static void pass_stored(LCall *c, const HLocal *l, LVal at)
 {
     LGen *g = c->f->g;
@@ -25,7 +25,7 @@ static void pass_stored(LCall *c, const HLocal *l, LVal at)
                      ll_in_memory(g, l->type) ? at : ll_load(c->f, ll_kind(g, l->type), at));
 }
 
-/* Makes the function invoke(ctx, args, result), which takes all arguments by address. */
+/* Defines the thunk invoke(ctx, args, result), which takes all arguments by address. */
 static LVal define_invoke(LGen *g, HFunc *fn)
 {
     LVal name = derived(g, name_of(g, fn), "invoke");
@@ -74,8 +74,8 @@ static void add_function(LGen *g, Out *rows, HFunc *fn)
                rows->len ? ", " : "", name, system, result, table, fn->nparams, invoke);
 }
 
-/* Makes the function with which a host calls a method of a system. `row` is the address of its row
-   in the table of functions. */
+/* Defines the wrapper through which a host calls a method of a system. `row` is the address of the
+   method's entry in the function table. */
 static void define_system_call(LGen *g, const HFunc *fn, LVal row)
 {
     const HType *bool_type = hir_type(g->hp, HT_BOOL);
@@ -145,7 +145,7 @@ static void define_module(LGen *g, const CUnit *u)
                derived(g, u->cname, "module"), strings[0], strings[1], table, shown.len);
 }
 
-/* Methods get their system by address, so the table of a trait has the methods themselves. */
+/* Defines a trait's table. Methods take their system by address, so no thunks are needed. */
 static void define_trait(void *user, const HSystem *s, const HTrait *t)
 {
     LGen *g = user;

@@ -1,4 +1,4 @@
-/* Constants, declarations and source places in LLVM's text. */
+/* String constants, declarations and source locations in LLVM IR. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -65,7 +65,7 @@ LVal ll_location(LGen *g, Span at)
     return name;
 }
 
-/* ---- constants that are laid out by hand ---- */
+/* ---- constants with an explicit layout ---- */
 
 LData ll_data(LGen *g)
 {

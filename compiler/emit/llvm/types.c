@@ -1,4 +1,4 @@
-/* Descriptors of types, with their constraints: dol_Type and what it refers to. */
+/* Type descriptors: dol_Type, and the tables of fields, cases and constraints that it points to. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/order.h"
@@ -10,7 +10,7 @@ static LVal text(LGen *g, const char *s)
     return ll_string(g, s, strlen(s));
 }
 
-/* Writes a table of rows. Returns "null" if there are none. */
+/* Emits an array constant of `n` rows and frees `rows`. Returns its name, or "null" if n is 0. */
 static LVal table(LGen *g, const char *row, uint32_t n, Out *rows)
 {
     const char *name = n ? ll_private(g, "rows") : "null";
@@ -49,7 +49,7 @@ static LVal case_rows(LGen *g, const HType *t)
 
 /* ---- constraints ---- */
 
-/* Returns a function that stores what `fn` returns, in the form in which libdol calls it. */
+/* Returns a thunk that stores the Bool result of `fn` through a pointer, as libdol expects. */
 static LVal shown_bool(LGen *g, HFunc *fn)
 {
     const char *name =
@@ -109,7 +109,7 @@ LVal ll_constraints(LGen *g, HType *t)
 
 /* ---- descriptors ---- */
 
-typedef struct Element { /* what a container holds */
+typedef struct Element { /* the element and key types of a collection, Option or Result */
     HType *elem, *key;
     uint32_t entry, offset;
 } Element;
