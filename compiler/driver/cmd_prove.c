@@ -5,13 +5,13 @@
 
 #include <string.h>
 
-/* 1 and 2 tell of errors in the input and of wrong use, as for every command. */
+/* As in every command, exit code 1 means errors in the input, and 2 a usage error. */
 static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
                                            [VERDICT_REFUTED] = 3,
                                            [VERDICT_UNKNOWN] = 4,
                                            [VERDICT_BOUNDED] = 5};
 
-/* One line for each claim: the place, the verdict, the function or gene, and what is claimed. */
+/* Prints one line per property: location, verdict, function or gene, and statement. */
 static void list(Session *s, Out *o, const Proof *p)
 {
     for (uint32_t i = 0; i < p->properties.len; i++) {
@@ -25,7 +25,8 @@ static void list(Session *s, Out *o, const Proof *p)
 
 static void summary(Out *o, const Proof *p)
 {
-    out_printf(o, "%u claim%s:", (unsigned)p->properties.len, p->properties.len == 1 ? "" : "s");
+    out_printf(o, "%u propert%s:", (unsigned)p->properties.len,
+               p->properties.len == 1 ? "y" : "ies");
     const char *comma = "";
     for (Verdict v = VERDICT_PROVED; v < VERDICT_COUNT; v++) {
         if (!p->count[v])
@@ -38,7 +39,7 @@ static void summary(Out *o, const Proof *p)
 
 static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
 {
-    /* Verdicts with another solver are not kept, because its name does not tell its version. */
+    /* Verdicts from a custom solver are not cached, because its version is unknown. */
     bool kept = !opt_given(&d->options, OPT_SOLVER) && !opt_given(&d->options, OPT_FRESH);
     Replay replay = {.build = b};
     const ProveOptions options = {.solver = opt_value(&d->options, OPT_SOLVER, NULL),
@@ -49,15 +50,16 @@ static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
     if (!build_proof(b, &options, proof))
         return false;
     if (replay.missing)
-        out_str(&d->err, "dolc: note: what is refuted was tried only in the evaluator, because no "
-                         "C compiler with libdol was found\n");
+        out_str(&d->err,
+                "dolc: note: counterexamples were replayed only in the evaluator, because no "
+                "C compiler with libdol was found\n");
     prove_report(d->session, proof);
     if (opt_given(&d->options, OPT_ALL))
         list(d->session, &d->out, proof);
     return true;
 }
 
-/* Keeps what refutes a claim. One call can refute several claims of its function. */
+/* Saves counterexamples as tests, once each: one call can refute several properties. */
 static int save_refuted(Driver *d, const Proof *p)
 {
     Arena *a = d->session->arena;

@@ -9,12 +9,12 @@
 typedef enum Outcome {
     KILLED,
     SURVIVED,
-    INVALID /* the change makes no program: the evaluator crashed */
+    INVALID /* the mutant is not a valid program: the evaluator crashed */
 } Outcome;
 
 enum { TIMEOUT_SECONDS = 20, MAX_PROCESSES = 16 };
 
-/* A change can make a loop endless. The alarm then ends the process, and that counts as noticed. */
+/* A mutant can loop forever. The alarm then ends its process, and it counts as killed. */
 static pid_t start(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t i)
 {
     pid_t child = fork();
@@ -41,7 +41,7 @@ static void report(Tests *t, const Mutation *s)
     diag_add(t->session->diags, DIAG_UNNOTICED, s->span, mutation_text(s));
 }
 
-/* Runs the changes in groups of as many processes as there are processors. */
+/* Tests the mutants in batches, with one process per CPU. */
 static void run(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t max,
                 uint32_t *tried, uint32_t *killed)
 {
@@ -79,7 +79,7 @@ bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options)
     run(t, options, &m, (uint32_t)max, &tried, &killed);
     bool text = strcmp(opt_value(&d->options, OPT_FORMAT, "text"), "text") == 0;
     if (text && !opt_given(&d->options, OPT_QUIET))
-        out_printf(&d->out, "%u of %u changes noticed (%.1f %%)\n", (unsigned)killed,
+        out_printf(&d->out, "%u of %u mutants killed (%.1f %%)\n", (unsigned)killed,
                    (unsigned)tried, tried ? 100.0 * killed / tried : 100.0);
     return killed * UINT64_C(100) >= percent * tried;
 }

@@ -5,9 +5,8 @@
 #include "driver/driver.h"
 #include "testing/mutate.h"
 
-/* Tries as many changes as --mutate says, each in a process of its own, and reports those that
-   no test notices. Returns false if fewer are noticed than --at-least demands, or after a usage
-   error. */
+/* Runs `dolc test --mutate` and warns of each surviving mutant. Returns false if fewer mutants are
+   killed than --at-least requires, or after a usage error. */
 bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options);
 
 #endif

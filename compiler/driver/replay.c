@@ -90,7 +90,7 @@ static void judge(Proof *proof, Property *c, const char *end, size_t n)
     if (c->call.is_confirmed)
         return;
     proof_set_verdict(proof, c, VERDICT_UNKNOWN);
-    c->reason = "compiled C does something else with the values that were found: please report it";
+    c->reason = "compiled C does not reproduce the counterexample: please report this bug";
 }
 
 void replay_confirm(void *user, Proof *proof)

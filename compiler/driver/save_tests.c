@@ -71,14 +71,14 @@ int save_tests(Driver *d, const SavedTest *all, uint32_t n)
     for (uint32_t i = 0; i < files.len && code == EXIT_FINE; i++) {
         const FixedFile *f = &files.data[i];
         if (!f->fixes) {
-            out_printf(&d->err, "%s: these tests were saved before\n", f->path);
+            out_printf(&d->err, "%s: these tests are already saved\n", f->path);
             continue;
         }
         int err = fs_write_atomic(f->path, f->text, f->len, NULL);
         if (err)
             code = driver_error(d, "cannot write '%s': %s", f->path, strerror(-err));
         else
-            out_printf(&d->err, "%s: tests were added at the end\n", f->path);
+            out_printf(&d->err, "%s: tests were appended\n", f->path);
     }
     arena_free(a);
     return code;

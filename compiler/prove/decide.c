@@ -12,7 +12,7 @@ SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *f, Model *m, cons
 {
     (void)p;
     *m = (Model){.arena = ex->syms.arena};
-    *why = "it takes a solver such as z3";
+    *why = "this needs an SMT solver such as z3";
     return solve(ex->syms.f, f, BUILT_IN_STEPS, m);
 }
 
@@ -22,12 +22,12 @@ SatResult solve_external(Prover *p, SymExec *ex, const Formula *f, Model *m, con
     const uint64_t steps = p->solver_failures || ex->unroll ? FEW_STEPS : MANY_STEPS;
     const SmtOptions options = {program, steps, SOLVER_TIMEOUT_MS, &p->solver_unavailable};
     *m = (Model){.arena = ex->syms.arena};
-    *why = "it takes a solver such as z3";
+    *why = "this needs an SMT solver such as z3";
     if (!*program) {
         p->solver_unavailable = true;
         return RESULT_UNKNOWN;
     }
-    *why = "the function is too hard: the solver has given up on other claims about it";
+    *why = "the function is too hard: the solver gave up on several of its other properties";
     if (p->solver_failures >= MAX_FAILURES)
         return RESULT_UNKNOWN;
     SatResult a = smt_solve(ex->syms.f, f, &options, m, why);

@@ -256,12 +256,12 @@ static const char *text_of(Prover *p, const Obligation *g)
 {
     switch (g->trap) {
     case HTRAP_OVERFLOW: return "the result fits its type";
-    case HTRAP_DIV_ZERO: return "nothing is divided by zero";
+    case HTRAP_DIV_ZERO: return "the divisor is not zero";
     case HTRAP_SHIFT: return "the shift count is in range";
     case HTRAP_CAST: return "the value fits the target type";
     case HTRAP_INDEX: return "the index is in range";
     case HTRAP_UNWRAP:
-    case HTRAP_EXPECT: return "the value is there";
+    case HTRAP_EXPECT: return "the value is present";
     case HTRAP_VIOLATION:
         if (!g->constraint)
             return arena_printf(p->arena, "the constraints of %s hold",
@@ -271,9 +271,9 @@ static const char *text_of(Prover *p, const Obligation *g)
     case HTRAP_REQUIRES: return arena_printf(p->arena, "the precondition `%s` holds", g->text);
     case HTRAP_ENSURES: return arena_printf(p->arena, "the postcondition `%s` holds", g->text);
     case HTRAP_ASSERT: return "the assertion holds";
-    case HTRAP_LAW: return arena_printf(p->arena, "the law `%s` is kept", g->law->name);
-    case HTRAP_DUPLICATE_KEY: return "the keys of the map differ";
-    case HTRAP_UTF8: return "the offset is between characters";
+    case HTRAP_LAW: return arena_printf(p->arena, "the law `%s` is preserved", g->law->name);
+    case HTRAP_DUPLICATE_KEY: return "the keys of the map are distinct";
+    case HTRAP_UTF8: return "the offset is on a character boundary";
     case HTRAP_UNREACHABLE: return "this is never reached";
     default: return "this does not trap";
     }
@@ -296,7 +296,7 @@ static const Obligation *same_obligation(const Run *r, const Obligation *g)
 /* solve_builtin or solve_external. The built-in solver is tried on all obligations first. */
 typedef SatResult SolveFn(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
 
-static const char SPURIOUS[] = "it depends on a part that cannot be followed";
+static const char SPURIOUS[] = "it depends on code that the prover only approximates";
 
 static bool is_open(const Property *c)
 {
@@ -342,7 +342,7 @@ static void decide_unrolled(Subject *s, Obligation *g, Property *c, SolveFn *sol
         c->verdict = VERDICT_REFUTED;
     } else if (a == RESULT_UNSAT && !ex->restricted && !ex->exhausted) {
         c->verdict = ex->truncated ? VERDICT_BOUNDED : VERDICT_PROVED;
-        c->reason = arena_printf(s->prover->arena, "tried for lists and loops of up to %u items",
+        c->reason = arena_printf(s->prover->arena, "checked for lists and loops of up to %u items",
                                  (unsigned)s->prover->unroll);
     } else if (a == RESULT_UNKNOWN) {
         c->reason = why;
@@ -405,7 +405,8 @@ static void note_trap(void *user, Sample **args)
             continue;
         c->reason = NULL;
         if (c->verdict == VERDICT_PROVED)
-            c->reason = "the procedure called this proved, and is wrong: please report it";
+            c->reason =
+                "the solver's proof is wrong, because a test refutes it: please report this bug";
         if (c->verdict != VERDICT_REFUTED) {
             proof_set_verdict(p->proof, c, VERDICT_REFUTED);
             add_counterexample(s, &ex->obligations.data[i], args, c);
@@ -418,7 +419,7 @@ static void note_trap(void *user, Sample **args)
         return;
     Obligation g = {.trap = trap.kind, .span = trap.span};
     Property *c = property_add(p, VERDICT_REFUTED, trap.span, s->fn->name, "this does not trap");
-    c->reason = "no procedure has seen this: please report it";
+    c->reason = "symbolic execution missed this trap: please report this bug";
     add_counterexample(s, &g, args, c);
 }
 
@@ -472,7 +473,7 @@ static void find_dead_branches(Subject *s)
         const char *why;
         if (solve_builtin(s->prover, s->unbounded.symex, b->path_cond, &m, &why) == RESULT_UNSAT)
             property_add(s->prover, VERDICT_REFUTED, b->span, s->fn->name,
-                         "some valid arguments lead here");
+                         "this branch is reachable");
     }
 }
 

@@ -257,7 +257,7 @@ static SatResult read_response(const Script *s, const Formula *query, const char
     const char *line, *second;
     size_t n, n2;
     Wide holds = 0;
-    *why = "the answer of the solver cannot be understood";
+    *why = "the solver's output cannot be parsed";
     if (!next_line(&text, &line, &n) || !next_line(&text, &second, &n2) ||
         !is_line(second, n2, "values"))
         return RESULT_UNKNOWN;
@@ -269,7 +269,7 @@ static SatResult read_response(const Script *s, const Formula *query, const char
         return RESULT_UNKNOWN;
     if (read_model(s, text, m) && model_value(m, query, &holds) && holds)
         return RESULT_SAT;
-    *why = "the values that the solver found do not fit the conditions";
+    *why = "the solver's model does not satisfy the query";
     return RESULT_UNKNOWN;
 }
 
@@ -283,14 +283,15 @@ SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Mode
     static char input[] = "-in", language[] = "-smt2";
     char *const argv[] = {program, language, input, NULL};
     put_script(&s, query, o->steps);
-    *why = "there are too many cases";
+    *why = "the query is too large for the solver";
     if (s.written.len > MAX_FORMULAS)
         return RESULT_UNKNOWN;
     ProcessEnd end = process_run(argv, &s.text, &response, o->timeout_ms);
     if (end == PROCESS_MISSING)
-        *why = arena_printf(s.arena, "it takes a solver, and `%s` cannot be started", program);
+        *why =
+            arena_printf(s.arena, "this needs an SMT solver, and `%s` cannot be started", program);
     else if (end == PROCESS_SILENT)
-        *why = "the solver did not answer";
+        *why = "the solver timed out";
     else if (!is_complete(&response))
         *why = "the solver failed";
     else

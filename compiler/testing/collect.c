@@ -62,7 +62,7 @@ static void add_prose(Tests *t, const Module *m)
                     .name = d->name.sym->text,
                     .span = d->name.span,
                     .status = TEST_SKIPPED,
-                    .why = "it is written in words: a test that runs is called `test \"…\"`"};
+                    .why = "it is written in prose: an executable test starts with `test \"…\"`"};
         add(t, &one);
     }
 }

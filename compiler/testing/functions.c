@@ -101,7 +101,7 @@ static void report(Tests *t, Test *one, TestCase *test_case)
         diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name, test_trap_text(t, trap));
     if (trap->span.lo)
         diag_peer(bag, d, trap->span, "here");
-    diag_note(bag, d, "for example: %s", call.data);
+    diag_note(bag, d, "counterexample: %s", call.data);
     test_notes(t->session, d, trap);
 }
 
@@ -113,7 +113,7 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
     const HType *missing = generate_arguments(m, test_case->fn, 0, test_case->args);
     if (missing)
         return arena_printf(t->session->arena,
-                            "no value of `%s` was found that keeps its "
+                            "no value of `%s` was found that satisfies its "
                             "constraints",
                             missing->name);
     test_case->rejected = test_case->was_slow = false;
@@ -121,7 +121,7 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
         shrink(test_case);
         report(t, one, test_case);
     }
-    return test_case->rejected ? "no arguments were found that keep what it requires" : NULL;
+    return test_case->rejected ? "no arguments were found that satisfy its preconditions" : NULL;
 }
 
 void generated_function(Tests *t, Test *one)

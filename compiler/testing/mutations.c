@@ -196,11 +196,11 @@ static const char *bound_text(HBinary op)
 const char *mutation_text(const Mutation *s)
 {
     switch (s->kind) {
-    case MUTATION_KEEP_LEFT: return "the right side of this condition is left out";
-    case MUTATION_KEEP_RIGHT: return "the left side of this condition is left out";
+    case MUTATION_KEEP_LEFT: return "the right operand of this condition is removed";
+    case MUTATION_KEEP_RIGHT: return "the left operand of this condition is removed";
     case MUTATION_BOUNDARY: return bound_text((*s->expr)->binary.op);
-    case MUTATION_FALSE: return "this condition is never true";
+    case MUTATION_FALSE: return "this condition is replaced by `false`";
     case MUTATION_DELETE: break;
     }
-    return "this statement is left out";
+    return "this statement is removed";
 }

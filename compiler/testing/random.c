@@ -22,7 +22,7 @@ typedef struct Generator {
 
 static const char head[] =
     "\nexegesis {\n"
-    "    Random values that keep their constraints. The seed changes with each value.\n"
+    "    Generators of random valid values. Each call advances the seed.\n"
     "}\n\n"
     "fun draw(mut seed: UInt64) -> UInt64 {\n"
     "    exegesis {\n"
@@ -35,7 +35,7 @@ static const char head[] =
     "}\n\n"
     "fun whole(mut seed: UInt64, least: Int64, most: Int64) -> Int64 {\n"
     "    exegesis {\n"
-    "        A number between two others. One in eight is the least, one in eight the most.\n"
+    "        An integer in the inclusive range. Each endpoint is chosen at least 1 time in 8.\n"
     "    }\n\n"
     "    drawn = draw(seed)\n"
     "    edge = bit_and(drawn, 7)\n"

@@ -48,7 +48,7 @@ static void note_violation(Session *s, Diag *d, const char *json)
     if (!values)
         return;
     Out text = {.arena = s->arena};
-    out_printf(&text, "`%s` does not hold, which %s of %s demands", member(v, "conjunct"),
+    out_printf(&text, "`%s` does not hold, which violates %s of %s", member(v, "conjunct"),
                member(v, "constraint"), member(v, "gene"));
     for (uint32_t i = 0; i < values->len; i++)
         out_printf(&text, "%s%s", i ? ", " : ": ", values->items[i].text);

@@ -39,7 +39,7 @@ static bool mock_host(void *user, Eval *ev, const HHost *host, const EvalValue *
     (void)args;
     (void)nargs;
     d->host_called = true;
-    *error = "no answer of this type was found";
+    *error = "no result of this type could be generated";
     if (s)
         *result = sample_value(ev, s);
     if (s && strcmp(host->name, "prelude.now") == 0) /* the clock must be monotonic */
@@ -302,7 +302,7 @@ void generated_system(Tests *t, Test *one)
     one->status = TEST_PASSED;
     if (!d->methods.len || (!d->constructors.len && !can_generate_fields(d->system->state))) {
         one->status = TEST_SKIPPED;
-        one->why = "no method, or no state, can be made from data alone";
+        one->why = "cannot generate its initial state, or the arguments of any public method";
     }
     for (uint32_t i = 0; i < t->cases / 4 + 1 && one->status == TEST_PASSED; i++) {
         m.size = 1 + i % 3;

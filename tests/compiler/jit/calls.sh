@@ -1,6 +1,6 @@
 # RUN
-# Calls that take long run as machine code where there is LLVM. Results, traps and new states must be
-# those of the evaluator. The sum of i % 7 for 0 <= i < n is n / 7 * 21, and something for the rest.
+# If LLVM is installed, long calls are JIT-compiled. Results, traps and new states must match the
+# evaluator's. The sum of i % 7 for 0 <= i < n is n / 7 * 21, plus the incomplete last cycle.
 set -u
 . "$srcdir/tests/harness/native.sh"
 cat >"$scratch/long.dol" <<'END'

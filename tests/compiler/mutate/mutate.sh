@@ -1,9 +1,9 @@
 # RUN
 # LONG
 # NEEDS: python3
-# Plants one fault in each of 1,000 copies of the shipped specs (120 without --slow). At least 95 %
-# must be reported within two lines, with at most 0.3 further errors on average. Of ten faults in
-# one file, nine must be reported. Certain fixes must not make any file worse.
+# Injects one error into each of 1,000 copies of the shipped specs (120 without --slow). At least
+# 95% must be reported within two lines, with at most 0.3 follow-on errors on average. Nine of ten
+# errors in one file must be reported. A fix that is marked certain must not make a file worse.
 set -u
 n=120
 [ "${DOLC_TEST_SLOW:-no}" = yes ] && n=1000

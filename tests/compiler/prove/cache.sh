@@ -1,6 +1,6 @@
 # RUN
-# Verdicts are kept, and found again only for what has not changed. The z3 of this test counts how
-# often it is asked, and always gives up.
+# Cached verdicts are reused only for unchanged code. A fake z3 counts its invocations and always
+# returns unknown.
 cd "$scratch" || exit 2
 mkdir -p bin
 printf '#!/bin/sh\necho >>"%s/asked"\ncat >/dev/null\necho unknown; echo values; echo done\n' \

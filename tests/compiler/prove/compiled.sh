@@ -1,6 +1,6 @@
 # RUN
 # NEEDS: cc
-# What is refuted traps in compiled C, too. If it does not, or there is no compiler, that is said.
+# A counterexample must also trap in compiled C. A mismatch or a missing C compiler is reported.
 cd "$scratch" || exit 2
 [ -f "$builddir/.libs/libdol.a" ] || { echo "no static libdol"; exit 77; }
 cat >till.dol <<'DOL'
@@ -22,15 +22,15 @@ told() { # NAME TEXT: whether the messages have the text
     grep -q "$2" err && echo "ok $1" || { cat err; echo "not ok $1"; }
 }
 dolc prove --fresh till.dol 2>err
-told "the same in C" '5 claims\|refuted'
-grep -q 'note: what is refuted' err && echo "not ok nothing is said if C agrees"
+told "the same in C" '5 properties\|refuted'
+grep -q 'note: counterexamples were replayed' err && echo "not ok nothing is said if C agrees"
 
 CC=false dolc prove --fresh till.dol 2>err
-told "without a compiler" 'tried only in the evaluator'
+told "without a compiler" 'replayed only in the evaluator'
 
-# This compiler makes programs after which no call has ended with a trap.
+# A fake C compiler, whose programs report that no call trapped.
 printf '#!/bin/sh\nprintf "#!/bin/sh\\necho fine\\necho fine\\n" >replay\nchmod +x replay\n' >liar
 chmod +x liar
 CC="$PWD/liar" dolc prove --fresh till.dol 2>err
 [ $? -eq 4 ] || echo "not ok the exit code of what is unknown"
-told "C that disagrees" 'compiled C does something else'
+told "C that disagrees" 'compiled C does not reproduce'

@@ -1,7 +1,7 @@
 # RUN
 # NEEDS: python3 z3
-# What dolc says of claims about small numbers is what trying all numbers says (judge.py). The linear
-# ones take no solver.
+# The verdicts on properties of small integers must agree with an exhaustive test (judge.py). The
+# linear properties need no external solver.
 judge="$srcdir/tests/compiler/prove/judge.py"
 cd "$scratch" || exit 2
 dolc prove --all --solver '' "$srcdir/tests/compiler/prove/linear.dol" >linear 2>/dev/null

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Claims about small numbers, and an independent judge of them.
+"""Properties of small integers, and an independent oracle for them.
 
 Each claim of a corpus is a function with the result Bool, which must be true for all arguments that
 meet the precondition, without any trap:
@@ -210,7 +210,7 @@ class Drawer:
 
 
 def draw(seed, count, level):
-    """Half of the claims hold, so that neither answer is a good guess."""
+    """Half of the properties hold, so that guessing one verdict scores badly."""
     wanted, made, number = {"holds": count // 2, "fails": count - count // 2}, 0, 0
     while made < count:
         number += 1
@@ -235,7 +235,7 @@ OPPOSITE = {"<": ">=", "<=": ">", ">": "<=", ">=": "<", "==": "!=", "!=": "=="}
 
 
 def other_words(node, ways):
-    """The expression with each of the ways applied that `ways` has."""
+    """Returns the expression with every rewrite in `ways` applied."""
     if isinstance(node, ast.BoolOp):
         parts = [other_words(n, ways) for n in node.values]
         word = " and " if isinstance(node.op, ast.And) else " or "
@@ -268,7 +268,7 @@ WAYS = ["morgan", "mirror", "opposite", "commute", "rename", "local", "reverse"]
 
 
 def rewrite(path, number):
-    """The first ways are single ones, the others are pairs."""
+    """The first variants apply one rewrite each, and the rest apply two."""
     pairs = [{x, y} for i, x in enumerate(WAYS) for y in WAYS[i + 1:]]
     ways = ([{w} for w in WAYS] + pairs)[number]
     all_claims = claims(path)

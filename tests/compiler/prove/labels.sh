@@ -1,7 +1,7 @@
 # RUN
 # SLOW
 # NEEDS: python3
-# The labels of the corpus are right: all arguments of each claim are tried.
+# Checks the expected verdicts in the corpus by testing each property on all arguments.
 for corpus in linear products; do
     python3 "$srcdir/tests/compiler/prove/judge.py" label "$srcdir/tests/compiler/prove/$corpus.dol" &&
         echo "ok labels of $corpus" || echo "not ok labels of $corpus"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Claims about maps that change, and an independent judge of them: it tries all small maps.
+"""Properties of updated maps, and an independent oracle that tests all small maps.
 
   maps.py label CORPUS          computes every label again; exit 1 if one is wrong
   maps.py compare CORPUS ANSWER compares the labels with what `dolc prove --all` said
@@ -18,7 +18,7 @@ KEYS, VALUES = (0, 1, 2), (0, 1, 2, 200)
 
 
 # Sums are computed in 64 bits, so that nothing can overflow.
-# What the claims are made of: DOL, and the same in Python. `s` has the old and the new map.
+# Building blocks of properties, in DOL and in Python. `s` has the old and the new map.
 STEPS = {
     "n.insert(a, x)": lambda s: s.n.update({s.a: s.x}),
     "n.insert(b, x)": lambda s: s.n.update({s.b: s.x}),
@@ -136,7 +136,7 @@ def comparison(r):
 
 
 def draw(seed, count):
-    """Half of the claims hold, so that neither answer is a good guess."""
+    """Half of the properties hold, so that guessing one verdict scores badly."""
     r, wanted, made = random.Random(seed), {"holds": count // 2, "fails": count - count // 2}, 0
     known = set()
     while made < count:
@@ -158,9 +158,9 @@ def draw(seed, count):
 
 
 def compare(path, answers):
-    """Branches that are never taken are no fault here: `x == x or …` is one."""
+    """Ignores unreachable branches, which conditions such as `x == x or …` produce."""
     with open(answers, encoding="utf-8") as file:
-        lines = [line for line in file if "some valid arguments lead here" not in line]
+        lines = [line for line in file if "this branch is reachable" not in line]
     with open(answers + ".told", "w", encoding="utf-8") as file:
         file.writelines(lines)
     judge.claims = claims

@@ -1,7 +1,7 @@
 # RUN
 # NEEDS: python3 z3
-# What dolc says of claims about maps that change, their sums, counts and keys, is what trying all small
-# maps says (maps.py).
+# The verdicts on properties of updated maps (sums, counts and keys) must agree with an exhaustive
+# test of all small maps (maps.py).
 corpus="$srcdir/tests/compiler/prove/maps.dol"
 cd "$scratch" || exit 2
 dolc prove --all "$corpus" >maps 2>/dev/null

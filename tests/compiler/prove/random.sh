@@ -1,8 +1,8 @@
 # RUN
 # SLOW
 # NEEDS: python3
-# Whatever is called proved of a random program survives random calls. `--trials` makes them, and says
-# "please report it" when one traps.
+# Every proved property of a random program must survive random calls. `--trials` makes the calls,
+# and prints "please report" if one of them traps.
 cd "$scratch" || exit 2
 smith="$srcdir/tests/compiler/smith"
 python3 "$smith/smith.py" --build "$builddir" --work work --seed 5 --count 60 --print >all 2>/dev/null

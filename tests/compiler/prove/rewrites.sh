@@ -1,7 +1,7 @@
 # RUN
 # LONG
 # NEEDS: python3
-# Twenty ways to say the same change no verdict: names, order, negations, mirrored comparisons.
+# Twenty equivalent rewrites (renaming, reordering, negation, mirroring) must not change a verdict.
 judge="$srcdir/tests/compiler/prove/judge.py"
 corpus="$srcdir/tests/compiler/prove/linear.dol"
 cd "$scratch" || exit 2

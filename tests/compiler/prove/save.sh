@@ -1,5 +1,5 @@
 # RUN
-# --save keeps what refutes a rule as tests in DOL. They fail until the fault is mended.
+# --save writes counterexamples as DOL tests, which fail until the bug is fixed.
 set -u
 cd "$scratch" || exit 2
 cat >till.dol <<'END'
@@ -48,10 +48,10 @@ dolc test --written till.dol >out 2>err
 [ "$(cat out)" = "0 passed, 5 failed, 0 not run" ] && echo "ok they fail" || echo "not ok: $(cat out err)"
 cp till.dol once.dol
 dolc prove --save till.dol >/dev/null 2>err
-cmp till.dol once.dol && grep -q 'these tests were saved before' err && echo "ok none is saved twice" ||
+cmp till.dol once.dol && grep -q 'these tests are already saved' err && echo "ok none is saved twice" ||
     echo "not ok saved twice: $(cat err till.dol)"
 
-# What is wrong with the purse that is too heavy is said now, and does not trap.
+# The fixed constraint rejects the oversized value instead of trapping.
 sed -i 's/this.coins \* 2 < 1_000/this.coins < 500/
     s/this.coins -= price/this.coins = this.coins.saturating_sub(price)/
     s/this.coins += more/this.coins = min(this.coins + more, 99)/

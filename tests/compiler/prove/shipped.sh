@@ -1,12 +1,12 @@
 # RUN
 # SLOW
 # NEEDS: python3 z3
-# What dolc says of the constraints of specs/, stdlib/ and docs/ is what people have found by reading
-# them (shipped.txt).
+# The verdicts on the constraints in specs/, stdlib/ and docs/ must match the results of manual
+# review (shipped.txt).
 cd "$srcdir" || exit 2
 dolc prove --all -I specs specs/enr specs/routing specs/mesh/picture.dol stdlib/prelude.dol \
     docs/examples/shop >"$scratch/answer" 2>/dev/null
-# The examples of the documentation that are whole modules with constraints.
+# Selects the documentation examples that are complete modules with constraints.
 for page in $(find docs -name '*.md' ! -path 'docs/diagnostics/*' | LC_ALL=C sort); do
     awk -v to="$scratch/$(basename "$page" .md)" '/^```dol$/ { n++; on = 1; next } /^```/ { on = 0 }
         on { print >(to "_" n ".dol") }' "$page"

@@ -1,6 +1,6 @@
 # RUN
-# A solver that is missing, fails, lies or talks nonsense leads to no proof. The claim is beyond the
-# built-in procedure, and true.
+# An external solver that is missing, crashes, lies or prints garbage must not yield a proof. The
+# property is true, but too hard for the built-in solver.
 cd "$scratch" || exit 2
 cat >square.dol <<'DOL'
 module square @ 1.0.0
@@ -37,9 +37,9 @@ verdict "a solver that is killed" 4 "the solver failed"
 solver 'echo unsat'
 verdict "an answer without an end" 4 "the solver failed"
 solver 'echo maybe; echo values; echo done'
-verdict "an answer without a meaning" 4 "cannot be understood"
+verdict "an answer without a meaning" 4 "cannot be parsed"
 solver 'echo sat; echo values; echo 5; echo done'
-verdict "values that fit nothing" 4 "do not fit the conditions"
+verdict "values that fit nothing" 4 "does not satisfy the query"
 solver 'echo unknown; echo values; echo done'
 verdict "a solver that gives up" 4 "the solver gave up"
 solver 'echo unsat; echo values; echo done'

@@ -1,6 +1,6 @@
 # RUN
 # NEEDS: clang
-# --emit writes C that gives the same answers as dolc test: the written tests under cmocka, and the pure
+# The C code from --emit must agree with `dolc test`: written tests run under cmocka, and pure
 # functions under libFuzzer.
 set -u
 cd "$scratch" || exit 2
@@ -13,7 +13,7 @@ echo '#include <stdarg.h>
 int main(void) { return 0; }' >cmocka.c
 ${CC:-cc} cmocka.c -o cmocka -lcmocka 2>/dev/null || { echo "no cmocka"; exit 77; }
 
-# A false law is an error of the sources when they are compiled.
+# Remove the false law, because it is a compile error.
 sed '/law wrong/,/^    }/d' "$srcdir/tests/compiler/testing/written.dol" >written.dol
 build() { # FOLDER COMPILER OPTION...
     folder=$1

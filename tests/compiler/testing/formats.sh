@@ -1,5 +1,5 @@
 # RUN
-# The results of tests for other programs: TAP, JUnit, GitHub; and --filter.
+# Machine-readable test output (TAP, JUnit, GitHub), and --filter.
 set -u
 cd "$srcdir/tests/compiler/testing" || exit 2
 

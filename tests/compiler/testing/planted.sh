@@ -1,6 +1,6 @@
 # RUN
-# 30 systems with a fault each (lost update, double spend, stale lock, missing check): all are found,
-# whatever the seed, and each leaves a test that fails until the fault is mended. The mended ones have none.
+# 30 systems with one bug each (lost update, double spend, stale lock, missing check). Every seed
+# must find all bugs, and each saved test must fail until its bug is fixed. Fixed systems must pass.
 set -u
 cd "$scratch" || exit 2
 source=$srcdir/tests/compiler/testing/planted.dol

@@ -1,6 +1,6 @@
 # RUN
-# --emit random writes functions in DOL that make valid values. Their limits are exact, so all of them are
-# reached.
+# --emit random writes DOL functions that generate valid values. Their bounds are exact, so every
+# bound must be reached.
 set -u
 cd "$scratch" || exit 2
 cat >shop.dol <<'END'
@@ -74,7 +74,7 @@ echo 'module none' >none.dol
 dolc test --emit random none.dol 2>err
 [ $? -eq 2 ] && grep -q 'no gene has only numbers' err && echo "ok no gene" || echo "not ok none: $(cat err)"
 
-# Equal names in two modules are told apart, and nothing names a private gene.
+# Genes with the same name in two modules get distinct generators, and private genes get none.
 mkdir two && cd two || exit 2
 cat >a.dol <<'EOF'
 module a

@@ -1,6 +1,6 @@
 # RUN
-# --save keeps what was found as tests, which fail until the fault is mended, in formatted DOL with the
-# imports that they need.
+# --save writes counterexamples as formatted DOL tests with the imports that they need. The tests
+# fail until the bug is fixed.
 set -u
 cd "$scratch" || exit 2
 cat >money.dol <<'END'

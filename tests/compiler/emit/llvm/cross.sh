@@ -2,15 +2,15 @@
 # SLOW
 # NEEDS: aarch64-linux-gnu-gcc qemu-aarch64 riscv64-linux-gnu-gcc qemu-riscv64
 # NEEDS: i686-linux-gnu-gcc qemu-i386
-# Native code for other machines, under emulation: the calls and results of tests/compiler/run/*.dol, the
-# vectors of ENR and the values of the standard library must be those of the evaluator.
+# Runs cross-compiled native code under emulation. The run tests, the ENR test vectors and the
+# standard library's values must produce the same results as in the evaluator.
 set -u
 . "$srcdir/tests/harness/targets.sh"
 reason=$(native_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
 tab=$(printf '\t')
 
-# Each machine: its name in the triple, its emulator, and its C compiler.
+# For each architecture: its name in the triple, its emulator and its C compiler.
 cat >"$scratch/machines" <<'END'
 aarch64 qemu-aarch64 aarch64-linux-gnu-gcc
 riscv64 qemu-riscv64 riscv64-linux-gnu-gcc

@@ -1,7 +1,7 @@
 # RUN
 # NEEDS: gcc objdump nm
-# What `--target native` writes: objects, assembly, bitcode, LLVM's text, shared libraries, headers;
-# with -g also the lines of the .dol; and what it says about a machine that it does not know.
+# Checks the outputs of `--target native`: objects, assembly, bitcode, textual IR, shared libraries,
+# headers and -g line information. Also checks the error for an unknown architecture.
 set -u
 . "$srcdir/tests/harness/native.sh"
 reason=$(native_missing)

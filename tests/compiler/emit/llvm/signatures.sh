@@ -1,8 +1,8 @@
 # RUN
 # NEEDS: python3 gcc
-# Native code has the calling conventions of C: of two modules with random signatures, one is native
-# code and the other is generated C, in both directions. They must give what the evaluator gives.
-# With --slow, also for the other machines, where their compilers and emulators are installed.
+# Checks that native code follows the C calling convention. Of two modules with random signatures,
+# one is compiled natively and the other through C, then vice versa; results must match the
+# evaluator's. --slow adds each architecture whose compiler and emulator are installed.
 set -u
 . "$srcdir/tests/harness/native.sh"
 reason=$(native_missing)
