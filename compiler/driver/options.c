@@ -253,7 +253,7 @@ void options_help(Out *out, CommandId command)
         for (unsigned i = 0; i < CMD_COUNT; i++)
             help_line(out, commands[i].name, commands[i].help);
         out_str(out, "\n'dolc COMMAND --help' lists the options of a command.\n"
-                     "Exit codes: 0 fine, 1 the input has errors, 2 wrong usage or I/O.\n");
+                     "Exit status: 0 success, 1 the input has errors, 2 usage or I/O error.\n");
         return;
     }
     const Command *c = &commands[command];
