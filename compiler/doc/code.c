@@ -70,10 +70,10 @@ static const char *def_look(const Def *d)
 
 /* ---- spans --------------------------------------------------------------------------------- */
 
-/* Removes the indentation that all lines after the first share. */
+/* State for stripping the common indentation from all lines after the first. */
 typedef struct Margin {
     uint32_t indent;
-    bool at_start; /* at the start of a line, where blanks up to the indentation are left out */
+    bool at_start; /* at the start of a line, where the common indentation is skipped */
     uint32_t column;
 } Margin;
 
@@ -151,7 +151,7 @@ static uint32_t first_token(const Tokens *t, uint32_t offset)
     return lo;
 }
 
-/* Writes the blanks and comments between two tokens. */
+/* Writes the whitespace and comments between two tokens. */
 static void gap(Site *s, Margin *m, const char *text, uint32_t len, Inlines *to)
 {
     for (uint32_t i = 0; i < len;) {
@@ -187,8 +187,8 @@ static const Def *example_def(const Exegesis *x, const Tokens *t, uint32_t i)
                                                                                           : NULL;
 }
 
-/* Writes the span [lo, hi) of the file. x is NULL, or the documentation if it is an example in
-   it. */
+/* Writes the span [lo, hi) of the file with highlighting. If the code is an example, `x` is the
+   documentation that contains it; otherwise `x` is NULL. */
 static void paint_span(Site *s, const Page *from, Paint *p, const Exegesis *x, uint32_t lo,
                        uint32_t hi, Inlines *to)
 {

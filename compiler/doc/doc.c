@@ -33,8 +33,8 @@ static void add_assets(Site *s, DocFiles *files)
     add_out(s, files, "search-index.js", &o);
 }
 
-/* The rules for drawings from the HTML style sheet. They are embedded in the drawings of Markdown
-   pages. */
+/* The CSS rules for diagrams, copied from the HTML style sheet. Markdown pages have no style sheet,
+   so the rules are embedded in each SVG file. */
 static const char drawing_style[] =
     "<style>\n"
     "text { fill: #24211d; font-family: Helvetica, Arial, sans-serif }\n"
@@ -55,7 +55,7 @@ static const char drawing_style[] =
     "}\n"
     "</style>\n";
 
-/* Markdown cannot contain drawings, so each gets its own file beside the page. */
+/* Markdown cannot embed SVG, so each diagram is written to its own file next to the page. */
 static void add_drawings(Site *s, DocFiles *files)
 {
     for (uint32_t i = 0; i < s->graphs.len; i++) {

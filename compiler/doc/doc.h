@@ -7,19 +7,19 @@
 
 typedef enum DocPages { DOC_HTML, DOC_MARKDOWN } DocPages;
 
-/* Draws `count` graphs. `text` contains them in the language of Graphviz, one after the other, and
-   `svg` gets their drawings in the same order. Returns false if that fails; pages then list the
-   edges. */
+/* Renders graphs. `text` contains one or more graphs in Graphviz's DOT language, and `svg` receives
+   the SVG images in the same order. Returns false on failure; the pages then list the edges
+   instead. */
 typedef bool DocDraw(const Out *text, Out *svg);
 
-/* Returns a sentence that tells what is proved about the function at a place, or NULL. */
+/* Returns a sentence that describes the proof verdict for the function at this span, or NULL. */
 typedef const char *DocProof(void *user, Span function);
 
 typedef struct DocOptions {
     DocPages pages;
     bool private_too;  /* whether to document declarations that are not exported */
-    bool imports_too;  /* whether to document imported modules, too (also of the library) */
-    const char *title; /* NULL for a title made from the names of the modules */
+    bool imports_too;  /* whether to also document imported modules, including the stdlib */
+    const char *title; /* NULL to derive the title from the module names */
     DocDraw *draw;     /* NULL: no graphs */
     DocProof *proof;   /* NULL: no proofs */
     void *proof_user;
@@ -37,36 +37,36 @@ typedef struct DocFiles {
     bool undrawn; /* there are graphs, but `draw` failed */
 } DocFiles;
 
-/* Generates the pages. The program must have been checked with want_refs and without errors. Wrong
+/* Generates the pages. The program must have been checked with want_refs and without errors. Broken
    links and examples are reported as diagnostics, and the pages are generated anyway. `search` must
    be the same as for sema_check. */
 void doc_make(Session *s, Program *p, const char *const *search, const DocOptions *options,
               DocFiles *files);
 
-/* Called for a name in documentation that refers to `d`, in a link, in back quotes or in an
-   example. `at` is the place of the name alone. `is_short`: it is in `T { x }`, where it names both
-   a field and a variable. */
+/* Called for each name in documentation that refers to `d`, whether in a link, in backticks or in
+   an example. `at` is the span of the name. `is_short` is true for the shorthand `T { x }`, where
+   the name is both a field and a variable. */
 typedef void DocMentionFn(void *user, Span at, Def *d, bool is_short);
-/* Calls f for all such names in the requested modules. The program may have errors. `search` has
-   the same meaning as for doc_make. */
+/* Calls f for every mention of a declaration in the documentation of the requested modules. The
+   program may have errors. `search` has the same meaning as for doc_make. */
 void doc_mentions(Session *s, Program *p, const char *const *search, DocMentionFn *f, void *user);
 
-/* An example in the documentation that can be called. */
+/* A documentation example that can be run as a test. */
 typedef struct DocExample {
-    const char *module; /* that it documents */
-    Span place;         /* of its fence, in the documentation */
-    Def *run;           /* a function without parameters, of the program in DocExamples */
+    const char *module; /* the module whose documentation contains the example */
+    Span place;         /* the location of the opening fence */
+    Def *run;           /* a function without parameters in DocExamples.program */
     const void *text;   /* private */
 } DocExample;
 typedef struct DocExamples {
-    Session *session; /* of the examples; the caller frees it */
+    Session *session; /* the session of the examples; the caller frees it */
     Program *program; /* without errors; NULL if there are no examples */
     VEC(DocExample) all;
-    uint32_t broken; /* examples that have errors and were left out */
+    uint32_t broken; /* number of examples that were skipped because of errors */
 } DocExamples;
-/* Makes a program of all examples that consist of statements. `p` must have no errors. */
+/* Builds a program from all examples that consist of statements. `p` must have no errors. */
 DocExamples doc_examples(Session *s, Program *p, const char *const *search);
-/* Returns the place in the documentation of a place in the program of the examples. */
+/* Maps a span in the compiled example back to its location in the documentation. */
 Span doc_example_place(const DocExample *x, Span at);
 
 #endif

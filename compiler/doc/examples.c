@@ -1,20 +1,20 @@
 /* Checks the `dol` blocks in documentation as if a user of the module had written them. Each
    example becomes a module, and all are checked together in a separate session. Errors are reported
-   at their place in the documentation. */
+   at their location in the documentation. */
 #include "doc/site.h"
 
 #include <string.h>
 
 typedef struct LineMap {
     uint32_t at; /* offset in the text of the example */
-    Span place;  /* place of the line in the documentation */
+    Span place;  /* location of the line in the documentation */
 } LineMap;
 
 typedef struct Example {
     const Doc *doc;
     Span fence;
     bool fails, seen_error;
-    const Module *module; /* that is documented */
+    const Module *module; /* the module being documented */
     SourceFile *file;     /* belongs to the session of the examples */
     VEC(LineMap) lines;
 } Example;
@@ -25,7 +25,7 @@ typedef struct Collector {
     const Page *page;
     Examples *out;
     Session *session;
-    const Map *broken; /* places of examples that are left out; or NULL */
+    const Map *broken; /* locations of the examples to skip, or NULL */
 } Collector;
 
 /* ---- the text after the fence -------------------------------------------------------------- */
@@ -115,8 +115,8 @@ static bool is_declaration(const char *word)
     return is_one_of(word, words) || *word == '@' || *word == '#';
 }
 
-/* Imports what the module exports. An example without imports of its own also gets those of the
-   module. */
+/* Writes the example's imports: everything that the documented module exports and, unless the
+   example has its own imports, everything that the module imports. */
 static void put_imports(Collector *c, Out *o, bool own_imports)
 {
     const Module *m = c->page->module;
@@ -195,8 +195,8 @@ static void collect(Site *s, Session *own, const Map *broken, Examples *out)
     }
 }
 
-/* Returns a session with the same source texts, even if the files have changed since they were
-   read. */
+/* Returns a new session that sees the same sources, even if the files have changed on disk since
+   they were read. */
 static Session *same_texts(const Site *s)
 {
     Session *own = session_new();
@@ -225,8 +225,8 @@ static Program *check(const Site *s, Session *own, const Examples *examples)
     return sema_check(own, units.data, units.len, s->search, s->mentioned != NULL);
 }
 
-/* Returns the place in the documentation. Errors in the text that was added around the example are
-   reported at its fence. */
+/* Maps a span in the compiled example to the documentation. Spans in the generated wrapper code map
+   to the example's opening fence. */
 static Span place_in(const Example *x, Span at)
 {
     Span place = x->fence;
@@ -281,7 +281,7 @@ static void mention(Site *s, const Session *own, const Program *p, const Example
         if (!x)
             continue;
         Span at = place_in(x, p->refs.data[i].span);
-        if (at.lo != x->fence.lo) /* it is in the example and not in the text around it */
+        if (at.lo != x->fence.lo) /* the span is in the example, not in its wrapper */
             site_mention_ref(s, own, p, i, at);
     }
 }
@@ -340,7 +340,7 @@ DocExamples doc_examples(Session *session, Program *program, const char *const *
     const DocOptions options = {.private_too = true};
     DocExamples out = {0};
     DiagBag *diags = session->diags;
-    session->diags = diags_new(session->arena); /* `dolc doc --check` reports what is wrong */
+    session->diags = diags_new(session->arena); /* `dolc doc --check` reports these errors */
     Site s = {.session = session,
               .program = program,
               .arena = session->arena,

@@ -88,7 +88,7 @@ static bool is_rule(Line l)
     return n >= 3;
 }
 
-/* If the line begins an item of a list, returns the offset of the item's text, else 0. */
+/* If the line starts a list item, returns the offset of the item's text. Otherwise returns 0. */
 static uint32_t item_width(Line l, bool *ordered, uint32_t *number)
 {
     uint32_t at = indent_of(l), digits = 0;
@@ -172,7 +172,7 @@ static uint32_t read_fence(Reader *r, const Line *lines, uint32_t n, Blocks *to)
     uint32_t word = 0;
     while (word < f.info.len && !strchr(" ,{", f.info.text[word]))
         word++;
-    uint32_t plain = 0; /* length of the part that can be the name of a language */
+    uint32_t plain = 0; /* length of the prefix that can be a language name */
     while (plain < word && (is_alnum(f.info.text[plain]) || strchr("+-_#.", f.info.text[plain])))
         plain++;
     if (r->x) {
@@ -446,7 +446,7 @@ void exegesis_fences(Arena *a, const Doc *doc, FenceFn *f, void *user)
 /* ---- summary ------------------------------------------------------------------------------- */
 
 /* Returns the first sentence if the text begins with a paragraph. A sentence ends with a full stop
-   before a blank. */
+   followed by a space. */
 const char *exegesis_summary(Site *s, const Doc *doc)
 {
     enum { MOST = 240 };
@@ -480,8 +480,8 @@ const char *exegesis_summary(Site *s, const Doc *doc)
 
 /* ---- places -------------------------------------------------------------------------------- */
 
-/* The lines of Doc.text are in the source in the same order, but with indentation and the like
-   before them, so this searches for them. */
+/* Doc.text has the same lines as the source, in the same order, but without their indentation and
+   comment markers. The span is therefore found by searching the source for the lines. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len)
 {
     uint32_t size;

@@ -1,5 +1,5 @@
-/* Writes graphs in the language of Graphviz, and adapts the drawings for use in pages: the style
-   sheet sets the colours, ids become unique, and traces of the drawing program are removed. */
+/* Writes graphs in Graphviz's DOT language, and post-processes the SVG for embedding in pages:
+   colours are left to the style sheet, ids are made unique, and Graphviz's metadata is removed. */
 #include "doc/graph.h"
 
 #include <stdlib.h>
@@ -103,7 +103,7 @@ static void out_head(Out *o, const Graph *g, const char *p, const char *end)
     out_free(&numbers);
 }
 
-/* Writes one drawing without prologue, comments, titles, colours and the old namespace of links. */
+/* Writes one SVG image, without the XML prologue, comments, titles, colours or xlink namespace. */
 static void out_svg(Out *o, const Graph *g, const char *p, const char *end)
 {
     static const struct {
@@ -144,7 +144,8 @@ static void out_svg(Out *o, const Graph *g, const char *p, const char *end)
     }
 }
 
-/* Assigns the drawings to the graphs, which have the same order. */
+/* Splits Graphviz's output into one SVG image per graph. The images are in the order of the
+   graphs. */
 static void share_out(Site *s, const Out *svg)
 {
     const char *p = svg->data, *end = p + svg->len;

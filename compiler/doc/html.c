@@ -133,7 +133,7 @@ static void put_list(Out *o, const Block *b)
     out_printf(o, "</%s>\n", tag);
 }
 
-/* On narrow screens, the cells of a row are below each other, each with the title of its column. */
+/* On narrow screens the cells of a row are stacked, each labelled with its column title. */
 static void put_table(Out *o, const Block *b)
 {
     open_tag(o, "table", b);

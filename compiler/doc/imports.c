@@ -57,7 +57,8 @@ typedef struct Edges {
     bool *has; /* a matrix of nodes × nodes */
 } Edges;
 
-/* Whether there is another path for the edge, so that it can be left out. */
+/* Whether `to` is reachable from `from` without the direct edge, which makes that edge
+   redundant. */
 static bool has_detour(const Edges *e, uint32_t from, uint32_t to, bool *seen, uint32_t *todo)
 {
     uint32_t n = 0;
@@ -86,7 +87,7 @@ static uint32_t index_of(const Site *s, const Module *m)
     return UINT32_MAX;
 }
 
-/* Writes the imports as a list, for screen readers and the like. */
+/* Writes the imports as a list, as a text alternative to the diagram. */
 static void imports_list(Site *s, Blocks *to)
 {
     Block *more = block_new(s->arena, to, BL_DETAILS), *list = NULL;

@@ -1,6 +1,6 @@
-/* Parses the text of paragraphs: code, emphasis, links and addresses. The rules are those of
-   CommonMark 0.31, section 6, with these exceptions: HTML is treated as text, images become links,
-   and the search for a closing delimiter ends after REACH bytes. */
+/* Parses the text of paragraphs: code, emphasis, links and URLs. The rules are those of CommonMark
+   0.31, section 6, with these exceptions: HTML is treated as text, images become links, and the
+   search for a closing delimiter ends after REACH bytes. */
 #include "doc/site.h"
 
 #include <string.h>
@@ -61,7 +61,7 @@ static uint32_t reach(uint32_t at, uint32_t hi)
     return hi - at > REACH ? at + REACH : hi;
 }
 
-/* Writes text, with line ends replaced by blanks. */
+/* Writes text, with newlines replaced by spaces. */
 static void put_text(Scan *s, uint32_t lo, uint32_t hi, Inlines *to)
 {
     Out o = {0};
@@ -95,7 +95,7 @@ static const char *code_of(const Scan *s, uint32_t lo, uint32_t hi)
     if (hi - lo > 2 && is_space(s->text[lo]) && is_space(s->text[hi - 1]) && s->text[lo + 1] != ' ')
         lo++, hi--;
     Out o = {0};
-    const Doc *doc = s->x->doc; /* NULL for a text from the compiler */
+    const Doc *doc = s->x->doc; /* NULL for compiler-generated text */
     bool braces = !doc || doc_has_braces(s->x->site->session, doc);
     for (uint32_t i = lo; i < hi; i++) {
         bool escape = braces && s->text[i] == '\\' && i + 1 < hi && strchr("{}", s->text[i + 1]);
@@ -107,7 +107,7 @@ static const char *code_of(const Scan *s, uint32_t lo, uint32_t hi)
     return text;
 }
 
-/* Reads code in backticks. It becomes a link when it is a name with exactly one meaning. */
+/* Parses a code span. The span becomes a link if it is an unambiguous name. */
 static uint32_t scan_code(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 {
     uint32_t n = run_of(s, at, hi), end = code_end(s, at, hi);
@@ -153,8 +153,8 @@ static uint32_t bracket_end(const Scan *s, uint32_t at, uint32_t hi)
     return 0;
 }
 
-/* Parses `(address "title")`. Sets *lo and *stop to the address, and returns the position after the
-   ')', or 0 if it is malformed. */
+/* Parses `(url "title")`. Sets *lo and *stop to the bounds of the URL. Returns the position after
+   the ')', or 0 if the syntax is malformed. */
 static uint32_t address_end(const Scan *s, uint32_t at, uint32_t hi, uint32_t *lo, uint32_t *stop)
 {
     uint32_t end = reach(at, hi), open = 1, i = at + 1;
@@ -285,7 +285,7 @@ static uint32_t scan_bracket(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, 
     return end;
 }
 
-/* Reads an address in the text: <https://…> or https://…. */
+/* Parses an autolink: <https://…> or a bare https://…. */
 static uint32_t scan_address(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 {
     bool angle = s->text[at] == '<';
@@ -377,7 +377,7 @@ static uint32_t scan_one(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, Inli
     return at + 1;
 }
 
-/* Whether the byte may begin an element. All bytes in between are copied at once. */
+/* Whether the byte can start an inline element. Runs of other bytes are copied in bulk. */
 static bool is_special(const Scan *s, uint32_t at, uint32_t hi)
 {
     char c = s->text[at];

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-/* The state of the output. The characters that must be escaped depend on it. */
+/* The output state, which determines the characters that must be escaped. */
 typedef struct Printer {
     Out *o;
     uint32_t indent; /* indentation of the lines in a list item */
-    bool in_cell;    /* in the cell of a table, which must be on one line without a bare '|' */
+    bool in_cell;    /* in a table cell, which must be one line with no unescaped '|' */
 } Printer;
 
 static void put_blocks(Printer *p, const Blocks *list);
@@ -78,8 +78,8 @@ static void put_code(Printer *p, const char *text, size_t len)
     out_repeat(p->o, '`', ticks + 1);
 }
 
-/* Writes code that contains links. Each link and each part between links becomes a separate piece
-   of code. */
+/* Writes code that contains links. Each link and each part between links becomes a separate code
+   span. */
 static void put_code_pieces(Printer *p, const Inlines *list)
 {
     Out plain = {0};

@@ -211,7 +211,7 @@ static void constraints_table(Site *s, Page *p, const TypeInfo *info, uint32_t l
         table_settle(t);
 }
 
-/* Writes the parameters of a law: it holds for all values of their types. */
+/* Writes the parameters of a law, over which the law is universally quantified. */
 static void law_binds(Site *s, Page *p, const Law *l, Blocks *cell)
 {
     Inlines *para = l->params.len ? block_para(s->arena, cell) : NULL;

@@ -43,8 +43,8 @@ void site_mention(Site *s, const char *text, uint32_t len, Span at, const Def *d
 
 /* ---- examples ------------------------------------------------------------------------------ */
 
-/* Returns the declaration in the program that corresponds to d, which belongs to a session with the
-   same texts. */
+/* Maps `d`, which belongs to the examples' session, to the same declaration in the documented
+   program. */
 static Def *same_def(const Site *s, const Session *own, const Def *d)
 {
     const SourceFile *f = d->span.lo ? sources_find(&own->sources, d->span.lo) : NULL;

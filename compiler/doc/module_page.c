@@ -39,7 +39,7 @@ static Chapter chapter_of(const Def *d)
 
 /* ---- one declaration ----------------------------------------------------------------------- */
 
-/* Returns the place of the declaration up to its '{': "gene Box<T> extends Thing". */
+/* Returns the span of the declaration up to its '{': "gene Box<T> extends Thing". */
 static Span head_of(Site *s, const Def *d)
 {
     Span at = {d->decl->span.lo, 0};
@@ -86,7 +86,7 @@ static void signature(Site *s, Page *p, const Def *d, Blocks *to)
     }
 }
 
-/* Whether the head contains more than the kind and the name. */
+/* Whether the declaration's head contains more than its keyword and name. */
 static bool says_more(const Def *d)
 {
     if (d->kind == DEF_CONST)
@@ -156,7 +156,7 @@ static void declaration(Site *s, Page *p, const Entry *e, Blocks *to)
 
 /* ---- the page ------------------------------------------------------------------------------ */
 
-/* Writes the first sentence of the documentation, or else the signature. */
+/* Writes the first sentence of the documentation, or the signature if there is none. */
 static void about(Site *s, const Def *d, Blocks *cell)
 {
     const char *summary = exegesis_summary(s, def_doc(d));

@@ -155,8 +155,8 @@ static const Def *in_scope(const Asked *q, Sym name)
     return v.found ? v.found : m ? m->def : NULL;
 }
 
-/* Returns the declaration of this name if a single module exports it. Otherwise *other is a second
-   one. */
+/* Returns the declaration with this name, searching all modules. If several modules export the
+   name, sets *other to a second candidate. */
 static const Def *anywhere(const Asked *q, Sym name, const Def **other)
 {
     const Def *found = NULL;

@@ -1,10 +1,10 @@
-/* Generates the search index. It is a script, so that pages can be opened from a folder without a
-   server. */
+/* Generates the search index. The index is a script instead of JSON, so that pages opened from disk
+   can load it without a server. */
 #include "doc/site.h"
 
 #include <string.h>
 
-/* Writes a string without '<', so that the script can also be embedded in a page. */
+/* Writes a JSON string with '<' escaped, so that the script can also be embedded in a page. */
 static void put_string(Out *o, const char *text)
 {
     Out json = {0};
@@ -18,7 +18,7 @@ static void put_string(Out *o, const char *text)
     out_free(&json);
 }
 
-/* Writes [name, module, kind, address, description]. */
+/* Writes [name, module, kind, URL, description]. */
 static void put_entry(Out *o, const char *name, const char *module, const char *kind,
                       const char *href, const char *summary)
 {

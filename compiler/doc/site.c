@@ -17,8 +17,8 @@ static Sym lower_case(Site *s, const char *text)
     return intern_z(s->session->names, copy);
 }
 
-/* Returns an id that differs from the others in more than upper and lower case, because some file
-   systems ignore case. */
+/* Returns an id that is unique even when case is ignored, because some file systems are
+   case-insensitive. */
 static const char *unique(Site *s, Map *taken, const char *wanted)
 {
     const char *id = wanted;
@@ -214,8 +214,7 @@ static const char *site_title(Site *s)
         return s->options->title;
     if (s->pages.len == 1)
         return s->pages.data[0]->module->name->text;
-    for (uint32_t i = 0; i < s->pages.len; i++) { /* the common first part of the names: "enr" of
-                                                     enr.core, enr.ledger, … */
+    for (uint32_t i = 0; i < s->pages.len; i++) { /* find the common prefix, such as "enr" */
         const char *first = NULL, *name = s->pages.data[i]->module->name->text;
         if (s->pages.data[i]->module->is_std)
             continue;
@@ -258,8 +257,7 @@ Entry *site_entry(const Site *s, const Def *d)
     return map_get(&s->entries, map_key(d));
 }
 
-/* Returns a relative address. Letters outside of ASCII, which ids may contain, are
-   percent-encoded. */
+/* Returns a relative URL. Non-ASCII characters, which ids may contain, are percent-encoded. */
 static const char *address(const Site *s, const char *file, const char *anchor)
 {
     Out o = {0};

@@ -1,4 +1,5 @@
-/* Internals of doc/: the documented declarations, their places on pages, and references to them. */
+/* Internals of doc/: the documented declarations, their locations on pages, and references to
+   them. */
 #ifndef DOLC_DOC_SITE_H
 #define DOLC_DOC_SITE_H
 
@@ -22,7 +23,7 @@ struct Entry {
     VEC(Entry *) users; /* declarations that mention it, in source order without duplicates */
 };
 
-/* The tokens of a file for syntax highlighting. They belong to a separate session. */
+/* The tokens of a file, for syntax highlighting. The file is lexed again in a separate session. */
 typedef struct Paint {
     Session *session;
     SourceFile *file; /* the same text as `shown`, at other offsets */
@@ -53,9 +54,9 @@ typedef struct Site {
     Map page_of;             /* maps a Module to its Page */
     VEC(Graph *) graphs;     /* in the order of the pages */
     Map paints;              /* maps a SourceFile to its Paint */
-    DocMentionFn *mentioned; /* if not NULL, only names are wanted, and it is called for each */
+    DocMentionFn *mentioned; /* if not NULL, called for each name; no pages are generated */
     void *user;
-    bool functions_read; /* the next two maps are filled; state machines need them */
+    bool functions_read; /* whether `namers` and `callers` have been computed */
     Map namers;          /* maps an EnumInfo to the functions that name one of its variants */
     Map callers;         /* maps a FunInfo to the functions that call it */
 } Site;
@@ -64,16 +65,17 @@ typedef struct Site {
 void site_collect(Site *s);
 void site_free(Site *s);                        /* frees what is not allocated in the arena */
 Entry *site_entry(const Site *s, const Def *d); /* returns NULL if d is not documented */
-/* The link to d from a page (NULL stands for the index), or NULL if d is not documented. */
+/* Returns the URL of `d` relative to the page `from` (NULL for the index), or NULL if `d` is not
+   documented. */
 const char *site_href(const Site *s, const Page *from, const Def *d);
 const char *entry_href(const Site *s, const Page *from, const Entry *e);
-/* Returns the place of the declaration: "core.dol:17". */
+/* Returns the source location of the declaration, such as "core.dol:17". */
 const char *site_place(const Site *s, const Def *d);
 /* Returns `wanted`, with a number appended if necessary to make it unique on the page. */
 const char *page_id(Site *s, Page *p, const char *wanted);
 
 /* --- mentions.c: both functions call Site.mentioned. The first reports that the name `text` at
-   `at` means d, the second reports the i-th use of a name in the program of the examples. */
+   `at` refers to `d`. The second reports the i-th name reference in the compiled examples. */
 void site_mention(Site *s, const char *text, uint32_t len, Span at, const Def *d);
 void site_mention_ref(Site *s, const Session *own, const Program *examples, uint32_t i, Span at);
 
@@ -84,7 +86,7 @@ void site_uses(Site *s);
 typedef struct Exegesis {
     Site *site;
     const Page *page; /* links are relative to this page */
-    const Def *def;   /* the documented declaration, which is the scope of names, or NULL */
+    const Def *def;   /* the documented declaration, where name lookup starts; or NULL */
     const Doc *doc;
     uint32_t level; /* level of its topmost headings */
 } Exegesis;
@@ -92,11 +94,11 @@ typedef struct Exegesis {
 /* --- code.c: DOL as tokens with links */
 void paint_free(Paint *p);
 void code_span(Site *s, const Page *from, Span at, Inlines *to);
-/* Does the same, but makes a block if the code has several lines. */
+/* Writes highlighted source code into a table cell, as a code block if it has several lines. */
 void code_cell(Site *s, const Page *from, Span at, Blocks *to);
 /* Writes a name as code, with a link if d is documented. */
 void code_link(Site *s, const Page *from, const Def *d, const char *text, Inlines *to);
-/* Writes a type that does not occur in the source. */
+/* Writes an inferred type, which has no source text. */
 void code_type(Site *s, const Page *from, Type *t, Inlines *to);
 /* Writes code that is in no file of the session, such as an example in documentation. Names are
    resolved in the scope of the documented declaration and become links. */
@@ -116,7 +118,7 @@ typedef VEC(Line) TextLines;
 
 /* Reads the lines as one paragraph. */
 void exegesis_inlines(const Exegesis *x, const Line *lines, uint32_t n, Inlines *to);
-/* Returns the place of a part of Doc.text in the source file. */
+/* Returns the span of a substring of Doc.text in the source file. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len);
 /* Whether the documentation is an `exegesis { … }`, in which unpaired braces need a backslash. */
 bool doc_has_braces(const Session *s, const Doc *doc);
@@ -156,7 +158,7 @@ void doc_blocks(Site *s, Page *p, const Def *d, uint32_t level, Blocks *to);
 void fun_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);
 /* Writes the heading of a group of declarations, which has a CSS class of its own. */
 void group_heading(Site *s, Blocks *to, uint32_t level, const char *title);
-/* Adds a line to a list of facts. `*list` is created with the first line. */
+/* Adds an entry to a declaration's list of properties. The first call creates `*list`. */
 Inlines *fact(Site *s, Block **list, Blocks *to, const char *what);
 void users_fact(Site *s, Page *p, const Entry *e, Block **list, Blocks *to);
 Block *entry_heading(Site *s, const Entry *e, uint32_t level, const char *badge, Blocks *to);

@@ -1,5 +1,5 @@
 /* Finds state machines in the code. The states are the variants of an enumeration without payload,
-   and a transition is a place where one of them replaces another. */
+   and a transition is code that replaces one variant with another. */
 #ifndef DOLC_DOC_STATES_H
 #define DOLC_DOC_STATES_H
 
@@ -18,7 +18,7 @@ typedef struct Machine {
     VEC(Step) steps; /* sorted by from and to; initial states come first */
 } Machine;
 
-/* Finds the transitions. Changes whose old state cannot be determined are left out. */
+/* Finds the transitions. Changes whose old state cannot be determined are omitted. */
 void machine_read(Site *s, const EnumInfo *e, Machine *m);
 
 #endif

@@ -33,14 +33,14 @@ typedef struct Known {
 
 /* A change of state, as callers of the function see it. */
 typedef struct Change {
-    Place subject; /* The root is a parameter or `this`. `known` is false if callers need not see
-                      the change. */
+    Place subject; /* Rooted at a parameter or `this`. `known` is false if the change is not
+                      propagated to callers. */
     States from;
     States to;
     const Def *to_param; /* parameter that holds the new state, used instead of `to` */
     const Def *where;    /* the function that contains the change */
-    bool begins;         /* it creates a value, so there is no old state */
-    bool allows;         /* it is a pair of states that a relation allows */
+    bool begins;         /* the change constructs a value, so there is no old state */
+    bool allows;         /* the change is a pair of states that a relation allows */
 } Change;
 typedef VEC(Change) Changes;
 
@@ -66,7 +66,7 @@ typedef struct Walk {
     Reader *r;
     Summary *sum;
     VEC(Known) known;
-    Map alias; /* maps a Def to the Place whose value the local has */
+    Map alias; /* maps a local's Def to the Place that the local was copied from */
     Map inits; /* maps the Def of other locals to their initial values */
     uint32_t depth;
     uint32_t loops; /* number of loops around the current expression */
@@ -175,8 +175,8 @@ static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
     return s && out->place.known;
 }
 
-/* Handles a condition of which at least one side holds. This only gives information if both sides
-   are about the same place. */
+/* Adds the facts implied by a disjunction. There are facts only if both operands constrain the same
+   place. */
 static void suppose_either(Walk *w, const Expr *e, bool sense)
 {
     uint32_t mark = w->known.len;
@@ -448,8 +448,8 @@ static void visit_block(Walk *w, const Expr *e)
     join(w, &whole);
 }
 
-/* The body is visited twice, because an iteration can begin in a state that the previous one
-   left. */
+/* The body is visited twice, because an iteration can start in the state that the previous
+   iteration ended in. */
 static void visit_loop(Walk *w, const Expr *e)
 {
     for (uint32_t round = 0; round < (w->loops < FEW_LOOPS ? 2 : 1); round++) {
@@ -495,7 +495,8 @@ static void visit_assign(Walk *w, const Expr *e)
     learn(w, t.subject, s ? s : w->r->all, true);
 }
 
-/* Returns the only parameter that holds such a gene. A new value is assumed to be made from it. */
+/* Returns the only parameter of type `gene`. A new value of that gene is assumed to be derived from
+   this parameter. */
 static Place made_from(const Walk *w, const Def *gene)
 {
     Place found = nowhere();
@@ -671,7 +672,8 @@ static void mapping(Walk *w, const FunInfo *f)
     uint32_t before = w->sum->changes.len;
     if (only.known && is_state(w->r, f->result))
         leaves(w, f->body, &t);
-    /* These changes are reported here, because it is unknown what callers do with the result. */
+    /* These changes are not propagated to callers, because what callers do with the result is
+       unknown. */
     for (uint32_t i = before; i < w->sum->changes.len; i++)
         w->sum->changes.data[i].subject = nowhere();
 }

@@ -1,5 +1,5 @@
 /* The contents of a page as a tree, independent of the output format. HTML and Markdown are two
-   ways to print it. All nodes and texts are allocated in the site's arena. */
+   ways to print it. All nodes and strings are allocated in the site's arena. */
 #ifndef DOLC_DOC_TREE_H
 #define DOLC_DOC_TREE_H
 
@@ -14,11 +14,11 @@ typedef VEC(Block *) Blocks;
 
 typedef enum InlineKind {
     IN_TEXT,
-    IN_TOKEN, /* a text with the class cls, in code or as a label */
-    IN_CODE,  /* kids are texts, tokens and links */
+    IN_TOKEN, /* text with the CSS class `cls`, in code or as a label */
+    IN_CODE,  /* the children are text, tokens and links */
     IN_EM,
     IN_STRONG,
-    IN_LINK, /* kids are its text, href is its target */
+    IN_LINK, /* the children are the link text; `href` is the target */
     IN_BREAK
 } InlineKind;
 
@@ -27,7 +27,7 @@ struct Inline {
     const char *text; /* UTF-8, unescaped */
     uint32_t len;
     const char *cls;  /* class in dol-doc.css, or NULL */
-    const char *href; /* address in the page, unescaped */
+    const char *href; /* URL, unescaped */
     Inlines kids;
 };
 
@@ -40,7 +40,7 @@ typedef enum BlockKind {
     BL_RULE,
     BL_TABLE,
     BL_SECTION, /* a section with an id that links can refer to */
-    BL_DETAILS, /* a block that readers can unfold */
+    BL_DETAILS, /* a collapsible block */
     BL_GRAPH
 } BlockKind;
 
@@ -59,7 +59,7 @@ struct Block {
             uint32_t level;     /* 1 to 6 */
             const char *badge;  /* "gene"; may be NULL */
             const char *target; /* id that the heading links to, or NULL */
-            const char *aside;  /* place in the source, or NULL */
+            const char *aside;  /* source location, or NULL */
             Inlines text;
         } heading;
         struct {
@@ -84,7 +84,7 @@ struct Block {
 };
 
 Inline *inline_new(Arena *a, Inlines *to, InlineKind kind);
-/* Appends a text, which is copied. */
+/* Appends a copy of the string. */
 void inline_text(Arena *a, Inlines *to, const char *text, size_t len);
 void inline_str(Arena *a, Inlines *to, const char *text);
 void inline_token(Arena *a, Inlines *to, const char *cls, const char *text, size_t len);

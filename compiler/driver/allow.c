@@ -9,8 +9,8 @@ static const char marker[] = "dolc:allow(";
 /* --- #[allow(name, "reason")] */
 
 /* Returns the warning group that an argument names. Names cannot contain '-', so '_' stands for it.
-   Returns NULL for a string, which is the reason. Any other value is returned as text, so that it
-   is reported as an unknown group. */
+   Returns NULL for a string, which is the reason. Any other value is returned as a string, so that
+   it is reported as an unknown group. */
 static const char *group_of(Session *s, const AttrArg *arg)
 {
     const Expr *v = arg->value;
@@ -79,8 +79,8 @@ static void allow_decl(Session *s, const Decl *d)
 
 /* --- // dolc:allow(name) reason */
 
-/* Returns the line of code that a comment applies to: its own line, or the next one if there is no
-   code on it. */
+/* Returns the line of code that a comment applies to: the comment's own line, or the next line of
+   code if the comment is on a line by itself. */
 static Span line_of(const Tokens *t, const Comment *c)
 {
     SourceFile *f = t->file;

@@ -1,4 +1,4 @@
-/* The inside of a Dolc, which the files of the C API share. */
+/* The definition of Dolc, shared by the files that implement the C API. */
 #ifndef DOLC_DRIVER_API_H
 #define DOLC_DRIVER_API_H
 
@@ -9,10 +9,10 @@
 #include <setjmp.h>
 
 struct Dolc {
-    Arena *arena; /* memory of the settings */
+    Arena *arena; /* memory for the settings */
     Strings sources, search, warnings;
     const char *stdlib;
-    VEC(Overlay) texts; /* a NULL text means that the file itself is read again */
+    VEC(Overlay) texts; /* a NULL text means that the file is read from disk */
     volatile int cancel;
 
     Session *session; /* session of the latest check, or NULL */
@@ -20,13 +20,13 @@ struct Dolc {
     Build build;
     Diag **diags;
     uint32_t diag_count;
-    VEC(DolcValidator *) validators; /* in the memory of the session */
+    VEC(DolcValidator *) validators; /* allocated in the session's arena */
     jmp_buf no_memory;
     DolcStatus status;
 };
 
 void api_free_validators(Dolc *d);
-/* For arenas: continues at d->no_memory. `user` is the Dolc. */
+/* The out-of-memory handler for arenas: jumps to d->no_memory. `user` is the Dolc. */
 void api_out_of_memory(void *user, size_t wanted);
 void api_sort_diagnostics(Dolc *d);
 DolcDiagnostic api_diagnostic(Session *s, const Diag *g);

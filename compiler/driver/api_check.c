@@ -66,7 +66,7 @@ static char *copy_text(const char *text, size_t length)
     return p;
 }
 
-/* Editors replace large texts often, so the old text is freed immediately. */
+/* Editors replace large documents often, so the old content is freed immediately. */
 void dolc_set_text(Dolc *d, const char *path, const char *text, size_t length)
 {
     Overlay *o = NULL;

@@ -10,9 +10,9 @@
 struct DolcValidator {
     Dolc *owner;
     HType *type;
-    JitChecker *quick; /* accepts most valid texts; or NULL */
-    Arena *arena;      /* holds the diagnostics of the latest text that was not accepted, or NULL */
-    Session session;   /* a copy of the owner's, with sources and diagnostics of its own */
+    JitChecker *quick; /* compiled fast path that accepts most valid input, or NULL */
+    Arena *arena;      /* holds the diagnostics of the last rejected input, or NULL */
+    Session session;   /* a copy of the owner's session, with its own sources and diagnostics */
     Diag **diags;
     uint32_t diag_count;
 };
@@ -59,7 +59,7 @@ static void make(void *user)
     v->owner = d;
     v->type = t;
     vec_push(d->session->arena, &d->validators, v);
-    /* Nobody knows how much the validator will check, so its code may take any time to make. */
+    /* The amount of input is not known in advance, so compile regardless of the cost. */
     v->quick = jit_checker_new(d->build.hir, t, SIZE_MAX);
     m->made = v;
 }
@@ -79,7 +79,7 @@ typedef struct Validation {
     DolcStatus status;
 } Validation;
 
-/* Lets the evaluator check the text, and keeps its diagnostics. */
+/* Validates the input with the evaluator, and stores the diagnostics. */
 static void validate(void *user)
 {
     Validation *job = user;
@@ -92,7 +92,7 @@ static void validate(void *user)
     }
     *s = *v->owner->session;
     s->arena = s->sources.arena = v->arena = arena_new(0, api_out_of_memory, v->owner);
-    s->sources.files.cap = s->sources.files.len; /* the spare room belongs to the owner */
+    s->sources.files.cap = s->sources.files.len; /* the spare capacity belongs to the owner */
     s->diags = diags_new(v->arena);
     diags_set_sources(s->diags, &s->sources);
     DataCheck check = {s, v->owner->build.hir, v->type};

@@ -4,8 +4,8 @@
 #include "driver/driver.h"
 #include "driver/fix.h"
 
-/* Checks the inputs of a Driver, which is `user`, with the fixed texts in a new session, and frees
-   the previous one. It is a FixCheckFn. */
+/* A FixCheckFn whose `user` is a Driver. Rechecks the driver's inputs with the fixed sources in a
+   new session, and frees the previous session. */
 bool check_again(void *user, const FixedFiles *files, Session **s, const Inputs **in);
 
 #endif

@@ -19,7 +19,8 @@ static DataFormat format_of(Driver *d, const char *path)
     return f;
 }
 
-/* Expands a pattern that the shell has not expanded. A file can also have such a name. */
+/* Expands a glob pattern that the shell has not expanded, unless a file with exactly that name
+   exists. */
 static void add_matches(Driver *d, Strings *files, const char *pattern)
 {
     glob_t found;
@@ -39,7 +40,7 @@ static void add_matches(Driver *d, Strings *files, const char *pattern)
 }
 
 /* If the shell expands a pattern, as in `--data orders/a.json orders/b.json`, all files but the
-   first become source arguments. This moves them back. */
+   first become source arguments. This function moves those files back to the list of data files. */
 static void take_data_from_sources(Driver *d, Strings *files)
 {
     Options *o = &d->options;

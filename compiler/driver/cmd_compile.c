@@ -7,13 +7,13 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Whether the first file is the object for a shared library. */
+/* Whether the first output file is to be linked into a shared library. */
 static bool is_library(const EmitFiles *files)
 {
     return files->len && strcmp(output_suffix(files->data[0].path), ".so") == 0;
 }
 
-/* Writes the files, of which the first is linked into a shared library. */
+/* Writes the output files, and links the first one into a shared library. */
 static int write_library(Driver *d, const char *output, EmitFiles *files)
 {
     Arena *a = d->session->arena;
@@ -54,7 +54,7 @@ static void add_path(Out *o, const char *path)
     }
 }
 
-static bool is_file(const SourceFile *f) /* rather than an expression of the command line */
+static bool is_file(const SourceFile *f) /* false for a command-line expression */
 {
     return f->path[0] != '<';
 }
@@ -126,7 +126,8 @@ static const char *folder_of(Driver *d, const char *path)
     return slash ? arena_strndup(d->session->arena, path, (size_t)(slash - path)) : ".";
 }
 
-/* The native target makes one file, of a kind that its suffix tells. Returns its folder. */
+/* The native target writes one file, whose kind is determined by the suffix of -o. Returns the
+   file's directory. */
 static const char *split_native(Driver *d, EmitOptions *o)
 {
     static const char *const kinds[] = {".o", ".s", ".bc", ".ll", ".so"};
@@ -140,8 +141,8 @@ static const char *split_native(Driver *d, EmitOptions *o)
     return output;
 }
 
-/* Makes `-o DIR/x.c` name the only source file and its header. Returns their folder, or NULL after
-   an error. */
+/* Handles `-o DIR/x.c`, which names a single source file and its header. Returns the directory, or
+   NULL after an error. */
 static const char *split_c(Driver *d, EmitOptions *o)
 {
     const char *output = opt_value(&d->options, OPT_OUTPUT, "."), *end = output_suffix(output);
@@ -159,7 +160,7 @@ static const char *split_c(Driver *d, EmitOptions *o)
 }
 
 /* If there are several output files (with --emit or -g), `-o DIR/x.wasm` determines the name of the
-   module and the folder for all files. */
+   module and the directory for all files. */
 static const char *split_wasm(Driver *d, EmitOptions *o)
 {
     const char *output = opt_value(&d->options, OPT_OUTPUT, "."), *end = output_suffix(output);
@@ -170,8 +171,8 @@ static const char *split_wasm(Driver *d, EmitOptions *o)
     return folder_of(d, output);
 }
 
-/* Returns the name of the module that was given first, or NULL if none was given. Without a
-   program, the input was HIR. */
+/* Returns the name of the first module on the command line, or NULL if there is none. `p` is NULL
+   if the input was HIR text. */
 static const char *first_module(const Program *p, const HProgram *hir)
 {
     const Module *first = NULL;

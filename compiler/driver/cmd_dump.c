@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Prints one token per line: place, kind and text. */
+/* Prints one token per line: location, kind and text. */
 static void dump_tokens(Driver *d, SourceFile *f)
 {
     Tokens t = {0};

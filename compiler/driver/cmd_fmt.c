@@ -32,7 +32,7 @@ static int by_line(const void *x, const void *y)
     return a->first < b->first ? -1 : a->first > b->first;
 }
 
-/* Merges ranges that touch, so that their edits do not overlap. */
+/* Merges adjacent and overlapping ranges, so that their edits do not overlap. */
 static bool collect_ranges(Driver *d, Lines **ranges, uint32_t *count)
 {
     uint32_t n = d->options.given[OPT_RANGE].values.len;

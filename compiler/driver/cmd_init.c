@@ -33,7 +33,7 @@ static const char first_file[] =
     "    }\n"
     "}\n";
 
-/* Returns the name of the folder, without the characters that TOML would require to be escaped. */
+/* Returns the directory's name, with characters that TOML would have to escape replaced by '-'. */
 static const char *project_name(Driver *d, const char *dir)
 {
     char full[4096];

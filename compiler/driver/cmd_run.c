@@ -132,7 +132,8 @@ static bool arguments_text(Driver *d, Arguments *a)
 
 /* ---- the value that a method is called on ---- */
 
-/* Returns a constructor without parameters, such as `provides new()`, or NULL. */
+/* Returns a constructor of the method's system without parameters, such as `provides new()`, or
+   NULL. */
 static HFunc *constructor(const HFunc *method)
 {
     const HSystem *s = method->system;

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Shows how far the run is, on a line that the next one replaces. */
+/* Shows a progress line, which the next update overwrites. */
 static void show_progress(const Tests *t, uint32_t done)
 {
     enum { WIDTH = 30 };
@@ -40,8 +40,8 @@ static void run_all(Tests *t, Eval *ev)
         fprintf(stderr, "\r\x1b[K");
 }
 
-/* Lowers the program and its tests again. Tests run before the passes, which remove places that
-   they report; machine code needs all passes. */
+/* Lowers the program and its tests again, this time with all passes, for the JIT. The evaluator
+   runs tests on unoptimized HIR, because the passes remove source locations that tests report. */
 static HProgram *finished(void *user)
 {
     const Build *b = user;
@@ -55,7 +55,7 @@ static HProgram *finished(void *user)
     return good ? again.hir : NULL;
 }
 
-/* Keeps the generated calls that have failed. */
+/* Saves the failing generated calls as tests. */
 static int save_failures(Driver *d, const Tests *t)
 {
     Arena *a = t->session->arena;
@@ -82,7 +82,7 @@ static int run_tests(Driver *d)
     if (!evaluation_start(&e, d, b.hir))
         return EXIT_USAGE;
     evaluation_hurry(&e, finished, &b);
-    e.host.effect = NULL; /* tests change nothing outside */
+    e.host.effect = NULL; /* tests must not have side effects */
     session_stage(d->session, "test");
     uint64_t cases = 300, seed = 1, reach = 1000000;
     if (!driver_number(d, OPT_CASES, 100000000, &cases) ||
@@ -145,8 +145,8 @@ static uint64_t fingerprint(Driver *d)
     return sum;
 }
 
-/* Runs the tests in a new process after each change, until it is interrupted. The child returns,
-   and then ends as the command does without --watch. */
+/* Runs the tests in a new child process after each change, until interrupted. The function returns
+   in the child, which then continues as it would without --watch. */
 static int watch(Driver *d)
 {
     const struct timespec pause = {0, 200000000};

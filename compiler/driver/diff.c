@@ -9,8 +9,7 @@
 
 enum {
     CONTEXT = 3,
-    MOST_EDITS = 2000 /* with more edits, the middle is shown as replaced, because the search takes
-                         quadratic time */
+    MOST_EDITS = 2000 /* beyond this, treat the whole middle as replaced: the search is quadratic */
 };
 
 typedef VEC(Text) Lines; /* each line includes its newline */

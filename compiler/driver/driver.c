@@ -88,7 +88,7 @@ static bool set_warnings(Driver *d)
 bool driver_prepare(Driver *d)
 {
     d->session->allow_unfinished = opt_given(&d->options, OPT_UNFINISHED);
-    /* Reading the project comes before the warning options, because these override its settings. */
+    /* The project file is read first, so that warning options on the command line override it. */
     if (strcmp(opt_value(&d->options, OPT_FORMAT, ""), "tap") == 0 &&
         d->options.command != CMD_TEST)
         return driver_error(d, "--format tap is for the results of 'dolc test'") == EXIT_FINE;
@@ -121,7 +121,7 @@ int driver_exit_code(const Driver *d)
 int driver_report(Driver *d)
 {
     const Renderer *r = renderer_find(opt_value(&d->options, OPT_FORMAT, "text"));
-    if (!r) /* `tap` has only results of tests, and there are none yet */
+    if (!r) /* `tap` reports only test results, and there are none yet */
         r = renderer_find("text");
     RenderOptions options = {.color = use_color(&d->options)};
     r->render(r->to_stdout ? &d->out : &d->err, d->session, &options);

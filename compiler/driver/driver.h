@@ -8,7 +8,7 @@
 enum { EXIT_FINE = 0, EXIT_INPUT = 1, EXIT_USAGE = 2 };
 
 typedef struct Driver {
-    Arena *arena; /* memory of the options; it outlives the sessions of a command */
+    Arena *arena; /* memory for the options; outlives the command's sessions */
     Session *session;
     Options options;
     Inputs inputs;
@@ -23,16 +23,16 @@ bool driver_prepare(Driver *d);
 /* Prints the diagnostics in the format of --format. Returns the exit code, which also accounts for
    usage errors. */
 int driver_report(Driver *d);
-/* Returns the same without printing. */
+/* Returns the exit code that driver_report would return, without printing anything. */
 int driver_exit_code(const Driver *d);
-/* Parses the value of an option as a number in [1, most]. Returns false after an error. Without the
-   option, *value stays as it is. */
+/* Parses an option's value as an integer from 1 to the given maximum. Returns false after an error.
+   Leaves *value unchanged if the option was not given. */
 bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
 /* Adds a line "dolc: …" to stderr. Returns EXIT_USAGE. */
 int driver_error(Driver *d, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* Parses the value of an option as a number in [1, most]. Returns false after an error. Without the
-   option, *value stays as it is. */
+/* Parses an option's value as an integer from 1 to the given maximum. Returns false after an error.
+   Leaves *value unchanged if the option was not given. */
 bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
 
 /* --- one file each: cmd_NAME.c */

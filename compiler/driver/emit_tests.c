@@ -37,7 +37,7 @@ static void add_row(Out *o, const char *function, const char *title, const char 
     out_str(o, "},\n");
 }
 
-/* The written tests, which are compiled as functions of the module `tests`. */
+/* Adds the hand-written tests to the program, as functions of the module `tests`. */
 static uint32_t add_written(Driver *d, Build *b, Out *o)
 {
     Tests t = {.session = d->session,
@@ -75,7 +75,7 @@ static uint32_t add_functions(Driver *d, const Build *b, Out *o)
     return n;
 }
 
-/* Writes functions in DOL that make random values. */
+/* Implements `--emit random`: writes DOL functions that generate random valid values. */
 static int emit_random(Driver *d)
 {
     Build b = build_start(d);

@@ -25,7 +25,7 @@ static bool answers_file(Evaluation *e, const char *path, JsonError *error)
     return false;
 }
 
-/* Reads the answers of host functions from --host NAME=JSON and --host FILE. */
+/* Reads the stubbed results of host functions from --host NAME=JSON and --host FILE. */
 static bool read_answers(Evaluation *e)
 {
     Driver *d = e->driver;

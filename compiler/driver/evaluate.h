@@ -8,25 +8,26 @@
 
 typedef struct Evaluation {
     Driver *driver;
-    EvalOptions options; /* that the evaluator was made with */
+    EvalOptions options; /* the options that the evaluator was created with */
     Eval *eval;
-    JitCaller *caller; /* makes calls that take long; or NULL */
+    JitCaller *caller; /* runs long calls as machine code; may be NULL */
     EvalHost host;
     EvalAnswers *answers;
 } Evaluation;
 
-/* Returns false after a usage error, when an answer given with --host cannot be parsed. Calls that
-   take long run as machine code if `hir` has gone through all passes. */
+/* Creates the evaluator. Returns false after a usage error, such as a --host value that cannot be
+   parsed. Long-running calls are JIT-compiled if `hir` has been through all passes. */
 bool evaluation_start(Evaluation *e, Driver *d, HProgram *hir);
-/* Runs calls that take long as machine code, also if `hir` has not gone through all passes. */
+/* Enables the JIT for long-running calls when the evaluator's HIR has not been through all passes.
+   The callback `finished` supplies the fully optimized program. */
 void evaluation_hurry(Evaluation *e, JitProgram *finished, void *user);
 void evaluation_end(Evaluation *e);
 /* Calls f and prints its result or the trap to d->out, as one line of JSON. Returns the exit
    code. */
 int evaluation_call(Evaluation *e, HFunc *f, const EvalValue *args, uint32_t nargs);
 
-/* Prints the latest trap. Standard output gets the part that is the same for all targets, and
-   standard error the chain of calls. With --format json, everything is in one object. */
+/* Prints the last trap. The target-independent part goes to standard output, and the call stack to
+   standard error. With --format json, everything is printed as one object. */
 void evaluation_trap(Evaluation *e);
 
 #endif

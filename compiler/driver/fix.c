@@ -6,7 +6,7 @@
 typedef struct Edit {
     Span span;
     const char *text;
-    uint32_t order; /* keeps insertions at the same place in the order of their diagnostics */
+    uint32_t order; /* orders insertions at the same offset by their diagnostics */
 } Edit;
 typedef VEC(Edit) Edits;
 
@@ -21,7 +21,7 @@ static int by_place(const void *x, const void *y)
 static bool overlap(Span a, Span b)
 {
     if (a.lo == b.lo)
-        return true; /* two changes at the same place: their order is unknown */
+        return true; /* two edits at the same offset have no defined order */
     return a.lo < b.hi && b.lo < a.hi;
 }
 
@@ -38,8 +38,8 @@ static bool same_edit(const Edit *a, const FixEdit *b)
     return a->span.lo == b->span.lo && a->span.hi == b->span.hi && !strcmp(a->text, b->text);
 }
 
-/* Takes all edits of a fix or none. Two fixes may share an identical edit, for example one `use`
-   for two names. */
+/* Accepts either all edits of a fix or none of them. Two fixes may share an identical edit, such as
+   one `use` for two names. */
 static bool take(Session *s, const Inputs *in, const Fix *fix, Edits *taken)
 {
     Edits fresh = {0};
@@ -74,7 +74,7 @@ FixedFile *fixed_file(Arena *a, FixedFiles *files, const SourceFile *f)
     return &files->data[files->len - 1];
 }
 
-/* Applies the edits [i, j), which are sorted and all in the file f. */
+/* Applies `n` edits, which must be sorted and all in the file `f`. */
 static void rewrite(Arena *a, const SourceFile *f, FixedFile *to, const Edit *edits, uint32_t n)
 {
     Out out = {0};
@@ -119,7 +119,7 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
     return applied;
 }
 
-enum { MOST_ROUNDS = 20 }; /* one fix may make another possible, but this must end */
+enum { MOST_ROUNDS = 20 }; /* one fix can enable another, so the rounds are bounded */
 
 static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)
 {

@@ -1,4 +1,4 @@
-/* Applies the fixes of diagnostics to texts in memory. */
+/* Applies the suggested fixes of diagnostics to in-memory copies of the sources. */
 #ifndef DOLC_DRIVER_FIX_H
 #define DOLC_DRIVER_FIX_H
 
@@ -21,11 +21,11 @@ FixedFile *fixed_file(Arena *a, FixedFiles *files, const SourceFile *f);
    number of applied fixes. */
 uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, FixedFiles *files);
 
-/* Checks the inputs again with these texts. It may free the previous session and inputs. Returns
-   false if the inputs cannot be read. */
+/* Rechecks the inputs with the fixed sources in `files`. May free the previous session and inputs.
+   Returns false if the inputs cannot be read. */
 typedef bool FixCheckFn(void *user, const FixedFiles *files, Session **s, const Inputs **in);
-/* Applies fixes in rounds until none is left. A round that increases the number of errors is undone
-   and ends this. s and in must have been checked. */
+/* Applies fixes in rounds until none are left. A round that increases the number of errors is
+   undone and ends the loop. `s` and `in` must already have been checked. */
 void fixes_settle(Session *s, const Inputs *in, Arena *a, DiagCode only, FixCheckFn *again,
                   void *user, FixedFiles *files);
 

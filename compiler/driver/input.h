@@ -6,16 +6,17 @@
 #include "driver/project.h"
 
 typedef struct Inputs {
-    Strings files;  /* in the order of the arguments, without duplicates; folders are sorted */
-    Strings search; /* folders for imports: -I, `include` of projects, the standard library;
+    Strings files;  /* in argument order, without duplicates; directory entries are sorted */
+    Strings search; /* import directories: -I, project `include`, then the stdlib;
                        NULL-terminated */
 } Inputs;
 
-/* Arguments are files, "-", and folders, which stand for all .dol files below them or the sources
-   in their dol.toml. Without arguments, the nearest dol.toml in this folder or above is used.
-   Returns false after a diagnostic. */
-/* Returns the folder of the running program, or NULL if it is unknown. An uninstalled or moved dolc
-   finds its files through it. */
+/* An argument is a file, "-", or a directory. A directory stands for the sources listed in its
+   dol.toml, or else for all .dol files under it. Without arguments, the nearest dol.toml in the
+   current directory or its parents is used. inputs_collect returns false after reporting a
+   diagnostic. */
+/* Returns the directory of the running executable, or NULL if it is unknown. An uninstalled or
+   relocated dolc finds its data files relative to this directory. */
 const char *program_folder(Arena *a);
 bool inputs_collect(Session *s, const Options *o, Inputs *in);
 

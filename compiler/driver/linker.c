@@ -23,11 +23,11 @@ static int run(char *const *argv)
 
 bool link_shared(const char *object, const char *library, bool *missing)
 {
-    static const char *const linkers[] = {"ld.lld", "ld"}; /* the first links for any machine */
+    static const char *const linkers[] = {"ld.lld", "ld"}; /* lld can link for any target */
     int code = -1;
     for (size_t i = 0; i < sizeof linkers / sizeof *linkers && code < 0; i++) {
         const char *const argv[] = {linkers[i], "-shared", "-o", library, object, NULL};
-        code = run((char *const *)(uintptr_t)argv); /* which does not change them */
+        code = run((char *const *)(uintptr_t)argv); /* run() does not modify argv */
     }
     *missing = code < 0;
     return code == 0;

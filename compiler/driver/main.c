@@ -18,7 +18,8 @@ static int (*const handlers[CMD_COUNT])(Driver *) = {
 };
 
 /* If a standard descriptor is closed, the next opened file would get its number and be overwritten
-   by accident. It is opened here in the wrong mode, so that using it fails with an error. */
+   by accident. To prevent that, /dev/null is opened in its place, in the wrong mode, so that any
+   use still fails with an error. */
 static void occupy_standard_descriptors(void)
 {
     for (int fd = 0; fd <= 2; fd++)
@@ -33,8 +34,8 @@ static void out_of_memory(void *user, size_t wanted)
     _exit(EXIT_USAGE);
 }
 
-/* A full disk or a closed pipe is only noticed when the buffer is written. It makes the command
-   fail. */
+/* A full disk or a closed pipe is detected only when the buffer is flushed, and must make the
+   command fail. */
 static int flush_output(Driver *d, int code)
 {
     if (d->out.len)
@@ -84,7 +85,7 @@ int main(int argc, char **argv)
 {
     Call c = {argc, argv, EXIT_USAGE};
     occupy_standard_descriptors();
-    signal(SIGXFSZ, SIG_IGN); /* exceeding the limit for file sizes is then a write error */
+    signal(SIGXFSZ, SIG_IGN); /* turn an exceeded file size limit into a write error */
     on_large_stack(run, &c);
     return c.code;
 }

@@ -21,7 +21,7 @@ enum {
 typedef struct Option {
     char letter;
     const char *name, *arg;
-    unsigned where; /* set of the commands that accept it, one bit each */
+    unsigned where; /* bit set of the commands that accept the option */
     const char *help;
 } Option;
 

@@ -32,8 +32,8 @@ typedef struct Options {
     } given[OPT_COUNT];
 } Options;
 
-/* Parses the command line. Returns false and sets *error to one line without a newline if it is
-   wrong. The strings of argv are not copied. */
+/* Parses the command line. On a usage error, returns false and sets *error to a one-line message
+   without a newline. The strings in argv are not copied. */
 bool options_parse(Arena *a, int argc, char **argv, Options *o, const char **error);
 bool opt_given(const Options *o, OptionId id);
 /* Returns the last value given for the option, or `otherwise`. */

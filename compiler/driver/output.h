@@ -1,4 +1,4 @@
-/* Writes what a target has made. */
+/* Writes the files that a back end has generated. */
 #ifndef DOLC_DRIVER_OUTPUT_H
 #define DOLC_DRIVER_OUTPUT_H
 
@@ -7,7 +7,7 @@
 
 const char *output_suffix(const char *path); /* ".c", or "" */
 /* Returns the path of an output file. `-o x.wasm` is the file itself if there is only one;
-   otherwise -o is the folder. */
+   otherwise -o is the directory. */
 const char *output_path(Arena *a, const char *output, const EmitFile *f, bool only);
 /* Both return an exit code. */
 int output_file(Driver *d, const char *path, const EmitFile *f);

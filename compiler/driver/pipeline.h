@@ -11,20 +11,19 @@ typedef struct Build {
     const Inputs *inputs;
     bool want_refs;          /* whether to fill Program.refs */
     Strings exprs;           /* further expressions to check and lower (eval -e) */
-    VEC(SourceUnit *) units; /* this and the following are results of the stages */
+    VEC(SourceUnit *) units; /* the fields from here on are outputs of the stages */
     Program *program;
     HProgram *hir;
     bool want_tests;  /* whether to lower the tests of the requested modules, too */
-    VEC(Def *) tests; /* each is a function, lowered as the element of expr_funs at the
-                         same index */
+    VEC(Def *) tests; /* test i is lowered to the function expr_funs[i] */
     VEC(FunInfo *) expr_infos;
     VEC(HFunc *) expr_funs; /* functions without parameters, one for each element of exprs and
                                of tests */
 } Build;
 
 Build build_start(Driver *d);
-/* Each function first runs the stages before it. After errors it returns false, and its results may
-   be missing or incomplete. Diagnostics are in the session. */
+/* Each build function first runs any earlier stages. After errors it returns false, and its results
+   may be missing or incomplete. Diagnostics are recorded in the session. */
 bool build_parse(Build *b);
 bool build_check(Build *b);
 /* Evaluates the constants, and tests the laws that need no system. Failures are errors. It must be
@@ -36,11 +35,11 @@ bool build_constants(Build *b);
 bool build_hir(Build *b, const char *after);
 
 /* Proves the program after a successful build_check. Returns false after it has reported errors.
-   The program is not lowered if the verdicts are known from an earlier run. */
+   The program is not lowered if the verdicts are cached from an earlier run. */
 bool build_proof(Build *b, const ProveOptions *options, Proof *out);
 
-/* allow.c: collects the places where the source allows a warning, with `#[allow(name, "reason")]`
-   or `// dolc:allow(name) reason`. */
+/* allow.c: collects the warning suppressions in the source: `#[allow(name, "reason")]` or `//
+   dolc:allow(name) reason`. */
 void allow_collect(Session *s, SourceUnit *const *units, uint32_t n);
 
 /* timing.c: implements --time-passes. */

@@ -84,7 +84,7 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
         return false;
     session_stage(s, "prove");
     prove_program(b->hir, options, out);
-    if (diagnostics(s) == told) /* otherwise they would be missing the next time */
+    if (diagnostics(s) == told) /* a cached run would not repeat the diagnostics */
         prove_cache_store(s, b->program, options, out);
     return true;
 }

@@ -24,7 +24,7 @@ const char *path_join(Arena *a, const char *dir, const char *name)
     return arena_printf(a, "%s%s%s", dir, n && dir[n - 1] == '/' ? "" : "/", name);
 }
 
-/* Returns the place of a key or value in the file. */
+/* Returns the span of a key or value in the file. */
 static Span span_of(const Reader *r, const JsonValue *v)
 {
     const char *text = r->file->text;

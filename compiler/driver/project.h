@@ -1,4 +1,4 @@
-/* Reads dol.toml, the settings of a folder of sources. */
+/* Reads the project file, dol.toml. */
 #ifndef DOLC_DRIVER_PROJECT_H
 #define DOLC_DRIVER_PROJECT_H
 
@@ -8,11 +8,11 @@
 
 typedef VEC(const char *) Strings;
 
-/* The settings. Paths are joined with the folder of the file. */
+/* A project's settings. Relative paths have been resolved against the directory of dol.toml. */
 typedef struct Project {
     const char *name, *version; /* NULL if missing */
-    Strings sources;            /* files and folders; by default the folder of the project */
-    Strings include;            /* searched for modules after all folders of -I */
+    Strings sources;            /* files and directories; by default the project directory */
+    Strings include;            /* searched for modules after all -I directories */
     Strings warnings;           /* flags for diags_set_warning */
 } Project;
 

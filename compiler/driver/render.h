@@ -1,4 +1,5 @@
-/* Converts diagnostics to text, for people and programs. All functions write to an Out. */
+/* Renders diagnostics in human-readable and machine-readable formats. All functions write to an
+   Out. */
 #ifndef DOLC_DRIVER_RENDER_H
 #define DOLC_DRIVER_RENDER_H
 
@@ -8,23 +9,23 @@ typedef struct RenderOptions {
     bool color;
 } RenderOptions;
 
-/* Writes all diagnostics of the session in order, and the end of the format. */
+/* Writes all diagnostics of the session in order, followed by the format's trailer. */
 typedef void RenderFn(Out *out, Session *s, const RenderOptions *o);
 RenderFn render_text, render_json, render_sarif, render_junit, render_github;
 
-/* render_junit.c: write a text or an attribute of an XML element. Characters that XML cannot
-   contain become U+FFFD. */
+/* render_junit.c: write the text content or an attribute of an XML element. Characters that XML
+   cannot contain become U+FFFD. */
 void xml_text(Out *out, const char *s);
 void xml_attribute(Out *out, const char *name, const char *value);
 
 typedef struct Renderer {
     const char *name;
     RenderFn *render;
-    bool to_stdout; /* formats for programs go to stdout, text for people to stderr */
+    bool to_stdout; /* machine-readable formats go to stdout, plain text to stderr */
 } Renderer;
 const Renderer *renderer_find(const char *name); /* NULL if unknown */
 
-/* The position of a span. `file` is NULL for no place. */
+/* The file, lines and columns of a span. `file` is NULL if the span has no source location. */
 typedef struct Place {
     SourceFile *file;
     LineCol from, to;
@@ -47,7 +48,7 @@ void render_line(Out *out, const MarkedLine *m, char mark, unsigned gutter, cons
 
 /* render_edit.c: shows the lines after a fix, with '+' below the new parts. Lines from which the
    fix only removes text are shown unchanged, with '-' below that text. Writes nothing if the label
-   and the lines already shown say it all. */
+   and the lines already shown make the fix clear. */
 void render_edits(Out *out, Session *s, const Diag *d, const Fix *f, unsigned gutter,
                   const char *color);
 

@@ -1,5 +1,5 @@
-/* Shows the effect of a fix as lines of text, so that people need no editor to understand a label
-   such as "add it". */
+/* Shows a suggested fix as edited source lines, so that a label such as "add it" is understandable
+   without an editor. */
 #include "driver/render.h"
 
 #include <stdlib.h>
@@ -37,8 +37,8 @@ static uint32_t offset_of_line(SourceFile *f, uint32_t line)
     return f->base + (uint32_t)(source_line(f, line, &len) - f->text);
 }
 
-/* Returns the new part of `text`: without surrounding blanks, and without a common prefix and
-   suffix with the old text, unless nothing else is left. */
+/* Returns the range of `text` to mark as inserted. The range excludes surrounding whitespace and
+   any prefix or suffix shared with the old text, unless that would leave it empty. */
 static Inserted new_bytes(const char *text, const char *old, size_t old_len)
 {
     size_t hi = strlen(text), lo = 0, end = old_len;

@@ -131,7 +131,7 @@ static void fixes(Out *out, Session *s, const Diag *d)
     out_char(out, ']');
 }
 
-/* Notes cannot have a place in a result, so they are appended to the message as sentences. */
+/* A SARIF result has no field for notes, so they are appended to the message as sentences. */
 static void full_message(Out *out, const Diag *d)
 {
     Out text = {0};
@@ -210,7 +210,7 @@ static void rules(Out *out, Diag *const *list, uint32_t n, uint32_t index[DIAG_C
     }
 }
 
-/* 3.20: the only fact about the run is whether results are missing. */
+/* 3.20: writes an invocation object only to report that diagnostics were dropped. */
 static void invocation(Out *out, Session *s)
 {
     if (!diags_dropped(s->diags))

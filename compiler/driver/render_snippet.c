@@ -15,7 +15,7 @@ typedef struct Line {
     const char *text;
     uint32_t len;
     bool cut_before, cut_after;
-    uint32_t shift; /* number of bytes left out at the start */
+    uint32_t shift; /* number of bytes omitted at the start */
 } Line;
 
 static bool is_boundary(char c)
@@ -23,7 +23,8 @@ static bool is_boundary(char c)
     return ((unsigned char)c & 0xC0) != 0x80;
 }
 
-/* Returns the part of a line around the byte `at`, because a generated line may have megabytes. */
+/* Returns the part of a line around the byte `at`, because a generated line can be megabytes
+   long. */
 static Line window(const char *text, uint32_t len, uint32_t at)
 {
     Line l = {text, len, false, false, 0};

@@ -1,4 +1,4 @@
-/* Writes the results of tests: for people, as TAP 14, and as JUnit XML. */
+/* Writes the results of tests: as plain text, as TAP 14, and as JUnit XML. */
 #ifndef DOLC_DRIVER_RENDER_TESTS_H
 #define DOLC_DRIVER_RENDER_TESTS_H
 
@@ -9,7 +9,7 @@
    test failed. */
 int render_tests(Driver *d, const Tests *t);
 
-/* Writes what the tests have run and what they have not. */
+/* Writes the coverage report: what the tests executed and what they missed. */
 void render_coverage(Driver *d, const Tests *t);
 
 #endif

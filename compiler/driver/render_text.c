@@ -56,8 +56,8 @@ static uint32_t last_line(Session *s, const Diag *d)
     return most;
 }
 
-/* Writes a peer. One in the same file joins the snippet; one in another file gets its own
-   location. */
+/* Writes a secondary location. If it is in the same file as the primary location, it joins that
+   snippet; otherwise it gets its own heading. */
 static void peer(Out *out, Session *s, const Place *main, const DiagPeer *peer, unsigned gutter,
                  const Colors *c)
 {

@@ -16,7 +16,7 @@ static void put_text(Out *o, const char *text)
         out_str(o, "NULL");
 }
 
-/* Writes the calls as a table in C, and returns how many there are. */
+/* Writes the calls as a C array, and returns their number. */
 static uint32_t write_calls(const Proof *proof, Out *o)
 {
     uint32_t n = 0;
@@ -41,7 +41,7 @@ static uint32_t write_calls(const Proof *proof, Out *o)
     return n;
 }
 
-/* Private functions can trap, too, so all are made public. */
+/* Compiles the program to C. Private functions can also trap, so all functions are exported. */
 static bool emit(Build *b, const char *program, EmitFiles *files)
 {
     HProgram *p = lower_program(b->program);
@@ -54,7 +54,8 @@ static bool emit(Build *b, const char *program, EmitFiles *files)
     return hir_run_passes(p, NULL) && emit_find("c")->emit(p, &options, files);
 }
 
-/* Returns the output of the program, whose first line is "compiled", or an empty text. */
+/* Compiles and runs the replay program. Returns its output, whose first line is "compiled", or an
+   empty string on failure. */
 static Out run(Arena *a, const EmitFiles *files)
 {
     static char shell[] = "sh", option[] = "-c", name[] = "replay";
@@ -73,13 +74,13 @@ static Out run(Arena *a, const EmitFiles *files)
         const EmitFile *f = &files->data[i];
         const char *path = path_join(a, folder, f->path), *slash = strrchr(path, '/');
         fs_mkdirs(arena_strndup(a, path, (size_t)(slash - path)));
-        fs_write_output(path, f->bytes, f->len); /* if that fails, so does the compiler */
+        fs_write_output(path, f->bytes, f->len); /* a write error makes the compilation fail */
     }
     process_run(argv, &none, &answer, PATIENCE);
     return answer;
 }
 
-/* Compares how a call has ended with the trap of the evaluator. */
+/* Compares the outcome of a call in compiled C with the trap that the evaluator reported. */
 static void judge(Proof *proof, Property *c, const char *end, size_t n)
 {
     static const char *const unable[] = {"?", "input", "host", "out_of_memory"};

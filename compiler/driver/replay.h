@@ -1,4 +1,4 @@
-/* Repeats counterexamples in compiled C. */
+/* Replays counterexamples in compiled C to confirm them. */
 #ifndef DOLC_DRIVER_REPLAY_H
 #define DOLC_DRIVER_REPLAY_H
 

@@ -4,7 +4,7 @@
 #include "driver/check_again.h"
 #include "fmt/fmt.h"
 
-/* Writes the test as it is formatted. The session is only used for the text. */
+/* Writes the test in the canonical format. The session is used only to format it. */
 static void write_test(Session *s, const char *name, const char *body, Out *out)
 {
     Out text = {.arena = s->arena};
@@ -24,8 +24,8 @@ static bool contains(const FixedFile *f, const char *part, size_t len)
     return false;
 }
 
-/* Adds the test unless it was saved before. If another input has broken the same rule before, the
-   name gets a number. */
+/* Adds the test unless it has already been saved. If a test for the same rule exists with a
+   different input, a number is appended to the name. */
 static void add_test(Session *s, const SavedTest *one, Arena *a, FixedFile *to)
 {
     Out name = {.arena = a}, test;
@@ -66,7 +66,7 @@ int save_tests(Driver *d, const SavedTest *all, uint32_t n)
     const Inputs *in;
     int code = EXIT_FINE;
     add_tests(d->session, all, n, a, &files);
-    if (files.len && check_again(d, &files, &s, &in)) /* finds out which imports are missing */
+    if (files.len && check_again(d, &files, &s, &in)) /* finds missing imports */
         fixes_settle(s, in, a, DIAG_NOT_IMPORTED, check_again, d, &files);
     for (uint32_t i = 0; i < files.len && code == EXIT_FINE; i++) {
         const FixedFile *f = &files.data[i];

@@ -1,16 +1,16 @@
-/* Keeps the inputs that broke something as tests in DOL. */
+/* Saves failing inputs as regression tests in DOL. */
 #ifndef DOLC_DRIVER_SAVE_TESTS_H
 #define DOLC_DRIVER_SAVE_TESTS_H
 
 #include "driver/driver.h"
 
 typedef struct SavedTest {
-    Span of; /* the test is added to the file that contains this */
+    Span of; /* the test is appended to the file that contains this span */
     const char *name, *body;
 } SavedTest;
 
-/* Appends the tests to their files, with the imports that they need. It frees the session, so
-   nothing of it may be used afterwards. Returns the exit code. */
+/* Appends the tests to their files, with the imports that they need. Frees the session, which must
+   not be used afterwards. Returns the exit code. */
 int save_tests(Driver *d, const SavedTest *all, uint32_t n);
 
 #endif

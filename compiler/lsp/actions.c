@@ -169,8 +169,8 @@ static FixedFiles fixed(Request *r, Cursor *c, DiagCode only, bool here)
     return files;
 }
 
-/* Writes the action that removes unused imports and sorts the others. Unused imports are only known
-   in a program without errors. */
+/* Writes the action that removes unused imports and sorts the others. Unused imports can be
+   detected only if the program has no errors. */
 static void put_organized(Request *r, Cursor *c)
 {
     FixedFiles files = fixed(r, c, DIAG_UNUSED_IMPORT, true);

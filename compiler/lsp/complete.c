@@ -1,6 +1,6 @@
-/* Completion: finds what can be written at the cursor, from the tokens before it and the syntax
-   tree around it. If a syntax error hides the expression before a '.', the text is checked again
-   with a name inserted at the cursor. */
+/* Completion: finds the candidates at the cursor, from the tokens before it and the syntax tree
+   around it. If a syntax error hides the expression before a '.', the text is checked again with a
+   name inserted at the cursor. */
 #include "lsp/complete.h"
 
 #include <string.h>
@@ -340,8 +340,8 @@ static Type *expected_type(const Completion *k)
     return NULL;
 }
 
-/* Returns the type whose fields can be used without `this`, as in a constraint, a default or a
-   `where`. */
+/* Returns the type whose fields are in scope without `this`, as they are in a constraint, a default
+   value or a `where` clause. */
 static const Def *bare_owner(const Completion *k)
 {
     for (uint32_t i = k->path.len; i-- > 0;) {
@@ -585,16 +585,16 @@ static Snapshot *with_name(Completion *k)
     return s;
 }
 
-/* Whether the expression at the cursor could not be parsed, because the value that is being written
-   is missing. */
+/* Whether the expression at the cursor failed to parse because the user has not typed it yet. */
 static bool lost_value(const Completion *k)
 {
     Node n = k->path.data[k->path.len - 1];
     return n.kind == NODE_EXPR && n.expr->kind == EX_ERROR && !first_on_line(k);
 }
 
-/* If only a '.' or '::' was typed since the last check, the text must be checked with a name at the
-   cursor. This is done at once, instead of first checking the text without it. */
+/* If the user has typed only a '.' or '::' since the last check, the document must be checked with
+   a placeholder name at the cursor. Doing that immediately avoids a wasted check without the
+   name. */
 static Snapshot *check_with_name(Completion *k)
 {
     const Token *before = token_before(k);

@@ -1,4 +1,4 @@
-/* Shared by complete.c, which finds what can be written, and complete_items.c, which writes the
+/* Shared by complete.c, which finds the candidates, and complete_items.c, which writes the
    completion items. */
 #ifndef DOLC_LSP_COMPLETE_H
 #define DOLC_LSP_COMPLETE_H
@@ -17,7 +17,7 @@ typedef struct Completion {
     NodePath path;
     uint32_t count;
     bool incomplete; /* there are more items than were sent */
-    Map seen;        /* names of the items so far */
+    Map seen;        /* names already offered */
 } Completion;
 
 enum {

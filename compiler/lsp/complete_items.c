@@ -53,8 +53,8 @@ static char lower(char c)
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
 }
 
-/* Whether the name has the same first letter as the prefix, and then its other letters in the same
-   order. Editors use the same rule. */
+/* Whether the name starts with the first letter of the prefix and contains the prefix as a
+   subsequence, ignoring case. Editors filter by the same rule. */
 static bool fits(const char *name, const char *prefix)
 {
     if (!*prefix)
@@ -139,7 +139,8 @@ static void put_def_insert(Completion *k, const char *name, const Def *d)
         put_insert(k, name, false);
 }
 
-/* Writes the place of the declaration, so that a later request can ask for its documentation. */
+/* Writes the declaration's location, so that completionItem/resolve can look up its
+   documentation. */
 static void put_data(Completion *k, const Def *d)
 {
     const SourceFile *f =

@@ -1,5 +1,5 @@
-/* Sends diagnostics: to clients that expect them whenever they change, and to clients that request
-   them. */
+/* Delivers diagnostics, either by pushing them when they change or in response to a pull request
+   from the client. */
 #include "lsp/server.h"
 
 #include "util/fs.h"
@@ -158,7 +158,7 @@ static void set_items(Server *srv, Report *r, const char *items)
         publish(srv, r->path, r->items);
 }
 
-/* Updates the reports of all files. Diagnostics are sorted by file and place. */
+/* Updates the reports of all files. Diagnostics are sorted by file and offset. */
 static void report_files(Server *srv, Workspace *p)
 {
     Snapshot *s = p->snapshot;
@@ -193,7 +193,8 @@ static void log_message(Server *srv, const char *text)
     json_free(&j);
 }
 
-/* Logs diagnostics without a file, such as a folder that cannot be read, when they change. */
+/* Logs diagnostics that have no source location, such as an unreadable directory, when they
+   change. */
 static void log_placeless(Server *srv, Workspace *p)
 {
     Diag **list;
@@ -211,8 +212,8 @@ static void log_placeless(Server *srv, Workspace *p)
     out_free(&text);
 }
 
-/* Adds what `dolc prove` says. A solver would take too long while somebody types, but what it has
-   said in an earlier run is known. */
+/* Adds the verdicts of `dolc prove`. An external solver would be too slow while the user is typing,
+   so only the built-in solver and cached verdicts are used. */
 static void prove_snapshot(Server *srv, Snapshot *s)
 {
     const ProveOptions options = {.solver = "", .cache = fs_cache(s->session->arena)};

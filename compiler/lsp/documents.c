@@ -276,8 +276,8 @@ bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *
     if (!request_position(r, json_at(v, "start"), &from) ||
         !request_position(r, json_at(v, "end"), &to))
         return false;
-    /* These lines may not exist, because editors use the line after the last one for the end of the
-       text. */
+    /* Out-of-range lines are accepted, because editors use the line after the last one to mean the
+       end of the document. */
     *lo = lines_offset(&d->lines, from, r->server->encoding, NULL);
     *hi = lines_offset(&d->lines, to, r->server->encoding, NULL);
     if (*hi < *lo)

@@ -1,13 +1,13 @@
-/* Formats whole documents, ranges, and text while it is typed. Texts with syntax errors are not
-   changed. */
+/* Formats whole documents and ranges, and formats on type. Documents with syntax errors are left
+   unchanged. */
 #include "lsp/server.h"
 
 #include "fmt/fmt.h"
 
 #include <string.h>
 
-/* Writes one TextEdit that replaces the bytes [lo, hi). It leaves out the lines at the beginning
-   and the end that do not change. */
+/* Writes one TextEdit that replaces the bytes [lo, hi). Unchanged leading and trailing lines are
+   trimmed from the edit. */
 static void put_edit(Request *r, const Document *d, uint32_t lo, uint32_t hi, const char *text,
                      size_t len)
 {

@@ -48,7 +48,7 @@ void lsp_prepare_calls(Request *r)
     json_close(r->out, ']');
 }
 
-/* Returns the function, constraint, law or constant that contains the place. */
+/* Returns the function, constraint, law or constant that contains the offset. */
 static Def *enclosing(Request *r, const Snapshot *s, const SourceUnit *u, uint32_t offset)
 {
     NodePath path;
@@ -74,7 +74,7 @@ typedef struct Edge {
 } Edge;
 typedef VEC(Edge) Edges;
 
-/* Writes an entry for each `other`, in the order of their first edges. */
+/* Writes one entry for each distinct caller or callee (`other`), in order of first occurrence. */
 static void put_edges(Request *r, Snapshot *s, const Edges *edges, const char *key)
 {
     Json *j = r->out;

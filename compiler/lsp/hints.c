@@ -6,7 +6,7 @@ enum { HINT_TYPE = 1, HINT_PARAMETER = 2 };
 typedef struct Hints {
     Request *r;
     Cursor *c;
-    uint32_t lo, hi; /* offsets in the session's space */
+    uint32_t lo, hi; /* offsets in the session's offset space */
 } Hints;
 
 static void put_hint(const Hints *h, uint32_t at, const char *label, unsigned kind, bool before)
@@ -80,7 +80,7 @@ static void effect_hint(const Hints *h, const FunDecl *f)
     put_hint(h, f->head.hi, effects_text(h->r->arena, f->def->fun), HINT_TYPE, false);
 }
 
-/* Shows the worst verdict about what the place contains, behind its head. */
+/* Shows an inlay hint at `at` with the worst verdict of the properties within `place`. */
 static void proof_hint(const Hints *h, Span place, uint32_t at)
 {
     Verdict v = proof_within(&h->c->snapshot->proof, place);

@@ -68,7 +68,7 @@ static void hover_def(Request *r, Cursor *c, const Ref *ref)
     bool markdown = r->server->client.markdown;
     const char *head = def_signature(a, c->snapshot->program, ref->def);
     const Law *law = ref->def->kind == DEF_LAW ? ref->def->law->decl : NULL;
-    if (law && !law->cost && c->snapshot->good) /* once for all laws of the program */
+    if (law && !law->cost && c->snapshot->good) /* computed once for all laws */
         hir_note_law_costs(c->snapshot->program);
     Card card = {with_fields(a, c, ref->def, head),
                  def_documentation(a, c->snapshot->program, ref->def, markdown), ref->span};

@@ -32,7 +32,7 @@ static const char *sorted_names(Arena *a, const SourceFile *f, const UseDecl *us
 {
     uint32_t n = use->items.len, at = use->span.lo;
     const char *whole = source(a, f, use->span.lo, use->span.hi);
-    if (n < 2 || strchr(whole, '/') || strstr(whole, "--")) /* comments keep the order */
+    if (n < 2 || strchr(whole, '/') || strstr(whole, "--")) /* do not reorder around comments */
         return whole;
     Piece *items = ARENA_ARRAY(a, Piece, n);
     for (uint32_t i = 0; i < n; i++) {
@@ -83,7 +83,7 @@ static void group(Out *out, Arena *a, const SourceFile *f, UseDecl *const *uses,
     }
 }
 
-/* Formats [lo, hi) again, because sorted names may need other line breaks. */
+/* Formats [lo, hi) again, because sorted names may need different line breaks. */
 static void laid_out(Out *out, const char *path, const Out *text, uint32_t lo, uint32_t hi)
 {
     FmtEdits edits = {0};

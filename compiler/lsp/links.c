@@ -1,4 +1,4 @@
-/* Links from the module of a `use` to its file, and from addresses in comments and
+/* Document links: from each `use` to the module's file, and for URLs in comments and
    documentation. */
 #include "lsp/server.h"
 
@@ -36,7 +36,7 @@ static uint32_t address_end(const char *text, uint32_t at, uint32_t hi)
     return at;
 }
 
-/* Writes links for the addresses in the bytes [lo, hi) of the text. */
+/* Writes links for the URLs in the bytes [lo, hi) of the text. */
 static void put_addresses(Request *r, const Document *d, uint32_t lo, uint32_t hi)
 {
     static const char *const schemes[] = {"https://", "http://"};

@@ -1,4 +1,4 @@
-/* Requests that lead from a name to its declaration, type, implementations and uses. */
+/* Requests that navigate from a name to its declaration, type, implementations or references. */
 #include "lsp/server.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Longer headers are invalid, and larger bodies are not read. */
+/* A longer header line is invalid, and a body larger than MAX_BODY is not read. */
 enum { MAX_HEADER = 4096, NESTING = 500 };
 static const size_t MAX_BODY = (size_t)256 << 20;
 
@@ -15,8 +15,8 @@ struct Pump {
     pthread_t reader;
     pthread_mutex_t lock;
     pthread_cond_t arrived;
-    Message *first, *last; /* queue of messages that were not returned yet */
-    Message *current;      /* the message that is being answered */
+    Message *first, *last; /* queue of unprocessed messages */
+    Message *current;      /* the message being handled */
     bool ended, give_way;
     volatile int cancel;
 
@@ -173,7 +173,7 @@ static void cancel_request(Pump *p, const JsonValue *id)
         p->cancel = p->current->cancelled = 1;
 }
 
-/* Queues a message, or carries out a cancellation. Returns false after `exit`, the last message. */
+/* Queues a message, or applies a cancellation. Returns false after `exit`, the last message. */
 static bool deliver(Pump *p, Message *m)
 {
     bool last = m->method && strcmp(m->method, "exit") == 0;

@@ -21,8 +21,8 @@ typedef struct Pump Pump;
 Pump *pump_new(int in, int out);
 /* Waits until the reading thread ends, which it does after `exit` or at the end of the input. */
 void pump_free(Pump *p);
-/* Returns the next message and frees the previous one. With `wait`, it returns NULL only at the end
-   of the input; without, also when no message has arrived yet. */
+/* Returns the next message and frees the previous one. Returns NULL at the end of the input or, if
+   `wait` is false, when no message is queued. */
 Message *pump_next(Pump *p, bool wait);
 bool pump_ended(Pump *p);
 /* Sends one message. Returns false when the client has closed the connection. */

@@ -10,7 +10,7 @@ typedef struct Renaming {
     Cursor *c;
     Def *def;
     const char *old, *name; /* the name at the cursor, and the new one */
-    const SourceFile *only; /* for the alias of an import the only file to change, else NULL */
+    const SourceFile *only; /* when renaming an import alias, the only file to edit; else NULL */
     VEC(Def *) family; /* declarations that must have the same name, such as implementations of a
                           trait's method */
     Uses uses;
@@ -31,7 +31,8 @@ static void add_to_family(Renaming *n, Def *d)
         vec_push(n->r->arena, &n->family, d);
 }
 
-/* Adds the enumeration or field of `has state is enum { … }`, because both have the same name. */
+/* Adds the counterpart of `d` in `has state is enum { … }`, because the field and its enumeration
+   share a name. */
 static void add_inline_enum(Renaming *n, const Def *d)
 {
     const TypeInfo *info = d->kind == DEF_ENUM && d->parent ? d->parent->info : NULL;
@@ -146,7 +147,7 @@ static void add_change(Renaming *n, const Use *u)
     Change change = {.at = u->at, .text = n->name};
     const Change *last = n->changes.len ? &n->changes.data[n->changes.len - 1] : NULL;
     if (last && last->at.lo == u->at.lo)
-        return; /* a field and its enumeration have the same place */
+        return; /* a field and its enumeration share a span */
     if (u->is_short) {
         bool field = u->def->kind == DEF_FIELD;
         const char *first = field ? n->name : n->old;
@@ -208,7 +209,8 @@ static const char *first_new_error(Arena *a, const Snapshot *after)
     return "there is a new error";
 }
 
-/* Returns why the new texts have another meaning, or NULL. */
+/* Returns a description of how the rename would change the program's meaning, or NULL if it would
+   not. */
 static const char *difference(Renaming *n, const Snapshot *after)
 {
     Arena *a = n->r->arena;

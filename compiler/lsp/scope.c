@@ -1,4 +1,4 @@
-/* Finds the visible locals, the function and the type around a place. */
+/* Finds the visible locals, the enclosing function and the enclosing type at an offset. */
 #include "lsp/server.h"
 
 typedef struct Locals {

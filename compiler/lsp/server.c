@@ -1,4 +1,4 @@
-/* The main loop. It passes each message to its handler and sends the answer. When there are no
+/* The main loop. It passes each message to its handler and sends the response. When there are no
    messages, it checks what has changed and reports the diagnostics. */
 #include "lsp/server.h"
 
@@ -109,7 +109,7 @@ static void send_result(Server *srv, const JsonValue *id, const Json *result)
 
 /* ---- dispatch ------------------------------------------------------------------------------ */
 
-/* Returns the error code if a request cannot be answered in the current state, or 0. */
+/* Returns the error code if a request cannot be served in the current state, or 0. */
 static int refusal(const Server *srv, const struct Method *m, const char *name, const char **why)
 {
     if (srv->state == SERVER_NEW && strcmp(name, "initialize") != 0) {
@@ -168,7 +168,7 @@ static void notice(Server *srv, Message *msg, const struct Method *m)
     json_free(&out);
 }
 
-/* Returns what is wrong with the form of a message, or NULL. */
+/* Returns the reason why a message is malformed, or NULL if it is well-formed. */
 static const char *malformed(const Message *m)
 {
     const JsonValue *params = json_get(m->root, "params");
@@ -213,8 +213,8 @@ static void handle(Server *srv, Message *m)
 
 /* ---- the loop ------------------------------------------------------------------------------ */
 
-/* Newer messages normally interrupt a check. After some interrupted checks one is completed, so
-   that users who type without a pause also see errors. */
+/* A new message normally interrupts a check. After this many consecutive interruptions the check
+   runs to completion, so that a user who types continuously still sees errors. */
 enum { MOST_GIVEN_WAY = 4 };
 
 /* Updates one workspace. Returns false if there is nothing to do. */

@@ -1,6 +1,7 @@
-/* Internals of the language server. The pump delivers messages, and documents hold the open texts.
-   A workspace is a set of files that are checked together; its snapshot is the result of the latest
-   check. Each feature is a file of handlers that work on a snapshot, a file and an offset. */
+/* Internals of the language server. The pump delivers messages, and documents hold the content of
+   open files. A workspace is a set of files that are checked together; its snapshot is the result
+   of the latest check. Each feature is a file of handlers that work on a snapshot, a file and an
+   offset. */
 #ifndef DOLC_LSP_SERVER_H
 #define DOLC_LSP_SERVER_H
 
@@ -29,7 +30,7 @@ typedef struct Document {
     char *text;
     uint32_t len;
     int64_t version;
-    bool placed;          /* the workspace that checks it is known */
+    bool placed;          /* the document has been assigned to a workspace */
     bool is_toml;         /* it is a dol.toml, which no workspace checks */
     Lines lines;          /* lines of text */
     Syntax *syntax;       /* syntax of text; NULL until it is needed */
@@ -45,8 +46,8 @@ typedef struct Snapshot {
     Inputs inputs;
     Build build;
     Program *program; /* build.program */
-    bool good;        /* there are no errors so far, but constants have not been evaluated */
-    Proof proof;      /* empty unless the user wants proofs */
+    bool good;        /* no errors so far; constants have not been evaluated yet */
+    Proof proof;      /* empty unless the `prove` setting is on */
     Lines *lines;     /* indexed by SourceFile.id; computed if `starts` is set */
     uint32_t line_count;
 } Snapshot;
@@ -68,18 +69,18 @@ typedef struct Workspace {
     WorkspaceKind kind;
     char *root;
     Snapshot *snapshot; /* may be NULL */
-    bool stale;         /* a text has changed since the snapshot was made */
+    bool stale;         /* a document has changed since the snapshot was made */
     bool unreported;    /* the diagnostics of the snapshot have not been reported yet */
     bool was_checked;   /* a check was started at least once */
     Report *reports;
     uint32_t report_count, report_cap;
-    char *told; /* the latest logged message without a file, or NULL */
+    char *told; /* the last logged message that had no location, or NULL */
 } Workspace;
 
 /* ---- client and settings ------------------------------------------------------------------- */
 
 typedef struct Client {
-    bool pulls; /* requests diagnostics itself, so none are pushed */
+    bool pulls; /* the client pulls diagnostics, so none are pushed */
     bool progress, configuration, watches, document_changes, markdown, snippets, tree_symbols,
         related, link_support, refresh_tokens, refresh_hints, refresh_diagnostics,
         watches_configuration, insert_replace;
@@ -111,7 +112,7 @@ typedef struct Server {
     uint32_t folder_count, folder_cap;
     uint32_t next_id;          /* next id of requests to the client, progress tokens and results */
     uint32_t configuration_id; /* id of the pending request for the configuration, or 0 */
-    uint32_t given_way;        /* consecutive checks that were abandoned for a newer text */
+    uint32_t given_way;        /* consecutive checks interrupted by a new message */
     bool gone;                 /* the client has closed the connection */
     bool exited;
     int exit_code;
@@ -158,14 +159,14 @@ Document *document_find(Server *srv, const char *path);
 Syntax *document_syntax(Document *d);
 void documents_free(Server *srv);
 bool is_project_file(const char *path); /* whether it is a dol.toml */
-/* Returns the URI of a file: as the client writes it if the file is open, else in the usual
-   form. */
+/* Returns the URI of a file: the client's own spelling if the file is open, otherwise a file:// URI
+   built from the path. */
 const char *uri_of(Server *srv, Arena *a, const char *path);
 Syntax *syntax_new(const char *path, const char *text, uint32_t len);
 void syntax_free(Syntax *x);
 
 /* --- workspaces.c */
-void workspaces_plan(Server *srv); /* replaces all workspaces by those for the folders */
+void workspaces_plan(Server *srv); /* rebuilds the list of workspaces */
 void workspaces_free(Server *srv);
 /* Frees the workspace of a file that was checked on its own. */
 void workspaces_close(Server *srv, const char *path);
@@ -177,7 +178,7 @@ Snapshot *workspace_snapshot(Server *srv, Workspace *p, bool give_way);
 /* Returns the workspace that checks a file, and creates it if necessary. Returns NULL if
    cancelled. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way);
-/* Returns the workspace of a folder or dol.toml that has already read the file, or NULL. */
+/* Returns the directory or dol.toml workspace that has already read the file, or NULL. */
 Workspace *workspace_reading(const Server *srv, const char *path);
 /* Checks `texts` in place of the open documents, with the settings of p. The caller frees the
    snapshot. */
@@ -191,12 +192,13 @@ SourceFile *snapshot_file(const Snapshot *s, const char *path); /* returns NULL 
 SourceUnit *snapshot_unit(const Snapshot *s, const SourceFile *f);
 Module *snapshot_module(const Snapshot *s, const SourceUnit *u, uint32_t offset);
 const Lines *snapshot_lines(Snapshot *s, const SourceFile *f);
-/* Returns the use or declaration of a name at the offset (in the session's space), or NULL. */
+/* Returns the use or declaration of a name at the offset (in the session's offset space), or
+   NULL. */
 const Ref *snapshot_ref(const Snapshot *s, uint32_t offset);
 bool is_own_file(const Snapshot *s, const SourceFile *f); /* whether it belongs to the workspace and
                                                              not to the standard library */
 
-typedef struct Cursor { /* where a request points to */
+typedef struct Cursor { /* the position that a request refers to */
     Document *document;
     Workspace *workspace;
     Snapshot *snapshot;
@@ -206,8 +208,8 @@ typedef struct Cursor { /* where a request points to */
     uint32_t offset; /* offset in the session's space */
 } Cursor;
 
-/* The following functions return false after they have set an error in the request. This one finds
-   the document of params.textDocument.uri, which must be open. */
+/* The request_* functions set an error in the request and return false on failure. request_document
+   finds the document for params.textDocument.uri, which must be open. */
 bool request_document(Request *r, Document **d);
 /* Finds the document, and the byte offset of params.position in it. */
 bool request_offset(Request *r, Document **d, uint32_t *offset);
@@ -218,12 +220,12 @@ bool request_cursor(Request *r, Cursor *c);
 bool request_position(Request *r, const JsonValue *v, Position *p); /* sets an error if false */
 /* Converts a range of the protocol to byte offsets in the document's text. */
 bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *lo, uint32_t *hi);
-/* Does the same as request_cursor for requests that contain an item of an earlier answer. */
+/* Like request_cursor, for requests that contain an item from an earlier response. */
 bool request_item(Request *r, const JsonValue *item, Cursor *c);
 
 void put_position(Json *j, const char *key, Position p);
 void put_range(Json *j, const char *key, const Lines *l, uint32_t lo, uint32_t hi, Encoding e);
-/* Writes the range of a span in the snapshot. The span must have a place. */
+/* Writes the range of a span in the snapshot. The span must have a source location. */
 void put_span(Server *srv, Json *j, const char *key, Snapshot *s, Span at);
 void put_location(Server *srv, Arena *a, Json *j, Snapshot *s, Span at);
 
@@ -233,7 +235,7 @@ uint32_t def_symbol_kind(const Def *d); /* returns a SymbolKind of the protocol 
    result is allocated in the arena. */
 const char *def_documentation(Arena *a, const Program *p, const Def *d, bool markdown);
 
-/* --- scope.c: names at a place */
+/* --- scope.c: the names in scope at an offset */
 typedef void LocalFn(void *user, Sym name, Def *d);
 /* Calls f for the locals that are visible at the offset, innermost first. */
 void locals_at(const NodePath *path, uint32_t offset, LocalFn *f, void *user);
@@ -250,10 +252,11 @@ void reports_free(Workspace *p);
 
 void put_diagnostic(Server *srv, Arena *a, Json *j, Snapshot *s, const Diag *d);
 
-/* --- tokens.c: the legend; NULL ends each list */
+/* --- tokens.c: the semantic token legend, as NULL-terminated lists */
 extern const char *const token_types[], *const token_modifiers[];
 
-/* --- edits.c: writes a WorkspaceEdit; TextEdits go between file and file_end */
+/* --- edits.c: writes a WorkspaceEdit; write each file's TextEdits between the calls that begin and
+   end the file */
 void workspace_edit_begin(Request *r, Json *j);
 void workspace_edit_file(Request *r, Json *j, const char *path);
 void workspace_edit_file_end(Request *r, Json *j);

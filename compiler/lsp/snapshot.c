@@ -1,4 +1,4 @@
-/* Queries on a snapshot by place. */
+/* Looks up files, modules and references in a snapshot by location. */
 #include "lsp/server.h"
 
 #include <string.h>

@@ -269,7 +269,7 @@ static char lower(char c)
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
 }
 
-/* Whether the name contains the letters of the query in the same order. */
+/* Whether the query is a subsequence of the name, ignoring case. */
 static bool matches(const char *name, const char *query)
 {
     for (; *query; query++) {

@@ -23,8 +23,8 @@ typedef struct Lines {
 void lines_init(Lines *l, const char *text, uint32_t len);
 void lines_free(Lines *l);
 /* Converts a position to a byte offset. A position after the end of its line means the end of the
-   line, and one after the last line means the end of the text. *exists tells whether there is such
-   a line; `exists` may be NULL. */
+   line, and one after the last line means the end of the text. Unless `exists` is NULL, *exists is
+   set to whether the line exists. */
 uint32_t lines_offset(const Lines *l, Position p, Encoding e, bool *exists);
 Position lines_position(const Lines *l, uint32_t offset, Encoding e);
 /* Returns the end of the line's text, without its newline. */

@@ -117,8 +117,8 @@ static uint32_t modifiers_of(const Ref *r)
     return mods;
 }
 
-/* Returns the use that a word belongs to. Uses are in source order, and words must be passed in the
-   same order. */
+/* Returns the name reference that covers the word [lo, hi). References are sorted by offset, and
+   words must be passed in source order. */
 static const Ref *ref_at(Painter *p, uint32_t lo, uint32_t hi)
 {
     const Ref *refs = p->c->snapshot->program->refs.data;
@@ -265,7 +265,7 @@ static void put_numbers(Json *j, const char *key, const uint32_t *data, uint32_t
     json_close(j, ']');
 }
 
-/* Stores the tokens that the client gets, so that the next answer can be a difference. */
+/* Stores the tokens sent to the client, so that the next response can be a delta. */
 static const char *keep(Request *r, Document *d, const Painter *p)
 {
     const char *id = arena_printf(r->arena, "%u", (unsigned)++r->server->next_id);
@@ -309,7 +309,7 @@ void lsp_semantic_tokens_range(Request *r)
     json_close(r->out, '}');
 }
 
-/* Writes a single edit that replaces everything between the common start and the common end. */
+/* Writes a single edit that replaces everything between the common prefix and the common suffix. */
 static void put_delta(Request *r, Document *d, const Painter *p)
 {
     const uint32_t *old = d->token_data, *fresh = p->data.data;

@@ -35,7 +35,8 @@ static int by_place(const void *x, const void *y)
     return (a->def->span.lo > b->def->span.lo) - (a->def->span.lo < b->def->span.lo);
 }
 
-/* Whether another use has the same span: a shorthand names a field and a variable at once. */
+/* Whether another reference has the same span, as in the shorthand `T { x }`, which names both a
+   field and a variable. */
 static bool is_short(const Program *p, uint32_t i)
 {
     const Ref *r = &p->refs.data[i];
@@ -56,8 +57,7 @@ void uses_find(Arena *a, const Snapshot *s, Uses *out)
 
 /* ---- after an edit ------------------------------------------------------------------------- */
 
-/* Returns the offset in the new text for `at`, the place of a name that refers to d in the old
-   text. */
+/* Maps `at`, the span of a reference to `d` before the edit, to its offset after the edit. */
 static uint32_t new_offset(const Edited *e, Span at, const Def *d)
 {
     const SourceFile *f = sources_find(&e->before->session->sources, at.lo);
@@ -87,8 +87,8 @@ static bool same_name(Sym a, Sym b)
     return a == b || (a && b && strcmp(a->text, b->text) == 0);
 }
 
-/* Compares declarations of two sessions. They are the same if they have the same place, or, outside
-   of the workspace, the same name. */
+/* Whether declarations from two sessions are the same. They are compared by location inside the
+   workspace, and by name outside it. */
 static bool same_declaration(const Edited *e, const Def *old, const Def *new)
 {
     if (old->kind != new->kind)
@@ -129,7 +129,7 @@ static const char *other_meaning(Arena *a, const Snapshot *s, const Use *u)
                         source_linecol(f, u->at.lo).line, name ? name + 1 : f->path);
 }
 
-/* In code, there must be the same uses in the same order. In documentation, any word in back quotes
+/* In code, there must be the same uses in the same order. In documentation, any word in backticks
    can become a name, so the only requirement is that no use is lost. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new)
 {

@@ -7,7 +7,7 @@
 typedef struct Use {
     Span at;
     Def *def;
-    bool is_short; /* `T { x }`: a field and a variable are used at the same place */
+    bool is_short; /* `T { x }`: one name is both a field and a variable */
     bool in_docs;
 } Use;
 typedef VEC(Use) Uses;
@@ -28,7 +28,7 @@ typedef struct Edited {
 } Edited;
 
 /* Returns NULL if every use still refers to the same declaration, and there are no new uses.
-   Otherwise it returns a sentence about the first use for which this is wrong. */
+   Otherwise it returns a description of the first use that differs. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new);
 
 #endif

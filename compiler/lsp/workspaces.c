@@ -77,8 +77,8 @@ static bool has_suffix(const char *s, const char *suffix)
     return n >= m && strcmp(s + n - m, suffix) == 0;
 }
 
-/* Creates a workspace for every dol.toml below a folder, and one for the remaining files of the
-   folder. Workspaces that still exist keep their snapshots. */
+/* Creates a workspace for every dol.toml under each client directory, and one for the remaining
+   files in that directory. Workspaces that still exist keep their snapshots. */
 void workspaces_plan(Server *srv)
 {
     Arena *a = arena_new(0, NULL, NULL);
@@ -166,7 +166,7 @@ static void add_folder_files(const Server *srv, const Workspace *p, Session *s, 
     }
 }
 
-/* Adds a file that is checked on its own. Imports are also searched in its folder. */
+/* Adds a file that is checked on its own. Imports are also searched in its directory. */
 static void add_file_alone(const Workspace *p, Arena *a, Options *o)
 {
     const char *slash = strrchr(p->root, '/');
@@ -317,8 +317,8 @@ static Workspace *nearest(const Server *srv, const char *path)
     return best;
 }
 
-/* Returns the nearest folder above the file that has a dol.toml, or NULL. It is used for files
-   outside of the client's folders. */
+/* Returns the nearest ancestor directory of the file that contains a dol.toml, or NULL. Used for
+   files outside the directories that the client has opened. */
 static const char *toml_above(Arena *a, const char *path)
 {
     char *dir = arena_strndup(a, path, strlen(path));
@@ -347,7 +347,7 @@ static Workspace *add_above(Server *srv, const char *path)
     return p;
 }
 
-/* Checks the candidates first, because a changed dol.toml or folder may have changed which
+/* Checks the candidates first, because a changed dol.toml or directory may have changed which
    workspace contains the file. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way)
 {

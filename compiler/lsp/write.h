@@ -1,4 +1,4 @@
-/* Writes JSON, including the commas, and reads values by their paths. */
+/* A JSON writer that inserts commas automatically, and helpers that read JSON values by path. */
 #ifndef DOLC_LSP_WRITE_H
 #define DOLC_LSP_WRITE_H
 

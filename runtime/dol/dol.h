@@ -14,10 +14,10 @@
 #ifndef DOL_DOL_H
 #define DOL_DOL_H
 
-/* Generated files state which interface they were made for; see docs/dol/reference/c.md,
-   "Versions". */
+/* Generated files record the interface version that they were generated for; see
+   docs/dol/reference/c.md, "Versions". */
 #define DOL_INTERFACE 1        /* the interface of this header */
-#define DOL_INTERFACE_OLDEST 1 /* the oldest one that it still supports */
+#define DOL_INTERFACE_OLDEST 1 /* the oldest interface version that it supports */
 
 #if defined __FAST_MATH__
 #error "DOL needs IEEE arithmetic: compile without -ffast-math"
@@ -57,9 +57,9 @@ extern "C" {
 #define DOL_LIKELY(e) (e)
 #endif
 
-/* Stands before the definition of a public function whose declaration has no `inline` (C11 6.7.4).
-   It is only a hint for the optimiser. clang does not need it, and warns if such a function uses
-   static functions. */
+/* Precedes the definition of a public function whose declaration is not `inline` (C11 6.7.4). It is
+   only an optimization hint. clang does not need the hint, and warns if such a function uses static
+   functions. */
 #if defined __GNUC__ && !defined __TINYC__ && !defined __clang__
 #define DOL_INLINE inline
 #else
@@ -95,7 +95,7 @@ extern "C" {
                       #T " is not laid out as dolc expects")
 #endif
 
-/* With excess precision, a program would have other results here than on other targets. */
+/* Excess precision would make results differ from those on other targets. */
 #if defined FLT_EVAL_METHOD && FLT_EVAL_METHOD != 0
 #error "DOL needs floats in their own precision: -msse2 -mfpmath=sse, -fexcess-precision=fast"
 #endif
@@ -155,7 +155,7 @@ typedef struct dol_List_Violation {
     uint32_t len, cap;
 } dol_List_Violation;
 
-/* Wraps a string of the host without copying it, so `text` must stay valid while it is used. */
+/* Borrows a host string without copying it, so `text` must outlive the result. */
 static inline dol_String dol_str(const char *text)
 {
     dol_String s;
@@ -195,8 +195,8 @@ typedef enum dol_Kind {
 } dol_Kind;
 
 enum {
-    DOL_POINTS = 1,    /* holds a string, list, map, set or function */
-    DOL_VALIDATED = 2, /* it or a part of it has constraints */
+    DOL_POINTS = 1,    /* contains a string, list, map, set or function */
+    DOL_VALIDATED = 2, /* the type or one of its members has constraints */
     DOL_ALIEN = 4      /* contains a function, so it has no JSON form and no order */
 };
 
@@ -205,12 +205,12 @@ typedef struct dol_Field {
     const dol_Type *type;
     uint32_t offset;
     uint32_t name_len; /* bytes */
-    /* The value of the field if JSON omits it. If it is NULL, an Option is None, and any other type
-       is an error. */
+    /* The field's default value, used when JSON omits the field. If `absent` is NULL, an omitted
+       Option is None and any other omitted field is an error. */
     const void *absent;
 } dol_Field;
-/* Table rows: for a member whose C name is its DOL name, and (AS) for one with another C name. With
-   OR, the field has a default. */
+/* Field table entries. The AS variants are for members whose C name differs from their DOL name,
+   and the OR variants are for fields with a default value. */
 #define DOL_FIELD(T, member, type)                                           \
     {                                                                        \
 #member, &type##_type, offsetof(T, member), sizeof #member - 1, NULL \
@@ -242,7 +242,8 @@ typedef struct dol_Shown {
     void (*get)(dol_Context *ctx, const void *value, void *out); /* NULL for a member */
     uint32_t offset;                                             /* the offset of that member */
 } dol_Shown;
-/* Table rows for a member that is shown with its name, and for one with another label. */
+/* Operand table entries for violation messages. DOL_SHOWN labels a member with its own name, and
+   DOL_SHOWN_AS takes an explicit label. */
 #define DOL_SHOWN(T, member, type)                       \
     {                                                    \
 #member, &type##_type, NULL, offsetof(T, member) \
@@ -254,7 +255,7 @@ typedef struct dol_Shown {
 
 typedef struct dol_Conjunct {
     const char *text; /* the condition as written */
-    const char *path; /* the field it is about, "" for the whole */
+    const char *path; /* the field that it checks, or "" for the whole value */
     bool (*holds)(dol_Context *ctx, const void *value);
     const dol_Shown *values;
     uint32_t count;
@@ -344,22 +345,23 @@ typedef struct dol_Allocator {
 
 /* `allocator` is copied; NULL stands for malloc and free. Returns NULL when there is no memory. */
 DOL_API dol_Context *dol_context_new(const dol_Allocator *allocator);
-DOL_API void dol_context_free(dol_Context *ctx); /* NULL is fine; free its systems first */
-/* Frees everything that ordinary calls have allocated. Call it when their results are not needed
-   any more, for example after each request: otherwise the memory of all calls is kept. Up to 16 KiB
-   stay with the context for the next call. */
+DOL_API void dol_context_free(dol_Context *ctx); /* accepts NULL; free its systems first */
+/* Frees everything that ordinary calls have allocated. Call it when their results are no longer
+   needed, for example after each request; otherwise memory use grows with every call. The context
+   retains up to 16 KiB for reuse. */
 DOL_API void dol_context_reset(dol_Context *ctx);
-/* Lets all systems of the context share the memory for results of calls. This saves memory where
-   there are many systems. A result is then valid until the second next call on any system, not only
-   on the same one. To be called before the first call on a system. */
+/* Makes all systems of the context share the memory for call results, which saves memory if there
+   are many systems. A result then becomes invalid at the start of the second subsequent call on any
+   system, not only on the same system. Must be called before the first call on a system. */
 DOL_API void dol_context_share_results(dol_Context *ctx);
-/* The greatest depth of nested calls of recursive functions; a deeper call traps. */
+/* The maximum call depth of recursive functions. A deeper call traps. */
 enum { DOL_CALLS_DEEP = 1000 }; /* the default */
 DOL_API void dol_context_set_depth(dol_Context *ctx, uint32_t calls);
-/* Whether the laws of systems are checked when their methods return; they are by default. */
+/* Enables or disables checking the laws of systems when their methods return. Enabled by
+   default. */
 DOL_API void dol_context_set_laws(dol_Context *ctx, bool checked);
-/* Returns how many bytes of a system's state the latest call has copied, in order to change them or
-   to be able to restore them. */
+/* Returns the number of bytes of a system's state that the last call copied, for copy-on-write or
+   for its undo log. */
 DOL_API size_t dol_context_copied(const dol_Context *ctx);
 /* Sets the table of a module's extern functions. The module's header defines `key` and the type of
    the table. The table is not copied. Returns false when there is no memory. */
@@ -376,16 +378,17 @@ typedef struct dol_Error {
     dol_TrapKind kind;
     const char *name;              /* "overflow" */
     const char *at;                /* "core.dol:12:5", or "" */
-    dol_String message;            /* the message that the program gives, or empty */
+    dol_String message;            /* the message supplied by the program, or empty */
     dol_List_String values;        /* the operands as JSON */
     dol_List_Violation violations; /* only for the kind DOL_TRAP_VIOLATION */
 } dol_Error;
 
-/* Why the latest outermost call failed; valid until the next one begins. */
+/* Returns the reason why the last outermost call failed. The result is valid until the next call
+   starts. */
 DOL_API const dol_Error *dol_error(const dol_Context *ctx);
 /* The latest error as JSON: {"trap": {"kind", "at", "message"?, "values", "violations"?}}, or
-   {"violations": […]} if an argument from outside was invalid. dol_context_reset frees the text. It
-   is empty when there is no memory. */
+   {"violations": […]} if an argument from the host was invalid. dol_context_reset frees the string.
+   The string is empty if allocation fails. */
 DOL_API dol_String dol_error_json(dol_Context *ctx);
 
 /* Runs `body` as an outermost call on `system`, which may be NULL. If it succeeds, the host
@@ -396,42 +399,44 @@ DOL_API bool dol_call(dol_Context *ctx, dol_System *system, void (*body)(dol_Con
 /* Inside `body`, returns the state on which the call works, for the typed methods of the system. */
 DOL_API void *dol_state(dol_Context *ctx);
 /* Calls one function as an outermost call. `args` are pointers to the arguments, without the state.
-   The function copies what it keeps. `result` receives function->result->size bytes. */
+   The function copies any argument that it stores. `result` receives function->result->size
+   bytes. */
 DOL_API bool dol_invoke(dol_Context *ctx, dol_System *system, const dol_Function *function,
                         void *const *args, void *result);
-/* The same with the arguments as a JSON array and the result as JSON. */
+/* Like dol_invoke, but takes the arguments as a JSON array and returns the result as JSON. */
 DOL_API bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *function,
                              dol_String args, dol_String *result);
 DOL_API const dol_Function *dol_find(const dol_Module *const *modules, uint32_t count,
                                      const char *name);
 
 /* A main program. PROGRAM (FUNCTION JSON-ARGUMENTS)… calls the functions in this order and prints a
-   line with the result or error of each. A function that returns the state of a system makes a
-   system, on which the methods after it work. The exit code is 0, 1 if a call failed, or 2 after a
-   usage error or if the output could not be written. */
+   line with the result or error of each. A function that returns the state of a system creates a
+   system, on which subsequent methods are called. The exit code is 0, 1 if a call failed, or 2
+   after a usage error or if the output could not be written. */
 DOL_API int dol_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count);
 DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv, const dol_Module *const *modules,
                           uint32_t count);
 
 /* ---- systems ------------------------------------------------------------------------------- */
 
-/* Makes a system that owns a deep copy of `state`. Returns NULL when there is no memory or the
-   state violates a law: see dol_error. */
+/* Creates a system that owns a deep copy of `state`. Returns NULL if allocation fails or the state
+   violates a law; see dol_error. */
 DOL_API dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *state);
-DOL_API void dol_system_free(dol_System *system); /* NULL is fine */
-/* The state, for reading only. Only calls change it. Pointers to strings and lists in it are valid
-   until the next call. */
+DOL_API void dol_system_free(dol_System *system); /* accepts NULL */
+/* Returns the state, which is read-only. Pointers to strings and lists in the state are valid until
+   the next call on the system. */
 DOL_API const void *dol_system_state(const dol_System *system);
-/* The dol_hash of the state. Equal states have equal hashes on all targets. If a host function
-   calls this, dol_system_snapshot or dol_system_json during a call on the system, it gets the state
-   before that call. The last two need another context than the one that runs the call. */
+/* Returns the dol_hash of the state. Equal states have equal hashes on all targets. If a host
+   function calls dol_system_hash, dol_system_snapshot or dol_system_json during a call on the
+   system, it sees the state from before that call. In that case the last two must be given a
+   different context from the one that is running the call. */
 DOL_API uint64_t dol_system_hash(const dol_System *system);
-/* The whole state in the format of dol_pack. dol_context_reset frees the bytes. The result is empty
-   when there is no memory or the state contains a function: see dol_error. */
+/* Returns the whole state in the dol_pack encoding. dol_context_reset frees the bytes. The result
+   is empty if allocation fails or the state contains a function; see dol_error. */
 DOL_API dol_String dol_system_snapshot(dol_Context *ctx, const dol_System *system);
-/* The same as JSON, for people and other programs. */
+/* Like dol_system_snapshot, but returns the state as JSON. */
 DOL_API dol_String dol_system_json(dol_Context *ctx, const dol_System *system);
-/* Validates a snapshot and makes a system from it. Returns NULL after an error: see dol_error. */
+/* Validates a snapshot and creates a system from it. Returns NULL after an error: see dol_error. */
 DOL_API dol_System *dol_system_restore(dol_Context *ctx, const dol_Type *type, dol_String bytes);
 
 /* ---- operations on values of any type, for use inside a call --------------------------------- */
@@ -453,17 +458,18 @@ DOL_API uint64_t dol_hash(const dol_Type *type, const void *value);
 DOL_API bool dol_valid(dol_Context *ctx, const dol_Type *type, const void *value);
 DOL_API dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type,
                                           const void *value);
-/* Text for people: numbers, strings and other plain values without quotes, all others as JSON. */
+/* Formats a value for display: numbers, strings and other scalars without quotes, and everything
+   else as JSON. */
 DOL_API dol_String dol_show(dol_Context *ctx, const dol_Type *type, const void *value);
 DOL_API dol_String dol_json_write(dol_Context *ctx, const dol_Type *type, const void *value);
-/* Reads a value. Traps with DOL_TRAP_INPUT and "line:column" in `at` if the text is not a value of
-   this type. Does not check constraints. */
+/* Parses a value from JSON. Traps with DOL_TRAP_INPUT and "line:column" in `at` if the text is not
+   a value of this type. Does not check constraints. */
 DOL_API void dol_json_read(dol_Context *ctx, const dol_Type *type, dol_String text, void *out);
 /* Serialises a value to bytes that a host can store, send and sign. Equal values have equal
    bytes. */
 DOL_API dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value);
-/* Reads what dol_pack has written. The bytes need not be trusted: it traps with DOL_TRAP_INPUT
-   unless they are those of a valid value. */
+/* Decodes the output of dol_pack. The input may be untrusted: the function traps with
+   DOL_TRAP_INPUT unless the bytes encode a valid value. */
 DOL_API void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out);
 /* Reads a number, Bool, Char or String, or a record whose only field is one. Returns false if
    `text` is not a value of this type. */
@@ -477,14 +483,14 @@ typedef struct dol_Region {
 } dol_Region;
 
 struct dol_Context {
-    uint64_t serial;  /* the serial of new blocks; always even */
-    uint64_t floor;   /* blocks from this serial on can be changed without an undo record */
-    char *next, *end; /* free part of the region in use */
-    bool logging;     /* changes of older blocks are recorded */
+    uint64_t serial;  /* the serial number for new blocks; always even */
+    uint64_t floor;   /* blocks with at least this serial need no undo record */
+    char *next, *end; /* the free part of the current region */
+    bool logging;     /* writes to older blocks go to the undo log */
     uint32_t depth, depth_limit;
     struct dol_Inner *inner;
     size_t used;     /* size of the region in use, in bytes */
-    size_t patience; /* by how much it may grow before a loop looks for memory to reuse */
+    size_t patience; /* bytes of growth allowed before a loop reclaims memory */
 };
 
 DOL_NORETURN DOL_API DOL_COLD void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at);
@@ -511,7 +517,7 @@ DOL_API void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void 
                              const void *parts, const char *at);
 
 DOL_API void *dol_alloc_slow(dol_Context *ctx, size_t size);
-/* Allocates memory of the running call. It is aligned for all DOL values. */
+/* Allocates memory for the running call, aligned for any DOL value. */
 static inline void *dol_alloc(dol_Context *ctx, size_t size)
 {
     size_t need = (size + 7u) & ~(size_t)7u;
@@ -539,17 +545,17 @@ static inline void dol_leave(dol_Context *ctx)
     ctx->depth--;
 }
 
-/* A variable from outside a loop that the loop changes. */
+/* A variable that is declared outside a loop and modified inside it. */
 typedef struct dol_Live {
     void *value;
     const dol_Type *type;
 } dol_Live;
-/* A loop that makes values which it does not keep. When they have taken much memory since the loop
-   began, dol_again moves what `live` refers to and frees the rest (reuse.c). */
+/* State for reclaiming the temporary values of a loop. Once the loop has allocated enough memory,
+   dol_again moves the values that `live` refers to and frees the rest (reuse.c). */
 typedef struct dol_Loop {
-    size_t limit; /* dol_again has work to do if ctx->used is greater */
+    size_t limit; /* dol_again reclaims memory when ctx->used exceeds this */
     dol_Context *ctx;
-    const char *next, *end; /* those of ctx when the loop began */
+    const char *next, *end; /* ctx->next and ctx->end when the loop started */
     const dol_Live *live;
     size_t count;
 } dol_Loop;
@@ -568,14 +574,14 @@ static inline dol_Loop dol_loop(dol_Context *ctx, const dol_Live *live, size_t c
     dol_loop(ctx, (const dol_Live[]){__VA_ARGS__}, \
              sizeof((const dol_Live[]){__VA_ARGS__}) / sizeof(dol_Live))
 DOL_API void dol_reuse(dol_Loop *loop);
-/* Must be called after each round. */
+/* Must be called after each iteration. */
 static inline void dol_again(dol_Loop *loop)
 {
     if (!DOL_LIKELY(loop->ctx->used <= loop->limit))
         dol_reuse(loop);
 }
 
-/* The point to which dol_rollback returns when an atomic function returns Err. */
+/* A savepoint, which dol_rollback restores when an atomic function returns Err. */
 typedef struct dol_Mark {
     uint64_t floor;
     size_t log, effects;
@@ -600,8 +606,8 @@ typedef struct dol_Law {
     const uint32_t *reads;
     uint32_t count;
     bool two_state;
-    /* Lists, maps and sets of the state before the call are not needed for a check, except for
-       their lengths. */
+    /* True if checking the laws needs only the lengths, not the items, of the lists, maps and sets
+       in the state before the call. */
     bool no_old_lists;
 } dol_Law;
 typedef struct dol_Laws {
@@ -620,28 +626,28 @@ typedef struct dol_LawFrame { /* a running method */
 DOL_API void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
                             const void *state);
 DOL_API void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state);
-/* Checks the laws of a state that has just been made. */
+/* Checks the laws of a newly constructed state. */
 DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state);
 
-/* Functions of a list whose result can be computed from those for parts of the list. `given` is a
-   list, set or map, or a tuple of one and of numbers; `type` is its type. Results for parts of a
-   stored state are cached. */
+/* Callbacks for incremental aggregates, whose result for a list can be combined from the results
+   for its slices. `given` is a list, set or map, or a tuple of such a collection and numbers;
+   `type` is the type of `given`. Results for slices of a stored state are cached. */
 typedef void dol_PartValue(dol_Context *ctx, const void *given, void *result);
 typedef bool dol_PartTest(dol_Context *ctx, const void *given);
-/* The sum of unsigned numbers over the items. */
+/* Returns the sum of an unsigned quantity over the items. */
 DOL_API uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type,
                          dol_PartValue *part);
-/* The sum of signed numbers. `part` returns three int64_t: the sum, and the least and greatest
-   partial sum. */
+/* Returns the sum of a signed quantity over the items. `part` returns three int64_t values: the
+   sum, and the minimum and maximum prefix sums. */
 DOL_API int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type,
                                dol_PartValue *part);
-/* The least and the greatest number. Both store an Option of the type `option` in `result`, and
-   return `result`. */
+/* The minimum and the maximum over the items. Both functions store an Option of type `option` in
+   `result`, and return `result`. */
 DOL_API void *dol_least(dol_Context *ctx, const void *given, const dol_Type *type,
                         dol_PartValue *part, const dol_Type *option, void *result);
 DOL_API void *dol_most(dol_Context *ctx, const void *given, const dol_Type *type,
                        dol_PartValue *part, const dol_Type *option, void *result);
-/* Whether something holds for all items, or for some of them. */
+/* Whether the predicate holds for all items (dol_all) or for at least one item (dol_any). */
 DOL_API bool dol_all(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part);
 DOL_API bool dol_any(dol_Context *ctx, const void *given, const dol_Type *type, dol_PartTest *part);
 
@@ -659,7 +665,8 @@ static inline dol_List dol_list_load(const void *list)
     memcpy(&l, list, sizeof l);
     return l;
 }
-/* Every block of elements is preceded by the serial that was current when the block was made. */
+/* Every block of elements is preceded by the serial number that was current when the block was
+   allocated. */
 static inline bool dol_block_is_fresh(const dol_Context *ctx, const void *data)
 {
     return ((const uint64_t *)data)[-1] >= ctx->floor;
@@ -710,7 +717,7 @@ static inline uint64_t dol_index(dol_Context *ctx, uint64_t index, uint32_t len,
         dol_trap_index(ctx, index, len, at);
     return index;
 }
-/* Returns the address of element `index` for changing it. Copies shared blocks first. */
+/* Returns the address of element `index` for writing. Copies shared blocks first. */
 DOL_API void *dol_list_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
 static inline void *dol_list_change(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
@@ -738,7 +745,7 @@ static inline void *dol_list_add(dol_Context *ctx, void *list, size_t size)
     return dol_list_add_slow(ctx, list, size);
 }
 DOL_API void dol_list_reserve(dol_Context *ctx, void *list, uint64_t more, size_t size);
-/* Makes a list of `count` items, which are copied from an array. */
+/* Creates a list of `count` items, which are copied from an array. */
 DOL_API void dol_list_of(dol_Context *ctx, void *list, const void *items, uint32_t count,
                          size_t size);
 /* Removes the last element and copies it to `item`. Returns false if the list is empty. */
@@ -762,10 +769,11 @@ DOL_API void dol_list_dedup(dol_Context *ctx, const dol_Type *elem, const void *
 
 /* Returns the index of the key, or -1. */
 DOL_API int64_t dol_map_find(dol_Context *ctx, const dol_Type *map, const void *m, const void *key);
-/* Makes a map of `count` entries. Traps if two keys are equal. */
+/* Creates a map of `count` entries. Traps if two keys are equal. */
 DOL_API void dol_map_of(dol_Context *ctx, const dol_Type *map, void *m, const void *entries,
                         uint32_t count, const char *at);
-/* These return true if the map had an entry with this key, and then store its old value in *old. */
+/* These functions return true if the map had an entry with this key, and in that case store the
+   previous value in *old. */
 DOL_API bool dol_map_insert(dol_Context *ctx, const dol_Type *map, void *m, const void *key,
                             const void *value, void *old);
 DOL_API bool dol_map_remove(dol_Context *ctx, const dol_Type *map, void *m, const void *key,

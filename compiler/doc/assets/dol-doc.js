@@ -22,7 +22,7 @@
     show();
   }
 
-  // ---- search: exact, then how a name starts, then how a word in it starts, then anywhere in it
+  // ---- search; ranks exact matches, then prefixes, then word prefixes, then substrings
   function score(name, query) {
     const lower = name.toLowerCase();
     const last = lower.slice(lower.lastIndexOf('.') + 1);
