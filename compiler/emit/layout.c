@@ -121,7 +121,7 @@ static void compute(Layouts *all, HType *t, Layout *l)
     } else if (t->kind <= HT_F64) {
         l->size = sizes[t->kind];
         l->align = l->size > all->wide ? all->wide : l->size;
-    } else { /* a pointer with another one or a size, or with two 32-bit numbers */
+    } else { /* a pointer plus a pointer, a size or two 32-bit numbers */
         bool pair = t->kind == HT_STRING || t->kind == HT_FUN;
         l->size = all->pointer + (pair ? all->pointer : 8);
         l->align = all->pointer;
@@ -175,7 +175,7 @@ void layouts_make(Layouts *all, const HProgram *p, Arena *a, uint32_t pointer, u
 
 uint32_t layout_desc_kind(const Layouts *all, const HType *t)
 {
-    switch ((int)t->kind) { /* int permits missing cases: numbers have their own kinds */
+    switch ((int)t->kind) { /* the cast allows missing cases; numbers have their own kinds */
     case HT_STRING: return DESC_STRING;
     case HT_LIST: return DESC_LIST;
     case HT_SET: return DESC_SET;

@@ -21,7 +21,7 @@ typedef struct Layouts {
     const HProgram *hp;
     Arena *arena;
     uint32_t pointer; /* bytes of a pointer and of size_t: 4 or 8 */
-    uint32_t wide;    /* alignment of 64-bit numbers in structures: 8, on i386 4 */
+    uint32_t wide;    /* alignment of 64-bit fields: 8, or 4 on i386 */
     Layout *of;       /* by HType.id */
 } Layouts;
 

@@ -13,17 +13,17 @@ typedef struct EmitFile {
 
 typedef VEC(HFunc *) EmitFuncs;
 
-/* What the machine code in the memory of this process must be able to do. */
+/* The entry points that JIT-compiled code must provide. */
 typedef struct EmitEntry {
     HType *checked;      /* a type whose values are checked, or NULL */
     EmitFuncs called;    /* functions that are called; none may call the host */
     size_t max_ir_bytes; /* larger LLVM IR is not compiled, because that takes too long */
 } EmitEntry;
 
-/* The data through which that code is used. Its types are those of libdol. */
+/* The table through which JIT-compiled code is called. It uses libdol's types. */
 struct dol_Context;
 typedef struct EmitCode {
-    int64_t *left; /* how many more rounds of loops and calls may run until a trap (steps) */
+    int64_t *left; /* remaining steps (iterations and calls) before a trap */
     const struct dol_Type *type;                               /* of EmitEntry.checked, or NULL */
     bool (*valid)(struct dol_Context *ctx, const void *value); /* whether constraints hold */
     const struct dol_Function *functions;                      /* a row for each in `called` */
@@ -32,7 +32,7 @@ typedef struct EmitCode {
 
 typedef struct EmitOptions {
     bool single_file;    /* one unit for the whole program instead of one per module */
-    bool debug;          /* adds source places for debuggers (-g) */
+    bool debug;          /* adds source locations for debuggers (-g) */
     bool acsl;           /* C: adds contracts that Frama-C can prove */
     bool with_main;      /* adds a program that calls functions by name, with JSON */
     const char *program; /* C text for this program after the table `modules` of `MODULES` modules;
@@ -40,9 +40,10 @@ typedef struct EmitOptions {
     int optimize;        /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
     unsigned beside;     /* BESIDE_*: files beside a WASM module */
     const char *name;    /* name of the single unit, or NULL */
-    const char *file;    /* native: name of the file; .o, .s, .bc or .ll tells what it holds.
-                            C: name of the single source and its header, without suffix; or NULL */
-    const char *triple;  /* native: the machine, as "aarch64-linux-gnu"; NULL for this one */
+    const char *file;    /* For native code, the output file name; its suffix (.o, .s, .bc or .ll)
+                            selects the format. For C, the name of the single source and header
+                            without a suffix, or NULL. */
+    const char *triple;  /* native: a target triple, or NULL for the host */
     const EmitEntry *entry; /* native: makes an object for jit/loader.h; or NULL */
 } EmitOptions;
 
@@ -72,13 +73,14 @@ const EmitTarget *emit_find(const char *name); /* NULL if there is no such targe
 /* Returns the name for a program in one file: EmitOptions.name, or `other` if there is none. */
 const char *emit_name(const EmitOptions *options, const char *other);
 
-/* Whether a header NAME.h would hide one of C, of the runtime, or of the main program. */
+/* Whether a header NAME.h would shadow a header of the C library, libdol or the main program. */
 bool emit_hides_header(const char *name);
 
-/* Whether e is a constant that can be written as data. Maps are none, since they must be sorted. */
+/* Whether `e` is a constant that can be emitted as static data. Maps are excluded, because they
+   must be sorted. */
 bool emit_is_constant(const HExpr *e);
 
-/* Returns a source place as traps report it, "core.dol:12:5", or "" if there is none. */
+/* Returns a source location as traps report it, "core.dol:12:5", or "" if there is none. */
 const char *emit_place(const HProgram *p, Span at);
 
 bool emit_c(HProgram *p, const EmitOptions *options, EmitFiles *files);

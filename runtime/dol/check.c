@@ -1,5 +1,5 @@
-/* Checks the constraints of values of any type: either quickly whether all hold, or with a list of
-   all violations. */
+/* Checks the constraints of a value of any type. The fast check returns only whether all
+   constraints hold; the full check lists every violation. */
 #include "dol_inner.h"
 
 /* ---- whether all constraints hold ------------------------------------------------------------ */
@@ -24,7 +24,7 @@ static inline bool is_valid(dol_Context *ctx, const dol_Type *t, const char *val
         return dol_list_load(value).len == 0 || has_valid_items(ctx, t, dol_list_load(value));
     dol_Parts p;
     const dol_Field *f = dol_parts(t, value, &p);
-    while (p.count && !(f->type->flags & DOL_VALIDATED)) /* often that saves a call */
+    while (p.count && !(f->type->flags & DOL_VALIDATED)) /* often saves a call */
         p.count--, f++;
     return (!p.count || are_valid(ctx, f, p.count, value)) && dol_meets(ctx, t, value);
 }
@@ -192,8 +192,8 @@ dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const 
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
 
-/* Paths to constraints, as in dol_check_parts. These rows are equal before position `depth` (CHECK
-   in compiler/hir/hir.h). */
+/* A group of constraint paths (see dol_check_parts) that share their first `depth` indexes. See
+   CHECK in compiler/hir/hir.h. */
 typedef struct Rows {
     const dol_List *row;
     uint32_t n, depth;

@@ -92,7 +92,7 @@ void dol_context_reset(dol_Context *ctx)
                               !latest->older);
     if (inner->call || unused)
         return;
-    /* One small chunk stays, because hosts often reset after every call. */
+    /* Keep one small chunk, because hosts often reset after every call. */
     dol_region_empty(&inner->memory, &inner->temporary);
     if (inner->temporary.used > CHUNK)
         dol_region_free(&inner->memory, &inner->temporary);
@@ -131,7 +131,7 @@ void *dol_alloc_slow(dol_Context *ctx, size_t size)
     dol_Inner *inner = ctx->inner;
     dol_Region *r = inner->region;
     size_t chunk = CHUNK > 0 && r->used / 2 > CHUNK ? r->used / 2 : CHUNK;
-    if (chunk > LARGE_CHUNK) /* so that a loop notices early that it can reuse memory */
+    if (chunk > LARGE_CHUNK) /* so that loops reclaim memory early */
         chunk = LARGE_CHUNK;
     if (size > SIZE_MAX / 2 - CHUNK)
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
@@ -203,7 +203,8 @@ void dol_undo(dol_Context *ctx, size_t to)
     }
 }
 
-/* Edits that have been recorded before a mark must be recorded again after it. */
+/* Starts a new epoch. An item that was logged before a savepoint must be logged again if it is
+   edited after the savepoint. */
 static void begin_epoch(const dol_Context *ctx)
 {
     if (dol_running(ctx))
@@ -219,15 +220,15 @@ dol_Mark dol_mark(dol_Context *ctx)
     return m;
 }
 
-/* Restores the floor, but not below the latest check of laws. Older blocks may have cached results,
-   so changes to them must still be recorded. */
+/* Restores ctx->floor to its value at the savepoint, but not below the serial of the last law
+   check. Older blocks may have cached law results, so writes to them must still be logged. */
 static void lower_floor(dol_Context *ctx, dol_Mark mark)
 {
     uint64_t least = ctx->inner->looked_at;
     ctx->floor = mark.floor > least ? mark.floor : least;
 }
 
-/* After the outermost atomic function, nothing can be rolled back but the whole call. */
+/* Once the outermost atomic function has returned, only the call as a whole can be rolled back. */
 static void stop_logging(dol_Context *ctx, dol_Mark mark)
 {
     ctx->logging = mark.logging;
@@ -314,14 +315,15 @@ static void close_call(dol_Context *ctx, const Call *call)
     dol_region_enter(ctx, call->outer);
 }
 
-/* Makes the struct on which the call has worked that of the state again. */
+/* Makes the struct that the call has been modifying the system's state again. */
 static void stop_working(dol_System *system)
 {
     system->state = system->working;
     system->working = NULL;
 }
 
-/* Runs the body of a call. On a system, it first makes a backup of the struct of the state. */
+/* Runs the body of a call. For a call on a system, first backs up the top-level struct of the
+   state. */
 static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *), void *data)
 {
     dol_System *system = call->system;
@@ -399,7 +401,7 @@ DOL_FLAT bool dol_call(dol_Context *ctx, dol_System *system, void (*body)(dol_Co
                        void *data)
 {
     dol_Inner *inner = ctx->inner;
-    if (inner->call) /* a host function needs a context of its own */
+    if (inner->call) /* a host function needs its own context */
         dol_trap_text(ctx, DOL_TRAP_HOST, "", dol_str("a context runs one call at a time"));
     if (inner->error.name) {
         dol_region_free(&inner->memory, &inner->failure);

@@ -105,7 +105,7 @@ static uint32_t big_bits(const Big *b)
 
 typedef struct Format {
     int digits; /* bits of the significand */
-    int least;  /* exponent of the least number */
+    int least;  /* the minimum exponent */
 } Format;
 
 static Format format_of(bool single)
@@ -148,7 +148,7 @@ typedef struct Parsed {
     int exponent;  /* value = digits * 10^exponent */
     uint64_t head; /* the digits, if there are at most nineteen */
     int count;     /* significant digits read */
-    bool sticky;   /* whether digits that were not kept include one above 0 */
+    bool sticky;   /* whether any discarded digit was nonzero */
     bool negative;
 } Parsed;
 
@@ -204,7 +204,7 @@ static void parse_number(Parsed *p, const char *s, size_t n)
 }
 
 /* Divides: num / den = (q + fraction) * 2^-*shift, where q has at least `bits` binary digits. *rest
-   tells whether the fraction is above 0. */
+   is set to whether the fraction is nonzero. */
 static uint64_t divide(Big *num, Big *den, int bits, int *shift, bool *rest)
 {
     int s = bits - ((int)big_bits(num) - (int)big_bits(den));
@@ -288,7 +288,7 @@ static void take_apart(double v, Format f, uint64_t *m, int *e)
    one down / s. */
 typedef struct Printing {
     Big r, s, up, down;
-    bool even; /* numbers exactly halfway also read back to the value */
+    bool even; /* a tie also rounds back to the value */
 } Printing;
 
 static bool over(const Printing *p) /* whether r + up exceeds s */
@@ -371,7 +371,7 @@ int dol_decimal_write(double v, bool single, char digits[DOL_DECIMAL_DIGITS], in
             digits[count++] = (char)('0' + d);
             continue;
         }
-        if (low && high) { /* both work: take the nearer one, or the even one of two equally near */
+        if (low && high) { /* both round-trip: take the nearer, ties to even */
             big_mul_add(&p.r, 2, 0);
             int nearer = big_compare(&p.r, &p.s);
             high = nearer > 0 || (nearer == 0 && d % 2 == 1);

@@ -9,10 +9,9 @@
 
 enum { DOL_DECIMAL_DIGITS = 20 };
 
-/* Writes the fewest digits that read back to v, and of those the nearest to v, which must be finite
-   and above zero. Returns the number of digits. *exponent belongs to the first digit: the value is
-   d.ddd * 10^*exponent. With `single`, v is the value of a float and must read back to that
-   float. */
+/* Writes the shortest digit string that round-trips to v, choosing the closest if there are
+   several. v must be finite and positive. Returns the number of digits; the value is d.ddd *
+   10^*exponent. If `single` is set, v is a float and must round-trip as a float. */
 int dol_decimal_write(double v, bool single, char digits[DOL_DECIMAL_DIGITS], int *exponent);
 
 /* Returns the double (or, with `single`, the float) that is nearest to s[0, n), with ties to even,

@@ -5,21 +5,21 @@
 #include "dol.h"
 #include "read_time.h"
 
-/* Marks the slow part of a function that is often quick. Inlined, it would make the quick part save
-   more registers. */
+/* Keeps a slow path out of line. If it were inlined, the fast path would have to save more
+   registers. */
 #if defined __GNUC__ && !defined __TINYC__
 #define DOL_APART __attribute__((noinline))
 #else
 #define DOL_APART
 #endif
 
-/* The least number of bytes that are requested from the allocator at once. Tests of allocation
-   failure set it to 0, so that every allocation requests just what it needs. */
+/* The minimum number of bytes requested from the allocator at once. Tests of allocation failure set
+   it to 0, so that every allocation requests just what it needs. */
 #ifndef DOL_CHUNK
 #define DOL_CHUNK (1 << 14)
 #endif
 /* A loop reuses memory after it has allocated this many bytes (reuse.c). Tests set it to 0, so that
-   every round moves all values. */
+   every iteration moves all values. */
 #ifndef DOL_REUSE_AFTER
 #define DOL_REUSE_AFTER (1 << 18)
 #endif
@@ -28,7 +28,7 @@ enum { DOL_FIRST_SERIAL = 4 }; /* serial 0 marks stored blocks; 1 to 3 are older
 typedef struct dol_Chunk {
     struct dol_Chunk *older;
     size_t size; /* bytes, including this header */
-    char *next;  /* the beginning of its free part when the next chunk was added */
+    char *next;  /* start of its free space when the next chunk was added */
 } dol_Chunk;
 
 /* Returns the number of the lowest bit that is set in `bits`, which is not 0. */
@@ -49,7 +49,7 @@ static inline uint32_t dol_lowest_bit(uint64_t bits)
 typedef struct dol_Slab dol_Slab;
 typedef struct dol_Free {
     struct dol_Free *next;
-    size_t size; /* set only while neighbours are joined */
+    size_t size; /* set only while coalescing */
 } dol_Free;
 enum { DOL_LEAST_BLOCK = 16, DOL_EVEN_BLOCKS = 1 << 11 };
 enum { DOL_SIZE_CLASSES = 212 }; /* for blocks of up to 2^31 bytes */
@@ -57,10 +57,11 @@ typedef struct dol_Heap {
     dol_Allocator memory;
     dol_Slab *slabs;
     dol_Free *waiting[DOL_SIZE_CLASSES];                   /* free lists, by size class */
-    uint64_t some[DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK / 64]; /* bits: the first lists with blocks */
+    /* bitmap of the non-empty small free lists */
+    uint64_t some[DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK / 64];
     char *next, *end;                                      /* free part of the latest slab */
     size_t used;                                           /* bytes taken from the allocator */
-    size_t loose, given; /* bytes in free lists, and given since they were joined */
+    size_t loose, given; /* bytes in free lists; bytes freed since the last coalescing */
 } dol_Heap;
 void *dol_heap_take(dol_Heap *heap, size_t size); /* 16-byte aligned, or NULL */
 void dol_heap_give(dol_Heap *heap, void *block, size_t size);
@@ -92,7 +93,7 @@ typedef struct Head {
         struct Head *next;  /* fresh or dead: the next block in that list */
         dol_System *system; /* stored: the system whose state it is part of */
     };
-    struct Head *origin;  /* fresh: the stored block that it began as a copy of, or NULL */
+    struct Head *origin;  /* fresh: the stored block that this block was copied from, or NULL */
     const dol_Type *type; /* stored: the type of the list. dead: the same while its items hold
                              references, or NULL */
     struct Kept *kept;    /* cached results of laws over its items */
@@ -100,21 +101,21 @@ typedef struct Head {
     uint32_t heir;        /* while a call is stored: 1 + its index in dol_Inner.pairs, or 0 */
     uint32_t bytes;       /* size of the whole block, if it is in the memory of a system */
     uint32_t height;      /* levels of the tree below this node */
-    /* Branches: bit i is clear if child i is that of `origin`; if the node is edited, bit i is
-       clear if no node below child i is. Leaves: 0 if no item was inserted or removed since the
-       block was copied from `origin`. */
+    /* For a branch, bit i is clear if child i is the same as in `origin` or, if the branch was
+       edited in place, if no node under child i was edited. For a leaf, 0 if no item was inserted
+       or removed since the block was copied from `origin`. */
     uint64_t changed;
     /* At least this many elements at the beginning and the end are the same as in `origin`.
        `before` is UNTOLD if that is not known: in blocks that generated code changes directly, in
        copies of leaves, and in leaves that were such a block until a rollback. */
     uint16_t before, behind;
-    uint32_t room, count;    /* items that fit, items. A record of changes begins here. */
+    uint32_t room, count;    /* capacity and length in items; the undo data starts here */
     uint32_t leaf_from;      /* root: the index of the first item in `leaf` */
     uint64_t edited;         /* stored: the number of the latest call that edited it */
     size_t edits;            /* edited leaf: offset of its latest ItemsChange in the log, or
                                 SIZE_MAX. edited root: counts the edits of the tree */
-    const struct Head *leaf; /* root: the leaf in which an item was found lately, or NULL */
-    uint64_t way;            /* root: which children lead to `leaf`, see dol_tree.h */
+    const struct Head *leaf; /* root: the most recently accessed leaf, or NULL */
+    uint64_t way;            /* root: the path of child indexes to `leaf`; see dol_tree.h */
     uint64_t serial;         /* the serial that precedes every block of items; see dol.h */
 } Head;
 enum { DOL_IN_HEAP = 1 }; /* flag in the serial of fresh blocks in the memory of a system */
@@ -142,7 +143,7 @@ static inline bool dol_is_in_heap(const Head *h)
 }
 
 /* The undo record of one change to memory that is older than the call. The saved bytes follow it.
-   Changes are undone from the latest to the first. */
+   Changes are undone in reverse order. */
 typedef enum ChangeKind {
     CHANGE_ITEMS,    /* the record is an ItemsChange */
     CHANGE_BYTES,    /* the saved bytes were at `at` */
@@ -154,11 +155,11 @@ typedef struct Change {
     char *at;
     size_t size; /* size of the saved bytes or of the inserted element */
     size_t tail;
-    uint64_t kind; /* a ChangeKind. With 64 bits, whole words follow each other in the log. */
+    uint64_t kind; /* a ChangeKind; 64 bits wide to keep the log word-aligned */
 } Change;
 
-/* The record of an edit of a leaf: the items from `change.at` on, as they were. `change.tail` is
-   one of these: */
+/* The undo record for an edit to a leaf. It saves the old items starting at `change.at`, and
+   `change.tail` is one of the following constants. */
 enum { ITEMS_STAY, ITEM_INSERTED, ITEM_REMOVED };
 typedef struct ItemsChange {
     Change change;
@@ -167,15 +168,15 @@ typedef struct ItemsChange {
     size_t previous; /* offset of the previous ItemsChange, or SIZE_MAX */
     uint64_t epoch;  /* see dol_System */
     uint64_t count;  /* how many items the leaf had */
-    uint64_t way;    /* from the root to the leaf, unless the items stay */
+    uint64_t way;    /* path from the root to the leaf; unused for ITEMS_STAY */
 } ItemsChange;
 DOL_STATIC_ASSERT(sizeof(Change) % 8 == 0 && sizeof(ItemsChange) % 8 == 0,
                   "records in the log, and items that they have saved, are read in place");
 
-/* The items in which the beginning of the running call and the present differ. */
+/* The items that differ between the start of the running call and now. */
 typedef struct Difference {
     char *was, *is;
-    uint32_t gone, come; /* how many items */
+    uint32_t gone, come; /* numbers of removed and added items */
 } Difference;
 
 typedef struct Effect {
@@ -194,21 +195,21 @@ typedef struct Buffer { /* grows as needed; its memory is reused by later calls 
 typedef struct Call {
     dol_System *system;
     void *state;                     /* the system's state, which the call changes */
-    uint64_t first;                  /* the least serial of blocks that the call has made */
-    dol_System *made, *outer_system; /* set while it makes another system */
-    bool stored;                     /* it has succeeded, and its changes are permanent */
-    bool unchecked;                  /* it has changed a system without checking the laws */
-    bool again;  /* WebAssembly: it sends the effects that follow one that failed */
+    uint64_t first;                  /* the lowest serial of the blocks allocated by the call */
+    dol_System *made, *outer_system; /* set while the call creates another system */
+    bool stored;                     /* the call succeeded and has been committed */
+    bool unchecked;                  /* the call modified a system without checking its laws */
+    bool again;  /* WebAssembly: resuming delivery after a failed effect */
     size_t sent; /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
-    dol_Chunk *chunk; /* this and the following: the region as it was before the call */
+    dol_Chunk *chunk; /* from here on: the state of the region before the call */
     char *next, *end;
     uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
 } Call;
 
-/* A key that is searched for, prepared for comparisons with many others. Most keys begin with a
-   number or a string inside a few records, or with such a value as the payload of a case. */
+/* A search key, preprocessed for fast comparison with many other keys. Most keys start with a
+   number or a string, possibly nested in records or in the payload of a variant. */
 typedef struct Sought {
     enum {
         SOUGHT_NUMBER,
@@ -218,38 +219,37 @@ typedef struct Sought {
         SOUGHT_VALUE,
         SOUGHT_UNKNOWN
     } kind;
-    uint32_t at;          /* the offset in each key of the value with which it begins */
-    uint32_t tag, tag_at; /* the case that it belongs to; if none, 0 and UINT32_MAX */
-    bool more;            /* keys that begin in the same way may differ */
-    uint64_t number;      /* a number, or the first eight bytes of a text */
-    uint64_t flip;        /* the bits to invert in a number, to order it as unsigned */
-    uint64_t last;        /* the last eight bytes of a text that has so many */
+    uint32_t at;          /* offset of the leading number or string in each key */
+    uint32_t tag, tag_at; /* the variant's tag and its offset, or 0 and UINT32_MAX */
+    bool more;            /* keys with an equal leading value can still differ */
+    uint64_t number;      /* the number, or the first eight bytes of the string */
+    uint64_t flip;        /* XOR mask that maps the number to unsigned order */
+    uint64_t last;        /* the last eight bytes of the string, if it is that long */
     dol_String text;
-    const dol_Type *key; /* of `whole`, the key */
+    const dol_Type *key; /* the type of `whole`, the complete key */
     const void *whole;
 } Sought;
 
-/* A cache of the positions at which keys of lists were found, or at which they are missing
-   (map.c). */
+/* A cache of recent key lookups, both hits and misses (map.c). */
 enum { FINDS = 4, FIND_LISTS = 8 };
 typedef struct Find {
     Sought key;    /* SOUGHT_UNKNOWN if the entry cannot be used */
     int64_t index; /* as dol_search returns it */
     uint32_t leaf_from;
-    const struct Head *leaf; /* of a tree: the leaf that holds the index, as in Head; or NULL */
+    const struct Head *leaf; /* for a tree, the leaf that contains the index; or NULL */
     uint64_t way;
 } Find;
 typedef struct FindList {
-    const void *data; /* of the list, or NULL */
-    Find *end;        /* of the entries */
-    Find *next;       /* the one that is replaced next */
+    const void *data; /* the list's data pointer, or NULL */
+    Find *end;        /* the end of the used entries */
+    Find *next;       /* the next entry to evict */
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    FindList *end, *next; /* the same for the lists */
+    FindList *end, *next; /* as in FindList, for the cached lists */
     FindList of[FIND_LISTS];
-    /* The latest result of dol_tree_difference while laws are checked, because several of them
-       often ask for it. `root` is NULL if there is none. */
+    /* The last result of dol_tree_difference, cached during law checks because several laws often
+       need it. `root` is NULL if nothing is cached. */
     struct {
         const Head *root;
         size_t edits;
@@ -268,17 +268,17 @@ typedef struct Results {
 
 typedef struct dol_Inner {
     dol_Allocator memory;
-    Results results; /* of all systems, if they share it */
+    Results results; /* used if the systems share their result memory */
     bool share_results;
     dol_Region temporary, failure; /* memory of ordinary calls; memory of the latest error */
     dol_Region *region;            /* the current region: ctx->next to ctx->end is its free part */
     Call *call;                    /* NULL outside of calls */
-    dol_System *system;            /* that of the call, or the one that it is making; or NULL */
+    dol_System *system;            /* the system being called or created, or NULL */
     dol_LawFrame *law_frames;      /* systems whose methods are running, the latest first */
     dol_Region law_memory;         /* the current region while laws are checked */
     bool no_laws, in_laws;         /* laws are switched off; laws are being checked */
     uint64_t looked_at;            /* blocks below this serial may have cached results of laws */
-    const struct Instead *instead; /* computes the whole when a part traps: see below; or NULL */
+    const struct Instead *instead; /* reruns the whole loop if a slice traps; see Instead */
     Finds finds;
     size_t copied; /* bytes of stored state that the running call copied */
     Buffer log;
@@ -315,39 +315,38 @@ typedef struct Known {
     size_t offset;
 } Known;
 
-/* A part of a struct that refers to other memory, or an enumeration that may do so. */
+/* A field of a struct that points to other memory, or an enumeration whose payload may do so. */
 typedef struct Place {
     const dol_Type *type;
     uint32_t offset;
     uint32_t inner; /* 0 for a reference. Otherwise 1, plus the number of places that follow for
                        the payload of an Option. */
 } Place;
-/* Stores the places of a value of this type, which lies at `offset`, and returns their number. If
-   `places` is NULL, it only counts them. */
+/* Stores the Places of a value of this type at `offset`, and returns their number. If `places` is
+   NULL, only counts them. */
 uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
 
-/* Results of a call may be arguments of the next call. Therefore, if a call has allocated memory
-   outside the state, or removed memory from the state, this is freed only when the call after the
-   next begins. */
+/* The result of a call may be an argument of the next call. Memory that a call allocated outside
+   the state, or removed from the state, is therefore freed only when the second subsequent call
+   starts. */
 struct dol_System {
-    dol_Heap heap; /* where the stored state lies */
+    dol_Heap heap; /* the memory of the stored state */
     const dol_Type *type;
     void *state;            /* the state after the latest call; during a call, a copy of it */
     Place *places;          /* where the state's own struct has references; the last one has no
                                type and an `inner` of 1 */
-    void *working;          /* during a call, what `state` was before: the call changes it */
+    void *working;          /* during a call, the original struct, which the call modifies */
     const dol_Inner *inner; /* of the context that runs the call, if there is one */
     Results results;
-    Head *fresh;              /* blocks that the running call has made */
+    Head *fresh;              /* blocks allocated by the running call */
     Head *dead, *dead_before; /* unreferenced blocks of the latest call, and of earlier ones */
     Blob *fresh_blobs, *dead_blobs, *dead_blobs_before;
     Known *known, *known_before; /* laws that hold for the stored state: now, and before the call */
     bool doubtful;               /* nested systems may have changed without a check of their laws */
     size_t deaths;  /* blocks that have become unreferenced since the latest call began */
     uint64_t calls; /* the number of the latest call */
-    uint64_t lent;  /* the latest call in which a value got a share of stored blocks */
-    uint64_t epoch; /* rises whenever edits must be recorded anew, because a rollback may
-                       end between them and earlier ones */
+    uint64_t lent;  /* the last call in which a value shared stored blocks */
+    uint64_t epoch; /* incremented at each savepoint, after which edits must be logged again */
 };
 static inline dol_System *dol_running(const dol_Context *ctx)
 {
@@ -363,24 +362,26 @@ static inline bool dol_has_lent(const dol_System *system)
     return system->lent + 4 > system->calls;
 }
 void dol_undo_edit(dol_Inner *inner, const ItemsChange *record);
-/* Must be called when the outermost atomic function has ended, which began when the log had the
-   length `from`. Removes the records that only a rollback to this point would need. */
+/* Must be called when the outermost atomic function returns. `from` is the length of the log when
+   that function started. Removes the records that were needed only to roll back to that point. */
 void dol_shorten_log(dol_Inner *inner, size_t from);
-/* Whether values that the call has made may move. They may not if the log has saved bytes whose
-   type it does not know, because these may refer to such values. */
+/* Whether the values allocated by the call can be moved. They cannot if the undo log contains
+   untyped bytes, because those bytes may point to such values. */
 bool dol_may_move(const dol_Inner *inner);
-/* While a call runs: gives the trees of system->state the contents that they had before the call,
-   until this is called again with false. Between these calls, only reading is allowed. */
+/* With `before` true, temporarily restores the trees of system->state to their contents before the
+   running call. With `before` false, reapplies the call's changes. The state must only be read in
+   between. */
 void dol_show_before(const dol_System *system, bool before);
 
 /* ---- for tests (verify.c) ---- */
 
 #ifdef DOL_VERIFY
-void dol_verify(bool good, const char *what); /* ends the program when something is wrong */
-/* Checks and records the state that the body of a call has left; once it is stored, compares it. */
+void dol_verify(bool good, const char *what); /* aborts unless `good` is true */
+/* Validates and hashes the state after the body of a call, and compares the hash once the state is
+   committed. */
 void dol_verify_state(dol_Context *ctx, Call *call);
 void dol_verify_stored(const Call *call);
-/* Records the stored state at the beginning of a call; after a trap, compares it. */
+/* Hashes the stored state at the start of a call, and checks that it is unchanged after a trap. */
 void dol_verify_begin(Call *call);
 void dol_verify_trap(const Call *call);
 #else
@@ -401,7 +402,7 @@ typedef struct Domain {
     const dol_Type *type;
     dol_List values;
 } Domain;
-/* Puts the values in order, each once. */
+/* Sorts the values and removes duplicates. */
 void dol_sort_domain(Domain *d);
 /* Visits the values of type `wanted` inside a value of type t. Stops and returns false as soon as
    `visit` returns false. */
@@ -411,8 +412,8 @@ bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const
 /* The values that occur in `after`, and in `before` unless it is NULL. They are sorted. */
 Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
                   const void *after);
-/* Only the values in which the two states differ from the lawful one, and the keys of map entries
-   that differ. They are not sorted. */
+/* Returns only the values in which the two states differ from the state that is known to satisfy
+   the law, and the keys of the map entries that differ. The result is not sorted. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
 /* Checks the laws of all systems inside a value that comes from outside. */
@@ -423,13 +424,14 @@ void dol_forget_known(dol_System *system, const Known *until);
 /* ---- results of laws (parts.c) ---- */
 
 void dol_forget_kept(dol_System *system, Head *h);
-/* Discards the results of a root that is going to be edited, except those that can be updated. */
+/* Discards the cached law results of a root that is about to be edited, except those that can be
+   updated incrementally. */
 void dol_forget_most(dol_System *system, Head *root);
 /* Makes the results that were computed after the latest edit permanent, and discards the others. */
 void dol_settle_kept(dol_System *system, Head *root);
-/* A loop over parts may visit them in another order than the program does, and so trap with other
-   values. Therefore, when a part traps, `run` is called first: it repeats the whole loop in the
-   order of the program, which gives the right trap. */
+/* An incremental computation may visit the slices of a list in a different order from the program,
+   and could therefore trap with different values. So when a slice traps, `run` first repeats the
+   whole loop in program order, which produces the correct trap. */
 typedef struct Instead {
     const struct Instead *outer;
     void (*run)(dol_Context *ctx, const void *data);
@@ -439,14 +441,15 @@ void dol_instead(dol_Context *ctx); /* must be called at the beginning of every 
 
 /* ---- storing the state after a call (store.c) ---- */
 
-/* Stores what `state` refers to, and releases what only system->state does. Afterwards `state` has
-   to take its place. Traps when there is no memory.
-   `first` is the least serial of blocks that the call has made in the memory of this system. */
+/* Commits `state`: stores everything that it references, and releases everything that only
+   system->state references. The caller must then replace system->state with `state`. Traps if
+   allocation fails. `first` is the lowest serial of the blocks that the call allocated in this
+   system's memory. */
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first);
 /* After a trap, frees the blocks that the call has allocated in the memory of the system. */
 void dol_forget(dol_Context *ctx, dol_System *system);
-/* Frees some of the blocks that were unreferenced before the latest call: at least twice as many as
-   the latest call has added, but never so many that it takes long. */
+/* Incrementally frees blocks that became unreferenced before the last call. It frees at least twice
+   as many blocks as the last call added, but bounds the work done in one step. */
 void dol_reclaim(dol_Context *ctx, dol_System *system);
 
 void *dol_take(const dol_Allocator *m, size_t size); /* NULL if there is no memory */
@@ -474,7 +477,7 @@ static inline void dol_region_show(dol_Context *ctx)
     ctx->next = c ? c->next : NULL;
     ctx->end = c ? (char *)(uintptr_t)c + c->size : NULL;
 }
-/* Notes in the current region how much of it is free. */
+/* Saves the allocation pointer in the current region. */
 static inline void dol_region_hide(dol_Context *ctx)
 {
     dol_Region *r = ctx->inner->region;
@@ -513,29 +516,29 @@ void dol_undo(dol_Context *ctx, size_t to);
 #else
 #define DOL_FLAT
 #endif
-/* Does the same as dol_call, but keeps the latest error until another one occurs. */
+/* Like dol_call, but preserves the last error until another error occurs. */
 bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),
                  void *data);
-/* On WebAssembly, after an effect that failed: sends the others. */
+/* On WebAssembly, delivers the remaining effects after one has failed. */
 void dol_send_rest(dol_Context *ctx);
 /* Ends the call after a trap. ctx->inner->error must be set. */
 DOL_NORETURN void dol_unwind(dol_Context *ctx);
 DOL_NORETURN void dol_trap_uint3(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_t a,
                                  uint64_t b, uint64_t c);
 DOL_NORETURN void dol_trap_law(dol_Context *ctx, const dol_Law *law, const void *const *args);
-/* Traps unless arguments that come from outside meet their constraints. */
+/* Traps unless the host's arguments satisfy their constraints. */
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args);
 DOL_NORETURN void dol_trap_violations(dol_Context *ctx, dol_TrapKind kind, const char *at,
                                       const dol_List_Violation *found);
 /* Traps because an argument from outside violates its constraints. */
 DOL_NORETURN void dol_trap_input(dol_Context *ctx, const dol_Type *type, const void *value);
-/* A program whose functions are called by name. A function that returns the state of a system makes
-   a system, on which the methods that are called after it work. */
+/* A program whose functions are called by name. A function that returns the state of a system
+   creates a system, on which subsequent methods are called. */
 typedef struct dol_Program {
     dol_Context *ctx;
     const dol_Module *const *modules;
     uint32_t count;
-    dol_System *system; /* what the latest constructor made */
+    dol_System *system; /* the result of the last constructor */
 } dol_Program;
 typedef enum dol_Called {
     CALLED_WELL,          /* the call succeeded; *out is the result as JSON */
@@ -547,7 +550,8 @@ dol_Called dol_program_call(dol_Program *p, const char *name, dol_String args, d
 
 static inline void dol_list_store(void *list, dol_List l)
 {
-    /* A copy of the whole would have to wait until the members that have changed are written. */
+    /* Copy member by member: copying the whole struct would stall until the stores to its changed
+       members complete. */
     memcpy((char *)list + offsetof(dol_List, data), &l.data, sizeof l.data);
     memcpy((char *)list + offsetof(dol_List, len), &l.len, sizeof l.len);
     memcpy((char *)list + offsetof(dol_List, cap), &l.cap, sizeof l.cap);
@@ -570,7 +574,7 @@ static inline uint32_t dol_half_word_at(const char *bytes)
     memcpy(&half, bytes, sizeof half);
     return half;
 }
-/* Whether memcmp would return 0. It is quicker for a few words. */
+/* Whether the bytes are equal. Faster than memcmp for a few words. */
 static inline bool dol_same_bytes(const char *a, const char *b, size_t size)
 {
     if (size < 4)
@@ -584,7 +588,7 @@ static inline bool dol_same_bytes(const char *a, const char *b, size_t size)
             return false;
     return dol_word_at(a + size - 8) == dol_word_at(b + size - 8);
 }
-/* Does the same as memcpy for at least one byte. It is quicker for short texts. */
+/* Like memcpy, but faster for short strings. `size` must be at least 1. */
 static inline char *dol_copy_bytes(char *to, const char *from, size_t size)
 {
     if (size > 16) {
@@ -629,7 +633,7 @@ static inline FindList *dol_finds_of(const dol_Context *ctx, const void *data)
             return list;
     return NULL;
 }
-/* Clears them, because the items of the list were added, removed or replaced. */
+/* Invalidates the cached lookups of a list after its items were added, removed or replaced. */
 static inline void dol_forget_finds(const dol_Context *ctx, const void *data)
 {
     FindList *known = dol_finds_of(ctx, data);
@@ -641,8 +645,8 @@ static inline void dol_forget_all_finds(dol_Inner *inner)
     inner->finds.end = inner->finds.next = inner->finds.of;
     inner->finds.changed.root = NULL;
 }
-/* Keeps the cached positions of a tree whose items stay in their places, although other nodes hold
-   them now. `from` and `to` are its data before and after that. */
+/* Carries over the cached lookups of a tree whose nodes were replaced but whose items kept their
+   indexes. `from` and `to` are the tree's old and new data pointers. */
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to);
 /* Copies what an item of a list, set or map of this type points to, unless it may be shared. */
 void dol_own_item(dol_Context *ctx, const dol_Type *type, void *item);
@@ -656,7 +660,8 @@ static inline bool dol_items_point(const dol_Type *t)
 {
     return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
 }
-/* How items are found: in maps and sets, or in lists. The shape of a tree depends on it. */
+/* Whether items are looked up by key (maps and sets) or by index (lists). This determines the shape
+   of a tree. */
 typedef enum Access { BY_KEY, BY_INDEX } Access;
 /* Makes room for a new item at `index` and returns its address. */
 void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
@@ -667,16 +672,17 @@ uint32_t dol_list_order(dol_Context *ctx, const dol_Type *key, size_t step, void
 /* Removes the element at `index` and copies its bytes to `item`. */
 void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
 
-enum { DOL_NESTING = 500 }; /* the greatest nesting of values that come from outside */
+enum { DOL_NESTING = 500 }; /* the maximum nesting depth of external data */
 
-/* Text under construction, in the memory of the call. */
+/* A string builder that allocates in the memory of the call. */
 typedef struct Text {
     dol_Context *ctx;
     char *data;
     size_t len, cap;
 } Text;
 char *dol_text_grow(Text *t, size_t n);
-/* Returns the address of n > 0 bytes behind the text. They belong to it after `len` was raised. */
+/* Reserves n > 0 bytes at the end of the string and returns their address. The caller commits them
+   by increasing `len`. */
 static inline char *dol_text_room(Text *t, size_t n)
 {
     return DOL_LIKELY(t->cap - t->len >= n) ? t->data + t->len : dol_text_grow(t, n);
@@ -698,11 +704,12 @@ static inline dol_String dol_text_end(const Text *t)
 /* Decodes the first character of s[0, n) and returns its length, or 0 if it is not valid UTF-8. */
 size_t dol_utf8_decode(const char *s, size_t n, dol_Char *c);
 size_t dol_utf8_encode(dol_Char c, char out[4]);
-/* Reads decimal digits with an optional sign. Returns false if they are no number of this type. */
+/* Reads decimal digits with an optional sign. Returns false if they are not a number of this
+   type. */
 bool dol_read_int(const dol_Type *type, const char *s, size_t n, void *out);
 /* Reads decimal digits. Returns false if there is anything else, or if the number does not fit. */
 bool dol_read_digits(const char *s, size_t n, uint64_t *out);
-/* [-] digits [. digits] [(e|E) [+|-] digits]. JSON allows no zero before other digits. */
+/* [-] digits [. digits] [(e|E) [+|-] digits]. JSON does not allow leading zeros. */
 bool dol_is_number(const char *s, size_t n);
 bool dol_has_extra_zero(const char *s, size_t n);
 /* Reads a number. Returns false if the text is not a number or the type cannot represent it. */
@@ -710,7 +717,7 @@ bool dol_read_scalar(const dol_Type *type, dol_String text, void *out);
 /* Reads the number that begins at s and returns its end. It handles only common forms and returns
    NULL for all others, which dol_read_scalar reads. */
 const char *dol_read_quick(const dol_Type *type, const char *s, const char *end, void *out);
-/* The greatest nesting of values in JSON, for reading and writing. */
+/* The maximum nesting depth of JSON values, for both reading and writing. */
 enum { DOL_JSON_NESTING = 2000 };
 /* Reads arguments from a JSON array with one value for each parameter, or from an object with the
    names of the parameters. Stores the addresses of the values in `args`. */
@@ -733,7 +740,7 @@ static inline bool dol_may_be_null(const dol_Type *t)
     t = dol_named(t);
     return t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_UNIT;
 }
-/* Whether a map with such keys is a JSON object whose keys are text, or integers in quotes. */
+/* Whether a map with such keys is a JSON object whose keys are strings, or integers in quotes. */
 static inline bool dol_key_is_text(const dol_Type *t)
 {
     t = dol_named(t);
@@ -750,7 +757,8 @@ static inline bool dol_is_wrapper(const dol_Type *t)
 {
     return dol_is_record(t) && t->count == 1;
 }
-/* Returns the innermost type of such records. Returns any other type as it is. */
+/* Strips single-field wrapper records and returns the innermost type. Returns any other type
+   unchanged. */
 static inline const dol_Type *dol_unwrap(const dol_Type *t)
 {
     while (dol_is_wrapper(t))
@@ -787,8 +795,8 @@ static inline const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
     return tag ? type->key : type->elem;
 }
 
-/* The parts of a value, as fields. The walks over values have one loop over such fields, and call
-   themselves only for those that have several parts in turn. */
+/* A value's components, presented uniformly as fields. Traversals loop over these fields, and
+   recurse only into fields that have several components themselves. */
 typedef struct dol_Parts {
     uint32_t count;
     dol_Field made[2]; /* for parts that no table describes; only `type` and `offset` are set */
@@ -843,7 +851,7 @@ static inline bool dol_holds(dol_Context *ctx, const dol_Constraint *c, const vo
             return false;
     return c->count || c->holds(ctx, value);
 }
-/* Whether a value meets the constraints of its own type. Its parts must be valid. */
+/* Whether a value satisfies the constraints of its own type. Its parts must be valid. */
 static inline bool dol_meets(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     for (uint32_t i = 0; i < type->constraint_count; i++)

@@ -1,5 +1,5 @@
 /* Arithmetic of DOL: checked integers, conversions, rounding. Included by dol.h. Every operation
-   that can fail takes the context and its place in the source. */
+   that can fail takes the context and its source location. */
 #ifndef DOL_NUM_H
 #define DOL_NUM_H
 

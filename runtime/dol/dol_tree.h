@@ -5,7 +5,7 @@
 
 #include "dol_inner.h"
 
-/* Asks the compiler to write out up to n rounds of the following loop. */
+/* Asks the compiler to unroll up to n iterations of the following loop. */
 #if defined __GNUC__ && !defined __TINYC__
 #define DOL_PRAGMA(text) _Pragma(#text)
 #define DOL_UNROLL(n) DOL_PRAGMA(GCC unroll n)
@@ -23,23 +23,25 @@ enum { LEAF_BYTES = 0, LEAST_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES
 enum { LEAF_BYTES = 1024, LEAST_ITEMS = 4, FAN_BITS = 5 };
 enum { LONG_LIST = 1 << 20, WIDE_BYTES = 8192 - sizeof(Head) };
 #endif
-enum { FAN = 1 << FAN_BITS }; /* the greatest number of children */
+enum { FAN = 1 << FAN_BITS }; /* the maximum number of children */
 DOL_STATIC_ASSERT(FAN <= 32, "Head.changed and dol_count_below have room for each child");
 
-/* The beginning of a key, as one number of 128 bits. A smaller prefix means a smaller key. */
+/* The start of a key, as a 128-bit number. A smaller prefix implies a smaller key. */
 typedef struct Prefix {
     uint64_t high, low;
 } Prefix;
 #define NO_PREFIX ((Prefix){UINT64_MAX, UINT64_MAX}) /* greater than that of any key */
 
-/* What follows the Head of a branch. The arrays `end` and `prefix` are filled to their ends, so a
-   search in them always takes the same steps and the processor has no jumps to predict. */
+/* The data that follows the Head of a branch. The arrays `end` and `prefix` are padded to their
+   full length, so searching them takes a fixed number of steps and has no branches to
+   mispredict. */
 typedef struct Branch {
-    /* How many items a child and those before it hold. After the last child, the total repeats. */
+    /* The cumulative number of items in children 0 to i. Entries after the last child repeat the
+       total. */
     uint32_t end[FAN];
     Head *node[FAN];
-    /* Of the first key below a child. It is NO_PREFIX after the last child, and until a search has
-       read the key. Lists do not use it. */
+    /* The prefix of the first key under each child. NO_PREFIX after the last child, and until a
+       search has read the key. Unused for lists. */
     Prefix prefix[FAN];
     bool unread; /* a child may have NO_PREFIX */
 } Branch;
@@ -134,8 +136,8 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 
 /* ---- changes of trees (tree.c) ---- */
 
-/* How many items a leaf of `bytes` has room for. A stored list that fits in one of LEAF_BYTES is
-   not a tree. */
+/* Returns the capacity, in items, of a leaf of `bytes` bytes. A stored list that fits in a leaf of
+   LEAF_BYTES is not a tree. */
 static inline uint32_t dol_leaf_room(uint32_t bytes, size_t step)
 {
     uint32_t n = bytes / (step ? (uint32_t)step : 1); /* sizes have 32 bits */
@@ -146,7 +148,7 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);
 /* Makes `list` a tree of the items of `from`. */
 void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from, size_t size,
                     void *list);
-/* Does the same as dol_tree_touch with copies of the nodes that are stored. */
+/* Like dol_tree_touch, but copies the stored nodes instead of editing them in place. */
 void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size);
 void *dol_tree_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
 void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
@@ -159,7 +161,7 @@ void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
 /* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address
    of its item. If it is missing, returns -1 - i, where i is the index at which to insert it. */
 int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void **item);
-/* Does the same for a key of the type `key` that is not prepared. */
+/* Like dol_search, for a key of type `key` that has not been preprocessed. */
 int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
                        const void **item);
 
@@ -174,23 +176,25 @@ static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
 }
 /* Returns the address of an item for changing it, in place if that is possible. */
 void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
-/* These do the same as the functions of tree.c without copying nodes. They return NULL or false if
-   that is not possible, and have then changed nothing. `list` gets its new length. */
+/* In-place versions of the functions in tree.c. If an in-place edit is not possible, they return
+   NULL or false and change nothing. On success they update the length in `list`. */
 void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
 bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
 /* Records the items from `at` on, before they change, in a leaf that is edited. Returns `at`. */
 void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
-/* Must be called when a copy has replaced the leaf. If the leaf was edited, it gets back the items
-   that it had when the call began, so that only the copy refers to what the call has made. */
+/* Must be called when a leaf has been replaced by a copy. If the leaf was edited, its items are
+   restored to their values at the start of the call, so that only the copy refers to memory that
+   the call allocated. */
 void dol_leave_leaf(dol_Context *ctx, Head *leaf);
 
-/* Whether nothing below two nodes differs. */
+/* Whether two subtrees are identical. */
 static inline bool dol_is_same_node(const dol_Context *ctx, const Head *a, const Head *b)
 {
     return a == b && (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a));
 }
-/* Returns the next record that is the first one of a leaf of this tree, or NULL. The search begins
-   at the offset `from` in the log, which is dol_Inner.last_edit or the `previous` of a record. */
+/* Returns the next undo record that is the first record for some leaf of this tree, or NULL. The
+   search starts at log offset `from`, which is dol_Inner.last_edit or the `previous` field of a
+   record. */
 static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const Head *root,
                                                  size_t from)
 {

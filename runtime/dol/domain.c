@@ -1,7 +1,8 @@
 /* Finds the values that a parameter of a law ranges over: the values of its type that occur in the
-   state, and all cases of Bool and of enumerations without payload. For a state that differs from a
-   lawful one, only the differences are needed. Both states share the nodes that the call did not
-   change (tree.c), so the cost of finding the differences depends on what the call has changed. */
+   state, and all cases of Bool and of enumerations without payload. If the previous state is known
+   to satisfy the law, only the differences are needed. Both states share the nodes that the call
+   did not change (tree.c), so the cost of finding the differences depends on what the call has
+   changed. */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -24,7 +25,7 @@ static void add(Domain *d, const void *value)
 
 /* ---- all values ---- */
 
-/* Whether the value lies in the stored state, and not in the one on which the call works. */
+/* Whether the value is in the stored state, as opposed to the state that the call is modifying. */
 static bool is_old(const dol_Context *ctx, const void *value)
 {
     const dol_System *s = dol_running(ctx);
@@ -199,14 +200,15 @@ static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, 
             gather_part(d, t, part_of_node(a[k]), true);
 }
 
-/* Compares the beginning of the call with the present of a leaf that was edited in place. */
+/* Compares the current items of a leaf that was edited in place with its items at the start of the
+   call. */
 static void differ_in_leaf(Domain *d, const dol_Type *t, const Head *leaf)
 {
     Difference i = dol_leaf_difference(d->ctx, leaf, dol_step(t));
     differ_in_items(d, t, (Part){i.was, i.gone, 0, NULL}, (Part){i.is, i.come, 0, NULL});
 }
 
-/* The same for any node. */
+/* Like differ_in_leaf, for a node of any height. */
 static void differ_in_place(Domain *d, const dol_Type *t, const Head *h)
 {
     if (!h->height)

@@ -10,8 +10,8 @@
 #include "dol_tree.h"
 
 enum {
-    MOST_LOG = 1 << 16, /* bytes. Calls that change more work on copies, so the log stays small */
-    MANY = 8            /* after so many records of one leaf, all of its items are saved at once */
+    MOST_LOG = 1 << 16, /* bytes; beyond this, a call copies nodes to keep the log small */
+    MANY = 8            /* after this many records for one leaf, save all of its items at once */
 };
 
 static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
@@ -29,8 +29,8 @@ static inline bool may_edit(const dol_Context *ctx, const void *list, const Head
            (uintptr_t)list - (uintptr_t)s->working < s->type->size && inner->log.len < MOST_LOG;
 }
 
-/* Returns the leaf that the root remembers, or NULL if another list refers to it or to a node
-   above it. */
+/* Returns the root's cached leaf, or NULL if another list shares that leaf or one of its
+   ancestors. */
 static inline Head *own_leaf(Head *root)
 {
     Head *h = root;
@@ -39,8 +39,8 @@ static inline Head *own_leaf(Head *root)
     return h->refs == 1 ? h : NULL;
 }
 
-/* Returns the leaf of an item if it may be edited, otherwise NULL. The root then remembers it. For
-   a `gap`, `index` may also be that after the last item. */
+/* Returns the leaf that contains an item if that leaf can be edited in place, and caches it in the
+   root. Otherwise returns NULL. If `gap` is set, `index` may also be one past the last item. */
 static inline Head *leaf_to_edit(const dol_Context *ctx, const void *list, uint64_t index,
                                  size_t size, bool gap)
 {
@@ -53,7 +53,7 @@ static inline Head *leaf_to_edit(const dol_Context *ctx, const void *list, uint6
     return own_leaf(root);
 }
 
-/* Marks the nodes on the way to the leaf that the root remembers as edited. */
+/* Marks the nodes on the path to the root's cached leaf as edited. */
 static inline void note_way(Head *root)
 {
     dol_System *system = root->system;
@@ -144,7 +144,8 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     }
 }
 
-/* Edits an item in a leaf that the call has not edited yet, or that the root does not remember. */
+/* Edits an item in a leaf that the call has not edited yet, or that is not the root's cached
+   leaf. */
 static DOL_APART void *edit_first(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     Head *root = dol_head(dol_list_load(list).data);
@@ -173,7 +174,8 @@ void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
     return dol_save_items(ctx, root, leaf, item, size);
 }
 
-/* Updates the branches above an item that the record inserts or removes, or takes that back. */
+/* Updates the item counts in the branches above an item that the record inserts or removes. With
+   `back`, reverts the update. */
 static void count_items(const ItemsChange *r, bool back)
 {
     if (r->change.tail == ITEMS_STAY)
@@ -189,8 +191,8 @@ static void count_items(const ItemsChange *r, bool back)
     }
 }
 
-/* Records the items from `index` on, which are going to move in the leaf that the root remembers.
-   `how` is ITEM_INSERTED or ITEM_REMOVED. */
+/* Records the items from `index` on, which are going to move in the root's cached leaf. `how` is
+   ITEM_INSERTED or ITEM_REMOVED. */
 static const Change *start_moving(dol_Context *ctx, void *list, uint64_t index, size_t size,
                                   size_t how)
 {
@@ -219,7 +221,7 @@ void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
     return moving->at;
 }
 
-/* Whether tree.c would remove or merge the leaf that the root remembers if it lost an item. */
+/* Whether tree.c would remove or merge the root's cached leaf if it lost an item. */
 static bool is_too_small(const Head *root)
 {
     uint32_t left = root->leaf->count - 1, most = root->leaf->room / 2;
@@ -315,7 +317,7 @@ bool dol_may_move(const dol_Inner *inner)
 
 /* ---- the state before the call ---- */
 
-/* Exchanges what the record has saved and what is there now. */
+/* Swaps the bytes saved in the record with the current bytes. */
 static void exchange(Change *c, bool before)
 {
     if (c->kind != CHANGE_ITEMS)
@@ -375,7 +377,7 @@ char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t
     return was;
 }
 
-/* The difference that a leaf has if this is its only record. */
+/* Returns the changes to a leaf for which `r` is the only undo record. */
 static inline Difference of_record(const ItemsChange *r, size_t step)
 {
     char *was = (char *)(uintptr_t)(r + 1);

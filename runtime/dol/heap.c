@@ -1,6 +1,7 @@
-/* The memory of one system. Small blocks have fixed sizes and are cut from slabs; freed blocks wait
-   in a free list for their size, or are cut again for smaller ones. When many of them wait and none
-   fits, neighbours are joined. All memory returns to the allocator when the system is freed. */
+/* The memory allocator of one system. Small blocks have fixed size classes and are carved from
+   slabs. A freed block goes on the free list for its class, and can be split to satisfy a smaller
+   request. When much memory is free but no block fits, adjacent free blocks are coalesced. All
+   memory is returned to the underlying allocator when the system is freed. */
 #include "dol_inner.h"
 
 #include <assert.h>
@@ -8,12 +9,12 @@
 /* If DOL_CHUNK is 0, every block is allocated separately, so that memory checkers notice every
    misuse. */
 enum { SLAB = DOL_CHUNK > 0 ? 1 << 15 : 0, MOST_IN_SLAB = SLAB / 4 };
-/* A new slab is this part of the heap, so that not much of a small heap is unused. */
+/* A new slab is 1/PART of the heap's size, so that a small heap wastes little memory. */
 enum { PART = 32 };
-/* The first classes, whose blocks have all multiples of DOL_LEAST_BLOCK bytes. */
+/* The number of small size classes, one for each multiple of DOL_LEAST_BLOCK bytes. */
 enum { EVEN = DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK, WORD = 64 };
 
-/* Neighbours are joined only if this part of the heap waits in free lists. */
+/* Free blocks are coalesced only if at least 1/WASTE of the heap is in free lists. */
 enum { WASTE = 4 };
 
 /* The header of memory that came from the allocator. */
@@ -110,7 +111,7 @@ static void add_memory(dol_Heap *heap, char *from, size_t size)
 /* Returns the class of the smallest free blocks that are larger than those of `class`, or 0. */
 static unsigned larger_class(const dol_Heap *heap, unsigned class)
 {
-    unsigned from = class + 2; /* nobody needs a rest of DOL_LEAST_BLOCK bytes */
+    unsigned from = class + 2; /* a remainder of DOL_LEAST_BLOCK bytes is useless */
     for (unsigned i = from / WORD; i < EVEN / WORD; i++) {
         uint64_t some = heap->some[i] & (i == from / WORD ? UINT64_MAX << from % WORD : UINT64_MAX);
         if (some)
@@ -123,7 +124,7 @@ static unsigned larger_class(const dol_Heap *heap, unsigned class)
 }
 
 /* Returns a free block, or NULL if none is large enough. The blocks of lists have many slightly
-   different sizes, so larger ones are cut. Otherwise much memory would wait for the right size. */
+   different sizes, so larger blocks are split. Otherwise much free memory would never be reused. */
 static void *reuse(dol_Heap *heap, unsigned class)
 {
     if (heap->waiting[class])
@@ -136,8 +137,8 @@ static void *reuse(dol_Heap *heap, unsigned class)
     return block;
 }
 
-/* Joins free blocks that are neighbours. Returns false if this would hardly help. It takes time
-   only in proportion to what was freed since the last time. */
+/* Coalesces adjacent free blocks. Returns false if that is unlikely to help. The cost is
+   proportional to the memory freed since the last coalescing. */
 static bool join(dol_Heap *heap)
 {
     if (heap->loose < heap->used / WASTE || heap->given < 4 * heap->loose)
@@ -160,7 +161,7 @@ static bool join(dol_Heap *heap)
     return true;
 }
 
-/* Begins a new slab. The rest of the latest one becomes a free block. */
+/* Starts a new slab. The remainder of the previous slab becomes a free block. */
 static bool add_slab(dol_Heap *heap, size_t room)
 {
     size_t size = heap->used / PART & ~(size_t)(DOL_LEAST_BLOCK - 1);

@@ -1,9 +1,9 @@
 /* Checks the laws of a system when a method that may change it returns to code outside of the
-   system, and when a function that makes a system returns. A parameter ranges over the values of
-   its type that occur in the state before and after the call (domain.c). If the state is known to
-   have been lawful, only what the call has changed is tried. The memory for a check (the state
-   before, the values, what a law computes) is in a separate region, which is freed after the
-   check. */
+   system, and when a function that constructs a system returns. A parameter ranges over the values
+   of its type that occur in the state before and after the call (domain.c). If the previous state
+   is known to satisfy the law, only the values that the call changed are checked. The memory for a
+   check (the state before, the values, what a law computes) is in a separate region, which is freed
+   after the check. */
 #include "dol_tree.h"
 
 void dol_context_set_laws(dol_Context *ctx, bool checked)
@@ -19,8 +19,8 @@ static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws)
     return f;
 }
 
-/* What the checks need of the state before the call. Laws without parameters that refer to only one
-   state need nothing. */
+/* How much of the pre-call state the law checks need. Laws that have no parameters and do not use
+   `old` need none of it. */
 typedef enum Need { NOTHING, ALL_BUT_ITEMS, EVERYTHING } Need;
 
 static Need need_of(const dol_Laws *laws)
@@ -43,8 +43,8 @@ static dol_Region *enter(dol_Context *ctx)
     return before;
 }
 
-/* After a check, the outermost frame frees the memory of all checks. A law may itself make a system
-   or change one, whose laws are then checked in the same memory. */
+/* After a check, the outermost frame frees the memory of all checks. A law may itself create or
+   modify a system, whose laws are then checked in the same memory. */
 static inline void free_checks(dol_Inner *inner)
 {
     if (inner->law_frames || inner->region == &inner->law_memory)
@@ -77,7 +77,7 @@ static bool offset_of(const dol_Inner *inner, const dol_Type *type, const void *
     return true;
 }
 
-/* Whether the call has changed items of lists in place that are members of the value. */
+/* Whether the call has edited, in place, any list that is a member of the value. */
 static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *value)
 {
     if (!(t->flags & DOL_POINTS) || ctx->inner->last_edit == SIZE_MAX)
@@ -231,8 +231,8 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* The check of a law with parameters. If it has only one, its values are sorted only when the law
-   fails for one of them. */
+/* The state of checking a law with parameters. With a single parameter, the values are sorted only
+   if the law fails for one of them. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
@@ -260,7 +260,7 @@ static const void **in_order(const Trial *t)
     return find_breach(t->ctx, t->law, values, t->before, t->after);
 }
 
-/* Reports the first value in order that violates the law or traps. */
+/* Reports the smallest value for which the law is false or traps. */
 static void trap_in_order(dol_Context *ctx, const void *trial)
 {
     const Trial *t = trial;

@@ -108,7 +108,8 @@ static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size
     return is_in_heap(l) ? len > dol_leaf_room(LEAF_BYTES, size) : tail > MOVED_AT_MOST;
 }
 
-/* Its nodes get room to spare, as those of a map do, because the list is being changed. */
+/* Converts a list to a tree. The nodes get spare capacity, like those of a map, because the list is
+   being modified. */
 static void make_tree(dol_Context *ctx, void *list, size_t size)
 {
     dol_List l = dol_list_load(list);

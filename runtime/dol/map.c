@@ -11,7 +11,7 @@
    function has returned. So the cache knows only lists that belong to the running call or to its
    system, and refers to no key but those in these lists. */
 
-/* Whether nothing but the running call can change or free the list. */
+/* Whether only the running call can modify or free the list. */
 static bool is_ours(const dol_Context *ctx, dol_List l)
 {
     const Call *call = ctx->inner->call;
@@ -47,7 +47,7 @@ static inline const dol_Type *key_of(const dol_Type *type)
     return type->kind == DOL_KIND_MAP ? type->key : type->elem;
 }
 
-/* Whether a key is that of an entry, if the entry holds it (see keep_key). */
+/* Whether `key` equals the key that is stored inline in a cache entry (see keep_key). */
 static inline bool is_held(const Sought *s, const char *key)
 {
     if (s->tag_at != UINT32_MAX && dol_half_word_at(key + s->tag_at) != s->tag)
@@ -69,7 +69,7 @@ static inline bool is_held(const Sought *s, const char *key)
                                     : s->kind == SOUGHT_NOTHING;
 }
 
-__attribute__((unused)) /* without DOL_VERIFY */
+__attribute__((unused)) /* unused without DOL_VERIFY */
 static bool
 is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
 {
@@ -83,7 +83,7 @@ is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
 }
 
 /* Returns the result of look_up for a key in the cache. The item is probably read or changed next,
-   so the root remembers its leaf. */
+   so its leaf is cached in the root. */
 static inline int64_t use(const Find *known, dol_List l)
 {
     if (known->leaf)
@@ -91,9 +91,9 @@ static inline int64_t use(const Find *known, dol_List l)
     return known->index;
 }
 
-/* Makes an entry independent of memory that belongs to others. It holds a number, or the first and
-   the last eight bytes of a text of up to 16 bytes. Any other key refers to the item that was
-   found; if there is none, the entry cannot be used. */
+/* Makes a cache entry independent of the caller's memory. A number, or a string of up to 16 bytes,
+   is stored inline. For any other key, the entry points to the item that was found; if no item was
+   found, the entry is marked unusable. */
 static void keep_key(Find *f, const char *found)
 {
     Sought *s = &f->key;
@@ -129,7 +129,7 @@ static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_Lis
     return at->index;
 }
 
-/* The same as look_up for a key that no entry holds. */
+/* The slow path of look_up, for a key that is not stored inline in any cache entry. */
 static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
                                       const void *wanted, int64_t least)
 {
@@ -250,7 +250,7 @@ bool dol_set_remove(dol_Context *ctx, const dol_Type *set, void *s, const void *
 
 typedef enum Wanted { ONLY_A = 1, ONLY_B = 2, BOTH = 4 } Wanted;
 
-/* Walks both sets in order. An element that is in both is taken from `a`. */
+/* Merges two sets in key order. An element that is in both is taken from `a`. */
 static void combine(dol_Context *ctx, const dol_Type *elem, dol_List a, dol_List b, unsigned wanted,
                     void *out)
 {

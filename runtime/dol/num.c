@@ -32,7 +32,7 @@ static bool divide(uint64_t a, uint64_t b, uint64_t c, Quotient *q)
     multiply(a, b, &rest, &low);
     if (rest >= c)
         return false;
-    if (rest == 0) { /* the product of most numbers takes one word */
+    if (rest == 0) { /* most products fit in one word */
         q->quotient = low / c;
         q->remainder = low % c;
         return true;

@@ -1,14 +1,14 @@
 /* Serialises values to bytes. The format is smaller and faster than JSON. It is canonical: equal
    values have equal bytes, so a signature of the bytes is a signature of the value.
-   docs/dol/reference/c.md describes it in "Values as bytes". The bytes to be read are not trusted:
+   docs/dol/reference/c.md describes it in "Binary encoding". The bytes to be read are not trusted:
    every length is compared with the number of remaining bytes before memory is allocated, and each
    value has only one valid encoding. */
 #include "dol_inner.h"
 
 enum {
-    USUAL = 256,        /* bytes of most values */
-    RESERVED = 1 << 12, /* bytes that a list gets before its items are read */
-    LARGEST_NUMBER = 10 /* bytes of an integer */
+    USUAL = 256,        /* initial buffer size; enough for most values */
+    RESERVED = 1 << 12, /* bytes reserved for a list before its items are read */
+    LARGEST_NUMBER = 10 /* maximum encoded size of an integer */
 };
 #define NAN_32 UINT32_C(0x7fc00000)
 #define NAN_64 UINT64_C(0x7ff8000000000000)
@@ -44,8 +44,7 @@ static inline char *make_room(Text *t, char *at, size_t n)
     return dol_text_grow(t, n);
 }
 
-/* Writes seven bits in each byte, the low ones first. All bytes but the last have the high bit
-   set. There must be room for LARGEST_NUMBER bytes. */
+/* Writes an unsigned LEB128 integer. The buffer must have space for LARGEST_NUMBER bytes. */
 static inline char *pack_u64(char *at, uint64_t v)
 {
     for (; v >= 0x80; v >>= 7)
@@ -54,13 +53,14 @@ static inline char *pack_u64(char *at, uint64_t v)
     return at;
 }
 
-/* Writes 0, -1, 1, -2, … as 0, 1, 2, 3, …, so that small numbers of either sign are short. */
+/* Writes a signed integer in zigzag encoding (0, -1, 1, -2, … become 0, 1, 2, 3, …), so that small
+   numbers of either sign are short. */
 static char *pack_i64(char *at, int64_t v)
 {
     return pack_u64(at, ((uint64_t)v << 1) ^ (v < 0 ? UINT64_MAX : 0));
 }
 
-/* Compilers make one instruction of this. */
+/* Writes four bytes in little-endian order. Compilers reduce this to one instruction. */
 static inline char *pack_four(char *at, uint32_t bits)
 {
     const unsigned char bytes[] = {(unsigned char)bits, (unsigned char)(bits >> 8),
@@ -85,7 +85,7 @@ static inline char *pack_string(Text *t, char *at, const dol_String *s)
 
 static char *pack(Text *t, char *at, const dol_Field *f, uint32_t count, const char *value);
 
-/* Writes items of the type UInt8. Signatures are lists of them, and there are many. */
+/* The fast path for lists of UInt8, which are common because they represent signatures. */
 static char *pack_bytes(Text *t, char *at, const char *bytes, size_t n)
 {
     size_t low = count_low_bytes(bytes, n);
@@ -184,7 +184,7 @@ typedef struct Bytes {
     dol_Context *ctx;
     const char *start, *end;
     uint32_t depth;
-    bool valid; /* all values so far meet their constraints */
+    bool valid; /* all values so far satisfy their constraints */
 } Bytes;
 
 DOL_NORETURN DOL_COLD static void fail(const Bytes *b, const char *at, const char *why)

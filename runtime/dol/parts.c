@@ -1,9 +1,9 @@
-/* Computes sums, extremes and quantifiers for laws. The result for a list follows from the results
-   for its parts (compiler/hir/pass_parts.c), so results are cached with the nodes of trees. Those
-   of a stored node stay valid until it is edited in place (edit.c). Then only the results at the
-   root are kept, and only those that follow from the old ones and from the changed items. A node
-   that the running call made may still change. Its results are cached only while laws are checked,
-   and the first change after that discards them (tree.c). */
+/* Computes sums, minima, maxima and quantifiers for laws incrementally. The result for a list is
+   combined from the results for its slices (compiler/hir/pass_parts.c), so results are cached in
+   the nodes of trees. The results of a stored node remain valid until the node is edited in place
+   (edit.c). After that, only the root keeps results, and only those that can be updated from the
+   old result and the changed items. A node that the running call allocated may still change, so its
+   results are cached only during law checks, and the next modification discards them (tree.c). */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -31,7 +31,7 @@ typedef union Result {
 struct Kept {
     struct Kept *next;
     const void *part; /* the function that computed it */
-    bool known;       /* `result` is that of the stored node, as it was before the running call */
+    bool known;       /* `result` is valid for the node as it was before the call */
     bool updated;     /* it can be updated when items change */
     Result result;
     Total newer; /* an edited root: the result after `edits` edits in the call `call` */
@@ -40,7 +40,7 @@ struct Kept {
     uint64_t n, numbers[]; /* the arguments besides the list */
 };
 
-/* What is computed, and of which list. */
+/* An aggregate to compute, and the list to compute it over. */
 typedef struct Parts {
     dol_Context *ctx;
     const void *given;    /* the whole list, or a tuple that begins with it */
@@ -52,13 +52,14 @@ typedef struct Parts {
     bool expected; /* what `test` returns for a part that passes */
     bool failed;   /* a partial sum overflows, so the whole list is summed again */
     /* find_tree sets the following. */
-    const void *key; /* of the results in the cache */
+    const void *key; /* the cache key of the results */
     Head *root;
     size_t step;
     uint64_t n, numbers[MOST_NUMBERS];
 } Parts;
 
-/* An initialiser would also clear the rest, which takes longer than many sums do. */
+/* Sets the fields one by one, because zeroing the whole struct would take longer than many sums
+   do. */
 static inline void begin(Parts *p, dol_Context *ctx, const void *given, const dol_Type *type,
                          How how, dol_PartValue *value)
 {
@@ -103,9 +104,9 @@ static struct Kept *find(const Parts *p, const Head *h)
     return k;
 }
 
-/* Whether results can be subtracted. Then the result of a changed block follows from that of the
-   block from which it was copied and from the items that differ, so blocks near the leaves need no
-   results of their own. */
+/* Whether the aggregate is invertible. If it is, the result for a modified block can be computed
+   from the result for its original and the items that differ, so blocks near the leaves need no
+   cached results. */
 static bool can_subtract(const Parts *p)
 {
     return p->how == SUM || p->how == TEST;
@@ -152,8 +153,8 @@ static void keep(const Parts *p, Head *h, Result result)
     k->known = true;
 }
 
-/* Keeps the result of an edited root until the end of the call or the next edit. `k` is the entry
-   for it, if there is one. */
+/* Caches the result for an edited root until the next edit or the end of the call. `k` is the
+   existing cache entry, or NULL. */
 static inline void keep_newer(const Parts *p, struct Kept *k, Total result)
 {
     if (!p->ctx->inner->in_laws)
@@ -225,8 +226,8 @@ static void add(Result *a, Result b)
     a->total = plus(a->total, b.total);
 }
 
-/* Appends the sum b to the sum a. In both, `least` is at most 0, `most` is at least 0, and the sum
-   lies between them. */
+/* Appends the partial sum b to a. In each, the minimum prefix sum is at most 0, the maximum is at
+   least 0, and the total lies between the two. */
 static void go_on(Parts *p, Result *a, Result b)
 {
     int64_t sum = a->span.sum;
@@ -260,14 +261,14 @@ static void join(Parts *p, Result *a, Result b)
     }
 }
 
-/* Whether the other parts need not be computed. A test ends with the first part that fails, as a
-   loop would, because the parts after it might trap. */
+/* Whether the remaining slices can be skipped. Like a loop, a test stops at the first slice that
+   fails, because later slices might trap. */
 static bool is_decided(const Parts *p, const Result *r)
 {
     return p->failed || (p->how == TEST && r->total.low);
 }
 
-/* `given` is a list, or a tuple of one and of numbers. */
+/* Runs the callback on one slice. `given` is a list, or a tuple of a list and numbers. */
 static Result compute(const Parts *p, const void *given)
 {
     Result r = {{0, 0}};
@@ -312,7 +313,7 @@ static void add_children(Parts *p, Result *r, const Head *h, uint32_t from, uint
         join(p, r, of_node(p, dol_children(h)[i]));
 }
 
-/* Returns what the result of a node was when the call began. */
+/* Returns the result for a node as it was at the start of the call. */
 static Result of_old(Parts *p, Head *h)
 {
     if (!dol_is_edited(p->ctx, h))
@@ -380,7 +381,7 @@ static void compare_children(Parts *p, const Head *was, const Head *h, Result *g
     add_children(p, come, h, same, n);
 }
 
-/* The same as of_items for a sum. It is quicker. */
+/* A faster version of of_items for sums. */
 static inline Total sum_of(const Parts *p, const void *items, uint32_t count)
 {
     dol_List l = {(void *)(uintptr_t)items, count, 0};
@@ -392,8 +393,9 @@ static inline Total sum_of(const Parts *p, const void *items, uint32_t count)
     return (Total){sum, 0};
 }
 
-/* Updates the sum over a tree. The order of the leaves makes no difference to it, so they need not
-   be looked for in the tree. The old sum must fit in 64 bits, so that each of its parts does. */
+/* Updates the sum over a tree from the changed items. Addition is commutative, so the changed
+   leaves need not be located in the tree. The old sum must fit in 64 bits, so that all of its
+   partial sums do. */
 static inline Total update_sum(const Parts *p, Total before)
 {
     const Difference *d = dol_tree_difference(p->ctx, p->root, p->step);
@@ -432,13 +434,13 @@ static Result of_node(Parts *p, Head *h)
         before = find(p, h->origin);
     Result r =
         is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
-    /* After a decision, some children may have been skipped. */
+    /* If the result was decided early, some children may have been skipped. */
     if (h->height ? !is_decided(p, &r) : !can_subtract(p))
         keep(p, h, r);
     return r;
 }
 
-/* A root that is edited keeps the results that can be subtracted, and updates them. */
+/* Returns the result for an edited root, which keeps its invertible results and updates them. */
 static inline Total of_edited_root(Parts *p)
 {
     Head *h = p->root;
@@ -479,7 +481,7 @@ static Result of_all(Parts *p)
     return r;
 }
 
-/* The same as of_all for results that can be subtracted. */
+/* Like of_all, for invertible aggregates. */
 static Total total_of_all(Parts *p)
 {
     dol_Inner *inner = p->ctx->inner;
@@ -528,7 +530,7 @@ int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type
     return whole(&p).span.sum;
 }
 
-__attribute__((unused)) /* without DOL_VERIFY */
+__attribute__((unused)) /* unused without DOL_VERIFY */
 static bool
 is_extreme(const Parts *p, const Result *r)
 {

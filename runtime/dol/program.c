@@ -1,5 +1,5 @@
-/* Calls functions of modules by name with JSON, and keeps the system that the latest constructor
-   has made. */
+/* Calls functions by name with JSON arguments, and keeps the system that the last constructor
+   returned. */
 #include "dol_inner.h"
 
 static bool is_state(const dol_Program *p, const dol_Type *type)

@@ -1,6 +1,6 @@
-/* Reads JSON and reports errors with their place. There is a fast path for JSON as programs write
-   it: fields in the order of the type, strings without escapes, and numbers of at most nineteen
-   digits. The slow path reads everything else and reports all errors. */
+/* Reads JSON and reports errors with their location. There is a fast path for JSON as programs
+   write it: fields in the order of the type, strings without escapes, and numbers of at most
+   nineteen digits. The slow path reads everything else and reports all errors. */
 #include "dol_inner.h"
 
 enum { NESTING = DOL_JSON_NESTING };
@@ -71,7 +71,7 @@ static inline void expect(Reader *r, char c)
         fail_expected(r, c);
 }
 
-/* Fails if the nesting is too deep. At the greatest depth, only empty brackets are allowed. */
+/* Fails if the nesting is too deep. At the maximum depth, only empty brackets are allowed. */
 DOL_COLD static void check_depth(Reader *r)
 {
     skip_space(r);
@@ -154,8 +154,8 @@ static void read_escape(Reader *r, Text *t)
     dol_text_char(t, high);
 }
 
-/* Whether none of eight bytes is a quote, a backslash, a control character or outside of ASCII.
-   Such a byte may make the bytes above it look like one, too, but never hides one. */
+/* Whether none of eight bytes is a quote, a backslash, a control character or outside of ASCII. The
+   word-at-a-time test can flag extra bytes after a special byte, but never misses one. */
 static inline bool all_plain(const char *p)
 {
     const uint64_t ones = UINT64_C(0x0101010101010101);
@@ -174,7 +174,8 @@ static inline const char *skip_plain(const char *p, const char *end)
     return p;
 }
 
-/* Reads a string. The result is part of the input, or new if the string contains escapes. */
+/* Reads a string. The result points into the input, or is newly allocated if the string contains
+   escapes. */
 static dol_String read_text(Reader *r, bool *is_new)
 {
     if (!take(r, '"'))

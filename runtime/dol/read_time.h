@@ -1,4 +1,4 @@
-/* Reads points in time and durations from text, in milliseconds. libdol and the compiler share this
+/* Reads timestamps and durations from strings, in milliseconds. libdol and the compiler share this
    file, so data are read in the same way everywhere. */
 #ifndef DOL_READ_TIME_H
 #define DOL_READ_TIME_H

@@ -1,20 +1,20 @@
-/* Reuses memory during a call. A loop knows which variables it changes that exist outside of it.
-   Only these can refer to memory that was allocated since the loop began. When that has become much
-   memory, what they refer to is moved to a new chunk, and all other memory since then is freed.
+/* Reclaims memory during a loop, as a compacting collector. The roots are the variables declared
+   outside the loop that the loop modifies; only they can refer to memory allocated since the loop
+   started. When that memory has grown large, the reachable values are moved to a new chunk and the
+   rest is freed.
 
-   A first walk from the variables marks the memory in use, in a bitmap with one bit for each GRAIN
-   bytes, and notes the address of every pointer to it. Then the new address of a byte follows from
-   the number of marked grains before it. So strings that overlap still do so afterwards, and values
-   that share memory still share it.
+   The mark phase records the live memory in a bitmap with one bit per GRAIN bytes, and collects the
+   address of every pointer to it. The new address of a byte is then computed from the number of
+   marked grains before it. This preserves overlap between strings and sharing between values.
 
-   Older memory never moves. It is only searched for pointers to newer memory, since the loop may
-   have changed it. Blocks of the stored state have no such pointers (store.c), except for those
-   that were changed in place (edit.c). */
+   Older memory never moves, but it is scanned for pointers to newer memory, because the loop may
+   have modified it. Blocks of the stored state contain no such pointers (store.c), unless they were
+   edited in place (edit.c). */
 #include "dol_tree.h"
 
 #include <assert.h>
 
-enum { GRAIN = 8, WORD = 64 };   /* bytes for one bit, bits in one word */
+enum { GRAIN = 8, WORD = 64 };   /* bytes per mark bit; bits per word */
 enum { LARGE_BUFFER = 1 << 20 }; /* larger ones are freed after use */
 
 enum { LEAST = DOL_REUSE_AFTER, ALWAYS = LEAST == 0 };
@@ -33,7 +33,7 @@ typedef struct Marks {
 
 /* Values that are still to be searched for pointers. */
 typedef struct Todo {
-    const dol_Type *type; /* with `items`, of the list, set or map */
+    const dol_Type *type; /* if `items` is set, the type of the collection */
     char *at;
     uint32_t count;
     bool items;
@@ -187,7 +187,8 @@ static void search_edits(Reuse *r)
     }
 }
 
-/* Values may be nested deeply, so this does not call itself for the items of lists. */
+/* Values may be nested deeply, so list items are put on a work list instead of being visited
+   recursively. */
 static void search_all(Reuse *r, const dol_Live *live, size_t count)
 {
     Buffer *todo = &r->ctx->inner->todo;
@@ -224,8 +225,8 @@ static size_t number_marks(Reuse *r)
     return n * GRAIN;
 }
 
-/* Changes the pointer at `slot`. It may have been changed before, because a place can be found in
-   two ways. */
+/* Updates the pointer at `slot` to the new address. The pointer may have been updated already,
+   because a slot can be reached by two paths. */
 static void redirect(Reuse *r, void *slot)
 {
     const char *was;
@@ -293,7 +294,7 @@ static void free_parts(dol_Context *ctx, dol_Chunk *stop, const char *next)
     if (!stop)
         return;
     stop->next = (char *)(uintptr_t)next;
-    if (ALWAYS) /* then tests notice when something still refers to it */
+    if (ALWAYS) /* so that tests detect dangling pointers */
         memset(stop->next, 0xdd, (size_t)((char *)stop + stop->size - stop->next));
 }
 
@@ -319,8 +320,8 @@ static bool move(Reuse *r, size_t live, dol_Chunk *stop, const char *next)
     return true;
 }
 
-/* Returns the chunk in which the memory begins that the loop may free, and its address. Arguments
-   of effects stay where they are until the end of the call. */
+/* Returns the chunk that contains the start of the memory that the loop may free, and stores that
+   address in *next. The arguments of queued effects stay in place until the call ends. */
 static dol_Chunk *find_start(const dol_Inner *inner, const dol_Loop *loop, const char **next)
 {
     dol_Chunk *c = inner->region->chunks;
@@ -360,14 +361,15 @@ void dol_reuse(dol_Loop *loop)
         r.latest = r.parts;
         search_all(&r, loop->live, loop->count);
         live = number_marks(&r);
-        /* Values that are mostly in use stay where they are. */
+        /* Compaction is not worthwhile if most of the memory is live. */
         moved = (ALWAYS || live <= size / 2) && move(&r, live, stop, next);
     }
     if (inner->slots.cap > LARGE_BUFFER)
         dol_buffer_free(&inner->memory, &inner->slots);
     if (inner->marks.cap > LARGE_BUFFER)
         dol_buffer_free(&inner->memory, &inner->marks);
-    /* Loops that search much memory do so less often. This holds for the next loops, too. */
+    /* The more memory a collection scans, the longer the next one is delayed. The threshold carries
+       over to later loops. */
     size_t cost = 2 * (r.searched + live);
     cost = cost > ctx->patience / 2 ? cost : ctx->patience / 2;
     ctx->patience = (ALWAYS || cost < LEAST ? LEAST : cost) - (size_t)1;

@@ -1,4 +1,4 @@
-/* Finds keys in maps and sets, by binary search. Most keys are a number or a text inside a few
+/* Finds keys in maps and sets, by binary search. Most keys are a number or a string inside a few
    records, and are compared without their type descriptors. The branches of a tree hold the
    prefixes of keys, so a search reads hardly any key before it reaches the leaf. */
 #include "dol_tree.h"
@@ -6,8 +6,8 @@
 #define SIGN (UINT64_C(1) << 63)
 #define NARROW_SIGN (UINT64_C(1) << 31)
 
-/* Reads bytes as a number whose order is that of the bytes. Compilers make one or two instructions
-   of each function. */
+/* Big-endian loads, so that numeric order equals byte order. Each function compiles to one or two
+   instructions. */
 static inline uint64_t four_bytes(const char *s)
 {
     const unsigned char *b = (const unsigned char *)s;
@@ -22,7 +22,7 @@ static inline uint64_t eight_bytes(const char *s)
            (uint64_t)b[6] << 8 | b[7];
 }
 
-/* Returns the first eight bytes of a text as such a number. Zeros follow a shorter text. */
+/* Returns the first eight bytes of a string as a big-endian number, padded with zeros. */
 static inline uint64_t start_of_text(dol_String text)
 {
     const unsigned char *b = (const unsigned char *)text.data;
@@ -111,7 +111,7 @@ static inline int order_of_tag(const char *key, const Sought *wanted)
     return order_of_numbers(dol_half_word_at(key + wanted->tag_at), wanted->tag);
 }
 
-/* Compares the beginnings of two keys of the same case. */
+/* Compares the leading values of two keys that have the same variant tag. */
 static inline int order_of_start(const char *key, const Sought *wanted)
 {
     key += wanted->at;
@@ -209,7 +209,7 @@ static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought
     return lo;
 }
 
-__attribute__((unused)) /* without DOL_VERIFY */
+__attribute__((unused)) /* unused without DOL_VERIFY */
 static bool
 belongs_below(const Head *h, uint32_t k, const Sought *wanted)
 {
@@ -246,8 +246,8 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 
 /* ---- items ---- */
 
-/* The same as search_items for keys that are only a number, the first of which is at `key`. It has
-   no jumps that depend on them. */
+/* A branch-free version of search_items for keys that consist of one number. `key` points to the
+   first key. */
 static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char *key,
                                      uint32_t count, size_t step)
 {
@@ -264,8 +264,8 @@ static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char 
     return found == number ? (int64_t)at : -1 - (int64_t)(at + (found < number));
 }
 
-/* Whether a text is at most the wanted one. Texts of the same length and of 8 to 16 bytes, such as
-   most names, are compared without a jump. */
+/* Whether a string is less than or equal to the search key. Strings of equal length between 8 and
+   16 bytes, which includes most names, are compared without branching. */
 static inline bool is_at_most(dol_String text, const Sought *wanted)
 {
     if (text.len != wanted->text.len || text.len - 8 > 8)
@@ -274,7 +274,7 @@ static inline bool is_at_most(dol_String text, const Sought *wanted)
     return (first < wanted->number) | ((first == wanted->number) & (last <= wanted->last));
 }
 
-/* The same as search_numbers for keys that are only a text. */
+/* Like search_numbers, for keys that consist of one string. */
 static inline int64_t search_texts(const Sought *wanted, const char *key, uint32_t count,
                                    size_t step)
 {
@@ -314,8 +314,8 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 
 /* ---- trees ---- */
 
-/* The texts of a leaf lie elsewhere. If an item has another case, its bytes may be no address; that
-   does no harm. */
+/* Prefetches the string keys of a leaf, which are stored elsewhere. If an item is a different
+   variant, its bytes may not be a valid address, which is safe for a prefetch. */
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
@@ -326,8 +326,8 @@ static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step
     }
 }
 
-/* Whether a key belongs to the leaf in which an item was found lately. Programs often give
-   ascending numbers to new items and then work with the latest of them. */
+/* Whether a key belongs in the most recently accessed leaf. Programs often assign ascending ids to
+   new items and then work with the newest items. */
 static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
 {
     const Head *leaf = root->leaf;
@@ -336,10 +336,10 @@ static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size
     const char *first = dol_items(leaf), *last = first + (leaf->count - 1) * step;
     bool is_last = root->leaf_from + leaf->count == total;
     int from_first = order_of_key(first, wanted) <= 0, to_last = order_of_key(last, wanted) >= 0;
-    return from_first & (is_last | to_last); /* one jump, which is easy to predict */
+    return from_first & (is_last | to_last); /* one well-predicted branch */
 }
 
-/* Makes the root remember the leaf to which a key belongs. */
+/* Finds the leaf in which a key belongs, and caches it in the root. */
 static void find_leaf_for(const Sought *wanted, Head *root, uint64_t total, size_t step)
 {
     const Head *h = root;
@@ -380,7 +380,7 @@ int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void 
     return at + from;
 }
 
-/* Most short maps have keys that begin with a UInt64, which need not be prepared. */
+/* Most small maps have keys that start with a UInt64, which need no preprocessing. */
 int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
                        const void **item)
 {

@@ -28,8 +28,8 @@ typedef struct Store {
     dol_Context *ctx;
     dol_System *system;
     uint64_t first;
-    dol_String text;  /* the latest string that was copied to the system, */
-    const char *copy; /* and its copy */
+    dol_String text;  /* the last string copied into the system */
+    const char *copy; /* the copy of `text` */
 } Store;
 
 static void *add_blob(Store *s, const void *bytes, size_t size)
@@ -73,7 +73,7 @@ static bool is_reference(const dol_Type *t)
     return (t->kind >= DOL_KIND_STRING && t->kind <= DOL_KIND_MAP) || t->kind == DOL_KIND_FUN;
 }
 
-/* Whether two references lead to the same target. The items of a tree may have been inserted or
+/* Whether two references point to the same target. The items of a tree may have been inserted or
    removed in place. */
 static inline bool is_same(const dol_Type *t, const char *one, const char *other)
 {
@@ -106,7 +106,7 @@ static void each_own(Store *s, const dol_Field *f, uint32_t count, char *value, 
             theirs = NULL;
         dol_Parts p;
         const dol_Field *parts = dol_parts(t, ours, &p);
-        while (p.count && !(parts->type->flags & DOL_POINTS)) /* often that saves a call */
+        while (p.count && !(parts->type->flags & DOL_POINTS)) /* often saves a call */
             p.count--, parts++;
         if (p.count)
             each_own(s, parts, p.count, ours, theirs, visit);
@@ -123,7 +123,8 @@ static inline void each_in_value(Store *s, const dol_Type *t, char *value, const
         visit(s, t, value);
 }
 
-/* The same for `count` items of a list, set or map. `others` has as many, or is NULL. */
+/* Like each_own, for `count` items of a list, set or map. `others` is NULL or has the same number
+   of items. */
 static void each_in_items(Store *s, const dol_Type *t, char *items, const char *others,
                           uint32_t count, Visit *visit)
 {
@@ -241,8 +242,8 @@ static void keep_node(Store *s, const dol_Type *t, Head *h)
         each_in_items(s, t, dol_items(h), NULL, h->count, keep);
 }
 
-/* Copies a list from elsewhere to blocks in the memory of the system. A short one gets no more room
-   than it needs, because the next change copies it anyway. */
+/* Copies a list from elsewhere to blocks in the memory of the system. A short one gets no more
+   capacity than it needs, because the next change copies it anyway. */
 static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
 {
     size_t step = dol_step(t);
@@ -379,8 +380,8 @@ static void count_down(Store *s, const dol_Type *t, char *place)
     add_references(t, place, -1);
 }
 
-/* If both blocks of a pair stay, counts the references that they have in common. Those that only
-   the new one has were counted when they were stored. */
+/* If both blocks of a pair survive, increments the reference counts of everything that they both
+   reference. References that only the new block has were counted when they were stored. */
 static void settle_pair(Store *s, const Pair *p)
 {
     if (!p->was)
@@ -481,7 +482,7 @@ static inline void settle_edits(const Store *s)
             continue;
         if (r->root->kept)
             dol_settle_kept(s->system, r->root);
-        r->root->edited = 0; /* each root once */
+        r->root->edited = 0; /* visit each root only once */
     }
 }
 
@@ -536,8 +537,8 @@ static inline uintptr_t address_at(const char *bytes)
     return word;
 }
 
-/* Returns the first place from p on that is no reference, or one that has changed. The address and
-   the length come first in all references. */
+/* Returns the first place from `p` on that is either not a reference or a reference that has
+   changed. Every reference starts with an address and a length. */
 static inline const Place *skip_same(const Place *p, const char *was, const char *is)
 {
     for (; !p->inner; p++) {

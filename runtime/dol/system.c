@@ -12,7 +12,7 @@ static void ask_laws(dol_Context *ctx, void *type)
     dol_laws_of_parts(ctx, type, dol_state(ctx));
 }
 
-/* Makes a system during a call, which may be a call on another system. If this traps, dol_unwind
+/* Creates a system during a call, which may be a call on another system. If this traps, dol_unwind
    frees the new system. */
 static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
 {
@@ -29,7 +29,7 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     call->made = NULL;
 }
 
-/* Makes a system whose state is all zeros. The given state is then stored as a change. */
+/* Creates a system whose state is all zeros. The given state is then stored as a change. */
 static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
 {
     dol_System *s = dol_take(m, sizeof *s);
@@ -38,7 +38,7 @@ static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
     memset(s, 0, sizeof *s);
     s->heap.memory = *m;
     s->type = type;
-    s->calls = 4; /* nothing has been lent lately (edit.c) */
+    s->calls = 4; /* so that dol_has_lent is false initially */
     uint32_t places = dol_find_places(type, 0, NULL);
     size_t size = (type->size + sizeof(Place) - 1) / sizeof(Place) * sizeof(Place);
     s->state = dol_heap_take(&s->heap, size + (places + 1) * sizeof(Place));

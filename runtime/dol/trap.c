@@ -24,7 +24,7 @@ static void begin(dol_Context *ctx, dol_TrapKind kind, const char *at)
     e->kind = kind;
     e->name = kinds[kind].name;
     e->at = at;
-    /* If memory runs out while an error is recorded, the part that exists must suffice. */
+    /* If memory runs out while an error is being recorded, report the partial error. */
     if (ctx->inner->failing)
         dol_unwind(ctx);
     ctx->inner->failing = true;

@@ -1,6 +1,6 @@
 /* Large lists, maps and sets: a B+-tree of blocks. Its leaves hold the items in order, and its
-   branches tell how many items are below each child. If the `cap` of a list is DOL_TREE, its `data`
-   is the contents of the root.
+   branches store the number of items under each child. If the `cap` of a list is DOL_TREE, its
+   `data` is the contents of the root.
 
    Copies of a tree share the nodes that belong to the stored state of a system. So if edit.c cannot
    change a stored node in place, this file changes a copy of it and of the nodes above it. The old
@@ -9,7 +9,8 @@
 
 #include <assert.h>
 
-/* The room of new leaves in a tree of `len` items. Leaves of both sizes may be neighbours. */
+/* Returns the capacity of new leaves in a tree of `len` items. A tree can mix leaves of both
+   sizes. */
 static uint32_t leaf_room(Access access, uint64_t len, size_t step)
 {
     bool is_long = access == BY_INDEX && len * step >= LONG_LIST;
@@ -51,7 +52,7 @@ void dol_find_leaf(Head *root, uint64_t index, size_t size)
     dol_note_leaf(root, h, index - at, way);
 }
 
-__attribute__((unused)) /* without DOL_VERIFY */
+__attribute__((unused)) /* unused without DOL_VERIFY */
 static bool
 remembers(Head *root, uint64_t index)
 {
@@ -61,7 +62,7 @@ remembers(Head *root, uint64_t index)
     return leaf == root->leaf && from == root->leaf_from && way == root->way;
 }
 
-/* Returns the root, which remembers the leaf that holds the item. */
+/* Finds the leaf that contains the item, caches it in the root, and returns the root. */
 static inline const Head *root_with_leaf(dol_List list, uint64_t index, size_t size)
 {
     Head *root = dol_head(list.data);
@@ -102,7 +103,7 @@ static void note_child(Head *h, uint32_t k)
     note_change(h, k, h->count - k - 1);
 }
 
-/* Records that the children or items from k on change their places. */
+/* Records that the children or items from k on are shifted. */
 static void note_shift(Head *h, uint32_t k)
 {
     h->changed |= UINT64_MAX << (h->height ? k : 0);
@@ -142,7 +143,7 @@ static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, uint32_t 
     return h;
 }
 
-/* Gives a new node the contents of another. Returns how many bytes these have. */
+/* Copies the contents of a node to a new node. Returns the number of bytes copied. */
 static size_t copy_contents(Head *to, const Head *from, size_t step)
 {
     size_t size = from->height ? sizeof(Branch) : from->count * step;
@@ -152,7 +153,8 @@ static size_t copy_contents(Head *to, const Head *from, size_t step)
     return size;
 }
 
-/* Moves the items or children of a node, from `index` to its end, to the place `at`. */
+/* Moves the items or children of a node, from `index` to its end, to position `at` of the node
+   `to`. */
 static void move_rest(Head *to, uint32_t at, const Head *from, uint32_t index, size_t step)
 {
     size_t n = from->count - index;
@@ -168,7 +170,8 @@ static void move_rest(Head *to, uint32_t at, const Head *from, uint32_t index, s
     a->unread = true;
 }
 
-/* Sets the number of items or children of a node. The arrays of a branch are filled up. */
+/* Sets the number of items or children of a node. The arrays of a branch are padded to their full
+   length. */
 static void set_count(Head *h, uint32_t count)
 {
     h->count = count;
@@ -225,8 +228,8 @@ static void set_root(void *list, Head *root, uint32_t len)
     dol_list_store(list, l);
 }
 
-/* Returns the item if the leaf in which one was found lately contains it and may be changed. Then
-   the nodes above it have already been copied. */
+/* Returns the item if it is in the most recently accessed leaf and that leaf is writable. In that
+   case the leaf's ancestors have already been copied. */
 static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t index, size_t size)
 {
     Head *leaf = (Head *)(uintptr_t)root->leaf;
@@ -237,7 +240,8 @@ static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t inde
     return dol_at(dol_items(leaf), at, size);
 }
 
-/* Copies the nodes on the way to an item that cannot be changed in place, and returns the item. */
+/* Copies the nodes on the path to an item that cannot be modified in place, and returns the
+   item. */
 static DOL_APART void *copy_way(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     dol_List l = dol_list_load(list);
@@ -279,7 +283,7 @@ typedef struct Gap {
     size_t step;
     bool last; /* the item is appended, so nodes are not split in half */
     Access access;
-    uint32_t len; /* of the list */
+    uint32_t len; /* the length of the list */
     void *item;
 } Gap;
 

@@ -142,16 +142,16 @@ void dol_own_item(dol_Context *ctx, const dol_Type *t, void *item)
     own(ctx, f, p.count, item);
 }
 
-/* Whether a copy may share the list. Stored nodes that have several owners never change. */
+/* Whether a copy can share the list's storage. Stored nodes with several owners are immutable. */
 static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
 {
     return l->cap && dol_serial(l->data) == 0 && dol_running(ctx) &&
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
-/* Whether an edit in place could change a list that is shared. Only trees are edited. A list of one
-   block may contain a tree, or be a leaf of one: then the block has several owners, or the tree has
-   just shrunk to it, which counts as lending (dol_tree_close). */
+/* Whether an in-place edit could modify a shared list. Only trees are edited, but a single-block
+   list can contain a tree or be a leaf of one. If it is a leaf, either the block has several
+   owners, or the tree has just shrunk to that leaf, which counts as sharing (dol_tree_close). */
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);

@@ -1,4 +1,5 @@
-/* For tests: with DOL_VERIFY, libdol also computes everything in full and compares the results. */
+/* Self-checks for tests. With DOL_VERIFY, libdol repeats every incremental computation in full and
+   compares the results. */
 #include "dol_inner.h"
 
 #ifdef DOL_VERIFY

@@ -1,7 +1,7 @@
 /* libdol inside a WebAssembly module: its only context, its memory, and the functions that the host
-   calls. The back end reads the module that is linked from these files and libdol, adds the
-   program's functions and data, and removes functions that are never called. The static data of the
-   program begins at __heap_base, and the heap follows it: the back end overwrites dol_wasm_heap. */
+   calls. The back end loads the module linked from this directory and libdol, adds the program's
+   functions and data, and removes unused functions. The program's static data starts at
+   __heap_base. The heap follows that data, so the back end overwrites dol_wasm_heap. */
 #include "module.h"
 
 enum { PAGE = 65536 };
@@ -113,7 +113,7 @@ void dol_wasm_invoke(dol_System *system, const dol_Function *f, void *const *arg
         __builtin_trap(); /* the system has another type */
 }
 
-/* Calls a function that makes a system. */
+/* Calls a function that creates a system. */
 dol_System *dol_wasm_new(const dol_Function *f, void *const *args)
 {
     void *state = dol_wasm_alloc(f->result->size);
@@ -133,7 +133,7 @@ static void find_violations(dol_Context *ctx, void *data)
     c->found = dol_violations(ctx, c->type, c->value);
 }
 
-/* Returns the violations of a value, or NULL if it meets its constraints. */
+/* Returns the violations of a value, or NULL if it satisfies its constraints. */
 const dol_List_Violation *dol_wasm_check(const dol_Type *type, const void *value)
 {
     Check c = {type, value, {NULL, 0, 0}};
@@ -253,8 +253,8 @@ const char *dol_wasm_error_at(void)
     return dol_error(CTX)->at;
 }
 
-/* Makes the running call fail with this kind and message, because a host function has failed. This
-   ends with a trap. If no call is running, it returns. */
+/* Aborts the running call with a trap of this kind and message, because a host function has failed.
+   Returns only if no call is running. */
 void dol_wasm_abandon(dol_TrapKind kind, const char *message, size_t len)
 {
     dol_String said = {message, len};

@@ -1,5 +1,5 @@
 /* Makes the inline functions of libdol's headers callable. The WebAssembly back end of the compiler
-   calls them by their name in the header with "w" before it. */
+   calls them by their name in the header prefixed with "w". */
 #include "../dol/dol.h"
 
 #define WRAP(type, name, params, args) \

@@ -1,4 +1,4 @@
-/* Declarations that the files of this folder share. */
+/* Declarations that the files of this directory share. */
 #ifndef DOL_WASM_MODULE_H
 #define DOL_WASM_MODULE_H
 

@@ -1,10 +1,10 @@
-/* Contracts in ACSL (https://frama-c.com/acsl.html): what a condition returns, said in mathematical
-   numbers. Frama-C can prove that the C code does just that. */
+/* Generates ACSL contracts (https://frama-c.com/acsl.html) that specify the result of a condition
+   in mathematical arithmetic. Frama-C can prove that the C code satisfies them. */
 #include "emit/c/c.h"
 
 #include <string.h>
 
-/* A call that is replaced by what it returns. */
+/* An inlined call, which is replaced by the callee's return value. */
 typedef struct Inlined {
     const HExpr *call; /* NULL for the function itself */
     const struct Inlined *outer;
@@ -20,7 +20,7 @@ typedef struct Contract {
 
 enum { MOST_CALLS = 8 };
 
-/* Both return false if ACSL has no words for the expression. */
+/* Both functions return false if the expression cannot be expressed in ACSL. */
 static bool truth(const Contract *c, const Inlined *in, const HExpr *e);
 static bool term(const Contract *c, const Inlined *in, const HExpr *e);
 
@@ -73,7 +73,7 @@ static bool pair(const Contract *c, const Inlined *in, const HExpr *e, const cha
     return good;
 }
 
-/* Sums of floats are rounded, which ACSL cannot say in a few words. */
+/* Float sums are rejected, because their rounding has no concise form in ACSL. */
 static bool arithmetic(const Contract *c, const Inlined *in, const HExpr *e)
 {
     static const char *const signs[] = {

@@ -5,9 +5,9 @@
    descriptors, operations on instances, private functions, headers). The second appends that to the
    same buffer. Then the sections of the source file are assembled from it in a fixed order.
 
-   Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no
-   module: each file that needs one defines it under a guard of its own name, so that modules that
-   were compiled on different days can be used together. */
+   Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no module:
+   each file that needs one defines it under a guard of its own name, so that separately compiled
+   modules can be used together. */
 #ifndef DOLC_EMIT_C_C_H
 #define DOLC_EMIT_C_C_H
 
@@ -19,7 +19,7 @@
 
 /* ---- print.c: the printer ---- */
 typedef enum CMarkKind { C_OPEN, C_GROUP, C_CLOSE, C_BREAK, C_ASSIGN } CMarkKind;
-/* A place of the current line that matters if the line has to be broken. */
+/* A position in the current line that is relevant to line breaking. */
 typedef struct CMark {
     size_t at;      /* position in the line, after an opening bracket or before a closing one */
     uint32_t other; /* C_GROUP: index of the mark at its end; C_OPEN: the bracket around it */
@@ -28,27 +28,27 @@ typedef struct CMark {
     int level;      /* C_BREAK: 0 for a comma, otherwise the precedence of the operator */
 } CMark;
 /* C code under construction. Lines of more than 100 columns are broken when they end. There is one
-   blank line after a function, and there are never two blank lines. All zero when empty. */
+   blank line after a function, and there are never two blank lines. A zeroed CText is empty. */
 typedef struct CText {
     Out out;
     size_t line;  /* where the current line begins */
-    size_t start; /* what stands before it does not belong to the same part of the file */
-    CMark *marks; /* of the current line */
+    size_t start; /* start of the current section; earlier text belongs to other sections */
+    CMark *marks; /* the marks in the current line */
     uint32_t nmarks, capacity;
     uint32_t open; /* index of the innermost open bracket, plus 1; 0 if there is none */
     Out broken;    /* the lines into which the last long line was broken */
 } CText;
-/* Writes C code. A long line may later be broken at its commas, in its brackets and after " = ".
-   Names, and texts that contain such characters without that meaning, are written by c_put and %s,
-   which copy them. */
+/* Appends C code. A long line may later be broken at commas, inside brackets and after " = ". Use
+   c_put or %s for names and strings, which are copied verbatim and never broken. */
 void c_code(CText *o, const char *text);
-/* The same for the text before the next '%'. Returns the rest, which is empty if there is none. */
+/* Like c_code, but stops at the next '%'. Returns the rest of the string, which is empty if there
+   is no '%'. */
 const char *c_code_before_percent(CText *o, const char *text);
 static inline void c_put(CText *o, const char *text)
 {
     out_str(&o->out, text);
 }
-/* The same as c_code, for a format with %s, %u and %d. */
+/* Like c_code, with a format string that supports %s, %u and %d. */
 void c_printf(CText *o, const char *format, ...) __attribute__((format(printf, 2, 3)));
 static inline void c_blanks(CText *o, size_t n)
 {
@@ -62,7 +62,8 @@ void c_add(CText *o, const CText *text);
 void c_add_lines(CText *o, const char *lines); /* adds whole lines as they are */
 void c_cut(CText *o, size_t len);              /* removes the lines from position `len` on */
 void c_free(CText *o);
-/* Appends finished lines to a file, with one blank line or none between them and what it has. */
+/* Appends complete lines to a file, with at most one blank line between the existing content and
+   the new lines. */
 void c_join(Out *file, const char *lines, size_t len);
 
 typedef struct CType {
@@ -71,7 +72,7 @@ typedef struct CType {
     const char *desc;     /* the name of its descriptor */
     uint32_t unit;        /* the unit that defines it; NO_UNIT for instances and runtime types */
     uint32_t words;       /* number of scalars in it; large types are passed by pointer */
-    uint32_t size, align; /* in bytes, on targets where pointers and uint64_t have 8 */
+    uint32_t size, align; /* in bytes, on targets with 8-byte pointers and uint64_t */
     bool builtin;         /* the runtime declares it */
     bool by_pointer;      /* parameters of this type are pointers */
     bool is_enum;         /* variant without payload: a C enum */
@@ -85,7 +86,7 @@ typedef struct CFunc {
     bool recursive;  /* it can call itself, directly or not, so its depth is counted */
     bool wrapped;    /* has an outer function for depth, rollback or laws */
     bool untyped;    /* its parameter is a const void * (constraints) */
-    bool called;     /* it is untyped and called by functions that are defined before it */
+    bool called;     /* untyped, and called before its definition */
 } CFunc;
 
 /* Operations that a unit needs on a type, each a static inline function. */
@@ -106,7 +107,7 @@ typedef struct CUnit {
     const char *base;  /* path without suffix: "enr/core" */
     const char *cname; /* "enr_core" */
     const char *guard; /* "ENR_CORE" */
-    uint32_t group;    /* first unit of those that include each other; it defines the types */
+    uint32_t group;    /* first unit of its include cycle, which defines the types */
     bool grouped;      /* the group has more than one unit */
     bool *in_header;   /* by type id: defined by the header (or its group's) */
     bool *in_source;   /* by type id: instance that only the source needs */
@@ -144,10 +145,10 @@ typedef struct Cg {
     uint32_t nunits;
     uint32_t *unit_of_module; /* by position in hp->modules */
     Map by_name;              /* reserved C names: interned name -> the declaration that has it */
-    Map in_the_way;           /* declared names that equal a name which c_derived would generate */
+    Map in_the_way;           /* declared names that collide with a c_derived name */
     bool some_in_the_way;
     Map words;            /* cached results of c_word, by the address of the name */
-    Map local_names;      /* the same for variables */
+    Map local_names;      /* cached results of c_variable */
     CWords reserved[128]; /* by first letter */
     uint64_t derived[128];
     bool failed;
@@ -156,14 +157,14 @@ typedef struct Cg {
 } Cg;
 
 /* ---- emit.c ---- */
-/* Names and lays out everything. Returns false after it has reported an error. The native target
-   begins with this, too, because it has the same interface. */
+/* Assigns C names and layouts to the whole program. Returns false after reporting an error. The
+   native target also calls this function, because it has the same interface as the C target. */
 bool c_open(Cg *g, HProgram *p, const EmitOptions *options);
 void c_close(Cg *g);
 void c_headers(Cg *g, EmitFiles *files);
 
 /* ---- names.c ---- */
-void c_index_words(Cg *g); /* must be called before all others */
+void c_index_words(Cg *g); /* must be called before the other naming functions */
 const char *c_mangle(Cg *g, const char *dotted);
 /* The C name of a field or parameter: the name itself, with '_' appended if C or C++ reserves
    it. */
@@ -224,7 +225,7 @@ void c_emit_entry(Cg *g, CText *o, HType *map); /* the struct of key and value *
 void c_emit_forward(Cg *g, CText *o, HType *t); /* typedef struct X X; */
 /* Writes the row of a member in a table of fields. `member` is its path in the struct `owner`. */
 void c_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f, const char *member);
-/* Writes the name of a descriptor without `_type`, which the macros of dol.h append. */
+/* Writes a descriptor's name without the suffix `_type`, which the macros in dol.h append. */
 void c_stem(CText *o, const char *desc);
 void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t);
 
@@ -343,12 +344,12 @@ void c_emit_host_functions(Cg *g, CUnit *u, CText *o);
 void c_declare_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t);
-/* Whether f only returns a member that is shown in reports. Then the table names the member, and
-   the function is not written. (A member of type Bool could be a condition, too.) */
+/* Whether `f` only returns a member for a violation report. If so, the table refers to the member
+   directly and the function is not emitted. (A Bool member could also be a condition.) */
 bool c_is_member(const HFunc *f);
 
 /* ---- acsl.c ---- */
-/* Writes the contract of a function that returns a condition, if ACSL can say it. */
+/* Writes the contract of a function that returns a condition, if ACSL can express it. */
 void c_contract(Cg *g, CText *o, const HFunc *f, const char *const *locals);
 
 /* ---- laws.c ---- */
@@ -359,12 +360,12 @@ void c_emit_laws(Cg *g, CUnit *u, CText *o);
 
 /* ---- traits.c ---- */
 void c_claim_traits(Cg *g); /* reserves the names of the tables */
-/* Calls `visit` for each system and trait of which there is a table. */
+/* Calls `visit` for each system and trait that has a vtable. */
 typedef void CTraitFn(void *user, const HSystem *s, const HTrait *t);
 void c_each_trait(Cg *g, CTraitFn *visit, void *user);
 const char *c_trait_table(Cg *g, const HSystem *s, const HTrait *t); /* the name of the table */
-/* Returns the system's method for a signature of the trait, or NULL if there is none that fits a
-   table. */
+/* Returns the system's method for a signature of the trait, or NULL if there is none that can go in
+   a vtable. */
 HFunc *c_trait_method(Cg *g, const HSystem *s, const char *signature);
 void c_declare_traits(Cg *g, CUnit *u, CText *o);
 void c_emit_traits(Cg *g, CUnit *u, CText *o);

@@ -1,5 +1,5 @@
-/* Constraints: for each gene a fast function that returns a bool, and the tables from which the
-   full list of violations is made. */
+/* Constraints: for each gene a fast function that returns a bool, and the tables from which libdol
+   builds the full list of violations. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -138,8 +138,8 @@ static void part_of_table(CText *o, const char *table, uint32_t first, uint32_t 
     out_u64(&o->out, count);
 }
 
-/* The function for a shown Bool has the signature of a condition, so it gets a wrapper that stores
-   the result. */
+/* The getter for a Bool operand in a violation report has the signature of a condition, so it needs
+   a wrapper that stores the result. */
 static void bool_getter(Cg *g, CUnit *u, CText *o, HFunc *f)
 {
     const char *name = c_func(g, u, f);

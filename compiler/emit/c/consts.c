@@ -183,6 +183,6 @@ void c_define_const(Cg *g, CUnit *u, CText *o, HConst *c)
     c_code(o, c->owner ? "static " : "");
     c_printf(o, "const %s %s = ", c_type(g, u, c->type), g->consts[c->id]);
     c_add(o, &text);
-    c_code(o, c->owner ? ";\n" : ";\n\n"); /* defaults come before the table that names them */
+    c_code(o, c->owner ? ";\n" : ";\n\n"); /* defaults precede the table that refers to them */
     c_free(&text);
 }

@@ -142,8 +142,9 @@ static void slot(Fn *fn, const HExpr *e)
     c_code(fn->o, ")->value");
 }
 
-/* Writes a pointer to a place if a variable, a call or an item of a run is such a pointer. Returns
-   false if there is none, and the place itself must be written. */
+/* Writes an existing pointer to a place: a pointer variable, a call that returns a pointer, or the
+   cursor of a run. Returns false if there is no such pointer, in which case the caller must write
+   the place itself. */
 static bool existing_pointer(Fn *fn, const HExpr *e, bool change)
 {
     if (e->kind == HX_LOCAL && local_is_pointer(fn, e->local))
@@ -253,8 +254,8 @@ static void arguments(Fn *fn, HExpr *const *args, uint32_t n, const bool *refs)
     }
 }
 
-/* Calls a function whose result for a list follows from its results for parts of the list. libdol
-   combines them. */
+/* Calls an incremental aggregate, whose result for a list libdol combines from its results for
+   slices of the list. */
 static void call_in_parts(Fn *fn, const HExpr *e)
 {
     static const char *const names[] = {
@@ -482,7 +483,7 @@ static void infix(Fn *fn, const HExpr *left, const char *op, const HExpr *right,
     bool parens = level > mine, compares = mine == P_EQUAL || mine == P_ORDER;
     if (parens)
         c_code(fn->o, "(");
-    c_expr(fn, left, compares ? P_ADD : mine); /* compilers warn of a == b == c */
+    c_expr(fn, left, compares ? P_ADD : mine); /* compilers warn about a == b == c */
     c_infix(fn->o, op, mine);
     c_expr(fn, right, compares ? P_ADD : mine + 1);
     if (parens)

@@ -25,7 +25,8 @@ static const char *param_name(Cg *g, const HLocal *l)
     return c_stem_is(name, "self") ? arena_printf(g->arena, "%s_", name) : name;
 }
 
-/* True for functions that compute a value for a report, or a result for a part of a list. */
+/* Whether the function returns its result through a pointer, as report operands and incremental
+   aggregates do. */
 bool c_gives_by_pointer(const HFunc *f)
 {
     return (f->kind == HF_CONSTRAINT || hir_works_in_parts(f)) && f->result->kind != HT_BOOL;
@@ -62,7 +63,7 @@ static bool is_small(const HFunc *f)
 
 /* ---- signatures ---- */
 
-/* `locals` has the names inside the body, or is NULL in a declaration. */
+/* `locals` contains the variable names used in the body, or is NULL for a declaration. */
 static void signature(Cg *g, CUnit *u, CText *o, HFunc *f, bool inner, const char *const *locals,
                       const char *tail)
 {
@@ -143,8 +144,8 @@ static void note_unused(Fn *fn)
             c_printf(fn->o, "    (void)%s;\n", fn->locals[i]);
 }
 
-/* The outer function, which surrounds the actual body. A function needs one if it is recursive, if
-   its changes may be undone, or if it changes a system with laws. */
+/* The wrapper function around a body. A function needs a wrapper if it is recursive, if its changes
+   can be rolled back, or if it modifies a system that has laws. */
 typedef struct Wrapper {
     Cg *g;
     CUnit *u;

@@ -44,8 +44,8 @@ static void emit_holds(Cg *g, CUnit *u, CText *o, const HSystem *s, const HLaw *
     c_code(o, "};\n");
 }
 
-/* Writes what the law reads of the state, if that limits the values for which it is tried. Returns
-   the name of the table, or "NULL". */
+/* Writes the table of state members that the law reads, if libdol can use it to restrict the values
+   that it checks. Returns the name of the table, or "NULL". */
 static const char *emit_reads(Cg *g, CText *o, const HSystem *s, const HLaw *l, const char *name)
 {
     HLawReads reads = {0};

@@ -207,8 +207,8 @@ static void measure(Cg *g, HType *t)
         break;
     default: set_extent(c, (Extent){scalar_size(t->kind), scalar_size(t->kind), 1, false}); return;
     }
-    /* A type with fields may get more of them, which must not change the signatures of public
-       functions. */
+    /* Fields may be added to a declared type later, and that must not change the signatures of
+       public functions. */
     bool grows = t->kind == HT_RECORD ? t->origin == HR_GENE || t->origin == HR_SYSTEM
                                       : t->kind == HT_VARIANT && t->variant_origin == HV_ENUM;
     c->by_pointer = !c->is_enum && (grows || c->words > 2);

@@ -1,4 +1,4 @@
-/* Finds out what happens to the variables of a function, and chooses their names in C. */
+/* Analyses how the variables of a function are used, and chooses their C names. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -41,7 +41,7 @@ static void study_stmt(void *user, const HStmt *s)
         mark(user, s->set.place, LOCAL_CHANGED);
 }
 
-/* If an alias is changed, the place that it names is changed, too. */
+/* Modifying an alias also modifies the place that it refers to. */
 static void study_alias(void *user, const HStmt *s)
 {
     Fn *fn = user;

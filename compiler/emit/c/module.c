@@ -50,7 +50,8 @@ static const char *const titles[S_COUNT] = {
     [S_TABLES] = "Functions by name",
 };
 
-/* All texts are written into one buffer as they arise. At the end they are put into order. */
+/* All code is appended to one buffer as it is generated, and the slices are reordered into sections
+   at the end. */
 typedef struct Slice {
     size_t at, len;
 } Slice;
@@ -76,8 +77,8 @@ static void write_public(Cg *g, CUnit *u, CText *o)
     }
 }
 
-/* Whether only the descriptors of the unit refer to the function. It comes before them, so it needs
-   no prototype. */
+/* Whether the function is referenced only by the unit's descriptors. Such a function is defined
+   before the descriptors, so it needs no prototype. */
 static bool is_condition(const Cg *g, const CUnit *u, const HFunc *f)
 {
     return f->kind == HF_CONSTRAINT && c_info(g, f->locals.data[0]->type)->unit == u->id;
@@ -143,8 +144,8 @@ static void write_closures(Cg *g, CUnit *u, Parts *p, uint32_t *done)
     }
 }
 
-/* Writes the descriptors of instances, which are declared before anything uses them. `done` says
-   for each type whether that has happened. */
+/* Writes the descriptors of instances, which are declared before anything uses them. `done` records
+   the types that have already been written. */
 static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
@@ -220,9 +221,9 @@ static void write_part(Cg *g, CUnit *u, Parts *p, Section s, Writer *write)
     add_slice(g, p, s);
 }
 
-/* Rules for every function in the file and therefore also for inline functions in headers, because
-   gcc only inlines functions that were compiled by the same rules. Warnings about useless
-   comparisons are turned off, since the comparisons come from the specification. */
+/* Compiler pragmas for the file. They also cover inline functions in headers, because gcc only
+   inlines functions that were compiled with the same options. Warnings about tautological
+   comparisons are disabled, because those comparisons come from the specification. */
 static const char rules[] = "/* These settings give floats the same bits on every machine. */\n"
                             "#if defined __clang__\n"
                             "#pragma STDC FP_CONTRACT OFF\n"

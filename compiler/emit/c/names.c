@@ -282,8 +282,8 @@ static const char *keep(Cg *g, Out *o)
     return kept;
 }
 
-/* Whether the name is a valid C identifier, apart from `also`, so that no byte need be escaped.
-   Nearly all names are. */
+/* Whether the name consists only of C identifier characters and the character `also`, so that
+   nothing needs escaping. This is true of nearly all names. */
 static bool is_plain(const char *name, char also)
 {
     for (const char *p = name; *p; p++)
@@ -316,7 +316,7 @@ static const char *plain_word(Cg *g, const char *name)
 
 const char *c_word(Cg *g, const char *name)
 {
-    /* Many fields share a name, and each is looked up wherever it occurs. */
+    /* Cached, because many fields share a name and each is looked up at every use. */
     const char *known = map_get(&g->words, map_key(name));
     if (known)
         return known;
@@ -369,7 +369,7 @@ static void add_word(Out *o, const char *s, size_t n, bool argument)
     add_plain(o, s, n);
 }
 
-/* Appends '_' to a name that C reserves or that could be one of the runtime. */
+/* Appends '_' to a name that C reserves or that could collide with a name in libdol. */
 static const char *set_apart(Cg *g, const char *name)
 {
     bool taken = strncmp(name, "dol_", 4) == 0 || is_reserved(g, name);
@@ -420,8 +420,8 @@ static const char *derived_suffix(const Cg *g, const char *rest)
     return NULL;
 }
 
-/* Records names that look generated: a function "G.valid" has the name that the checker of G would
-   have. */
+/* Records declared names that look like generated names. For example, a function "G.valid" has the
+   name that G's validator would get. */
 static void note_derived(Cg *g, const char *cname)
 {
     for (const char *p = strchr(cname, '_'); p; p = strchr(p + 1, '_')) {
@@ -685,7 +685,8 @@ static void name_type(Cg *g, HType *t)
                                 : join(g, c->name, "type");
 }
 
-/* Whether dolc made the function. The program does not use its name, so the C name may change. */
+/* Whether the function is compiler-generated. The program never refers to its name, so its C name
+   is free to change. */
 static bool is_made(const HFunc *f)
 {
     return f->kind == HF_CLOSURE || f->kind == HF_CONSTRAINT || f->kind == HF_LAW ||

@@ -82,7 +82,7 @@ static void write(const Writer *w, const char *text)
     }
 }
 
-/* Writes the head of the function. `result` ends with a blank or the star of a pointer. */
+/* Writes the head of the function. `result` ends with a space or a '*'. */
 static void open_op(const Writer *w, const char *result, const char *params)
 {
     c_code(w->o, "\nstatic inline ");

@@ -1,5 +1,6 @@
-/* Copies, comparisons and checks of records and enumerations, written part by part. Only lists,
-   sets, maps and functions are left to libdol, which has to follow descriptors. */
+/* Generates field-by-field copy, comparison and validation code for records and enumerations. Only
+   lists, sets, maps and functions are delegated to libdol, which has to interpret type
+   descriptors. */
 #include "emit/c/c.h"
 
 /* The parts of one case of a type. A record has one case. */
@@ -44,7 +45,7 @@ static const char *member(const Case *c, uint32_t i)
                                       : c_payload(c->g, c->type, c->index, i);
 }
 
-/* Returns the member that tells the case. */
+/* Returns the name of the tag member. */
 static const char *tag_of(const HType *t)
 {
     return t->variant_origin == HV_OPTION ? "some" : t->variant_origin == HV_RESULT ? "ok" : "tag";

@@ -1,4 +1,4 @@
-/* Primitives: calls of the runtime and expressions of C. */
+/* Translates primitives to calls into libdol or to C expressions. */
 #include "emit/c/c.h"
 
 #include "emit/calls.h"
@@ -20,7 +20,7 @@ static const HExpr *arg(const HExpr *e, uint32_t i)
     return e->prim.args.data[i];
 }
 
-/* Writes f(a, b, …). `how` is that of RuntimeCall. */
+/* Writes f(a, b, …). `how` is as in RuntimeCall. */
 static void plain_call(Fn *fn, const HExpr *e, const char *name, int how)
 {
     bool context = how & CALL_CONTEXT;
@@ -46,7 +46,7 @@ static void typed_call(Fn *fn, const HExpr *e, const char *name, int how)
     plain_call(fn, e, text, how);
 }
 
-/* Writes arithmetic that wraps. Unsigned types that are at least as wide as int do so in C. */
+/* Writes wrapping arithmetic. In C, unsigned types at least as wide as int wrap natively. */
 static void wrapping(Fn *fn, const HExpr *e, const char *name, const char *op, int mine, int level)
 {
     HTypeKind k = e->type->kind;
@@ -54,7 +54,8 @@ static void wrapping(Fn *fn, const HExpr *e, const char *name, const char *op, i
         typed_call(fn, e, name, 0);
         return;
     }
-    /* A small constant, or a choice between such, has type int in C and would wrap like an int. */
+    /* A small constant, or a conditional between small constants, has type int in C and would
+       overflow like an int. */
     bool wide = k == HT_U32 || hir_is_place(arg(e, 0));
     c_code(fn->o, level > mine ? "(" : "");
     c_code(fn->o, wide ? "" : "(uint64_t)");
@@ -224,7 +225,7 @@ void c_prim(Fn *fn, const HExpr *e, int level)
         (call.style == CALL_VALUES ? plain_call : generic_call)(fn, e, call.name, call.how);
         return;
     }
-    switch ((int)e->prim.op) { /* int permits missing cases: see runtime_call */
+    switch ((int)e->prim.op) { /* the cast allows missing cases; see runtime_call */
     case HP_SQRT: float_call(fn, e, "sqrt"); return;
     case HP_FLOOR: float_call(fn, e, "floor"); return;
     case HP_CEIL: float_call(fn, e, "ceil"); return;

@@ -1,6 +1,6 @@
-/* The printer of C code. While text is added, it notes where the current line could be broken. When
-   the line ends and is too long, it is laid out again from these notes: a group that does not fit
-   is opened, and its items fill the following lines. */
+/* The pretty-printer for C code. As code is appended, the printer marks the possible break points
+   in the current line. If the finished line is too long, it is laid out again from those marks: a
+   bracketed group that does not fit is broken open, and its items fill the following lines. */
 #include "emit/c/c.h"
 
 #include <assert.h>
@@ -31,7 +31,8 @@ static void note_open(CText *o)
     o->open = o->nmarks;
 }
 
-/* Notes a closing bracket before it is written. Its partner may be in an earlier line. */
+/* Marks a closing bracket before it is written. The matching opening bracket may be on an earlier
+   line. */
 static void note_close(CText *o)
 {
     if (!o->open)
@@ -65,7 +66,7 @@ typedef struct Layout {
     const CMark *marks;
     Out *out;
     size_t column;
-    bool ascii; /* a byte is a column */
+    bool ascii; /* every byte is one column */
 } Layout;
 
 /* A part of the line, and the marks in it. */
@@ -74,7 +75,7 @@ typedef struct Part {
     uint32_t first, end;
 } Part;
 
-/* Counts columns. Bytes that continue a UTF-8 character take none. */
+/* Returns the width in columns. UTF-8 continuation bytes have no width. */
 static size_t width(const char *s, size_t n)
 {
     size_t columns = 0;
@@ -125,7 +126,7 @@ static uint32_t piece_end(const Layout *l, uint32_t i, uint32_t end, int level)
     return i;
 }
 
-/* Returns the level of the operators that bind least, or of commas. */
+/* Returns the lowest precedence level of any break point in [i, end). Commas have the lowest. */
 static int lowest_level(const Layout *l, uint32_t i, uint32_t end)
 {
     int level = INT_MAX;
@@ -206,7 +207,7 @@ static void open_groups(Layout *l, Part p, size_t indent, size_t after)
     }
 }
 
-/* Writes a part with several pieces, as many on a line as there is room for. */
+/* Writes a part with several pieces, filling each line. */
 static void fill(Layout *l, Part p, size_t indent, size_t after)
 {
     bool first = true, broken = false; /* broken: the last piece took several lines */
@@ -259,8 +260,9 @@ static void break_line(CText *o)
 
 /* ---- lines ---- */
 
-/* A function is followed by one blank line, and there are never two blank lines. Returns how many
-   blank lines are missing between a text and a line that begins with `next`: -1, 0 or 1. */
+/* A function is followed by one blank line, and there are never two blank lines. Returns the number
+   of blank lines to add between the existing code and a line that begins with `next`: -1, 0 or
+   1. */
 static int missing_blank(const char *text, size_t len, char next)
 {
     if (next == '\n')
@@ -289,7 +291,7 @@ static void end_line(CText *o)
 
 /* ---- writing ---- */
 
-/* Characters that mean something to the printer. */
+/* Characters that the printer treats specially. */
 static const bool special[256] = {
     ['\0'] = true, ['%'] = true, ['\n'] = true, [','] = true, ['='] = true, ['('] = true,
     [')'] = true,  ['['] = true, [']'] = true,  ['{'] = true, ['}'] = true,

@@ -1,4 +1,4 @@
-/* Loops over lists, sets and maps: two C loops, as hir/runs.c explains. */
+/* Emits a loop over a list, set or map as two nested C loops; see hir/runs.c. */
 #include "emit/c/c.h"
 
 bool c_find_runs(Fn *fn, HStmt *range, Loop *l)

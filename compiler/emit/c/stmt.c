@@ -184,7 +184,7 @@ static void negated(Fn *fn, const HExpr *cond)
     c_expr(fn, cond, P_UNARY);
 }
 
-/* Declares the record with which the loop reuses memory, if it does. */
+/* Declares the loop's dol_Loop, if the loop reclaims memory. */
 static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
 {
     if (!s->reuse)

@@ -1,4 +1,4 @@
-/* Comments, string literals, places. */
+/* Writes comments, string literals and source locations. */
 #include "emit/c/c.h"
 
 #include "util/utf8.h"

@@ -1,8 +1,8 @@
-/* Traits as tables: a struct of function pointers for each trait, and a constant of that type for
-   each system that implements it. So a program can work with any of these systems. The struct
-   follows from the methods of the systems. Like an instance, it belongs to no module, and every
-   header that needs it defines it under a guard. A trait whose methods use Self for more than the
-   state has no table. */
+/* Emits traits as vtables: a struct of function pointers for each trait, and a constant of that
+   type for each system that implements the trait. The struct is derived from the methods of those
+   systems. Like a generic instance, it belongs to no module, so each header that needs it defines
+   it inside an include guard. A trait whose methods use Self other than as the receiver has no
+   vtable. */
 #include "emit/c/c.h"
 
 #include <string.h>

@@ -186,7 +186,8 @@ static Kept keep_operand(WFunc *f, WSeq *seq, HExpr *e)
     return keep(f, seq, wasm_value(f, e), wasm_type(f->g, e->type));
 }
 
-/* Computes up to 32 bits: the exact result in 64 bits is checked against the range. */
+/* Emits checked arithmetic for types of up to 32 bits: computes the exact result in 64 bits, and
+   checks its range. */
 static WExpr narrow_arith(WFunc *f, HExpr *e, Op op)
 {
     HTypeKind k = e->type->kind;
@@ -218,8 +219,8 @@ static WExpr wide_add_sub(WFunc *f, HExpr *e, Op op)
     return finish(f, &seq, use(f, r), B(f)->TypeInt64());
 }
 
-/* Multiplies 64-bit integers. Factors of 32 bits have a product of 64 bits; libdol handles the
-   others. */
+/* Multiplies 64-bit integers. If both factors fit in 32 bits, the product cannot overflow; libdol
+   handles the other cases. */
 static WExpr wide_mul(WFunc *f, HExpr *e)
 {
     BinaryenType i64 = B(f)->TypeInt64();
@@ -259,7 +260,7 @@ WExpr wasm_mul_div(WFunc *f, HExpr *e)
     return finish(f, &seq, B(f)->If(M(f), small, fast, slow), i64);
 }
 
-/* Computes a quotient or remainder. The remainder of the least value by -1 is 0. */
+/* Computes a quotient or remainder. The remainder of the minimum value by -1 is 0. */
 static WExpr int_div(WFunc *f, HExpr *e, bool rem)
 {
     HTypeKind k = e->type->kind;
@@ -394,7 +395,7 @@ WExpr wasm_binary(WFunc *f, HExpr *e)
     return B(f)->Unreachable(M(f));
 }
 
-/* Computes -v, which traps for the least value. */
+/* Computes -v, which traps for the minimum value. */
 static WExpr negated(WFunc *f, WSeq *seq, HTypeKind k, Kept v, Span at)
 {
     bool wide = is_wide(k);
@@ -478,7 +479,7 @@ static WExpr f64_const(WFunc *f, double d)
     return B(f)->Const(M(f), B(f)->LiteralFloat64Bits((int64_t)bits));
 }
 
-/* Truncates a float. NaN and everything outside of (least - 1, greatest + 1) traps. */
+/* Truncates a float. NaN and values outside the open interval (min - 1, max + 1) trap. */
 static WExpr float_to_int(WFunc *f, HExpr *e, HTypeKind from, HTypeKind to)
 {
     const Binaryen *b = B(f);
@@ -550,7 +551,7 @@ WExpr wasm_abs(WFunc *f, HExpr *e)
     return finish(f, &seq, B(f)->Select(M(f), negative, minus, use(f, x), t), t);
 }
 
-/* Cuts a result to the width of its type. */
+/* Truncates a result to the width of its type. */
 static WExpr cut(WFunc *f, HTypeKind k, WExpr v)
 {
     switch ((int)k) {

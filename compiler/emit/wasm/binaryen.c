@@ -5,7 +5,7 @@
 #include <dlfcn.h>
 #include <string.h>
 
-/* Debian's file name has no version, others have one. */
+/* Debian's library has no version suffix; other distributions add one. */
 static const char *const library_names[] = {"libbinaryen.so", "libbinaryen.so.1",
                                             "libbinaryen.dylib", NULL};
 

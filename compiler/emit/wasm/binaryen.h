@@ -51,7 +51,7 @@ typedef struct Binaryen {
 } Binaryen;
 
 /* Fills in `b`. If the library or one of its functions is missing, returns false and sets *why to a
-   static text or one of dlerror. */
+   static string or a dlerror() message. */
 bool binaryen_load(Binaryen *b, const char **why);
 void binaryen_unload(Binaryen *b);
 

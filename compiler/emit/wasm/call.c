@@ -37,8 +37,8 @@ static const bool *refs_of(const WFunc *f, const HFunc *callee, uint32_t n)
     return refs;
 }
 
-/* Calls a function whose result for a list follows from its results for parts of the list. libdol
-   combines them. */
+/* Calls an incremental aggregate, whose result for a list libdol combines from its results for
+   slices of the list. */
 static WExpr call_in_parts(WFunc *f, HExpr *e, const WDest *to)
 {
     WGen *g = f->g;

@@ -1,5 +1,5 @@
-/* Constraints: a function for each record that says whether a value and its parts meet them, and
-   the tables from which libdol makes the full list of violations. */
+/* Constraints: a validation function for each record, and the tables from which libdol builds the
+   full list of violations. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>
@@ -49,7 +49,7 @@ static void constraint_of(WFunc *f, const HType *t, const HConstraint *c, WExpr 
     }
 }
 
-/* Makes the function that checks a value. Parts are checked first, because a constraint of the
+/* Generates the function that checks a value. Parts are checked first, because a constraint of the
    whole may rely on those of its parts. */
 static const char *check_function(WGen *g, HType *t)
 {

@@ -1,4 +1,5 @@
-/* Static data after that of libdol, the function table, and the texts of trap places. */
+/* The program's static data, which follows libdol's; the function table; and the strings for trap
+   locations. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-/* --emit dts: TypeScript declarations of what the loader offers. Genes and enumerations are
-   types in namespaces of their modules; functions are a tree of objects. */
+/* --emit dts: TypeScript declarations of the loader's API. Genes and enumerations are types in
+   namespaces of their modules; functions are a tree of objects. */
 #include "emit/wasm/wasm.h"
 
 #include <stdlib.h>

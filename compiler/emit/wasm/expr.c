@@ -201,8 +201,8 @@ static WExpr select_value(WFunc *f, HExpr *e)
     return B(f)->If(M(f), cond, then, wasm_value(f, e->select.else_));
 }
 
-/* Returns the value of a record whose only field is a number or unit, which is the value of the
-   field. */
+/* Returns the value of a single-field record whose field is a number or unit. Such a record is
+   represented by its field. */
 static WExpr single_value(WFunc *f, HExpr *e)
 {
     return wasm_value(f, e->make.args.data[0]);

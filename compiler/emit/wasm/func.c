@@ -96,8 +96,8 @@ static void mark_aliases(void *user, HBlock *b)
     }
 }
 
-/* The time that engines take grows with variables times branches. So variables beyond this number
-   are in memory. */
+/* An engine's compile time grows with the number of variables times the number of branches, so
+   variables beyond this limit are kept in memory. */
 enum { VARIABLES = 1000 };
 
 static void place_variable(WFunc *f, const HLocal *l, bool addressed)
@@ -287,8 +287,8 @@ static void close_atomic(WFunc *f, const Atomic *a, WSeq *seq)
     vec_push(g->arena, seq, keep);
 }
 
-/* Writes the body as a block that `return` leaves. The code after the block runs on every way
-   out. */
+/* Writes the body as a block that `return` leaves. The code after the block runs on every exit
+   path. */
 static void body(WFunc *f, WSeq *seq)
 {
     WGen *g = f->g;
@@ -311,7 +311,7 @@ void wasm_function(WGen *g, HFunc *fn)
         return;
     }
     f.sret = returns_in_memory(g, fn);
-    f.homes = ARENA_ARRAY(g->arena, WHome, fn->locals.len + 1); /* one more for check_stmt */
+    f.homes = ARENA_ARRAY(g->arena, WHome, fn->locals.len + 1); /* one extra for check_stmt */
     f.alias_of = hir_aliases(g->hp, fn);
     hir_mark_mutable(fn);
     hir_follow_aliases(g->hp, fn);

@@ -1,6 +1,6 @@
-/* Host functions. Each is imported by its name from the module "DOL module". Numbers are passed by
-   value, strings as address and length, and other values by address. The first argument is the
-   address for a result in memory. */
+/* Host functions. Each is imported by name from a WebAssembly module that is named after its DOL
+   module. Numbers are passed by value, strings as address and length, and other values by address.
+   The first argument is the address for a result in memory. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>
@@ -60,7 +60,7 @@ static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool
     vec_push(g->arena, args, wasm_load32(g, wasm_get32(f, local), offset + 4));
 }
 
-/* The parameters are those of a function written in DOL. */
+/* Returns the import's parameter types, which are the same as for a function written in DOL. */
 static BinaryenType signature(WGen *g, const HHost *h, uint32_t *n)
 {
     VEC(BinaryenType) types = {0};
@@ -138,7 +138,7 @@ static uint32_t *argument_offsets(WGen *g, const HHost *h, uint32_t *size)
     return offsets;
 }
 
-/* Makes the function send(ctx, table, args), which calls the host. */
+/* Generates the function send(ctx, table, args), which calls the host. */
 static uint32_t sender(WGen *g, HHost *h)
 {
     const Binaryen *b = g->b;

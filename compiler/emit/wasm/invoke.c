@@ -1,5 +1,5 @@
-/* What the host sees: an export for each public function, and its row (dol_Function), which libdol
-   uses to call it with values or with JSON. */
+/* The host-facing interface: an export for each public function, and its descriptor (dol_Function),
+   through which libdol calls the function with values or with JSON. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>
@@ -17,7 +17,7 @@ bool wasm_is_shown(const HFunc *f)
 
 /* ---- rows ---- */
 
-/* Makes the function invoke(ctx, args, result), where args are pointers to the values. */
+/* Generates the function invoke(ctx, args, result), where args are pointers to the values. */
 static uint32_t invoker(WGen *g, const HFunc *fn)
 {
     const Binaryen *b = g->b;
@@ -177,7 +177,8 @@ static void export_types(WGen *g)
                                 arena_printf(g->arena, "%s#free", g->hp->systems.data[i]->name));
 }
 
-/* Adds calls of functions by name, with JSON. A single row of dol_Module has all functions. */
+/* Adds the exports that call functions by name with JSON. A single dol_Module lists all
+   functions. */
 static void add_program(WGen *g, uint32_t rows, uint32_t n)
 {
     uint32_t name = wasm_text(g, "", 0), module = wasm_data_space(g, MODULE_SIZE, 4);
@@ -206,7 +207,8 @@ static void export_rows(WGen *g, const char *name, uint32_t rows, uint32_t n)
     b->AddGlobalExport(g->module, name, name);
 }
 
-/* Exports the host functions that the program calls, as rows of dol_Function without a function. */
+/* Exports a table of the host functions that the program calls, as dol_Function descriptors with no
+   function pointer. */
 static void export_hosts(WGen *g)
 {
     uint32_t n = g->imports.len, rows = wasm_data_space(g, (size_t)n * FUNCTION_SIZE, 4);

@@ -7,7 +7,7 @@
 
 enum { LAWS_SIZE = 12, LAW_SIZE = 28, FRAME_SIZE = 16 };
 
-/* Makes the function that libdol calls for a law, with the context and the addresses of the
+/* Generates the function that libdol calls for a law, with the context and the addresses of the
    arguments. */
 static uint32_t caller(WGen *g, const HFunc *fn)
 {

@@ -21,7 +21,7 @@ export class DolTrap extends DolError {
   }
 }
 
-// A value from outside does not meet its constraints.
+// A value passed in by the host violates its constraints.
 export class DolViolation extends DolError {
   constructor(violations) {
     super(violations.map((v) => `${v.gene}.${v.constraint}: ${v.conjunct}`).join('; '))
@@ -36,8 +36,8 @@ const KINDS = ['Unit', 'Bool', 'Char', 'I8', 'I16', 'I32', 'I64', 'U8', 'U16', '
 const RANGES = { I8: [-128, 127], I16: [-32768, 32767], I32: [-2147483648, 2147483647],
   U8: [0, 255], U16: [0, 65535], U32: [0, 4294967295] }
 const TRAP_DEPTH = 18, TRAP_HOST = 20
-const NESTING = 2000 // greatest nesting depth of values, as in JSON
-const MOST_BYTES = 2 ** 31 - 1 // greatest size of a block of memory
+const NESTING = 2000 // maximum nesting depth of values, as in JSON
+const MOST_BYTES = 2 ** 31 - 1 // maximum size of a block of memory
 const NO_INDEX = 2 ** 32 - 1
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true }) // keeps U+FEFF
 
@@ -52,8 +52,8 @@ const known = (map, key, what) => {
 // Releases a system. It also has a method free, unless DOL defines a method of that name.
 export const free = (system) => known(systems, system, 'a system').free()
 
-// Returns the state of a system as JSON, and makes a system with such a state. `maker` is a
-// function of the module that makes systems of this kind.
+// Returns the state of a system as JSON (snapshot), or creates a system from such a state
+// (restore). `maker` is any constructor of that system type.
 export const snapshot = (system) => known(systems, system, 'a system').snapshot()
 export const restore = (maker, text) => known(makers, maker, 'a function that makes a system')(text)
 
@@ -85,7 +85,7 @@ class Program {
 
   #u32(at) { return this.#memory.getUint32(at, true) }
 
-  // Addresses are unsigned; WebAssembly gives them with a sign.
+  // Addresses are unsigned, but WebAssembly returns them as signed integers.
   #alloc(size) {
     if (size > MOST_BYTES) throw this.#wrong(RangeError, 'this is too large for the memory of a module')
     try {
@@ -252,8 +252,8 @@ class Program {
     else this.#writeOther(t, at, v)
   }
 
-  // Writes values of all other types. It is separate from #write, which needs little stack this way
-  // where records and lists are nested.
+  // Writes values of all other types. This is separate from #write so that the recursion over
+  // nested records and lists uses small stack frames.
   #writeOther(t, at, v) {
     switch (t.kind) {
       case 'Unit':
@@ -387,7 +387,8 @@ class Program {
     if (other !== undefined) throw this.#wrong(TypeError, `${t.name} has no ${other}`)
   }
 
-  // Writes the default of a field. Without one, an Option or unit gives false, other types throw.
+  // Writes a field's default value. If there is none, returns false for an Option or unit and
+  // throws for any other type.
   #leaveOut(t, f, at) {
     if (f.absent) new Uint8Array(this.#memory.buffer).copyWithin(at, f.absent, f.absent + f.type.size)
     else if (f.type.kind !== 'Option' && f.type.kind !== 'Unit') {

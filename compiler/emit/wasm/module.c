@@ -35,8 +35,8 @@ static void add_functions(WGen *g)
     }
 }
 
-/* All imports exist when the module starts, so the start function tells libdol that each module
-   with host functions has its host. */
+/* Adds a start function that registers each module's host functions with libdol, because all
+   imports exist at instantiation. */
 static void add_start(WGen *g)
 {
     const Binaryen *b = g->b;

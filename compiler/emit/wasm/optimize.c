@@ -1,6 +1,6 @@
-/* Optimises the module with Binaryen. Its default passes give small code. For fast code, one round
-   of passes after inlining has the same result as two rounds and one after each inlining, in less
-   time. */
+/* Optimises the module with Binaryen. Its default passes give small code. When optimising for
+   speed, a single round of passes after inlining produces the same code as running further rounds,
+   and takes less time. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -81,7 +81,7 @@ static void measure_block(void *user, HBlock *b)
     }
 }
 
-/* Returns the greatest size and the greatest nesting depth of all functions. */
+/* Returns the maximum size and the maximum nesting depth of all functions. */
 static Size measure(const WGen *g)
 {
     Size all = {0};

@@ -1,4 +1,4 @@
-/* Writes the loader and package.json, and finds the types that the files beside a module
+/* Writes the loader and package.json, and finds the types that the companion files of a module
    describe. */
 #include "emit/wasm/wasm.h"
 

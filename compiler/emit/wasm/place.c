@@ -145,7 +145,7 @@ static WExpr payload(WFunc *f, HExpr *e, bool change)
 
 WExpr wasm_address(WFunc *f, HExpr *e, bool change)
 {
-    switch ((int)e->kind) { /* int permits missing cases: other values go to the frame */
+    switch ((int)e->kind) { /* the cast allows missing cases; other values go in the frame */
     case HX_LOCAL: return local_address(f, e);
     case HX_FIELD:
         if (wasm_home_local(f, e) != UINT32_MAX)

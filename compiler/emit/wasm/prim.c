@@ -343,7 +343,7 @@ static WExpr chars(WFunc *f, HExpr *e, const char *name, WDest to)
 static WExpr prim_number(WFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* int permits missing cases: see prim_memory */
+    switch ((int)e->prim.op) { /* the cast allows missing cases; see prim_memory */
     case HP_SQRT:
     case HP_FLOOR:
     case HP_CEIL:
@@ -385,7 +385,7 @@ static WExpr prim_number(WFunc *f, HExpr *e)
 
 static WExpr prim_memory(WFunc *f, HExpr *e, WDest to)
 {
-    switch ((int)e->prim.op) { /* int permits missing cases: see prim_number */
+    switch ((int)e->prim.op) { /* the cast allows missing cases; see prim_number */
     case HP_CHK_ADD: return checked(f, e, "add", to);
     case HP_CHK_SUB: return checked(f, e, "sub", to);
     case HP_CHK_MUL: return checked(f, e, "mul", to);

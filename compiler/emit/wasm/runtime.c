@@ -1,6 +1,6 @@
-/* Reads libdol as WebAssembly. clang makes it from runtime/dol and runtime/wasm when dolc is built,
-   and it is a part of dolc. Its functions have their C names, and exported globals have the
-   addresses of its static data. */
+/* Loads the WebAssembly build of libdol, which clang compiles from runtime/dol and runtime/wasm at
+   build time and which is embedded in dolc. Its functions keep their C names, and its exported
+   globals contain the addresses of its static data. */
 #include "emit/wasm/wasm.h"
 
 #include "emit/wasm/runtime_bytes.h"

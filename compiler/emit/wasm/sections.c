@@ -1,4 +1,4 @@
-/* Data of a module besides its code: source places for debuggers (-g, a source map), and custom
+/* Data of a module besides its code: source locations for debuggers (-g, a source map), and custom
    sections with JSON: dol.modules (name, version, exegesis), dol.constraints (gene, name, exegesis,
    conditions). */
 #include "emit/wasm/wasm.h"

@@ -1,5 +1,5 @@
-/* Statements. Room that a statement uses in the frame is free after it, except that of
-   variables. */
+/* Statements. The frame space that a statement uses for temporaries is released at the end of the
+   statement. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -110,9 +110,9 @@ static WExpr expr_stmt(WFunc *f, HExpr *e)
 
 enum { LIVE_SIZE = 8, LOOP_SIZE = 24 }; /* dol_Live, dol_Loop */
 
-/* The record with which a loop reuses memory is in the frame. */
+/* The code that lets a loop reclaim memory. The loop's dol_Loop is in the frame. */
 typedef struct Reuse {
-    WExpr begin, again; /* code for before the loop, and for each round */
+    WExpr begin, again; /* code to run before the loop, and in each iteration */
 } Reuse;
 
 static Reuse reuse(WFunc *f, const HStmt *s)
@@ -152,7 +152,7 @@ static WExpr loop_stmt(WFunc *f, HStmt *s)
 }
 
 /* Writes a range loop. The variable never goes beyond the last value, so the upper bound may be the
-   greatest integer. */
+   maximum integer. */
 static WExpr range_stmt(WFunc *f, HStmt *s)
 {
     const Binaryen *b = B(f);

@@ -1,5 +1,5 @@
-/* Descriptors of types (dol_Type of runtime/dol/dol.h) as static data, which are made when they are
-   needed. Their offsets are those of wasm32; runtime/wasm/module.h checks them. */
+/* Descriptors of types (dol_Type of runtime/dol/dol.h) as static data, generated on demand. Their
+   offsets are those of wasm32; runtime/wasm/module.h checks them. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/order.h"

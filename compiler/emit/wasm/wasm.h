@@ -38,8 +38,8 @@ typedef struct WGen {
     uint32_t table_base;     /* the functions of libdol come first */
     VEC(const char *) slots; /* the functions after those of libdol */
     Map slot_of;             /* interned name -> slot + 1 */
-    Map texts;               /* interned text -> its address */
-    Map sites;               /* place -> address of its text */
+    Map texts;               /* interned string -> its address */
+    Map sites;               /* source location -> address of its string */
     Map descriptors;         /* HType -> address */
     Map checks;              /* HType -> name of its function */
     Map codes;               /* HFunc of a closure -> address of its code object */
@@ -78,7 +78,7 @@ typedef struct WMark {
 
 typedef struct WFunc {
     WGen *g;
-    HFunc *fn;              /* NULL if the back end made the function */
+    HFunc *fn;              /* NULL if the back end generated the function */
     VEC(BinaryenType) vars; /* wasm locals after the parameters */
     uint32_t nparams;       /* wasm parameters */
     bool sret;              /* parameter 0 is the address for the result */
@@ -86,11 +86,11 @@ typedef struct WFunc {
     HExpr **alias_of;       /* by HLocal.index */
     uint32_t fp;            /* wasm local with the address of the frame */
     WTemps temps;
-    uint32_t most;                         /* greatest number of bytes of the frame in use */
+    uint32_t most;                         /* peak size of the frame, in bytes */
     VEC(uint32_t) pool[WASM_NUMBER_TYPES]; /* locals for temporaries, by type */
     uint32_t next_label;
     uint32_t result;  /* wasm local of the result if that is a number */
-    VEC(WMark) marks; /* -g: places of expressions */
+    VEC(WMark) marks; /* -g: source locations of expressions */
 } WFunc;
 
 typedef struct WDest { /* memory at local + offset */
@@ -119,7 +119,7 @@ BinaryenType wasm_type(const WGen *g, const HType *t); /* type of a parameter, o
 
 /* ---- runtime.c: libdol ---- */
 void wasm_runtime_read(WGen *g); /* reads it into g->module */
-/* Calls a function of libdol. `args` does not have the context. */
+/* Calls a function of libdol. `args` does not include the context. */
 WExpr wasm_rt(WGen *g, const char *name, BinaryenType result, const WExpr *args, uint32_t n);
 #define RT(g, name, result, ...) \
     wasm_rt(g, name, result, (WExpr[]){__VA_ARGS__}, sizeof(WExpr[]){__VA_ARGS__} / sizeof(WExpr))
@@ -158,7 +158,7 @@ void wasm_func_close(WFunc *f, const char *name, BinaryenType params, BinaryenTy
                      WSeq *seq);
 void wasm_function(WGen *g, HFunc *fn);
 uint32_t wasm_local(WFunc *f, BinaryenType t); /* a local that is not reused */
-/* Returns a local for an intermediate value. Such locals, and room in the frame, are reused after
+/* Returns a local for an intermediate value. Such locals, and frame space, are reused after
    wasm_temps_end. */
 uint32_t wasm_temp(WFunc *f, BinaryenType t);
 static inline WTemps wasm_temps(const WFunc *f)
