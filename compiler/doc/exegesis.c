@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { DEEPEST = 12, MOST_COLUMNS = 64 };
+enum { DEEPEST = 12, MAX_COLUMNS = 64 };
 
 typedef struct Reader {
     const Exegesis *x; /* NULL if only fenced blocks are wanted */
@@ -300,9 +300,9 @@ static bool is_table(const Line *lines, uint32_t n)
     uint32_t columns = 0;
     if (n < 2 || !memchr(lines[0].text, '|', lines[0].len) || !is_delimiter_row(lines[1]))
         return false;
-    while (columns <= MOST_COLUMNS && next_cell(&row, &cell))
+    while (columns <= MAX_COLUMNS && next_cell(&row, &cell))
         columns++;
-    return columns <= MOST_COLUMNS;
+    return columns <= MAX_COLUMNS;
 }
 
 static uint32_t read_table(Reader *r, const Line *lines, uint32_t n, Blocks *to)

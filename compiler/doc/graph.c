@@ -151,7 +151,7 @@ static void share_out(Site *s, const Out *svg)
     const char *p = svg->data, *end = p + svg->len;
     for (uint32_t i = 0; i < s->graphs.len; i++) {
         Graph *g = s->graphs.data[i];
-        if (g->nodes.len > MOST_NODES)
+        if (g->nodes.len > MAX_NODES)
             continue;
         const char *from = find(p, end, "<svg"), *to = from ? find(from, end, "</svg>") : NULL;
         if (!to)
@@ -168,7 +168,7 @@ bool graphs_draw(Site *s)
 {
     Out text = {0}, svg = {0};
     for (uint32_t i = 0; i < s->graphs.len; i++)
-        if (s->graphs.data[i]->nodes.len <= MOST_NODES)
+        if (s->graphs.data[i]->nodes.len <= MAX_NODES)
             out_graph(&text, s->graphs.data[i]);
     const DocOptions *o = s->options;
     bool drawn = text.len && o->draw && o->draw(&text, &svg);

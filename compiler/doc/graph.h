@@ -4,7 +4,7 @@
 
 #include "doc/site.h"
 
-enum { MOST_NODES = 150 }; /* larger graphs are not drawn */
+enum { MAX_NODES = 150 }; /* larger graphs are not drawn */
 
 typedef struct GraphNode {
     const char *label;

@@ -101,7 +101,7 @@ void imports_overview(Site *s, Blocks *to)
 {
     Edges e = {.nodes = s->pages.len};
     uint32_t count = 0;
-    if (e.nodes < 2 || e.nodes > MOST_NODES)
+    if (e.nodes < 2 || e.nodes > MAX_NODES)
         return;
     bool *linked = ARENA_ARRAY(s->arena, bool, e.nodes);
     uint32_t *node = ARENA_ARRAY(s->arena, uint32_t, e.nodes);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-enum { MOST_SEGMENTS = 16 };
+enum { MAX_SEGMENTS = 16 };
 
 typedef struct Asked {
     Site *site;
@@ -12,7 +12,7 @@ typedef struct Asked {
     const char *text;
     struct {
         uint32_t lo, hi;
-    } segs[MOST_SEGMENTS];
+    } segs[MAX_SEGMENTS];
     uint32_t count;
 } Asked;
 
@@ -32,7 +32,7 @@ static bool split(Asked *q, uint32_t len)
         uint32_t lo = at;
         while (at < len && (is_letter(t[at]) || (at > lo && t[at] >= '0' && t[at] <= '9')))
             at++;
-        if (at == lo || q->count == MOST_SEGMENTS)
+        if (at == lo || q->count == MAX_SEGMENTS)
             return false;
         q->segs[q->count].lo = lo;
         q->segs[q->count++].hi = at;

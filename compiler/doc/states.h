@@ -5,7 +5,7 @@
 
 #include "doc/site.h"
 
-enum { MOST_STATES = 64 };
+enum { MAX_STATES = 64 };
 typedef uint64_t States; /* a set of variants: bit i is variant i */
 
 typedef struct Step {

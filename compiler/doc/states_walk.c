@@ -57,7 +57,7 @@ typedef struct Reader {
     States all;
     Map summaries; /* maps a FunInfo to its Summary */
     bool related;
-    States allowed[MOST_STATES]; /* for each state, the states from which a relation allows the
+    States allowed[MAX_STATES]; /* for each state, the states from which a relation allows the
                                     transition to it */
     uint32_t depth;
 } Reader;
@@ -818,7 +818,7 @@ void machine_read(Site *s, const EnumInfo *e, Machine *m)
     *m = (Machine){.states = e};
     if (!s->functions_read)
         read_functions(s);
-    if (e->variants.len < 2 || e->variants.len > MOST_STATES)
+    if (e->variants.len < 2 || e->variants.len > MAX_STATES)
         return;
     for (uint32_t i = 0; i < e->variants.len; i++) {
         if (e->variants.data[i].fields.len)

@@ -9,7 +9,7 @@
 
 enum {
     CONTEXT = 3,
-    MOST_EDITS = 2000 /* beyond this, treat the whole middle as replaced: the search is quadratic */
+    MAX_EDITS = 2000 /* beyond this, treat the whole middle as replaced: the search is quadratic */
 };
 
 typedef VEC(Text) Lines; /* each line includes its newline */
@@ -55,8 +55,8 @@ static int32_t furthest(const int32_t *row, int32_t d, int32_t k)
 /* Returns the number of edits, or -1 if there are too many. */
 static int32_t search(Search *s, Arena *arena)
 {
-    s->rows = ARENA_ARRAY(arena, int32_t *, MOST_EDITS + 1);
-    for (int32_t d = 0; d <= MOST_EDITS; d++) {
+    s->rows = ARENA_ARRAY(arena, int32_t *, MAX_EDITS + 1);
+    for (int32_t d = 0; d <= MAX_EDITS; d++) {
         s->rows[d] = ARENA_ARRAY(arena, int32_t, 2 * d + 1);
         for (int32_t k = -d; k <= d; k += 2) {
             int32_t x = furthest(d ? s->rows[d - 1] : NULL, d, k), y = x - k;

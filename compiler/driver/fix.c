@@ -119,7 +119,7 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
     return applied;
 }
 
-enum { MOST_ROUNDS = 20 }; /* one fix can enable another, so the rounds are bounded */
+enum { MAX_ROUNDS = 20 }; /* one fix can enable another, so the rounds are bounded */
 
 static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)
 {
@@ -131,7 +131,7 @@ static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)
 void fixes_settle(Session *s, const Inputs *in, Arena *a, DiagCode only, FixCheckFn *again,
                   void *user, FixedFiles *files)
 {
-    for (int round = 0; round < MOST_ROUNDS; round++) {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
         uint32_t errors = diags_errors(s->diags);
         FixedFiles before = {0};
         copy_files(a, &before, files);

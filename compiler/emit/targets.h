@@ -23,8 +23,8 @@ typedef struct EmitEntry {
 /* The table through which JIT-compiled code is called. It uses libdol's types. */
 struct dol_Context;
 typedef struct EmitCode {
-    int64_t *left; /* remaining steps (iterations and calls) before a trap */
-    const struct dol_Type *type;                               /* of EmitEntry.checked, or NULL */
+    int64_t *left;               /* remaining steps (iterations and calls) before a trap */
+    const struct dol_Type *type; /* of EmitEntry.checked, or NULL */
     bool (*valid)(struct dol_Context *ctx, const void *value); /* whether constraints hold */
     const struct dol_Function *functions;                      /* a row for each in `called` */
 } EmitCode;

@@ -24,7 +24,7 @@ enum {
     CI_TYPE_PARAMETER = 25
 };
 
-enum { MOST_ITEMS = 400 };
+enum { MAX_ITEMS = 400 };
 
 static unsigned kind_of(const Def *d)
 {
@@ -76,7 +76,7 @@ static bool wanted(Completion *k, const char *name)
     Sym sym = intern_z(k->c.snapshot->session->names, name);
     if (!fits(name, k->prefix) || map_get(&k->seen, map_key(sym)))
         return false;
-    if (k->count == MOST_ITEMS) {
+    if (k->count == MAX_ITEMS) {
         k->incomplete = true;
         return false;
     }

@@ -42,7 +42,7 @@ uint32_t def_symbol_kind(const Def *d)
     return SK_VARIABLE;
 }
 
-enum { MOST_SHOWN = 12 };
+enum { MAX_SHOWN = 12 };
 
 static void out_clause(Out *o, const Program *p, const char *word, Span at, bool markdown)
 {
@@ -101,7 +101,7 @@ static void out_sentences(Out *o, const Program *p, Sentence *const *list, uint3
 {
     if (n)
         out_str(o, markdown ? "\n\n**Ontology**\n" : "\n\nOntology:");
-    for (uint32_t i = 0; i < n && i < MOST_SHOWN; i++) {
+    for (uint32_t i = 0; i < n && i < MAX_SHOWN; i++) {
         out_str(o, "\n- ");
         out_source(o, p, list[i]->span);
     }

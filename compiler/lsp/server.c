@@ -215,7 +215,7 @@ static void handle(Server *srv, Message *m)
 
 /* A new message normally interrupts a check. After this many consecutive interruptions the check
    runs to completion, so that a user who types continuously still sees errors. */
-enum { MOST_GIVEN_WAY = 4 };
+enum { MAX_GIVEN_WAY = 4 };
 
 /* Updates one workspace. Returns false if there is nothing to do. */
 static bool work_ahead(Server *srv)
@@ -231,7 +231,7 @@ static bool work_ahead(Server *srv)
         Workspace *p = srv->workspaces[i];
         if (!p->unreported)
             continue;
-        if (workspace_snapshot(srv, p, srv->given_way < MOST_GIVEN_WAY)) {
+        if (workspace_snapshot(srv, p, srv->given_way < MAX_GIVEN_WAY)) {
             srv->given_way = 0;
             report_workspace(srv, p);
         } else {

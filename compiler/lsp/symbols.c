@@ -296,13 +296,13 @@ static void put_symbol(Request *r, Snapshot *s, const Def *d)
     json_close(j, '}');
 }
 
-enum { MOST_SYMBOLS = 1000 };
+enum { MAX_SYMBOLS = 1000 };
 
 /* Program.refs also contains the declarations themselves, so they are found there. */
 static uint32_t put_symbols(Request *r, Snapshot *s, const char *query, uint32_t n)
 {
     const Program *p = s->program;
-    for (uint32_t i = 0; i < p->refs.len && n < MOST_SYMBOLS; i++) {
+    for (uint32_t i = 0; i < p->refs.len && n < MAX_SYMBOLS; i++) {
         const Def *d = p->refs.data[i].def;
         if (d->span.lo != p->refs.data[i].span.lo || d->kind == DEF_LOCAL ||
             d->kind == DEF_TYPARAM || d->kind == DEF_MODULE || d->kind == DEF_ERROR || !d->module ||

@@ -56,11 +56,11 @@ enum { DOL_SIZE_CLASSES = 212 }; /* for blocks of up to 2^31 bytes */
 typedef struct dol_Heap {
     dol_Allocator memory;
     dol_Slab *slabs;
-    dol_Free *waiting[DOL_SIZE_CLASSES];                   /* free lists, by size class */
+    dol_Free *waiting[DOL_SIZE_CLASSES]; /* free lists, by size class */
     /* bitmap of the non-empty small free lists */
     uint64_t some[DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK / 64];
-    char *next, *end;                                      /* free part of the latest slab */
-    size_t used;                                           /* bytes taken from the allocator */
+    char *next, *end;    /* free part of the latest slab */
+    size_t used;         /* bytes taken from the allocator */
     size_t loose, given; /* bytes in free lists; bytes freed since the last coalescing */
 } dol_Heap;
 void *dol_heap_take(dol_Heap *heap, size_t size); /* 16-byte aligned, or NULL */
@@ -199,8 +199,8 @@ typedef struct Call {
     dol_System *made, *outer_system; /* set while the call creates another system */
     bool stored;                     /* the call succeeded and has been committed */
     bool unchecked;                  /* the call modified a system without checking its laws */
-    bool again;  /* WebAssembly: resuming delivery after a failed effect */
-    size_t sent; /* bytes of inner->effects that have been sent */
+    bool again;                      /* WebAssembly: resuming delivery after a failed effect */
+    size_t sent;                     /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
     dol_Chunk *chunk; /* from here on: the state of the region before the call */
     char *next, *end;

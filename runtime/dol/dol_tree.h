@@ -18,9 +18,9 @@
 /* The leaves of maps and sets are searched, so they are small. A list of LONG_LIST bytes does not
    fit in the processor's cache. It gets larger leaves, so that at least its branches stay there. */
 #ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
-enum { LEAF_BYTES = 0, LEAST_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
+enum { LEAF_BYTES = 0, MIN_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
 #else
-enum { LEAF_BYTES = 1024, LEAST_ITEMS = 4, FAN_BITS = 5 };
+enum { LEAF_BYTES = 1024, MIN_ITEMS = 4, FAN_BITS = 5 };
 enum { LONG_LIST = 1 << 20, WIDE_BYTES = 8192 - sizeof(Head) };
 #endif
 enum { FAN = 1 << FAN_BITS }; /* the maximum number of children */
@@ -87,7 +87,7 @@ static inline void dol_forget_prefix(const Head *branch, uint32_t child)
 /* The way from a root to a leaf is one number, with the index of a child for each level. A tree
    gets another level only when a full root is split, so each level takes at least FAN / 2 times as
    many insertions as the one before. That makes the limit unreachable. */
-enum { MOST_LEVELS = 64 / FAN_BITS };
+enum { MAX_LEVELS = 64 / FAN_BITS };
 static inline uint64_t dol_way_on(uint64_t way, uint32_t child)
 {
     return way << FAN_BITS | child;
@@ -141,7 +141,7 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 static inline uint32_t dol_leaf_room(uint32_t bytes, size_t step)
 {
     uint32_t n = bytes / (step ? (uint32_t)step : 1); /* sizes have 32 bits */
-    return n < LEAST_ITEMS ? LEAST_ITEMS : n;
+    return n < MIN_ITEMS ? MIN_ITEMS : n;
 }
 /* Allocates a block for a flat list in the memory of the running system. */
 Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size);

@@ -10,8 +10,8 @@
 #include "dol_tree.h"
 
 enum {
-    MOST_LOG = 1 << 16, /* bytes; beyond this, a call copies nodes to keep the log small */
-    MANY = 8            /* after this many records for one leaf, save all of its items at once */
+    MAX_LOG = 1 << 16, /* bytes; beyond this, a call copies nodes to keep the log small */
+    MANY = 8           /* after this many records for one leaf, save all of its items at once */
 };
 
 static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
@@ -26,7 +26,7 @@ static inline bool may_edit(const dol_Context *ctx, const void *list, const Head
     const dol_Inner *inner = ctx->inner;
     const dol_System *s = dol_running(ctx);
     return s && dol_is_stored(root) && root->system == s && s->working && !dol_has_lent(s) &&
-           (uintptr_t)list - (uintptr_t)s->working < s->type->size && inner->log.len < MOST_LOG;
+           (uintptr_t)list - (uintptr_t)s->working < s->type->size && inner->log.len < MAX_LOG;
 }
 
 /* Returns the root's cached leaf, or NULL if another list shares that leaf or one of its

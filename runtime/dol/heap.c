@@ -8,7 +8,7 @@
 
 /* If DOL_CHUNK is 0, every block is allocated separately, so that memory checkers notice every
    misuse. */
-enum { SLAB = DOL_CHUNK > 0 ? 1 << 15 : 0, MOST_IN_SLAB = SLAB / 4 };
+enum { SLAB = DOL_CHUNK > 0 ? 1 << 15 : 0, MAX_IN_SLAB = SLAB / 4 };
 /* A new slab is 1/PART of the heap's size, so that a small heap wastes little memory. */
 enum { PART = 32 };
 /* The number of small size classes, one for each multiple of DOL_LEAST_BLOCK bytes. */
@@ -100,7 +100,7 @@ static void add_memory(dol_Heap *heap, char *from, size_t size)
 {
     while (size) {
         size_t room;
-        unsigned class = dol_size_class(size < MOST_IN_SLAB ? size : MOST_IN_SLAB, &room);
+        unsigned class = dol_size_class(size < MAX_IN_SLAB ? size : MAX_IN_SLAB, &room);
         class -= room > size;
         add_block(heap, class, from);
         from += size_of(class);
@@ -117,7 +117,7 @@ static unsigned larger_class(const dol_Heap *heap, unsigned class)
         if (some)
             return i * WORD + dol_lowest_bit(some);
     }
-    for (from = from < EVEN ? EVEN : class + 1; size_of(from) <= MOST_IN_SLAB; from++)
+    for (from = from < EVEN ? EVEN : class + 1; size_of(from) <= MAX_IN_SLAB; from++)
         if (heap->waiting[from])
             return from;
     return 0;
@@ -145,7 +145,7 @@ static bool join(dol_Heap *heap)
         return false;
     dol_Free *all = NULL;
     size_t n = 0;
-    for (unsigned class = 0; size_of(class) <= MOST_IN_SLAB; class ++)
+    for (unsigned class = 0; size_of(class) <= MAX_IN_SLAB; class ++)
         for (; heap->waiting[class]; n++) {
             dol_Free *block = take_block(heap, class);
             *block = (dol_Free){all, size_of(class)};
@@ -165,7 +165,7 @@ static bool join(dol_Heap *heap)
 static bool add_slab(dol_Heap *heap, size_t room)
 {
     size_t size = heap->used / PART & ~(size_t)(DOL_LEAST_BLOCK - 1);
-    size = size < MOST_IN_SLAB ? MOST_IN_SLAB : size > SLAB ? SLAB : size;
+    size = size < MAX_IN_SLAB ? MAX_IN_SLAB : size > SLAB ? SLAB : size;
     size_t rest = (size_t)(heap->end - heap->next);
     char *slab = take_slab(heap, size);
     if (!slab)
@@ -179,7 +179,7 @@ static bool add_slab(dol_Heap *heap, size_t room)
 
 static DOL_APART void *take_slowly(dol_Heap *heap, size_t size)
 {
-    if (size > MOST_IN_SLAB)
+    if (size > MAX_IN_SLAB)
         return take_slab(heap, size);
     size_t room;
     unsigned class = dol_size_class(size, &room);
@@ -200,7 +200,7 @@ static DOL_APART void *take_slowly(dol_Heap *heap, size_t size)
 void *dol_heap_take(dol_Heap *heap, size_t size)
 {
     size_t room;
-    bool small = size <= MOST_IN_SLAB && size <= DOL_EVEN_BLOCKS;
+    bool small = size <= MAX_IN_SLAB && size <= DOL_EVEN_BLOCKS;
     if (small && heap->waiting[dol_size_class(size, &room)])
         return take_block(heap, dol_size_class(size, &room));
     return take_slowly(heap, size);
@@ -208,7 +208,7 @@ void *dol_heap_take(dol_Heap *heap, size_t size)
 
 void dol_heap_give(dol_Heap *heap, void *block, size_t size)
 {
-    if (size > MOST_IN_SLAB) {
+    if (size > MAX_IN_SLAB) {
         give_slab(heap, (dol_Slab *)block - 1);
         return;
     }

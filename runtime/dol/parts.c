@@ -8,7 +8,7 @@
 
 #include <assert.h>
 
-enum { MOST_NUMBERS = 4 };
+enum { MAX_NUMBERS = 4 };
 
 /* A sum of 128 bits, so that partial sums can be added and subtracted without overflow. */
 typedef struct Total {
@@ -55,7 +55,7 @@ typedef struct Parts {
     const void *key; /* the cache key of the results */
     Head *root;
     size_t step;
-    uint64_t n, numbers[MOST_NUMBERS];
+    uint64_t n, numbers[MAX_NUMBERS];
 } Parts;
 
 /* Sets the fields one by one, because zeroing the whole struct would take longer than many sums
@@ -85,7 +85,7 @@ static inline bool find_tree(Parts *p)
     p->root = dol_head(list.data);
     p->step = dol_step(type);
     p->n = tuple ? p->type->count - 1 : 0;
-    assert(p->n <= MOST_NUMBERS);
+    assert(p->n <= MAX_NUMBERS);
     for (uint32_t i = 0; i < p->n; i++) {
         const dol_Field *f = &p->type->fields[i + 1];
         p->numbers[i] = 0; /* it may be narrower, and is compared as a whole */
@@ -281,7 +281,7 @@ static Result compute(const Parts *p, const void *given)
 
 static Result of_tuple(const Parts *p, dol_List l)
 {
-    uint64_t given[2 + MOST_NUMBERS + 1] = {0};
+    uint64_t given[2 + MAX_NUMBERS + 1] = {0};
     assert(p->type->size <= sizeof given);
     memcpy(given, p->given, p->type->size);
     memcpy((char *)given + p->type->fields->offset, &l, sizeof l);

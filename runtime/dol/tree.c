@@ -131,7 +131,7 @@ static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, uint32_t 
 {
     size_t size = height ? sizeof(Branch) : room * step;
     Head *h;
-    assert(height <= MOST_LEVELS);
+    assert(height <= MAX_LEVELS);
     if (in_heap) {
         h = dol_block_in_heap(ctx, 1, size);
     } else {

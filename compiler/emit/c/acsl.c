@@ -18,7 +18,7 @@ typedef struct Contract {
     Out *out;
 } Contract;
 
-enum { MOST_CALLS = 8 };
+enum { MAX_CALLS = 8 };
 
 /* Both functions return false if the expression cannot be expressed in ACSL. */
 static bool truth(const Contract *c, const Inlined *in, const HExpr *e);
@@ -181,7 +181,7 @@ static bool truth(const Contract *c, const Inlined *in, const HExpr *e)
     case HX_UNARY: out_char(c->out, '!'); return truth(c, in, e->unary.operand);
     case HX_BINARY: return comparison(c, in, e);
     case HX_IS_CASE: return is_case(c, in, e);
-    case HX_CALL: return in->depth < MOST_CALLS && returned(c, &inner, &e->call.fn->body);
+    case HX_CALL: return in->depth < MAX_CALLS && returned(c, &inner, &e->call.fn->body);
     case HX_PRIM:
         out_str(c->out, "\\is_finite(");
         if (e->prim.op != HP_IS_FINITE || !term(c, in, e->prim.args.data[0]))

@@ -37,7 +37,7 @@ const RANGES = { I8: [-128, 127], I16: [-32768, 32767], I32: [-2147483648, 21474
   U8: [0, 255], U16: [0, 65535], U32: [0, 4294967295] }
 const TRAP_DEPTH = 18, TRAP_HOST = 20
 const NESTING = 2000 // maximum nesting depth of values, as in JSON
-const MOST_BYTES = 2 ** 31 - 1 // maximum size of a block of memory
+const MAX_BYTES = 2 ** 31 - 1 // maximum size of a block of memory
 const NO_INDEX = 2 ** 32 - 1
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true }) // keeps U+FEFF
 
@@ -87,7 +87,7 @@ class Program {
 
   // Addresses are unsigned, but WebAssembly returns them as signed integers.
   #alloc(size) {
-    if (size > MOST_BYTES) throw this.#wrong(RangeError, 'this is too large for the memory of a module')
+    if (size > MAX_BYTES) throw this.#wrong(RangeError, 'this is too large for the memory of a module')
     try {
       return this.#dol.dol_alloc(size) >>> 0
     } catch {
