@@ -1,7 +1,7 @@
-/* What the grammar of DOL cannot say with a context-free rule over single tokens: where a line end
-   ends something, what a `{` opens, which line is a sentence, raw texts, nested comments. The rules
-   are those of compiler/syntax/layout.c and layout_items.c; the parser tells through `valid` where
-   it is, the scanner looks ahead as far as the rule needs. */
+/* The external scanner handles the parts of DOL that are not context-free: which newlines end a
+   construct, what a `{` opens, which lines are ontology sentences, raw text and nested comments. It
+   mirrors compiler/syntax/layout.c and layout_items.c. The parser passes its state in `valid`, and
+   the scanner looks ahead as far as necessary. */
 #include "tree_sitter/parser.h"
 
 #include <stdlib.h>
@@ -30,8 +30,8 @@ enum Token { /* in the order of `externals` in grammar.js */
     ERROR_SENTINEL
 };
 
-/* All that is remembered between tokens: the column after a '}' that a word follows on its line,
-   plus one; 0 when there is none. There the statement before ends without a line end. */
+/* The only state kept between tokens: one plus the column after a '}' that is followed by a word on
+   the same line, or 0. A statement can end at that column without a newline. */
 typedef struct Scanner {
     uint32_t after_brace;
 } Scanner;
@@ -84,9 +84,9 @@ enum { WORD_SIZE = 16 };
 
 typedef struct Ahead {
     enum { A_END, A_WORD, A_NUMBER, A_STRING, A_OTHER } kind;
-    char text[WORD_SIZE]; /* of a word that fits, of an operator; else "" */
+    char text[WORD_SIZE]; /* an operator, or a word that fits; otherwise "" */
     bool newline;         /* first on its line */
-    bool blank;           /* a blank before it */
+    bool blank;           /* preceded by whitespace */
 } Ahead;
 
 static bool is(const Ahead *a, const char *text)
@@ -113,7 +113,8 @@ static bool is_reserved(const Ahead *a)
     return a->kind == A_WORD && is_one_of(a->text, reserved);
 }
 
-/* The opening "/" + "*" is passed; true when a line end was in it. */
+/* Skips a block comment whose opening delimiter has been consumed. Returns whether the comment
+   contained a newline. */
 static bool pass_block_comment(TSLexer *lx)
 {
     bool newline = false;
@@ -138,7 +139,7 @@ static void pass_line(TSLexer *lx)
         next(lx);
 }
 
-/* A quote is passed: to the end of the string. */
+/* Skips the rest of a string whose first quote has been consumed. */
 static void pass_string(TSLexer *lx)
 {
     unsigned quotes = 1;
@@ -159,8 +160,8 @@ static void pass_string(TSLexer *lx)
     }
 }
 
-/* An apostrophe is passed: a character literal, or a quote of an expression. Where it is the
-   latter the next character is passed too, which matters to nobody here. */
+/* Skips the rest of a character literal whose apostrophe has been consumed. If the apostrophe
+   quotes an expression instead, one extra character is skipped, which is harmless. */
 static void pass_char(TSLexer *lx)
 {
     if (lx->lookahead == '\\') {
@@ -191,7 +192,7 @@ static void read_number(TSLexer *lx, Ahead *a)
         next(lx);
 }
 
-/* Two or three characters that are one token. */
+/* Reads an operator, which can be up to three characters long. */
 static void read_operator(TSLexer *lx, Ahead *a, int32_t c)
 {
     static const char *const pairs[] = {"->", "=>", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=",
@@ -213,7 +214,7 @@ static void read_operator(TSLexer *lx, Ahead *a, int32_t c)
     }
 }
 
-/* The next token that is no comment. */
+/* Reads the next token, skipping whitespace and comments. */
 static Ahead read_ahead(TSLexer *lx)
 {
     Ahead a = {.kind = A_END};
@@ -291,7 +292,7 @@ enum { LINE_SIZE = 48 };
 typedef struct Line {
     Ahead at[LINE_SIZE]; /* ends with A_END; `next` is what ended it */
     unsigned count;
-    bool plain; /* nothing but what a sentence may be made of */
+    bool plain; /* all tokens are allowed in a sentence */
     unsigned words, predicates;
 } Line;
 
@@ -313,8 +314,8 @@ static bool may_be_in_sentence(const Ahead *a)
     return a->kind != A_OTHER || is_one_of(a->text, tokens);
 }
 
-/* The rest of the line from here; `plain` as sentence_end() of the compiler has it. What cannot be
-   in a sentence ends the reading, as the last token that is kept. */
+/* Reads the rest of the line, and sets `plain` by the same rule as the compiler's sentence_end().
+   Reading stops after the first token that cannot be part of a sentence. */
 static void read_line(TSLexer *lx, Line *line)
 {
     *line = (Line){.plain = true};
@@ -379,7 +380,7 @@ static bool is_plain_sentence(const Line *line)
     return true;
 }
 
-/* `has` and a word begin the line: a field, or a sentence about its owner? */
+/* Whether a line that starts with `has` and a word is an ontology sentence instead of a field. */
 static bool is_has_sentence(const Line *line)
 {
     const Ahead *t = line->at;
@@ -396,7 +397,8 @@ static bool is_signature(const Line *line, unsigned i)
            (is(&line->at[i + 2], "(") || is(&line->at[i + 2], "<"));
 }
 
-/* A member that begins with its keyword at i: it may share the line with the one before. */
+/* Whether token i is a keyword that starts a member. Such a member can share a line with the
+   previous one. */
 static bool is_keyword_member(const Line *line, unsigned i)
 {
     static const char *const modifiers[] = {"pub",    "private", "sex", "extern",
@@ -428,7 +430,7 @@ static bool is_keyword_member(const Line *line, unsigned i)
                     is(t, "deprecates"));
 }
 
-/* member() of the compiler: is the line that begins here a sentence? */
+/* Whether a line in a type's body is an ontology sentence. Mirrors the compiler's member(). */
 static bool is_member_sentence(const Line *line)
 {
     static const char *const members[] = {"fun",    "const",  "impl", "pub", "sex", "extern",
@@ -452,7 +454,8 @@ static bool is_member_sentence(const Line *line)
     return line->plain && line->words > 1 && (is_predicate(t) || is_quantifier(t));
 }
 
-/* constraint_item() of the compiler. */
+/* Whether a line in a constraint is an ontology sentence. Mirrors the compiler's
+   constraint_item(). */
 static bool is_rule_sentence(const Line *line)
 {
     static const char *const statements[] = {"let", "val", "var", "try", NULL};
@@ -482,8 +485,8 @@ static bool scan_sentence(TSLexer *lx, const bool *valid)
 
 /* ---- line ends -------------------------------------------------------------------------- */
 
-/* `requires e` and `ensures e` below a signature; `requires a.b >= 1.0.0` there is a sentence. The
-   word itself is read. */
+/* Whether the line is a `requires` or `ensures` clause of a signature. A dependency such as
+   `requires a.b >= 1.0.0` is a sentence instead. The keyword has been consumed. */
 static bool is_clause(TSLexer *lx, const Ahead *word)
 {
     Line line;
@@ -500,7 +503,7 @@ static bool is_clause(TSLexer *lx, const Ahead *word)
              is(&t[j + 2], ".") && is(&t[j + 4], ".")); /* `x >= 1.0` compares */
 }
 
-/* The line end is behind: does the next line go on with this item? */
+/* Whether the next line continues the current item. The newline has been consumed. */
 static bool line_goes_on(TSLexer *lx, const bool *valid)
 {
     Ahead a = read_ahead(lx);
@@ -520,7 +523,7 @@ static bool line_goes_on(TSLexer *lx, const bool *valid)
     return is(&a, ";") || continues_last(&a);
 }
 
-/* No line end before the word that comes next: does it begin something new all the same? */
+/* Whether the next word starts a new item even though no newline precedes it. */
 static bool word_ends_item(TSLexer *lx, const bool *valid, bool after_brace)
 {
     int32_t c = lx->lookahead;
@@ -535,7 +538,8 @@ static bool word_ends_item(TSLexer *lx, const bool *valid, bool after_brace)
     return after_brace || is_keyword_member(&line, 0);
 }
 
-/* After the blanks of a line. True: NEWLINE or SENTENCE_END is found. */
+/* Scans for NEWLINE or SENTENCE_END after the whitespace on a line. Returns whether one was
+   found. */
 static bool scan_line_end(Scanner *s, TSLexer *lx, const bool *valid, uint32_t column)
 {
     bool error = valid[ERROR_SENTINEL];
@@ -561,7 +565,8 @@ static bool scan_line_end(Scanner *s, TSLexer *lx, const bool *valid, uint32_t c
 
 /* ---- braces ----------------------------------------------------------------------------- */
 
-/* `{ k: v …` with any expression as a key: a ':' before the first item can end. The '{' is read. */
+/* Whether a consumed '{' opens a map literal, which is the case if a ':' appears before the first
+   item ends. */
 static bool opens_map(TSLexer *lx)
 {
     static const char *const ends[] = {",", ";", "=", "+=", "-=", "=>", "|", "||", "if", "match",
@@ -588,7 +593,8 @@ static bool opens_map(TSLexer *lx)
     }
 }
 
-/* In an arm `Name {` is a struct pattern, unless it is the arm's body. The '{' is read. */
+/* Whether a consumed '{' after a name in a match arm opens a record pattern instead of the arm's
+   body. */
 static bool opens_struct_pattern(TSLexer *lx)
 {
     for (unsigned depth = 1; depth;) {
@@ -606,7 +612,7 @@ static bool scan_open_brace(TSLexer *lx, const bool *valid)
 {
     next(lx);
     lx->mark_end(lx);
-    if (valid[RECORD_OPEN]) { /* where a body may stand, no literal does */
+    if (valid[RECORD_OPEN]) { /* no literal is allowed where a body can start */
         lx->result_symbol = RECORD_OPEN;
         return !valid[LBRACE];
     }
@@ -634,8 +640,9 @@ static bool scan_close_brace(Scanner *s, TSLexer *lx)
 
 /* ---- texts ------------------------------------------------------------------------------ */
 
-/* Up to the '}' that closes it; only braces count. Where it is missing the text ends above the
-   first line that is indented no more than half a step, so that what follows is not lost. */
+/* Scans an exegesis up to its closing '}'; only braces are significant. If the brace is missing,
+   the text ends before the first line that is indented by at most half a level, so that the
+   following code still parses. */
 static bool scan_exegesis(TSLexer *lx)
 {
     bool any = false, line_start = false, lost = false;
@@ -675,7 +682,7 @@ static bool scan_exegesis(TSLexer *lx)
     return any;
 }
 
-/* Up to the '}' that closes it; strings and comments do not count. */
+/* Scans raw text up to its closing '}', ignoring braces in strings and comments. */
 static bool scan_raw(TSLexer *lx)
 {
     bool any = false;
@@ -723,8 +730,8 @@ static bool scan_triple_content(TSLexer *lx)
     return any;
 }
 
-/* A '/' comes next. Inside of a line the comment is a token; one that ends the line ends the item
-   before it as a line end would. */
+/* Scans a block comment. A comment within one line is an ordinary token; a comment that contains a
+   newline ends the preceding item, as a newline would. */
 static bool scan_comment(TSLexer *lx, const bool *valid)
 {
     lx->mark_end(lx);
