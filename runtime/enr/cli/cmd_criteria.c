@@ -75,12 +75,12 @@ static const Criterion criteria[] = {
     {"integration", "Host functions can be called from WebAssembly", NOTHING, false, 0, NULL, NULL,
      "host functions are not built yet"},
     {"integration", "All existing tests pass", NOTHING, false, 0, NULL, "make check", NULL},
-    {"documentation", "The architecture is described", NOTHING, false, 0, NULL, "docs/enr.md",
-     NULL},
+    {"documentation", "The architecture is described", NOTHING, false, 0, NULL,
+     "docs/enr/design/architecture.md", NULL},
     {"documentation", "The documentation of the API is generated", NOTHING, false, 0, NULL,
      "dolc doc specs/enr, tests/compiler/doc/write.sh", NULL},
     {"documentation", "The results of the chaos tests are documented", NOTHING, false, 0, NULL,
-     "docs/enr.md, enr chaos --html", NULL}};
+     "docs/enr/design/architecture.md, enr chaos --html", NULL}};
 
 /* ---- formulas ---- */
 

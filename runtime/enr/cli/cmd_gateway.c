@@ -15,7 +15,7 @@ static const char usage[] =
     "  -c, --config FILE   enr.toml ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
     "  -h, --help          print this\n"
     "\n"
-    "The manual is docs/gateway.md.\n";
+    "The manual is docs/enr/how-to/gateway.md.\n";
 
 int enr_gateway(int argc, char **argv)
 {

@@ -46,7 +46,7 @@ static const char usage[] =
     "  chaos    run scenarios with faults, many times, and judge them\n"
     "  criteria go through the criteria of success of the architecture document\n"
     "\n"
-    "'enr COMMAND --help' tells more. The manual is enr(1) and docs/enr.md.\n";
+    "'enr COMMAND --help' tells more. The manual is enr(1) and docs/enr/design/architecture.md.\n";
 
 int enr_error(const char *format, ...)
 {

@@ -235,7 +235,7 @@ int gateway_run(const char *config_path, gateway_Load *load)
         return 2;
     bool good = gateway->config.providers.len != 0;
     if (!good)
-        fprintf(stderr, "%s: there is no [gateway] in it; docs/gateway.md shows one\n",
+        fprintf(stderr, "%s: there is no [gateway] in it; docs/enr/how-to/gateway.md shows one\n",
                 config_path);
     good = good && begin(gateway, load);
     for (int i = 0; good && i < 2; i++) {

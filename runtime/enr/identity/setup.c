@@ -18,7 +18,7 @@ enum { TOKEN = NODE_INVITATION + NODE_NAME / 2 };
 
 static const char template[] =
     "# What a node of the network is told. All other keys have a default; they are in\n"
-    "# docs/operations.md, and a wrong one is refused with its line.\n"
+    "# docs/enr/how-to/operations.md, and a wrong one is refused with its line.\n"
     "\n"
     "[node]\n"
     "# The key is the node's name and its purse. Keep it secret, and keep a copy.\n"

@@ -17,7 +17,7 @@ install -D -m 644 "$src/docs/man/enr.1" "$root/usr/share/man/man1/enr.1"
 gzip -9n "$root/usr/share/man/man1/enr.1"
 doc=$root/usr/share/doc/enr
 install -D -m 644 "$src/LICENSE-MIT" "$doc/copyright"
-install -m 644 "$src/LICENSE-APACHE" "$src/docs/operations.md" \
+install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/how-to/operations.md" \
     "$src/docs/operations/alerts.yml" "$src/docs/operations/dashboard.json" "$doc"
 
 # dpkg-shlibdeps finds the packages of the libraries. It needs a debian/control file.

@@ -1,6 +1,6 @@
 # RUN
 # Recorded decisions of a gateway are made again: by its own rules, which must decide the same, and by
-# the example of docs/gateway.md. The record is written by hand.
+# the example of docs/enr/how-to/gateway.md. The record is written by hand.
 set -u
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 record=$srcdir/tests/specs/routing/record.jsonl

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # NEEDS: ip sqlite3
-# Runs every command of docs/operations.md, as it stands there, on machines that are network
+# Runs every command of docs/enr/how-to/operations.md, as it stands there, on machines that are network
 # namespaces. Words such as NODE are replaced by what they stand for.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
@@ -13,7 +13,7 @@ verdict() { # name, whether it is so
 
 # All commands of the document: the lines of its blocks, without comments.
 awk '/^```/ { fence = !fence; inside = fence && $0 == "```"; next } inside { sub(/  *#.*/, ""); print }' \
-    ../docs/operations.md | sort -u >"$scratch/commands"
+    ../docs/enr/how-to/operations.md | sort -u >"$scratch/commands"
 : >"$scratch/done"
 NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- FOLDER=$scratch/backup FILE=$scratch/record
 on() { # machine, shell command
