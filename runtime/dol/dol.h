@@ -594,7 +594,7 @@ DOL_API void dol_rollback(dol_Context *ctx, dol_Mark mark); /* it returned Err *
 /* A law of a system. `holds` receives a pointer to each parameter, then to the state before the
    call if the law refers to it, then to the state. */
 typedef struct dol_Law {
-    const char *name; /* "ledger.ledger.CreditLedger.conservation" */
+    const char *name; /* "ledger.machine.CreditLedger.conservation" */
     const char *at;
     bool (*holds)(dol_Context *ctx, const void *const *args);
     const dol_Type *const *params;

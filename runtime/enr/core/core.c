@@ -314,11 +314,11 @@ static bool has_attested(dol_Context *ctx, const core_Node *node,
                          const mesh_wire_Attestation *attestation)
 {
     mesh_wire_Message message = {0};
-    if (order->command.tag == enr_accounts_LedgerCommand_Accept) {
+    if (order->command.tag == enr_commands_LedgerCommand_Accept) {
         message.tag = mesh_wire_Message_Deliver;
         message.as.Deliver.transfer = order->command.as.Accept;
         message.as.Deliver.proof = attestation->proof;
-    } else if (order->command.tag == enr_accounts_LedgerCommand_Adopt) {
+    } else if (order->command.tag == enr_commands_LedgerCommand_Adopt) {
         message.tag = mesh_wire_Message_Handoff;
         message.as.Handoff.handoffs = order->command.as.Adopt;
         message.as.Handoff.proof = attestation->proof;

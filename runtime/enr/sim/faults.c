@@ -181,14 +181,14 @@ void sim_drain(sim_World *world, const sim_Event *event)
     sim_Node *nexus = world->consensus_mode->leader(world, node->region);
     uint64_t attempt = event->len;
     if (nexus && nexus->mesh) {
-        enr_accounts_LedgerCommand command = {.tag = enr_accounts_LedgerCommand_DrainTo};
+        enr_commands_LedgerCommand command = {.tag = enr_commands_LedgerCommand_DrainTo};
         command.as.DrainTo._0.value = dol_str(node->name);
         command.as.DrainTo._1.amount = fault->strength;
         static uint8_t proof[CORE_PROOF_BYTES]; /* see on_sign in world.c */
         mesh_wire_LedgerRequest order = {.by = {dol_str("chaos")},
                                          .number = (uint64_t)event->from << 32 | (node->index + 1),
                                          .region = core_state(nexus->mesh)->record.region,
-                                         .authority = {.tag = enr_accounts_Authority_Chaos},
+                                         .authority = {.tag = enr_commands_Authority_Chaos},
                                          .command = command,
                                          .proof = {proof, CORE_PROOF_BYTES, 0}};
         mesh_wire_ConsensusRequest proposal = {.tag = mesh_wire_ConsensusRequest_Write};

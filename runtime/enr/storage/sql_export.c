@@ -128,7 +128,7 @@ static void add_orders(dol_Context *ctx, void *data)
         sqlite3_bind_int64(add, 2, i);
         sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.at.ms);
         bind_text(add, 4, order->by.value);
-        bind_text(add, 5, dol_json_write(ctx, &enr_accounts_LedgerCommand_type, &order->command));
+        bind_text(add, 5, dol_json_write(ctx, &enr_commands_LedgerCommand_type, &order->command));
         run(add);
     }
 }

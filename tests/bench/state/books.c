@@ -7,13 +7,13 @@
 
 typedef struct Books {
     dol_Context *ctx;
-    ledger_ledger_CreditLedger state; /* from which the system is made */
+    ledger_machine_CreditLedger state; /* from which the system is made */
     dol_System *system;
     char (*names)[16];
     uint32_t accounts, reservations;
     bool open;
     uint64_t sequence;
-    enr_accounts_LedgerEntry entry;
+    enr_commands_LedgerEntry entry;
     bool accepted;
     size_t most_copied;
 } Books;
@@ -23,7 +23,7 @@ static void open_books(dol_Context *ctx, void *data)
     Books *b = data;
     uint32_t kept = b->open ? b->reservations : 0; /* the books do not keep completed
                                                       reservations */
-    b->state = (ledger_ledger_CreditLedger){bench_books_books(ctx, b->accounts, kept)};
+    b->state = (ledger_machine_CreditLedger){bench_books_books(ctx, b->accounts, kept)};
 }
 
 static void *books_new(uint32_t accounts, uint32_t reservations, bool open)
@@ -37,7 +37,7 @@ static void *books_new(uint32_t accounts, uint32_t reservations, bool open)
     for (uint32_t i = 0; i < accounts; i++)
         snprintf(b->names[i], sizeof b->names[i], "n%u", 10000000 + i);
     if (dol_call(b->ctx, NULL, open_books, b))
-        b->system = dol_system_new(b->ctx, &ledger_ledger_CreditLedger_type, &b->state);
+        b->system = dol_system_new(b->ctx, &ledger_machine_CreditLedger_type, &b->state);
     if (!b->system) {
         fprintf(stderr, "no books: %s\n", dol_error_json(b->ctx).data);
         exit(1);
@@ -54,7 +54,7 @@ static enr_types_NodeId node(const Books *b, uint32_t i)
 static void apply(dol_Context *ctx, void *data)
 {
     Books *b = data;
-    b->accepted = ledger_ledger_CreditLedger_apply(ctx, dol_state(ctx), &b->entry).ok;
+    b->accepted = ledger_machine_CreditLedger_apply(ctx, dol_state(ctx), &b->entry).ok;
 }
 
 /* Applies the command in `entry` on behalf of account `owner`. */
@@ -62,7 +62,7 @@ static bool give(Books *b, uint32_t owner)
 {
     b->entry.sequence = b->sequence;
     b->entry.at.ms = 1000;
-    b->entry.authority.tag = enr_accounts_Authority_Owner;
+    b->entry.authority.tag = enr_commands_Authority_Owner;
     b->entry.authority.as.Owner = node(b, owner);
     bool done = dol_call(b->ctx, b->system, apply, b);
     if (!done)
@@ -79,12 +79,12 @@ static bool pay(void *books, uint64_t i)
     Books *b = books;
     Parties p = parties_of(i, b->accounts);
     enr_types_ReservationId id = {b->reservations + i};
-    b->entry.command.tag = enr_accounts_LedgerCommand_Reserve;
+    b->entry.command.tag = enr_commands_LedgerCommand_Reserve;
     b->entry.command.as.Reserve =
         (enr_accounts_ReservationRequest){id, node(b, p.from), node(b, p.to), {10}, {1}};
     if (!give(b, p.from))
         return false;
-    b->entry.command.tag = enr_accounts_LedgerCommand_Consume;
+    b->entry.command.tag = enr_commands_LedgerCommand_Consume;
     b->entry.command.as.Consume._0 = id;
     b->entry.command.as.Consume._1 = (enr_core_Credits){10};
     return give(b, p.to);
@@ -101,7 +101,7 @@ static bool transfer(void *books, uint64_t i)
 {
     Books *b = books;
     Parties p = parties_of(i, b->accounts);
-    b->entry.command.tag = enr_accounts_LedgerCommand_Transfer;
+    b->entry.command.tag = enr_commands_LedgerCommand_Transfer;
     b->entry.command.as.Transfer =
         (enr_core_CreditTransfer){{i}, wallet(b, p.from), wallet(b, p.to), {10}, {1}, {1000}};
     return give(b, p.from);

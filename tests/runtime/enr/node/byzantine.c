@@ -61,8 +61,8 @@ static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
     enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
     mesh_wire_LedgerRequest order = {.by = victim,
                                      .number = number,
-                                     .authority = {.tag = enr_accounts_Authority_Owner},
-                                     .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
+                                     .authority = {.tag = enr_commands_Authority_Owner},
+                                     .command = {.tag = enr_commands_LedgerCommand_PayAll}};
     order.authority.as.Owner = victim;
     order.command.as.PayAll._0 = victim;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
@@ -85,7 +85,7 @@ static void lie(dol_Context *ctx, void *data)
     for (uint32_t i = 0; i < batch.orders.len; i++) {
         const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
         orders[count++] = *order;
-        if (!lie->genuine.len && order->command.tag == enr_accounts_LedgerCommand_PayAll) {
+        if (!lie->genuine.len && order->command.tag == enr_commands_LedgerCommand_PayAll) {
             dol_String bytes = dol_pack(ctx, &mesh_wire_LedgerRequest_type, order);
             node_bytes_append(&lie->genuine, bytes.data, bytes.len);
         }
@@ -107,16 +107,16 @@ static void abuse_leadership(dol_Context *ctx, void *data)
     Lie *lie = data;
     mesh_wire_Batch batch;
     mesh_wire_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
-                                     .authority = {.tag = enr_accounts_Authority_Septal},
-                                     .command = {.tag = enr_accounts_LedgerCommand_Isolate}};
+                                     .authority = {.tag = enr_commands_Authority_Septal},
+                                     .command = {.tag = enr_commands_LedgerCommand_Isolate}};
     abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* it is its own witness */
         static uint8_t proof[CORE_PROOF_BYTES];
         static mesh_wire_Attestation attestation = {.proof = {proof, CORE_PROOF_BYTES, 0}};
         attestation.by = abuse.by;
-        abuse.authority.tag = enr_accounts_Authority_Writer;
-        abuse.command = (enr_accounts_LedgerCommand){.tag = enr_accounts_LedgerCommand_Accept};
+        abuse.authority.tag = enr_commands_Authority_Writer;
+        abuse.command = (enr_commands_LedgerCommand){.tag = enr_commands_LedgerCommand_Accept};
         abuse.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = abuse.by, .from_region = {7}, .to = abuse.by, .amount = {500}};
         abuse.evidence = (dol_List_mesh_wire_Attestation){&attestation, 1, 0};

@@ -500,7 +500,7 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
     dol_Map_enr_core_AccountId_enr_accounts_Account_entry wallet = {
         .key = {.tag = enr_core_AccountId_Wallet}, .value = {.balance = {1000000}}};
     wallet.key.as.Wallet = consensus_mode;
-    enr_accounts_AccountHandoff handoff = {.transfer = {.from = consensus_mode,
+    enr_commands_AccountHandoff handoff = {.transfer = {.from = consensus_mode,
                                                         .from_region = {1},
                                                         .to = consensus_mode,
                                                         .to_region = {99},
@@ -509,7 +509,7 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
                                                         .accounts = {&wallet, 1, 0},
                                                         .initial_voters = {&consensus_mode, 1, 0}}};
     mesh_wire_Message message = {.tag = mesh_wire_Message_Handoff};
-    message.as.Handoff.handoffs = (dol_List_enr_accounts_AccountHandoff){&handoff, 1, 0};
+    message.as.Handoff.handoffs = (dol_List_enr_commands_AccountHandoff){&handoff, 1, 0};
     forge(world, from->index, leaf, message);
 }
 

@@ -42,8 +42,8 @@ static dol_String entry_with_orders(core_Context *core, uint64_t index)
         orders[i] = (mesh_wire_LedgerRequest){
             .by = ada,
             .number = index * ORDERS + i,
-            .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = ada},
-            .command = {.tag = enr_accounts_LedgerCommand_Deposit}};
+            .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = ada},
+            .command = {.tag = enr_commands_LedgerCommand_Deposit}};
         orders[i].command.as.Deposit._0 = ada;
         orders[i].command.as.Deposit._1.amount = 1;
     }
@@ -113,8 +113,8 @@ static void test_refused_transfer(void **state)
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
         mesh_wire_LedgerRequest order = {.by = ada,
-                                         .authority = {.tag = enr_accounts_Authority_Writer},
-                                         .command = {.tag = enr_accounts_LedgerCommand_Accept}};
+                                         .authority = {.tag = enr_commands_Authority_Writer},
+                                         .command = {.tag = enr_commands_LedgerCommand_Accept}};
         order.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
         const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
@@ -315,8 +315,8 @@ static void test_shared_entry(void **state)
         ask.as.Ask.order = (mesh_wire_LedgerRequest){
             .by = cy,
             .number = i + 1,
-            .authority = {.tag = enr_accounts_Authority_Owner, .as.Owner = cy},
-            .command = {.tag = enr_accounts_LedgerCommand_Release}};
+            .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = cy},
+            .command = {.tag = enr_commands_LedgerCommand_Release}};
         tell(bo, 1000 + 3 * i, "cy", ask);
         assert_int_equal(bo->orders, 1);
     }
@@ -349,8 +349,8 @@ static void test_entry_cache(void **state)
     for (uint64_t i = 0; i < 100; i++) {
         mesh_wire_LedgerRequest order = {.by = {dol_str("cy")},
                                          .number = i % 40,
-                                         .authority = {.tag = enr_accounts_Authority_Writer},
-                                         .command = {.tag = enr_accounts_LedgerCommand_Release}};
+                                         .authority = {.tag = enr_commands_Authority_Writer},
+                                         .command = {.tag = enr_commands_LedgerCommand_Release}};
         mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};
         r.bytes = core_pack(bo->core, &mesh_wire_Batch_type, &batch);
         assert_true(dol_call(ctx, NULL, read_entry, &r));

@@ -48,8 +48,8 @@ static void make_entry(dol_Context *ctx, void *data)
         payments[i] = (enr_accounts_Payment){{dol_str("0123456789abcdef")}, {1000 + i}};
     mesh_wire_LedgerRequest order = {.by = {dol_str("payer")},
                                      .number = 1,
-                                     .authority = {.tag = enr_accounts_Authority_Writer},
-                                     .command = {.tag = enr_accounts_LedgerCommand_PayAll}};
+                                     .authority = {.tag = enr_commands_Authority_Writer},
+                                     .command = {.tag = enr_commands_LedgerCommand_PayAll}};
     order.command.as.PayAll._0 = order.by;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payments, PAYMENTS, 0};
     mesh_wire_Batch batch = {.at = {1}, .orders = {&order, 1, 0}};
