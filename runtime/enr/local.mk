@@ -51,6 +51,7 @@ include runtime/enr/consensus/local.mk
 include runtime/enr/core/local.mk
 include runtime/enr/sim/local.mk
 include runtime/enr/net/local.mk
+include runtime/enr/http/local.mk
 include runtime/enr/identity/local.mk
 include runtime/enr/storage/local.mk
 include runtime/enr/node/local.mk

@@ -1,0 +1,129 @@
+/* Route tables, bearer tokens and the accessors of a request. */
+#include "enr/http/server_internal.h"
+
+#include <assert.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user)
+{
+    assert(routes || !count);
+    http_RouteTable *table = node_alloc(1, sizeof *table);
+    *table = (http_RouteTable){routes, count, user, server->tables};
+    server->tables = table;
+}
+
+static void hash_token(const char *text, http_Token *token)
+{
+    crypto_generichash(token->hash, sizeof token->hash, (const uint8_t *)text, strlen(text), NULL,
+                       0);
+}
+
+void http_add_token(http_Server *server, const char *text, void *owner)
+{
+    assert(text && owner);
+    http_Token *token = node_alloc(1, sizeof *token);
+    hash_token(text, token);
+    token->owner = owner;
+    token->next = server->tokens;
+    server->tokens = token;
+}
+
+/* Compares with every token, so that the duration does not reveal which one matched. */
+static void *authenticate(const http_Request *request)
+{
+    static const char scheme[] = "Bearer ";
+    const char *header = http_header(request, "Authorization");
+    http_Token given;
+    void *owner = NULL;
+    if (!header || strncasecmp(header, scheme, strlen(scheme)) != 0)
+        return NULL;
+    hash_token(header + strlen(scheme), &given);
+    for (const http_Token *token = request->server->tokens; token; token = token->next)
+        if (sodium_memcmp(given.hash, token->hash, sizeof given.hash) == 0)
+            owner = token->owner;
+    return owner;
+}
+
+static void run_route(http_Request *request, const http_Route *route, void *user)
+{
+    const http_Options *options = &request->server->options;
+    if (route->needs_token && !options->allow_anonymous && !request->token_owner) {
+        http_set_header(request, "WWW-Authenticate", "Bearer");
+        http_fail(request, 401, "unauthorized",
+                  "%s %s: %s; send a valid one in the header \"Authorization: Bearer TOKEN\"",
+                  route->method, route->path,
+                  http_header(request, "Authorization") ? "the token is not valid"
+                                                        : "the request has no token");
+    } else if (request->body_too_large) {
+        http_fail(request, 413, "body_too_large", "%s %s: the body exceeds the limit of %zu bytes",
+                  route->method, route->path, options->max_body_bytes);
+    } else {
+        route->handle(request, user);
+    }
+}
+
+void http_dispatch(http_Request *request)
+{
+    const http_Options *options = &request->server->options;
+    const char *url = request->path, *prefix = options->optional_prefix;
+    char allowed[64] = "";
+    if (prefix && !strncmp(url, prefix, strlen(prefix)) && url[strlen(prefix)] == '/')
+        request->path += strlen(prefix);
+    request->token_owner = authenticate(request);
+    if (options->admit && !options->admit(request, options->user))
+        return;
+    for (const http_RouteTable *table = request->server->tables; table; table = table->next)
+        for (size_t i = 0; i < table->count; i++) {
+            const http_Route *route = &table->routes[i];
+            if (strcmp(route->path, request->path) != 0)
+                continue;
+            if (!strcmp(route->method, request->method)) {
+                run_route(request, route, table->user);
+                return;
+            }
+            size_t len = strlen(allowed);
+            snprintf(allowed + len, sizeof allowed - len, "%s%s", len ? ", " : "", route->method);
+        }
+    if (!*allowed) {
+        http_fail(request, 404, "not_found", "unknown path \"%s\"", url);
+        return;
+    }
+    http_set_header(request, "Allow", allowed);
+    http_fail(request, 405, "method_not_allowed", "%s does not support %s; use %s", url,
+              request->method, allowed);
+}
+
+const char *http_path(const http_Request *request)
+{
+    return request->path;
+}
+
+const char *http_header(const http_Request *request, const char *name)
+{
+    return MHD_lookup_connection_value(request->mhd, MHD_HEADER_KIND, name);
+}
+
+const char *http_query(const http_Request *request, const char *name)
+{
+    return MHD_lookup_connection_value(request->mhd, MHD_GET_ARGUMENT_KIND, name);
+}
+
+node_Bytes *http_body(http_Request *request)
+{
+    return &request->body;
+}
+
+void *http_token_owner(const http_Request *request)
+{
+    return request->token_owner;
+}
+
+void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data)
+{
+    assert(on_close && !request->on_close);
+    request->on_close = on_close;
+    request->close_data = data;
+}

@@ -1,0 +1,105 @@
+/* An HTTP/1.1 server: libmicrohttpd on a libuv event loop. Call every function on the loop's
+   thread.
+
+   The server reads the whole request, checks the bearer token and calls the handler of the matching
+   route. The handler may respond at once, or return and respond later; in the second case it must
+   call http_on_close to learn when the request is freed. */
+#ifndef ENR_HTTP_SERVER_H
+#define ENR_HTTP_SERVER_H
+
+#include "enr/common/bytes.h"
+
+#include <dol/dol.h>
+#include <uv.h>
+
+typedef struct http_Server http_Server;
+typedef struct http_Request http_Request;
+
+typedef struct http_Route {
+    const char *method, *path;
+    bool needs_token;
+    void (*handle)(http_Request *request, void *user);
+} http_Route;
+
+typedef struct http_Options {
+    struct sockaddr_in6 address; /* an IPv4 address is given in IPv4-mapped form */
+    size_t max_body_bytes;       /* a longer body gets status 413 */
+    /* An idle connection is closed after this time, and a body that takes longer to arrive gets
+       status 408. The timeout does not apply while the server waits for a handler. */
+    unsigned timeout_s;
+    /* Above 90% of this number, each new connection evicts the one that has been idle longest. */
+    unsigned max_connections;
+    /* How often to check whether the clients of deferred or stalled responses have disconnected.
+       With 0, a disconnect is noticed only when the response is sent. */
+    unsigned disconnect_check_ms;
+    /* A prefix such as "/v1" that is removed from the path, if present, before routing; or NULL. */
+    const char *optional_prefix;
+    bool allow_anonymous; /* ignore needs_token */
+    /* Runs before routing; may be NULL. Returns false after it has responded to the request. */
+    bool (*admit)(http_Request *request, void *user);
+    /* Responds with an error in the format of this API. http_fail calls it, also for the server's
+       own errors: not_found, method_not_allowed, unauthorized, body_too_large, internal_error. */
+    void (*send_error)(http_Request *request, unsigned status, const char *code,
+                       const char *message, void *user);
+    void *user; /* for admit and send_error */
+} http_Options;
+
+/* ---- server ---- */
+
+/* Starts listening. Returns NULL and sets errno on failure. */
+http_Server *http_start(uv_loop_t *loop, const http_Options *options);
+/* Adds a route table, which must outlive the server. Its handlers receive `user`. */
+void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
+/* Accepts a bearer token, which is copied. http_token_owner returns `owner` for its requests. */
+void http_add_token(http_Server *server, const char *token, void *owner);
+/* Stops accepting connections. Open connections are still served. */
+void http_stop_accepting(http_Server *server);
+/* Sends the responses that are ready, aborts all other requests and closes the server, which may be
+   NULL. The memory is freed in the next iteration of the loop. Must not be called from a handler.
+ */
+void http_stop(http_Server *server);
+
+/* ---- requests: the returned pointers are valid until the request is freed ---- */
+
+const char *http_path(const http_Request *request); /* without optional_prefix */
+/* Return the value of a header or of a URL-decoded query parameter, or NULL if it is absent. */
+const char *http_header(const http_Request *request, const char *name);
+const char *http_query(const http_Request *request, const char *name);
+/* Returns the body. `data` is never NULL, and a NUL byte follows the `len` bytes. The caller may
+   modify the buffer or take it over. */
+node_Bytes *http_body(http_Request *request);
+/* Returns the owner of the request's bearer token, or NULL if it has no valid token. */
+void *http_token_owner(const http_Request *request);
+/* Registers a function that is called once, just before the request is freed. `completed` is false
+   if the client disconnected or the response was aborted. No http_ function other than http_stop
+   calls it synchronously. */
+void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data);
+
+/* ---- responses: each request gets one ---- */
+
+/* Adds a header to the response. Call it before responding. Both strings are copied. */
+void http_set_header(http_Request *request, const char *name, const char *value);
+/* Responds with a copy of `data`. */
+void http_respond(http_Request *request, unsigned status, const char *content_type,
+                  const void *data, size_t len);
+/* Responds with a DOL value as JSON, or with status 500 if the value cannot be serialised. */
+void http_respond_json(http_Request *request, unsigned status, const dol_Type *type,
+                       const void *value);
+/* Responds with an error. `code` is a stable snake_case identifier for programs; the formatted
+   message is for people and may quote the request. */
+__attribute__((format(printf, 4, 5))) void http_fail(http_Request *request, unsigned status,
+                                                     const char *code, const char *format, ...);
+
+/* Starts a chunked response. To apply backpressure, pause the producer while the result of
+   http_stream_write is too large, and resume it in on_sent, which may be NULL and is called with
+   the number of bytes still buffered each time some have been passed to the socket. */
+void http_stream_begin(http_Request *request, unsigned status, const char *content_type,
+                       void (*on_sent)(void *data, size_t buffered_bytes), void *data);
+/* Appends a copy of `data` to the response. Returns the number of bytes now buffered. */
+size_t http_stream_write(http_Request *request, const void *data, size_t len);
+void http_stream_end(http_Request *request);
+/* Closes the connection without completing the response, so that the client sees an error. A stream
+   that has started sends its buffered bytes first. */
+void http_abort(http_Request *request);
+
+#endif

@@ -1,0 +1,85 @@
+/* State shared by the files of the HTTP server. */
+#ifndef ENR_HTTP_SERVER_INTERNAL_H
+#define ENR_HTTP_SERVER_INTERNAL_H
+
+#include "enr/http/server.h"
+
+#include <microhttpd.h>
+
+typedef struct http_RouteTable {
+    const http_Route *routes;
+    size_t count;
+    void *user;
+    struct http_RouteTable *next;
+} http_RouteTable;
+
+/* Tokens are compared by hash, so that the time of a comparison does not reveal their lengths. */
+typedef struct http_Token {
+    uint8_t hash[32];
+    void *owner;
+    struct http_Token *next;
+} http_Token;
+
+typedef struct http_Connection {
+    struct http_Connection *previous, *next;
+    struct MHD_Connection *mhd;
+    struct http_ConnectionList *list; /* NULL after eviction */
+    http_Request *request;            /* NULL while the connection is idle */
+} http_Connection;
+
+typedef struct http_ConnectionList {
+    http_Connection *first, *last;
+} http_ConnectionList;
+
+struct http_Server {
+    http_Options options;
+    struct MHD_Daemon *daemon;
+    uv_poll_t poll;
+    uv_idle_t run_soon; /* active while libmicrohttpd has work that no socket event announces */
+    uv_timer_t tick;
+    unsigned open_handles;
+    dol_Context *json; /* scratch memory of http_respond_json */
+    http_RouteTable *tables;
+    http_Token *tokens;
+    http_ConnectionList idle, active; /* oldest first */
+    unsigned connection_count;
+    MHD_socket quiesced_socket; /* the listening socket after http_stop_accepting */
+    bool stopping;
+};
+
+typedef enum http_ResponseState {
+    HTTP_PENDING,
+    HTTP_BUFFERED, /* `output` is the whole body */
+    HTTP_STREAMING,
+    HTTP_STREAM_ENDED
+} http_ResponseState;
+
+struct http_Request {
+    http_Server *server;
+    struct MHD_Connection *mhd;
+    const char *method, *path;
+    uint64_t arrived_ms;
+    node_Bytes body;
+    void *token_owner;
+    bool body_too_large, dispatched, suspended, aborted;
+    void (*on_close)(void *data, bool completed);
+    void *close_data;
+
+    http_ResponseState state;
+    unsigned status;
+    node_Bytes headers; /* NUL-terminated strings: name, value, name, ... */
+    node_Bytes output;
+    size_t sent_bytes; /* the prefix of `output` that a stream has already sent */
+    void (*on_sent)(void *data, size_t buffered_bytes);
+    void *sent_data;
+};
+
+/* Calls the handler of a request that has been read completely, or responds with an error. */
+void http_dispatch(http_Request *request);
+/* Passes the response to libmicrohttpd. */
+enum MHD_Result http_queue_response(http_Request *request);
+/* Makes libmicrohttpd ignore the request's connection until http_resume. */
+void http_suspend(http_Request *request);
+void http_resume(http_Request *request);
+
+#endif
