@@ -43,7 +43,7 @@ static void expect(bool good, const char *what)
 
 static void *run_node(void *config)
 {
-    node_run(config, NULL, NULL);
+    node_run(config, NULL, NULL, NULL);
     return NULL;
 }
 

@@ -78,7 +78,7 @@ bool real_start(Real *real, real_Machine *machine)
         _exit(2);
     Liar liar = {.real = real, .lies = machine->lies, .record = config.record};
     const node_Plugin companion = {.tamper = lie, .user = &liar};
-    _exit(node_run(machine->node->config, NULL, &companion));
+    _exit(node_run(machine->node->config, NULL, &companion, NULL));
 }
 
 static bool invert(Real *real, const real_Effect *effect, uint32_t node)

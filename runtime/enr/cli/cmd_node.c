@@ -28,13 +28,15 @@ void enr_default_config(char path[NODE_PATH])
 /* ---- enr node ---- */
 
 static const char node_usage[] =
-    "usage: enr node [--config FILE]\n"
+    "usage: enr node [OPTION]...\n"
     "\n"
     "Runs a node until it gets SIGTERM or SIGINT, with its gateway if the configuration has the\n"
     "part [gateway]. 'enr init' and 'enr join' write the configuration.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   enr.toml ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
+    "      --log-format F  text (default) or json\n"
+    "      --log-level L   debug, info (default), warn or error\n"
     "  -h, --help          print this\n"
     "\n"
     "If ENR_RECORD names a file, the node records its input there; 'enr replay' repeats the run.\n";
@@ -65,28 +67,49 @@ int enr_read_config_option(int argc, char **argv, const char *usage, char path[N
 
 int enr_node(int argc, char **argv)
 {
+    enum { LOG_FORMAT = 256, LOG_LEVEL };
+    static const struct option options[] = {{"config", required_argument, NULL, 'c'},
+                                            {"log-format", required_argument, NULL, LOG_FORMAT},
+                                            {"log-level", required_argument, NULL, LOG_LEVEL},
+                                            {"help", no_argument, NULL, 'h'},
+                                            {NULL, 0, NULL, 0}};
     char path[NODE_PATH];
-    int words = enr_read_config_option(argc, argv, node_usage, path, NULL);
-    if (words > 0)
-        return enr_error("'%s' is no option; 'enr node --help' lists them", argv[optind]);
-    if (words)
-        return words == -1 ? ENR_EXIT_OK : ENR_USAGE;
-    return enr_run_node(path, getenv("ENR_RECORD"));
+    log_Logger logger = {0};
+    enr_default_config(path);
+    for (int c; (c = getopt_long(argc, argv, "c:h", options, NULL)) != -1;) {
+        switch (c) {
+        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
+        case LOG_FORMAT:
+            if (!log_parse_format(optarg, &logger.format))
+                return enr_error("invalid --log-format '%s': expected text or json", optarg);
+            break;
+        case LOG_LEVEL:
+            if (!log_parse_level(optarg, &logger.min_level))
+                return enr_error("invalid --log-level '%s': expected debug, info, warn or error",
+                                 optarg);
+            break;
+        case 'h': fputs(node_usage, stdout); return ENR_EXIT_OK;
+        default: return ENR_USAGE;
+        }
+    }
+    if (optind < argc)
+        return enr_error("unexpected argument '%s'; see 'enr node --help'", argv[optind]);
+    return enr_run_node(path, getenv("ENR_RECORD"), &logger);
 }
 
 #ifdef ENR_GATEWAY
-int enr_run_node(const char *path, const char *record)
+int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
     gateway_Gateway *gateway;
     if (!gateway_start(path, enr_load_rule, &gateway))
         return ENR_USAGE;
     const node_Plugin companion = {.show = gateway_show, .user = gateway};
-    int code = node_run(path, record, gateway ? &companion : NULL);
+    int code = node_run(path, record, gateway ? &companion : NULL, logger);
     gateway_stop(gateway);
     return code;
 }
 #else
-int enr_run_node(const char *path, const char *record)
+int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
     node_Config config;
     if (!node_read_config(path, &config))
@@ -95,7 +118,7 @@ int enr_run_node(const char *path, const char *record)
         return enr_error("%s has a part [gateway], and this build has no gateway: configure says "
                          "what it needs",
                          path);
-    return node_run(path, record, NULL);
+    return node_run(path, record, NULL, logger);
 }
 #endif
 
@@ -257,7 +280,7 @@ int enr_join(int argc, char **argv)
         return ENR_USAGE;
     snprintf(path, sizeof path, "%s/enr.toml", place.directory);
     if (!place.no_start)
-        return enr_run_node(path, getenv("ENR_RECORD"));
+        return enr_run_node(path, getenv("ENR_RECORD"), &(log_Logger){0});
     printf("The node %s belongs to the network. Run it:\n\n    enr node --config %s\n", me.name,
            path);
     return ENR_EXIT_OK;

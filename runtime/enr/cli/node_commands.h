@@ -3,6 +3,7 @@
 #define ENR_CLI_NODE_COMMANDS_H
 
 #include "util/json.h"
+#include "enr/common/log.h"
 #include "enr/config/config.h"
 
 int enr_node(int argc, char **argv);
@@ -47,7 +48,7 @@ const char *enr_text(const JsonValue *v, const char *key);
 bool enr_is_true(const JsonValue *v, const char *key);
 
 /* Runs a node, and its gateway if the configuration has one. Returns the exit status. */
-int enr_run_node(const char *path, const char *record);
+int enr_run_node(const char *path, const char *record, const log_Logger *logger);
 void enr_default_config(char path[NODE_PATH]);
 /* Reads --config, --help and, unless json is NULL, --json. Returns the number of arguments that
    follow, -1 if the help was printed, or -2 if an option is wrong, which getopt has reported. */

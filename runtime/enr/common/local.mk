@@ -1,4 +1,10 @@
 if NODE
 libnode_la_SOURCES += \
-    runtime/enr/common/bytes.c runtime/enr/common/bytes.h
+    runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
+    runtime/enr/common/log.c runtime/enr/common/log.h
+
+unit_programs += tests/runtime/enr/common/log
+tests_runtime_enr_common_log_SOURCES = tests/runtime/enr/common/log.c
+tests_runtime_enr_common_log_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_common_log_LDADD = $(node_libs) $(CMOCKA_LIBS)
 endif

@@ -58,11 +58,12 @@ void node_check_clock(node_Node *node)
         return;
     node->wrong_clock = wrong;
     if (wrong)
-        node_log_event(node,
-                       "The clock of this node was wrong when it started. It neither leads nor "
-                       "keeps the books.");
+        node_log_event(node, LOG_LEVEL_ERROR, "clock.skewed",
+                       "This node's clock differs from its peers' by more than a minute, so it "
+                       "neither leads nor votes. Correct the clock and restart the node.");
     else
-        node_log_event(node, "The clocks of the others agree with this node's again.");
+        node_log_event(node, LOG_LEVEL_INFO, "clock.recovered",
+                       "This node's clock agrees with its peers' again.");
     node_update_drain(node);
 }
 

@@ -1,54 +1,81 @@
-/* Notices failures, returns and revivals in what the core knows, and tells people of each in one
-   sentence. */
+/* Logs changes of membership, septal gates and isolation by comparing the core's state with the
+   state that was last logged. */
 #include "enr/node/node.h"
 
-enum { RECENT = 60000 }; /* ms. Older rounds come from the log, after a start. */
+/* A redistribution older than this was replayed from the log at startup, and is not logged. */
+enum { MAX_EVENT_AGE_MS = 60000 };
+
+static void log_member_state(node_Node *node, const char *name, mesh_wire_MemberState state)
+{
+    if (state == mesh_wire_MemberState_Alive)
+        node_log_event(node, LOG_LEVEL_INFO, "member.alive", "Node %.8s is alive.", name);
+    else if (state == mesh_wire_MemberState_Suspect)
+        node_log_event(node, LOG_LEVEL_WARN, "member.suspect",
+                       "Node %.8s is suspect: it does not respond to probes.", name);
+    else
+        node_log_event(node, LOG_LEVEL_WARN, "member.dead",
+                       "Node %.8s is dead: it did not refute the suspicion in time.", name);
+}
 
 void node_watch_peers(node_Node *node)
 {
-    static const char *const sentences[] = {
-        [mesh_wire_MemberState_Alive] = "answers.",
-        [mesh_wire_MemberState_Suspect] = "does not answer, and others say so, too.",
-        [mesh_wire_MemberState_Dead] = "is lost: it has been silent for too long."};
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        mesh_wire_MemberState member_state;
-        if (!core_member_state(node->mesh, dol_str(peer->name), &member_state) ||
-            member_state == node->told[i].state)
+        mesh_wire_MemberState state;
+        if (!core_member_state(node->mesh, dol_str(peer->name), &state) ||
+            state == node->told[i].state)
             continue;
-        node->told[i].state = member_state;
-        node_log_event(node, "%.8s %s", peer->name, sentences[member_state]);
+        node->told[i].state = state;
+        log_member_state(node, peer->name, state);
     }
 }
 
-/* Sets *is to whether a list or set of names contains the peer. Returns whether that is new. */
-static bool has_changed(bool *is, const void *names, const node_Peer *peer)
+/* Sets *listed to whether `names`, a list or set of node ids, contains the peer. Returns whether
+ *listed changed. */
+static bool update_listed(bool *listed, const void *names, const node_Peer *peer)
 {
     const enr_types_NodeId name = {dol_str(peer->name)};
-    bool was = *is;
-    *is = dol_list_index_of(&enr_types_NodeId_type, names, &name) >= 0;
-    return *is != was;
+    bool before = *listed;
+    *listed = dol_list_index_of(&enr_types_NodeId_type, names, &name) >= 0;
+    return *listed != before;
+}
+
+static void log_gate(node_Node *node, const char *name, bool closed)
+{
+    if (closed)
+        node_log_event(node, LOG_LEVEL_WARN, "gate.closed",
+                       "The gate towards %.8s is closed: trade with that node is blocked.", name);
+    else
+        node_log_event(node, LOG_LEVEL_INFO, "gate.reopened",
+                       "The gate towards %.8s is no longer closed.", name);
+}
+
+static void log_isolation(node_Node *node, const char *name, bool isolated)
+{
+    if (isolated)
+        node_log_event(node, LOG_LEVEL_WARN, "ledger.node_isolated",
+                       "Node %.8s is isolated; its credits are in escrow.", name);
+    else
+        node_log_event(node, LOG_LEVEL_INFO, "ledger.isolation_ended",
+                       "Node %.8s is no longer isolated.", name);
 }
 
 void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_status)
 {
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        node_ReportedState *told = &node->told[i];
-        if (has_changed(&told->shut, &node_status->shut, peer))
-            node_log_event(node, "The gate towards %.8s is %s", peer->name,
-                           told->shut ? "closed: this node does not trade with it."
-                                      : "no longer closed.");
+        node_ReportedState *reported = &node->told[i];
+        if (update_listed(&reported->shut, &node_status->shut, peer))
+            log_gate(node, peer->name, reported->shut);
         if (node_status->holdings.some &&
-            has_changed(&told->isolated, &node_status->isolated, peer))
-            node_log_event(node, "%.8s %s", peer->name,
-                           told->isolated ? "is isolated, and its credits wait in escrow."
-                                          : "is no longer isolated.");
+            update_listed(&reported->isolated, &node_status->isolated, peer))
+            log_isolation(node, peer->name, reported->isolated);
     }
-    uint64_t round =
+    uint64_t latest =
         node_status->last_redistribution.some ? node_status->last_redistribution.value.ms : 0;
-    if (node->last_redistribution && round > node->last_redistribution &&
-        round + RECENT > node_now(node))
-        node_log_event(node, "The pool was shared out, as it is every hour.");
-    node->last_redistribution = round;
+    if (node->last_redistribution && latest > node->last_redistribution &&
+        latest + MAX_EVENT_AGE_MS > node_now(node))
+        node_log_event(node, LOG_LEVEL_INFO, "ledger.pool_redistributed",
+                       "The revival pool was redistributed.");
+    node->last_redistribution = latest;
 }

@@ -59,6 +59,7 @@ bool node_open_bus(node_Node *node)
         free_bus};
     node->listener.carrier = &node->carrier;
     if (why)
-        fprintf(stderr, "enr: %s: %s\n", node->config.bus, why);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
+                       node->config.bus, why);
     return !why;
 }

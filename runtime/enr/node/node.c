@@ -24,20 +24,18 @@ enum {
 
 /* ---- events ---- */
 
-void node_log_event(node_Node *node, const char *format, ...)
+void node_log_event(node_Node *node, log_Level level, const char *name, const char *format, ...)
 {
-    node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
+    char message[2 * NODE_PATH];
     va_list args;
     va_start(args, format);
-    vsnprintf(event->text, sizeof event->text, format, args);
+    vsnprintf(message, sizeof message, format, args);
     va_end(args);
-    event->at = node->base ? node_now(node) : 0;
-    time_t seconds = event->at ? (time_t)(event->at / 1000) : time(NULL);
-    struct tm utc;
-    char when[32];
-    gmtime_r(&seconds, &utc);
-    strftime(when, sizeof when, "%Y-%m-%dT%H:%M:%SZ", &utc);
-    fprintf(stderr, "%s %.8s %s\n", when, node->me.name, event->text);
+    log_write(&node->logger, level, name, "%s", message);
+
+    node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
+    *event = (node_Event){.at = node->base ? node_now(node) : 0, .level = level, .name = name};
+    memcpy(event->text, message, strnlen(message, sizeof event->text - 1));
 }
 
 /* ---- frames ---- */
@@ -148,7 +146,8 @@ static void save(node_Node *node, const char *name, node_Bytes *bytes)
     char path[NODE_PATH];
     node_data_path(&node->config, name, path);
     if (!node_write_file(path, bytes->data, bytes->len, 0600))
-        node_log_event(node, "%s cannot be written: %s", path, strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
+                       strerror(errno));
     node_bytes_free(bytes);
 }
 
@@ -173,7 +172,8 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
         updated = true;
         if (node->peers.count > count) {
             node->told[count].state = mesh_wire_MemberState_Dead; /* until it answers */
-            node_log_event(node, "%.8s belongs to the network now.", node->peers.list[count]->name);
+            node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
+                           node->peers.list[count]->name);
         }
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
@@ -191,8 +191,8 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
         if (what != NODE_UPDATED)
             continue;
         node_Peer *gone = node_peer_with(&node->peers, data);
-        node_log_event(node,
-                       "The key of %.8s was revoked. It does not belong to the network any more.",
+        node_log_event(node, LOG_LEVEL_WARN, "member.revoked",
+                       "The key of node %.8s was revoked; the node is no longer a member.",
                        gone->name);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
@@ -407,7 +407,9 @@ static bool on_verify(void *user, dol_String by, dol_String order,
     if (node_verify_order(&node->network, by, order, proof))
         return true;
     node->counts.verdicts[NODE_BAD_SIGNATURE]++;
-    node_log_event(node, "%.*s has not signed an order or report in its name. It does not count.",
+    node_log_event(node, LOG_LEVEL_WARN, "ledger.bad_signature",
+                   "Ignored a request or report with an invalid signature, in the name of "
+                   "node %.*s.",
                    by.len < 8 ? (int)by.len : 8, by.data);
     return false;
 }
@@ -421,7 +423,8 @@ bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_Strin
         return true;
     dol_String why = core_error(node->core);
     node->counts.faults++;
-    node_log_event(node, "The node has a fault: %.*s", (int)why.len, why.data);
+    node_log_event(node, LOG_LEVEL_ERROR, "core.error", "Internal error in the core: %.*s",
+                   (int)why.len, why.data);
     return false;
 }
 
@@ -505,7 +508,8 @@ static bool open_view(node_Node *node)
     node_data_path(&node->config, "books.sqlite", path);
     node->view = node_sql_export_open(&node->loop, path, node->config.history, &why);
     if (!node->view)
-        fprintf(stderr, "enr: %s: %s; it can be removed, and is made anew\n", path, why);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot open %s: %s. Remove the file; the node recreates it.", path, why);
     return node->view != NULL;
 }
 
@@ -527,7 +531,8 @@ static void on_second(uv_timer_t *timer)
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
         node_stream_connect(&node->listener, &node->config.seeds[i]);
     if (node_peer_with(&node->peers, node->me.key)->revoked && !node->leaving) {
-        node_log_event(node, "The key of this node was revoked, so it ends.");
+        node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
+                       "This node's key was revoked; shutting down.");
         uv_stop(&node->loop);
     }
     node_expire_requests(node);
@@ -621,22 +626,24 @@ static bool start_core(node_Node *node)
     if (node->mesh)
         return true;
     dol_String why = node->core ? core_error(node->core) : dol_str("out of memory");
-    fprintf(stderr, "enr: the node cannot begin: %.*s\n", (int)why.len, why.data);
+    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot initialize the core: %.*s",
+                   (int)why.len, why.data);
     return false;
 }
 
 /* The region of a founder is that of its first books, so its configuration cannot change it. */
-static bool is_at_home(const node_Node *node)
+static bool is_at_home(node_Node *node)
 {
     uint64_t region = node->config.record.region.value;
     for (size_t i = 0; i < node->network.count; i++) {
         const node_Founder *founder = &node->network.founders[i];
         if (memcmp(founder->key, node->me.key, NODE_KEY) != 0 || founder->region == region)
             continue;
-        fprintf(stderr,
-                "enr: enr.toml says that this node belongs to region %" PRIu64 ", but it "
-                "has founded region %" PRIu64 "\n",
-                region, founder->region);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "enr.toml sets node.region to %" PRIu64
+                       ", but this node founded region %" PRIu64 ". A "
+                       "founder cannot change its region.",
+                       region, founder->region);
         return false;
     }
     return true;
@@ -648,19 +655,23 @@ static bool read_files(node_Node *node)
     node_Bytes text;
     unsigned line;
     if (!node_own_key(&node->config, &node->me)) {
-        fprintf(stderr, "enr: %s: %s\n", node->config.key_file,
-                errno == EINVAL ? "this is not a key of enr" : strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read the key %s: %s",
+                       node->config.key_file,
+                       errno == EINVAL ? "not an enr key file" : strerror(errno));
         return false;
     }
     node_data_path(&node->config, "network", path);
     if (!node_read_file(path, 1 << 20, &text)) {
-        fprintf(stderr, "enr: %s: %s; 'enr init' and 'enr join' write it\n", path, strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot read %s: %s. 'enr init' or 'enr join' creates this file.", path,
+                       strerror(errno));
         return false;
     }
     bool good = node_read_network((char *)text.data, &node->network, &line);
     node_bytes_free(&text);
     if (!good) {
-        fprintf(stderr, "%s:%u: this line is not one that enr writes\n", path, line);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "%s:%u: malformed line. Copy the file from another node.", path, line);
         return false;
     }
     node_peers_begin(&node->peers, &node->network, &node->me);
@@ -681,8 +692,9 @@ static bool read_files(node_Node *node)
     const node_Peer *me = node_peer_with(&node->peers, node->me.key);
     if (!me || !me->revoked)
         return true;
-    fputs("enr: the key of this node was revoked; 'enr join' with another folder makes a new one\n",
-          stderr);
+    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                   "This node's key was revoked. Run 'enr join' with a new data directory "
+                   "to get a new key.");
     return false;
 }
 
@@ -721,17 +733,18 @@ static bool introduce(node_Node *node)
     node_bytes_free(&admission);
     if (node_peer_with(&node->peers, node->me.key))
         return true;
-    fputs("enr: this node does not belong to the network: it is no founder, and the file admission "
-          "is missing or wrong\n",
-          stderr);
+    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                   "This node is not a member of the network: it is not a founder, and the "
+                   "file 'admission' is missing or invalid.");
     return false;
 }
 
-static bool failed(const char *what, const struct sockaddr_in6 *address, int code)
+static bool listen_failed(node_Node *node, const struct sockaddr_in6 *address, int code)
 {
     char text[80];
     node_show_address(address, text, sizeof text);
-    fprintf(stderr, "enr: %s %s: %s\n", what, text, uv_strerror(code));
+    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot listen on %s: %s", text,
+                   uv_strerror(code));
     return false;
 }
 
@@ -751,7 +764,7 @@ static bool open_sockets(node_Node *node)
         code = uv_tcp_bind(&node->tcp, address, 0);
     if (!code)
         code = uv_listen((uv_stream_t *)&node->tcp, 128, on_caller);
-    return !code || failed("cannot listen at", &node->config.address, code);
+    return !code || listen_failed(node, &node->config.address, code);
 }
 
 /* Connects with the message bus, if there is one. */
@@ -762,7 +775,9 @@ static bool find_bus(node_Node *node)
 #ifdef ENR_NATS
     return node_open_bus(node);
 #else
-    fputs("enr: this build has no client for NATS: configure says what it needs\n", stderr);
+    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                   "gossip.bus is set, but enr was built without NATS support; configure "
+                   "lists the missing library.");
     return false;
 #endif
 }
@@ -845,12 +860,18 @@ static void end(node_Node *node)
     sodium_memzero(&node->me, sizeof node->me);
 }
 
-int node_run(const char *config_path, const char *record, const node_Plugin *companion)
+int node_run(const char *config_path, const char *record, const node_Plugin *companion,
+             const log_Logger *logger)
 {
     node_Node *node = node_alloc(1, sizeof *node);
+    if (logger)
+        node->logger = *logger;
+    node->logger.node = node->me.name;
     node->companion = companion;
     if (record && !(node->record = fopen(record, "wb"))) {
-        fprintf(stderr, "enr: %s: %s\n", record, strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot create the recording %s: %s", record, strerror(errno));
+        free(node);
         return 2;
     }
     if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
@@ -862,10 +883,11 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
         char address[80], http[80];
         node_show_address(&node->config.address, address, sizeof address);
         node_show_address(&node->config.http, http, sizeof http);
-        node_log_event(node, "This node runs at %s. Its page is http://%s/", address, http);
+        node_log_event(node, LOG_LEVEL_INFO, "node.started",
+                       "Listening on %s. Status page: http://%s/", address, http);
         node_process_pending(node);
         uv_run(&node->loop, UV_RUN_DEFAULT);
-        node_log_event(node, "This node ends, as it was told.");
+        node_log_event(node, LOG_LEVEL_INFO, "node.stopped", "Shutting down.");
     }
     end(node);
     free(node);

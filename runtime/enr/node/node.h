@@ -3,6 +3,7 @@
 #ifndef ENR_NODE_NODE_H
 #define ENR_NODE_NODE_H
 
+#include "enr/common/log.h"
 #include "enr/consensus/consensus.h"
 #include "enr/core/core.h"
 #include "enr/config/config.h"
@@ -42,6 +43,8 @@ enum { NODE_INVITATION = 16 /* bytes of the secret */ };
 
 typedef struct node_Event {
     uint64_t at;
+    log_Level level;
+    const char *name; /* a string literal, such as "member.suspect" */
     char text[NODE_EVENT_MAX_BYTES];
 } node_Event;
 
@@ -90,6 +93,7 @@ typedef struct node_ReportedState {
 
 typedef struct node_Node {
     node_Config config;
+    log_Logger logger;
     node_Identity me;
     node_Network network;
     node_Peers peers;
@@ -134,8 +138,10 @@ typedef struct node_Node {
 } node_Node;
 
 /* Runs a node until it is told to end, and returns the exit status of the program. If `record` is
-   not NULL, all inputs of the core are recorded in that file. `companion` may be NULL. */
-int node_run(const char *config_path, const char *record, const node_Plugin *companion);
+   not NULL, all inputs of the core are recorded in that file. `companion` and `logger` may be NULL.
+ */
+int node_run(const char *config_path, const char *record, const node_Plugin *companion,
+             const log_Logger *logger);
 
 /* Passes an input to the core, and reports a failure. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
@@ -156,9 +162,10 @@ void node_check_clock(node_Node *node);
 /* Tells the core whether the node has duties. Call it when one of the reasons has changed. */
 void node_update_drain(node_Node *node);
 
-/* Reports an event that people may want to know about. It is one sentence, for the journal and the
-   page. */
-__attribute__((format(printf, 2, 3))) void node_log_event(node_Node *node, const char *format, ...);
+/* Logs an event, and retains it for the status page whatever the log level is. `name` must be a
+   string literal that docs/enr/reference/log-events.md lists. */
+__attribute__((format(printf, 4, 5))) void
+node_log_event(node_Node *node, log_Level level, const char *name, const char *format, ...);
 
 /* These report what has changed since they were last called: watch.c. */
 void node_watch_peers(node_Node *node);

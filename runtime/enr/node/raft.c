@@ -64,7 +64,8 @@ static void end_founding(node_Node *node)
     char path[NODE_PATH];
     node_data_path(&node->config, "founding", path);
     if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_directory(path))
-        node_log_event(node, "%s cannot be removed: %s", path, strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.remove_failed", "Cannot remove %s: %s", path,
+                       strerror(errno));
     node->raft->founding = false;
 }
 
@@ -75,16 +76,17 @@ static void on_written(uv_work_t *work, int status)
     (void)status;
     if (!raft->wrote) {
         if (!raft->failing)
-            node_log_event(node,
-                           "The books cannot be written: %s. This node confirms nothing until "
-                           "they can.",
+            node_log_event(node, LOG_LEVEL_ERROR, "wal.write_failed",
+                           "Cannot write to the write-ahead log: %s. This node acknowledges no "
+                           "entries until a retry succeeds.",
                            strerror(raft->write_error));
         raft->failing = true;
         uv_timer_start(&raft->retry, on_retry, RETRY, 0);
         return;
     }
     if (raft->failing)
-        node_log_event(node, "The books can be written again.");
+        node_log_event(node, LOG_LEVEL_INFO, "wal.write_recovered",
+                       "The write-ahead log is writable again.");
     raft->failing = false;
     node->counts.written++;
     if (raft->founding)
@@ -199,9 +201,11 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     node_Node *node = user;
     char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_NAME + 1)];
     if (changed && !leader.len)
-        node_log_event(node, "Nobody leads the region now. An election follows.");
+        node_log_event(node, LOG_LEVEL_WARN, "raft.leader_lost",
+                       "The region has no leader; waiting for an election.");
     else if (changed)
-        node_log_event(node, "%.8s leads the region now, in term %" PRIu64 ".", leader.data, term);
+        node_log_event(node, LOG_LEVEL_INFO, "raft.leader_elected",
+                       "Node %.8s is the leader in term %" PRIu64 ".", leader.data, term);
     size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
     for (uint32_t i = 0; i < count; i++)
         len += (size_t)snprintf(names + len, sizeof names - len, "\n%s", voters[i].data);
@@ -210,7 +214,8 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
 
 static void tell_renewal(void *user, dol_String name)
 {
-    node_log_event(user, "%.8s has lost its books and gets them anew.", name.data);
+    node_log_event(user, LOG_LEVEL_WARN, "raft.member_reset",
+                   "Node %.8s lost its log and rejoins the Raft group from a snapshot.", name.data);
 }
 
 static bool do_work(void *user, const ConsensusReady *work)
@@ -227,11 +232,11 @@ static bool do_work(void *user, const ConsensusReady *work)
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
         /* Without them, it would begin anew and confirm what contradicts them. */
-        fprintf(stderr,
-                "enr: a snapshot of the books cannot be read. It is in %s, or the\n"
-                "     node that leads the region has sent it. This node ends, and its books stay\n"
-                "     as they are. Start it with the version of enr that the other nodes have.\n",
-                raft->log.path);
+        node_log_event(node, LOG_LEVEL_ERROR, "ledger.snapshot_invalid",
+                       "Cannot decode a ledger snapshot from %s or from the leader. Exiting "
+                       "without changing the log. Run the same version of enr as the other "
+                       "nodes.",
+                       raft->log.path);
         exit(2);
     }
     for (size_t i = 0; i < work->committed_count; i++) {
@@ -242,15 +247,17 @@ static bool do_work(void *user, const ConsensusReady *work)
             node_sql_export_entry(node->view, command->place.index, entry);
             good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
         } else if (!core_out_of_memory(node->core)) {
-            node_log_event(node,
-                           "Entry %" PRIu64 " of the books cannot be read, so all nodes "
-                           "leave it out. The node that has written it is faulty, or lies.",
+            node_log_event(node, LOG_LEVEL_ERROR, "ledger.entry_skipped",
+                           "Cannot decode log entry %" PRIu64
+                           ", so every replica skips it. The leader that "
+                           "proposed it is faulty or Byzantine.",
                            command->place.index);
         }
         if (!good && core_out_of_memory(node->core)) {
             /* The books would be wrong from here on. After a restart they are read from the log
                again. */
-            fputs("enr: there is no memory for the books; the node ends\n", stderr);
+            node_log_event(node, LOG_LEVEL_ERROR, "ledger.out_of_memory",
+                           "Out of memory while applying a log entry; exiting.");
             exit(2);
         }
     }
@@ -280,7 +287,8 @@ static bool join_group(node_Node *node)
                              .founders = founders};
     if (!raft->opened &&
         !node_log_open(&raft->log, node->config.directory, &raft->report, own_id(node))) {
-        node_log_event(node, "%s cannot be written: %s", raft->log.path, strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "wal.open_failed", "Cannot open %s for writing: %s",
+                       raft->log.path, strerror(errno));
         return false;
     }
     raft->opened = true;
@@ -290,7 +298,7 @@ static bool join_group(node_Node *node)
     ConsensusResult answer = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
     node_bytes_free(&raft->found);
     if (answer != CONSENSUS_OK)
-        node_log_event(node, "This node cannot take part in keeping the books: %s.",
+        node_log_event(node, LOG_LEVEL_ERROR, "raft.join_failed", "Cannot join the Raft group: %s.",
                        consensus_strerror(answer));
     return answer == CONSENSUS_OK;
 }
@@ -330,9 +338,9 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
         voter, node_now(node), node_member(from->key, from->life), (ConsensusBytes){data, len});
     node->counts.verdicts[NODE_MALFORMED] += heard == MESH_MALFORMED;
     if (heard == MESH_OPPOSED)
-        node_log_event(node,
-                       "%.8s leads the region, but what it wants to write cannot be true. Another "
-                       "node should lead.",
+        node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",
+                       "Rejected an invalid entry from the leader %.8s; trying to elect another "
+                       "leader.",
                        from->name);
 }
 
@@ -345,7 +353,7 @@ static void leave_group(node_Node *node)
     node_log_close(&raft->log);
     raft->opened = false;
     node_log_check(node->config.directory, &raft->report, &raft->found);
-    node_log_event(node, "This node does not keep the books any more.");
+    node_log_event(node, LOG_LEVEL_INFO, "raft.left_group", "This node is no longer a voter.");
 }
 
 bool node_raft_work(node_Node *node)
@@ -372,24 +380,25 @@ static bool survive_damage(node_Node *node)
 {
     const node_Raft *raft = node->raft;
     const node_LogReport *report = &raft->report;
-    node_log_event(node,
-                   "The books of this node are damaged: %s, at byte %llu of books.log, after "
-                   "record %llu; records up to %llu were confirmed.",
-                   report->why, (unsigned long long)report->bytes, (unsigned long long)report->last,
-                   (unsigned long long)report->promised);
+    node_log_event(node, LOG_LEVEL_ERROR, "wal.corrupt",
+                   "%s is corrupt at byte %" PRIu64 ", after record %" PRIu64
+                   ": %s. Records up to %" PRIu64 " had "
+                   "been acknowledged.",
+                   NODE_WAL_FILE, report->bytes, report->last, report->why, report->promised);
     if (node->peers.count < 2) {
-        fputs("enr: this node is alone, so nobody else has its books. It does not start.\n"
-              "     'enr restore FOLDER' takes them from a backup.\n",
-              stderr);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "This is the only node, so there is no replica to recover the ledger "
+                       "from. Restore a backup with 'enr restore DIRECTORY'.");
         return false;
     }
     if (!node_log_quarantine(node->config.directory)) {
-        fprintf(stderr, "enr: the damaged log cannot be renamed: %s\n", strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot rename the corrupt log: %s", strerror(errno));
         return false;
     }
-    node_log_event(node,
-                   "They are put aside. This node does not vote until it has fetched them from "
-                   "the others.");
+    node_log_event(node, LOG_LEVEL_WARN, "wal.quarantined",
+                   "Renamed the corrupt log. This node does not vote until it has received "
+                   "the ledger from the leader.");
     return true;
 }
 
@@ -399,8 +408,8 @@ static bool forget_replica(node_Node *node)
 {
     node_Raft *raft = node->raft;
     if (!node_log_quarantine(node->config.directory)) {
-        fprintf(stderr, "enr: the books of the former key cannot be renamed: %s\n",
-                strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot rename the log of the previous key: %s", strerror(errno));
         return false;
     }
     raft->report = (node_LogReport){.state = NODE_LOG_NEW};
@@ -427,19 +436,20 @@ bool node_raft_begin(node_Node *node)
     raft->life = (uint32_t)(raft->report.member & 0xffffff);
     switch (raft->report.state) {
     case NODE_LOG_UNREADABLE:
-        fprintf(stderr, "enr: the books cannot be read: %s\n", strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read %s/%s: %s",
+                       node->config.directory, NODE_WAL_FILE, strerror(errno));
         return false;
     case NODE_LOG_TORN:
-        node_log_event(node,
-                       "The log ends within a record that nobody was told of; it is cut off.");
+        node_log_event(node, LOG_LEVEL_WARN, "wal.tail_truncated",
+                       "Discarding an incomplete, unacknowledged record at the end of the "
+                       "write-ahead log.");
         return true;
     case NODE_LOG_GOOD: return true;
     case NODE_LOG_FOREIGN:
-        fprintf(stderr,
-                "enr: another version of enr has written %s/books.log,\n"
-                "     in format %u. This one reads format %d. The node does not start, and its\n"
-                "     books stay as they are. Start it with the version that has written them.\n",
-                node->config.directory, raft->report.format, MESH_FORMAT);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "%s/%s was written by another version of enr, in format %u; this version "
+                       "reads format %d. The file is unchanged. Run the version that wrote it.",
+                       node->config.directory, NODE_WAL_FILE, raft->report.format, MESH_FORMAT);
         return false;
     case NODE_LOG_DAMAGED:
         if (!survive_damage(node))

@@ -14,9 +14,9 @@ static void process(node_Node *node, const node_Datagram *letter)
     node_DatagramStatus verdict =
         node_datagram_verify(&node->peers, letter->data, letter->len, &peer, &frame, &len);
     if (!node->counts.verdicts[verdict]++ && verdict == NODE_VERSION_MISMATCH)
-        node_log_event(node,
-                       "Another version of enr has sent a datagram. This node ignores it: all "
-                       "nodes of a network need the same version.");
+        node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
+                       "Dropped a datagram from another version of enr. All nodes of a network "
+                       "must use the same wire format.");
     if (verdict == NODE_VALID)
         node_take_frame(node, frame, len);
 }

@@ -101,10 +101,11 @@ static void tell_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
     const node_Peer *with =
         node_peer_named(&node->peers, fill->with.value.data, fill->with.value.len);
-    node_log_event(
-        node, "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64 ".",
-        with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
-        fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
+    node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
+                   "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
+                   ".",
+                   with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
+                   fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
 }
 
 /* ---- a new key ---- */
@@ -116,11 +117,12 @@ static bool take_new_key(node_Node *node)
     bool good = node_find_new_key(&node->config, &new) &&
                 node_decide_change(&node->config, &node->network, &node->me, new.key);
     if (good) {
-        node_log_event(node, "%.8s is the new name of this node.", new.name);
+        node_log_event(node, LOG_LEVEL_INFO, "key.rotated",
+                       "Rotated the key; the new name of this node is %.8s.", new.name);
         node_revoke(node, node_peer_with(&node->peers, node->me.key), new.key);
     } else {
-        node_log_event(node, "The new key cannot be written: %s. 'enr rekey' tries it again.",
-                       strerror(errno));
+        node_log_event(node, LOG_LEVEL_ERROR, "key.rotation_failed",
+                       "Cannot write the new key: %s. Run 'enr rekey' again.", strerror(errno));
     }
     sodium_memzero(&new, sizeof new);
     return good;

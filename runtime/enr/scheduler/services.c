@@ -140,7 +140,8 @@ static void list(node_Services *services, dol_String name, dol_List_String addre
     snprintf(file, sizeof file, "%.*s.addresses", (int)name.len, name.data);
     node_data_path(&services->node->config, file, path);
     if (!node_write_file(path, text.data, text.len, 0644))
-        node_log_event(services->node, "%s cannot be written: %s", path, strerror(errno));
+        node_log_event(services->node, LOG_LEVEL_ERROR, "storage.write_failed",
+                       "Cannot write %s: %s", path, strerror(errno));
     node_bytes_free(&text);
     if (service->config->changed.len && !service->changed)
         service->changed = run(service->config->changed, addresses);
@@ -163,7 +164,8 @@ static void act(dol_Context *ctx, node_Services *services,
             list(services, one->as.Listed.service, one->as.Listed.addresses);
             break;
         case scheduler_agent_AgentAction_Say:
-            node_log_event(services->node, "%.*s", (int)one->as.Say.len, one->as.Say.data);
+            node_log_event(services->node, LOG_LEVEL_INFO, "service.scheduler", "%.*s",
+                           (int)one->as.Say.len, one->as.Say.data);
             break;
         }
     }
@@ -197,7 +199,8 @@ static void inform(node_Services *services, Event event)
     if (dol_call(services->ctx, services->agent, happen, &event))
         return;
     dol_String why = dol_error_json(services->ctx);
-    node_log_event(services->node, "The services have a fault: %.*s", (int)why.len, why.data);
+    node_log_event(services->node, LOG_LEVEL_ERROR, "service.error",
+                   "Internal error in the scheduler: %.*s", (int)why.len, why.data);
 }
 
 /* ---- events ---- */
@@ -229,11 +232,12 @@ static void look_after(node_Services *services, Service *service)
     }
     service->pid = 0;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 127)
-        node_log_event(services->node, "The program of %.*s cannot be run.", (int)name.len,
-                       name.data);
+        node_log_event(services->node, LOG_LEVEL_ERROR, "service.exec_failed",
+                       "Cannot execute the command of service %.*s.", (int)name.len, name.data);
     else
-        node_log_event(services->node, "The program of %.*s has ended (%s %d).", (int)name.len,
-                       name.data, WIFSIGNALED(status) ? "signal" : "status",
+        node_log_event(services->node, LOG_LEVEL_WARN, "service.exited",
+                       "Service %.*s exited (%s %d).", (int)name.len, name.data,
+                       WIFSIGNALED(status) ? "signal" : "status",
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     inform(services, (Event){.what = ENDED, .service = name});
 }

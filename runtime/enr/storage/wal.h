@@ -18,6 +18,8 @@
 
 #include "enr/common/bytes.h"
 
+#define NODE_WAL_FILE "books.log"
+
 enum { NODE_CHECK = 32 };
 
 typedef enum node_LogState {

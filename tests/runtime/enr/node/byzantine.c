@@ -181,7 +181,7 @@ static void start(Member *member)
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (!freopen("/dev/null", "w", stderr))
         _exit(2);
-    _exit(node_run(member->config, NULL, NULL));
+    _exit(node_run(member->config, NULL, NULL, NULL));
 }
 
 /* Sends a request to a node. Returns whether the answer contains a text. */
@@ -266,7 +266,7 @@ static void test_forged_orders(void **state)
     expect_credits(&members[PAYEE], BALANCE + PAYMENTS * PRICE);
     expect_credits(&members[THIEF], BALANCE);
     for (int i = 0; i < NODES; i++)
-        assert_true(answers(&members[i], "GET", "/v1/status", "", "has not signed"));
+        assert_true(answers(&members[i], "GET", "/v1/status", "", "invalid signature"));
     end(directory);
 }
 
@@ -300,7 +300,7 @@ static void expect_objection(void)
     snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
     assert_true(will_answer(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
     for (int i = 0; i < NODES; i++)
-        noticed |= answers(&members[i], "GET", "/v1/status", "", "cannot be true");
+        noticed |= answers(&members[i], "GET", "/v1/status", "", "Rejected an invalid entry");
     assert_true(noticed);
     for (int i = 0; i < 50 && !orders; i++, usleep(200000)) /* the file follows within a second */
         assert_int_equal(count_lies(&members[VICTIM], &orders), 0);

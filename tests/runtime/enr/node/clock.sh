@@ -46,7 +46,7 @@ LD_PRELOAD=$library FAKETIME=+365d FAKETIME_DONT_FAKE_MONOTONIC=1 \
 pids="$pids $!"
 until_says 4 '"leaving":true'
 verdict "a node with a wrong clock gives up its duties" $?
-grep -q 'The clock of this node was wrong' "$folder/node4/journal"
+grep -q ' clock.skewed: ' "$folder/node4/journal"
 verdict "it says why" $?
 enr drain off --config "$folder/node4/enr.toml"
 sleep 1
@@ -54,7 +54,7 @@ until_says 4 '"leaving":true'
 verdict "'enr drain off' gives them back only when the clock is right" $?
 pays 1 2 && pays 4 1
 verdict "payments go on" $?
-! grep -q 'The clock of this node' "$folder"/node[123]/journal
+! grep -q ' clock\.' "$folder"/node[123]/journal
 verdict "the others trust their clocks" $?
 
 for offset in +3600 -86400; do

@@ -226,7 +226,7 @@ static void test_revoked_streams(void **state)
     if (!node) {
         if (!freopen("/dev/null", "w", stderr))
             _exit(2);
-        _exit(node_run(place.config_path, NULL, NULL));
+        _exit(node_run(place.config_path, NULL, NULL, NULL));
     }
     assert_int_equal(uv_loop_init(&intruder.loop), 0);
     intruder.listener = (node_Listener){

@@ -99,7 +99,7 @@ verdict "payments over a NATS server" $?
 [ "$(echo "$direct" | wc -w)" = 1 ] && [ "$direct" = "$accounts" ]
 verdict "both end with the same accounts" $?
 # Closed ports show that the nodes of the bus do not call each other.
-grep -q 'cannot\|fault' "$scratch"/bus/node*/journal
+grep -qi 'cannot\|Z error ' "$scratch"/bus/node*/journal
 [ $? = 1 ]
 verdict "no node reports a problem" $?
 

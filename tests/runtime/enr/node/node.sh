@@ -77,7 +77,7 @@ verdict "a node does not start with the books of another version, and keeps them
 for i in 1 2 3; do run "$folder/node$i"; done
 until_says "$folder/node2" '"votes": true'
 verdict "a damaged node gets its books from the others" $?
-grep -q 'are put aside' "$folder/node2/journal" && ls "$folder/node2"/books.log.damaged-* >/dev/null
+grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/books.log.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
 until_says "$folder/node1" '"nexus":"'
 enr balance --config "$folder/node1/enr.toml" >"$scratch/first"
@@ -223,10 +223,10 @@ server=${pids# }
 server=${server%% *}
 limit "$server" 100
 enr pay "$name" 25 --config "$first/enr.toml" >"$scratch/out" 2>&1
-[ $? = 3 ] && grep -q 'may have been paid' "$scratch/out" && until_says "$first" 'confirms nothing until they can'
+[ $? = 3 ] && grep -q 'may have been paid' "$scratch/out" && until_says "$first" 'acknowledges no entries'
 verdict "nothing is confirmed that the disk does not take" $?
 limit "$server" -1
-until_says "$first" 'The books can be written again'
+until_says "$first" 'writable again'
 verdict "a disk with room again is written" $?
 python3 - $port <<'P'
 import os, socket, sys, time
@@ -264,7 +264,7 @@ verdict "what the node was told leads to the same state again" $?
 rm -rf "$first/peers"
 flip "$first/books.log"
 enr node --config "$first/enr.toml" >"$scratch/out" 2>&1
-[ $? = 2 ] && grep -q 'does not start' "$scratch/out"
+[ $? = 2 ] && grep -q 'node.start_failed: This is the only node' "$scratch/out"
 verdict "a damaged node that is alone does not start" $?
 enr restore "$scratch/backup" --config "$first/enr.toml" >/dev/null && run "$first"
 until_says "$first" '"credits":{"amount":2000000}'
