@@ -129,7 +129,7 @@ def measure_etcd(folder, batch, connections):
 
 def measure_sqlite(folder, batch):
     batch = int(batch)
-    file = sqlite3.connect(f"{folder}/books.sqlite", isolation_level=None)
+    file = sqlite3.connect(f"{folder}/ledger.sqlite", isolation_level=None)
     file.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
                        "CREATE TABLE accounts (node TEXT PRIMARY KEY, credits INTEGER) WITHOUT ROWID;"
                        "INSERT INTO accounts VALUES ('a', 1000000000000), ('b', 0);")

@@ -229,7 +229,7 @@ static bool flip_bit(const up_Process *node)
 {
     char path[300];
     uint8_t byte = 0;
-    snprintf(path, sizeof path, "%s/books.log", node->directory);
+    snprintf(path, sizeof path, "%s/ledger.wal", node->directory);
     int file = open(path, O_RDWR | O_CLOEXEC);
     if (file < 0)
         return false;

@@ -47,7 +47,7 @@ static bool copy_file(const char *from, const char *to, const char *name, bool n
 /* Copies the mark before the log, because the log may be ahead of the mark but never behind it. */
 static bool copy_replica(const char *from, const char *to, node_LogReport *report)
 {
-    if (!copy_file(from, to, "books.mark", true) || !copy_file(from, to, "books.log", true))
+    if (!copy_file(from, to, "ledger.durable", true) || !copy_file(from, to, "ledger.wal", true))
         return false;
     node_log_check(to, report, NULL);
     if (report->state == NODE_LOG_GOOD || report->state == NODE_LOG_TORN)
@@ -121,7 +121,7 @@ static bool is_alone(const node_Config *config)
    node writes another one. */
 static bool forget_orders(const node_Config *config)
 {
-    static const char *const files[] = {"books.sqlite", "books.sqlite-wal", "books.sqlite-shm"};
+    static const char *const files[] = {"ledger.sqlite", "ledger.sqlite-wal", "ledger.sqlite-shm"};
     char path[NODE_PATH];
     for (size_t i = 0; i < DOL_COUNT(files); i++) {
         node_data_path(config, files[i], path);

@@ -8,6 +8,7 @@
 #include "enr/node/node.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
+#include "enr/net/join.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -341,7 +342,7 @@ int enr_log(int argc, char **argv)
     else if (report.state == NODE_LOG_NEW)
         puts("Nothing has been confirmed yet.");
     else if (report.state == NODE_LOG_UNREADABLE)
-        return enr_error("%s/books.log: %s", config.directory, strerror(errno));
+        return enr_error("%s/ledger.wal: %s", config.directory, strerror(errno));
     else
         printf("%" PRIu64 " records are good (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
                report.records, report.first, report.last, report.bytes);

@@ -186,6 +186,65 @@ static void explain(const Reading *r, const dol_Error *error)
     complain(r, offset, key, why + rest);
 }
 
+/* ---- renamed settings ---- */
+
+static const struct {
+    const char *old_key, *new_name;
+} renamed[] = {
+    {"gateway.silence", "idle_timeout"},
+    {"gateway.deadline", "request_timeout"},
+    {"gateway.hedge", "hedge_delay"},
+    {"gateway.overflow", "spillover_delay"},
+    {"gateway.queue", "max_queue"},
+    {"gateway.cache_size", "cache_size_mb"},
+    {"gateway.cache_lasts", "cache_ttl"},
+    {"gateway.record_file", "decision_log"},
+    {"gateway.providers.stand_in", "fallback_model"},
+    {"gateway.providers.slots", "max_concurrency"},
+    {"gateway.providers.rank", "priority"},
+    {"gateway.providers.continues", "supports_prefill"},
+    {"gateway.providers.context", "context_length"},
+    {"gateway.providers.price", "price_per_1k_tokens"},
+    {"services.copies", "replicas"},
+    {"services.changed", "on_change"},
+    {"services.cpu", "cpu_millicores"},
+    {"services.memory", "memory_mb"},
+};
+
+static const char *new_name_of(const char *key)
+{
+    for (size_t i = 0; i < DOL_COUNT(renamed); i++)
+        if (!strcmp(key, renamed[i].old_key))
+            return renamed[i].new_name;
+    return NULL;
+}
+
+/* Reports each key under `v` that `type` does not have and that has a new name. `path` is the key
+   of `v`, without array indices. Returns true if there was nothing to report. */
+static bool reject_renamed(const Reading *r, const JsonValue *v, const dol_Type *type,
+                           const char *path)
+{
+    bool good = true;
+    if (type->kind == DOL_KIND_OPTION)
+        type = type->elem;
+    for (uint32_t i = 0; v->kind == JSON_ARRAY && type->kind == DOL_KIND_LIST && i < v->len; i++)
+        good &= reject_renamed(r, &v->items[i], type->elem, path);
+    for (uint32_t i = 0; v->kind == JSON_OBJECT && i < v->len; i++) {
+        const JsonValue *name = &v->items[2 * i];
+        const dol_Type *member = type_of_member(type, name);
+        char key[200], why[100];
+        snprintf(key, sizeof key, "%s%s%.*s", path, *path ? "." : "", (int)name->len, name->text);
+        if (member) {
+            good &= reject_renamed(r, name + 1, member, key);
+        } else if (new_name_of(key)) {
+            snprintf(why, sizeof why, "this setting was renamed to '%s'", new_name_of(key));
+            complain(r, name->offset, key, why);
+            good = false;
+        }
+    }
+    return good;
+}
+
 /* ---- the settings ---- */
 
 /* The keys that a node uses, with all below them. The rest of node.config holds for a whole
@@ -316,9 +375,9 @@ static bool take_settings(const Reading *r, node_Config *config)
     good &= take_address(r, "node.http_address", from->node.http_address, &config->http);
     good &= refuse_unused(r, r->tree, "") && take_seeds(r, config) && take_bus(r, config);
     config->gates = from->septal;
-    config->ttl[NODE_CRITICAL] = from->gossip.critical_ttl.ms;
-    config->ttl[NODE_MARKET] = from->gossip.market_ttl.ms;
-    config->ttl[NODE_BACKGROUND] = from->gossip.background_ttl.ms;
+    config->critical_ttl_ms = from->gossip.critical_ttl.ms;
+    config->market_ttl_ms = from->gossip.market_ttl.ms;
+    config->background_ttl_ms = from->gossip.background_ttl.ms;
     config->budget = from->entropy.default_budget;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
@@ -344,6 +403,8 @@ static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
         complain(r, error.offset, "", error.message);
         return false;
     }
+    if (!reject_renamed(r, r->tree, &node_config_EnrConfig_type, ""))
+        return false;
     put_value(r, r->tree, &node_config_EnrConfig_type);
     if (!dol_call(ctx, NULL, read_value, r))
         explain(r, dol_error(ctx));

@@ -2,7 +2,8 @@
 #ifndef ENR_CONFIG_CONFIG_H
 #define ENR_CONFIG_CONFIG_H
 
-#include "enr/net/inbox.h"
+#include "enr/core/core.h"
+#include "enr/identity/peers.h"
 
 #include <node/node.h> /* generated */
 
@@ -15,15 +16,16 @@ typedef struct node_Config {
                    NODE_FILE]; /* contains enr.toml and everything that the node stores */
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
-    struct sockaddr_in6 gateway;           /* if there is one */
-    uint64_t ttl[NODE_PRIORITIES];         /* ms that a datagram of each class may wait */
+    struct sockaddr_in6 gateway; /* if there is one */
+    /* How long a datagram of each priority may wait in the inbox. */
+    uint64_t critical_ttl_ms, market_ttl_ms, background_ttl_ms;
     char bus[200];                         /* the address of a message bus, or "" */
     struct sockaddr_in6 seeds[NODE_SEEDS]; /* called while no other node is connected */
     size_t seed_count;
     enr_types_NodeRecord record; /* the node's initial record, without its id */
     enr_core_SeptalGateConfig gates;
     double budget;    /* the highest multiple of a base price that it pays */
-    uint64_t history; /* the size in bytes to which books.sqlite may grow */
+    uint64_t history; /* the size in bytes to which ledger.sqlite may grow */
 } node_Config;
 
 /* Returns false after reporting every error on standard error, with its line, key and reason. */

@@ -1,24 +1,27 @@
-/* Creates the folder of a node, for a new network or to join an existing one. */
+/* Creates the data directory of a node, and invitations for other nodes. */
 #ifndef ENR_IDENTITY_SETUP_H
 #define ENR_IDENTITY_SETUP_H
 
 #include "enr/identity/peers.h"
 
-/* Writes an enr.toml with comments and a new key into the folder, which is created if necessary.
-   Returns false after reporting an error on standard error. */
+enum {
+    NODE_INVITATION = 16, /* size of an invitation secret in bytes */
+    /* A token is the secret, followed by the inviting node's name in binary. */
+    NODE_TOKEN_BYTES = NODE_INVITATION + NODE_NAME / 2
+};
+
+/* Writes a commented enr.toml and a new key to `directory`, which is created if necessary. Returns
+   false after printing an error, for example if enr.toml already exists. */
 bool node_write_directory(const char *directory, const char *address, const char *http,
                           uint64_t region, node_Identity *identity);
-/* Writes the file that describes the network. With `founding`, the node opens its first books. */
+/* Writes the file `network`. With `founding`, also creates the marker file that makes the node
+   bootstrap its region's ledger. Returns false after printing an error. */
 bool node_write_founding(const char *directory, const node_Network *network, bool founding);
-/* Returns a token with which one node can join within `seconds`. The caller frees it. On failure it
-   returns NULL and sets errno. */
+/* Returns a hexadecimal token with which one node can join within `seconds`. The caller frees it.
+   On failure, returns NULL and sets errno. */
 char *node_invite(const char *directory, const node_Identity *me, uint64_t seconds);
-/* Joins the network of the node at this address. With `founding`, the node opens the first books of
-   its region, in which nobody has any credits yet. */
-bool node_join(const char *directory, const node_Identity *me, const char *address,
-               const char *token, bool founding, uint64_t region);
 
-/* Stores the first address of this machine at which others can reach it, or 127.0.0.1. */
+/* Stores the machine's first IPv4 address that is not a loopback address, or else 127.0.0.1. */
 void node_own_host(char host[80]);
 
 #endif

@@ -2,6 +2,8 @@ if NODE
 libnode_la_SOURCES += \
     runtime/enr/net/datagram.c runtime/enr/net/datagram.h \
     runtime/enr/net/inbox.c runtime/enr/net/inbox.h \
+    runtime/enr/net/join.c runtime/enr/net/join.h \
+    runtime/enr/net/messages.h \
     runtime/enr/net/stream.c runtime/enr/net/stream.h
 if NATS
 libnode_la_SOURCES += \

@@ -505,7 +505,7 @@ static bool open_view(node_Node *node)
 {
     char path[NODE_PATH];
     const char *why;
-    node_data_path(&node->config, "books.sqlite", path);
+    node_data_path(&node->config, NODE_SQL_FILE, path);
     node->view = node_sql_export_open(&node->loop, path, node->config.history, &why);
     if (!node->view)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",

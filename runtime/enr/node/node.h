@@ -7,8 +7,10 @@
 #include "enr/consensus/consensus.h"
 #include "enr/core/core.h"
 #include "enr/config/config.h"
+#include "enr/identity/setup.h"
 #include "enr/net/datagram.h"
 #include "enr/net/inbox.h"
+#include "enr/net/messages.h"
 #include "enr/storage/wal.h"
 #include "enr/storage/recorder.h"
 #include "enr/net/stream.h"
@@ -22,24 +24,6 @@ enum {
     NODE_BROADCAST_HISTORY = 64,    /* how many news of programs are kept */
     NODE_BROADCAST_MAX_BYTES = 1000 /* the greatest length of one, in bytes */
 };
-
-/* The kinds of messages on streams. The first byte of a message is its kind. */
-typedef enum node_StreamMessageType {
-    NODE_PEERS = 1, /* records, one after the other */
-    NODE_FRAME,     /* a frame of mesh.h that is too long for a datagram */
-    NODE_RAFT,      /* a message of consensus.h */
-    NODE_JOIN,      /* the secret of an invitation */
-    NODE_WELCOME,   /* an admission and the text of the network */
-    NODE_REFUSED,   /* a sentence */
-    NODE_SERVICE,   /* a message of services.c */
-    NODE_REVOKED,   /* revocations, one after the other */
-    NODE_PRICE,     /* asks what work of a third node costs: see buy.c */
-    NODE_PRICED,
-    NODE_CLOCK,    /* the sender's time (8) */
-    NODE_BROADCAST /* news of a program */
-} node_StreamMessageType;
-
-enum { NODE_INVITATION = 16 /* bytes of the secret */ };
 
 typedef struct node_Event {
     uint64_t at;
@@ -101,8 +85,9 @@ typedef struct node_Node {
     node_Transport carrier; /* if the configuration has a bus */
     uv_loop_t loop;
     uv_udp_t udp;
-    uv_check_t polled; /* runs after datagrams have been received */
-    uv_idle_t busy;    /* runs while datagrams wait, so that the loop does not wait for new ones */
+    char receive_buffer[NODE_DATAGRAM + 1]; /* the extra byte reveals an oversized datagram */
+    uv_check_t polled;                      /* runs after datagrams have been received */
+    uv_idle_t busy; /* runs while datagrams wait, so that the loop does not wait for new ones */
     node_Inbox inbox;
     uv_tcp_t tcp;
     uv_timer_t waker, second;

@@ -425,6 +425,12 @@ bool node_raft_begin(node_Node *node)
     raft->last_write = &raft->writes;
     raft->work.data = raft->retry.data = node;
     uv_timer_init(&node->loop, &raft->retry);
+    const char *remedy = node_log_obsolete_name(node->config.directory);
+    if (remedy) {
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "%s has a log under an obsolete name: %s.", node->config.directory, remedy);
+        return false;
+    }
     node_log_check(node->config.directory, &raft->report, &raft->found);
     node_data_path(&node->config, "founding", path);
     raft->founding = access(path, F_OK) == 0;

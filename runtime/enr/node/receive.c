@@ -59,21 +59,21 @@ static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,
         node_take_datagram(node, (uint8_t *)buffer->base, (size_t)len);
 }
 
-static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
+static void on_alloc(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 {
-    static char room[NODE_DATAGRAM + 1]; /* one datagram is read at a time */
-    (void)handle;
+    node_Node *node = handle->data;
     (void)size;
-    *buffer = uv_buf_init(room, sizeof room);
+    *buffer = uv_buf_init(node->receive_buffer, sizeof node->receive_buffer);
 }
 
 int node_receive(node_Node *node)
 {
-    for (int i = 0; i < NODE_PRIORITIES; i++)
-        node->inbox.classes[i].ttl = node->config.ttl[i];
+    node->inbox.classes[NODE_CRITICAL].ttl = node->config.critical_ttl_ms;
+    node->inbox.classes[NODE_MARKET].ttl = node->config.market_ttl_ms;
+    node->inbox.classes[NODE_BACKGROUND].ttl = node->config.background_ttl_ms;
     uv_check_init(&node->loop, &node->polled);
     uv_idle_init(&node->loop, &node->busy);
     node->polled.data = node;
     uv_check_start(&node->polled, on_polled);
-    return uv_udp_recv_start(&node->udp, on_room, on_datagram);
+    return uv_udp_recv_start(&node->udp, on_alloc, on_datagram);
 }

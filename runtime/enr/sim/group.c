@@ -43,8 +43,9 @@ typedef struct RaftMember {
     bool given; /* the member began with the books of the node, and will return them first */
     uint64_t founders[SIM_VOTERS]; /* first voters of a new group, which the node shall begin */
     size_t founder_count;
-    Buffer log;    /* the content of the disk that survives a crash */
-    uint64_t mark; /* the hash of the log when the node stopped, like books.mark of a real node */
+    Buffer log; /* the content of the disk that survives a crash */
+    uint64_t
+        mark; /* the hash of the log when the node stopped, like ledger.durable of a real node */
     OldLog *old;
     uint32_t old_count, old_cap;
     Write *writes;

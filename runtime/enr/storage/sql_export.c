@@ -31,7 +31,7 @@ static const char schema[] =
     "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;"
     "PRAGMA journal_size_limit = 4000000; PRAGMA synchronous = OFF; PRAGMA busy_timeout = 50;"
     "CREATE TABLE IF NOT EXISTS accounts (node TEXT PRIMARY KEY, credits INTEGER) WITHOUT ROWID;"
-    "CREATE TABLE IF NOT EXISTS orders (entry INTEGER, place INTEGER, at INTEGER, node TEXT,"
+    "CREATE TABLE IF NOT EXISTS requests (entry INTEGER, place INTEGER, at INTEGER, node TEXT,"
     " command TEXT, PRIMARY KEY (entry, place)) WITHOUT ROWID;";
 
 /* The size of the file in pages, and the number of those that contain nothing. */
@@ -40,8 +40,8 @@ static const char count_pages[] =
 
 /* Removes the oldest hundredth of the entries, but at least one. */
 static const char drop_orders[] =
-    "DELETE FROM orders WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
-    " FROM orders)";
+    "DELETE FROM requests WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
+    " FROM requests)";
 
 static bool prepare(const node_SqlExport *view, const char *text, sqlite3_stmt **statement)
 {
@@ -70,7 +70,7 @@ node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t
     view->ctx = dol_context_new(NULL);
     if (view->ctx && sqlite3_open(path, &view->file) == SQLITE_OK &&
         sqlite3_exec(view->file, schema, NULL, NULL, NULL) == SQLITE_OK && can_shrink(view->file) &&
-        prepare(view, "INSERT OR IGNORE INTO orders VALUES (?, ?, ?, ?, ?)", &view->add_order) &&
+        prepare(view, "INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?, ?)", &view->add_order) &&
         prepare(view, "INSERT INTO accounts VALUES (?, ?)", &view->add_account) &&
         prepare(view, count_pages, &view->count_pages) &&
         prepare(view, drop_orders, &view->drop_orders))

@@ -9,6 +9,8 @@
 
 #include <uv.h>
 
+#define NODE_SQL_FILE "ledger.sqlite"
+
 typedef struct node_SqlExport node_SqlExport;
 
 /* Opens the file, which may grow to `most` bytes. SQLite's log beside it takes a few megabytes

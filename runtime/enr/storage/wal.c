@@ -128,8 +128,20 @@ static void read_records(const node_Bytes *file, const Mark *mark, node_LogRepor
 
 static void paths(const char *directory, char *log, char *mark, size_t room)
 {
-    snprintf(log, room, "%s/books.log", directory);
-    snprintf(mark, room, "%s/books.mark", directory);
+    snprintf(log, room, "%s/" NODE_WAL_FILE, directory);
+    snprintf(mark, room, "%s/" NODE_DURABLE_FILE, directory);
+}
+
+const char *node_log_obsolete_name(const char *directory)
+{
+    static const char *const obsolete[] = {"books.log", "books.mark"};
+    char path[4096];
+    for (size_t i = 0; i < sizeof obsolete / sizeof *obsolete; i++) {
+        snprintf(path, sizeof path, "%s/%s", directory, obsolete[i]);
+        if (access(path, F_OK) == 0)
+            return "rename books.log to " NODE_WAL_FILE " and books.mark to " NODE_DURABLE_FILE;
+    }
+    return NULL;
 }
 
 void node_log_check(const char *directory, node_LogReport *report, node_Bytes *payload)

@@ -18,7 +18,8 @@
 
 #include "enr/common/bytes.h"
 
-#define NODE_WAL_FILE "books.log"
+#define NODE_WAL_FILE "ledger.wal"
+#define NODE_DURABLE_FILE "ledger.durable"
 
 enum { NODE_CHECK = 32 };
 
@@ -66,6 +67,10 @@ void node_log_close(node_Log *log);
    will survive a crash. On failure it returns false and sets errno, and the same call may be
    repeated. It waits for the disk, so call it in a thread of its own. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
+
+/* Returns instructions for the operator if the directory has a log under its obsolete file name,
+   and NULL otherwise. A node must not start then: it would begin with an empty log. */
+const char *node_log_obsolete_name(const char *directory);
 
 /* Renames a damaged log, so that a new one can begin. On failure it returns false and sets
    errno. */

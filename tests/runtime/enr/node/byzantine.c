@@ -276,10 +276,10 @@ static int count_lies(const Member *member, int *orders)
     char path[90], question[200];
     sqlite3 *snapshot;
     sqlite3_stmt *statement;
-    snprintf(path, sizeof path, "%s/books.sqlite", member->directory);
+    snprintf(path, sizeof path, "%s/ledger.sqlite", member->directory);
     snprintf(question, sizeof question,
              "SELECT count(*) FILTER (WHERE command LIKE '%%Isolate%%' "
-             "OR command LIKE '%%Accept%%' OR at > %lld), count(*) FROM orders",
+             "OR command LIKE '%%Accept%%' OR at > %lld), count(*) FROM requests",
              ((long long)time(NULL) + 3600) * 1000);
     assert_int_equal(sqlite3_open(path, &snapshot), SQLITE_OK);
     assert_int_equal(sqlite3_prepare_v2(snapshot, question, -1, &statement, NULL), SQLITE_OK);

@@ -63,9 +63,9 @@ for offset in +3600 -86400; do
     verdict "payments go on after the clocks have jumped by $offset s" $?
 done
 sleep 2 # the copy of the books follows within a second
-python3 - "$folder"/node[123]/books.sqlite <<'P'
+python3 - "$folder"/node[123]/ledger.sqlite <<'P'
 import sqlite3, sys, time
-times = [at for path in sys.argv[1:] for at, in sqlite3.connect(path).execute("SELECT at FROM orders")]
+times = [at for path in sys.argv[1:] for at, in sqlite3.connect(path).execute("SELECT at FROM requests")]
 sys.exit(not times or max(times) > (time.time() + 60) * 1000)
 P
 verdict "the books have the right time" $?

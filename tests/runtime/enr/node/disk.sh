@@ -56,12 +56,12 @@ written = largest = 0
 for i in range(BATCHES):
     ask("POST", "/v1/payments", body)
     written += len(body)
-    largest = max(largest, size("books.log"))
+    largest = max(largest, size("ledger.wal"))
 expect("the log stays small", largest < written * 2 // 3)
 time.sleep(2)  # the file for queries follows within a second
-expect("the file for queries stays small", size("books.sqlite") <= 10_000_000)
+expect("the file for queries stays small", size("ledger.sqlite") <= 10_000_000)
 P
-orders=$(sqlite3 "$folder/node1/books.sqlite" 'SELECT count(*) FROM orders')
+orders=$(sqlite3 "$folder/node1/ledger.sqlite" 'SELECT count(*) FROM requests')
 if [ "$orders" -gt 50 ]; then echo "ok it has the latest orders"; else echo "not ok it has $orders orders"; fi
 kill $nodes
 wait

@@ -55,8 +55,8 @@ static void make_log(Place *place)
     node_Log log;
     *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
     assert_non_null(mkdtemp(place->directory));
-    snprintf(place->log, sizeof place->log, "%s/books.log", place->directory);
-    snprintf(place->mark, sizeof place->mark, "%s/books.mark", place->directory);
+    snprintf(place->log, sizeof place->log, "%s/ledger.wal", place->directory);
+    snprintf(place->mark, sizeof place->mark, "%s/ledger.durable", place->directory);
     node_log_check(place->directory, &report, NULL);
     assert_int_equal(report.state, NODE_LOG_NEW);
     assert_true(node_log_open(&log, place->directory, &report, 7));

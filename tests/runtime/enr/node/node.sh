@@ -50,13 +50,13 @@ with open(sys.argv[1], "r+b") as file:
 }
 enr log verify --config "$folder/node2/enr.toml" >/dev/null
 verdict "the log is good" $?
-flip "$folder/node2/books.log"
+flip "$folder/node2/ledger.wal"
 enr log verify --config "$folder/node2/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q 'damaged at byte [0-9]*: .*Records up to [0-9]* were confirmed' "$scratch/out"
 verdict "damage is reported with its place" $?
 # The first record as the first version wrote it, with a valid checksum.
 cp -r "$folder/node1" "$scratch/older"
-python3 - "$scratch/older/books.log" <<'P'
+python3 - "$scratch/older/ledger.wal" <<'P'
 import hashlib, sys
 with open(sys.argv[1], "r+b") as file:
     data = file.read()
@@ -66,18 +66,27 @@ with open(sys.argv[1], "r+b") as file:
     file.seek(0)
     file.write(head + check)
 P
-cksum "$scratch/older/books.log" >"$scratch/before"
+cksum "$scratch/older/ledger.wal" >"$scratch/before"
 enr log verify --config "$scratch/older/enr.toml" >"$scratch/out"
 [ $? = 2 ] && grep -q 'cannot be used at byte 0: another version' "$scratch/out"
 verdict "the log of another version is not called damaged" $?
 timeout 20 enr node --config "$scratch/older/enr.toml" 2>"$scratch/out"
-[ $? = 2 ] && grep -q 'in format 1. This one reads format 3' "$scratch/out" &&
-    cksum "$scratch/older/books.log" | cmp -s - "$scratch/before"
+[ $? = 2 ] && grep -q 'in format 1; this version reads format [0-9]' "$scratch/out" &&
+    cksum "$scratch/older/ledger.wal" | cmp -s - "$scratch/before"
 verdict "a node does not start with the books of another version, and keeps them" $?
+cp -r "$folder/node1" "$scratch/renamed"
+mv "$scratch/renamed/ledger.wal" "$scratch/renamed/books.log"
+mv "$scratch/renamed/ledger.durable" "$scratch/renamed/books.mark"
+timeout 20 enr node --config "$scratch/renamed/enr.toml" --log-format json 2>"$scratch/out"
+[ $? = 2 ] && [ ! -e "$scratch/renamed/ledger.wal" ] && python3 -c 'import json, sys
+line, = map(json.loads, open(sys.argv[1]))
+assert (line["level"], line["event"]) == ("error", "node.start_failed")
+assert "to ledger.wal" in line["message"]' "$scratch/out"
+verdict "a log under its obsolete name stops the node, and the error is valid JSON" $?
 for i in 1 2 3; do run "$folder/node$i"; done
 until_says "$folder/node2" '"votes": true'
 verdict "a damaged node gets its books from the others" $?
-grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/books.log.damaged-* >/dev/null
+grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/ledger.wal.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
 until_says "$folder/node1" '"nexus":"'
 enr balance --config "$folder/node1/enr.toml" >"$scratch/first"
@@ -262,7 +271,7 @@ verdict "what the node was told leads to the same state again" $?
 
 # --- a node that is alone has nobody to ask
 rm -rf "$first/peers"
-flip "$first/books.log"
+flip "$first/ledger.wal"
 enr node --config "$first/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'node.start_failed: This is the only node' "$scratch/out"
 verdict "a damaged node that is alone does not start" $?
@@ -284,3 +293,5 @@ refused '6: node.key_fil: unknown' 'key_file' 'key_fil'
 refused '17: gossip.listen_address: ' '^listen_address.*' 'listen_address = "here"'
 refused '16: credits.min_balance: breaks' '^.gossip.$' '[credits]\nmin_balance = 5000\n[gossip]'
 refused '16: revival.tax_rate: the network decides' '^.gossip.$' '[revival]\ntax_rate = 0.01\n[gossip]'
+refused "16: gateway.cache_lasts: this setting was renamed to 'cache_ttl'" '^.gossip.$' \
+    '[gateway]\ncache_lasts = 5\n[gossip]'

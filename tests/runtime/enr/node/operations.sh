@@ -140,7 +140,7 @@ verdict "it has its credits, without the tax" $?
 # The old key is in the hands of somebody else, who runs a node with it.
 cp -r "$scratch/home2/.enr" "$scratch/thief"
 mv "$scratch/thief/node.key.revoked" "$scratch/thief/node.key"
-rm -f "$scratch/thief/revoked" "$scratch/thief"/books.* "$scratch/thief/admission"
+rm -f "$scratch/thief/revoked" "$scratch/thief"/ledger.* "$scratch/thief/admission"
 cp "$scratch/home3/.enr/peers" "$scratch/thief/peers"
 sed -i 's/10.0.0.2/10.0.0.4/' "$scratch/thief/enr.toml"
 on 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
@@ -169,7 +169,7 @@ until_says 4 '"leads": true'
 check 4 'enr backup FOLDER' 'has the node'
 halt 4
 check 4 'enr replay FILE' 'as it was'
-printf x | dd of="$scratch/home4/.enr/books.log" bs=1 seek=60 conv=notrunc 2>/dev/null
+printf x | dd of="$scratch/home4/.enr/ledger.wal" bs=1 seek=60 conv=notrunc 2>/dev/null
 check 4 'enr restore FOLDER' 'The books are back'
 
 sort -u "$scratch/done" | comm -13 - "$scratch/commands" | while read -r missing; do

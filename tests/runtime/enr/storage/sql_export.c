@@ -91,7 +91,7 @@ static void test_limit(void **state)
     File file = {.directory = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL)};
     (void)state;
     assert_non_null(mkdtemp(file.directory));
-    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.directory);
+    snprintf(file.path, sizeof file.path, "%s/ledger.sqlite", file.directory);
     uv_loop_init(&file.loop);
     assert_true(dol_call(file.ctx, NULL, make_entry, &file));
     open_file(&file, LIMIT);
@@ -100,9 +100,9 @@ static void test_limit(void **state)
         assert_in_range(size_of(&file), 1, LIMIT);
     }
     /* The latest entries are there without a gap, and they fill most of the room. */
-    assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), ENTRIES);
-    assert_int_equal(ask(&file, "SELECT max(entry) - min(entry) + 1 - count(*) FROM orders"), 0);
-    assert_in_range(ask(&file, "SELECT sum(length(command)) FROM orders"), LIMIT / 10 * 6, LIMIT);
+    assert_int_equal(ask(&file, "SELECT max(entry) FROM requests"), ENTRIES);
+    assert_int_equal(ask(&file, "SELECT max(entry) - min(entry) + 1 - count(*) FROM requests"), 0);
+    assert_in_range(ask(&file, "SELECT sum(length(command)) FROM requests"), LIMIT / 10 * 6, LIMIT);
     node_sql_export_close(file.view);
 
     open_file(&file, LOWER);
@@ -110,7 +110,7 @@ static void test_limit(void **state)
         write_entries(&file, 1);
     node_sql_export_close(file.view);
     assert_in_range(size_of(&file), 1, LOWER);
-    assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), ENTRIES + 3);
+    assert_int_equal(ask(&file, "SELECT max(entry) FROM requests"), ENTRIES + 3);
 
     uv_loop_close(&file.loop);
     dol_context_free(file.ctx);
@@ -122,15 +122,15 @@ static void test_limit(void **state)
 static void test_old_file(void **state)
 {
     static const char old[] =
-        "CREATE TABLE orders (entry INTEGER, place INTEGER, at INTEGER, node TEXT, command TEXT,"
+        "CREATE TABLE requests (entry INTEGER, place INTEGER, at INTEGER, node TEXT, command TEXT,"
         " PRIMARY KEY (entry, place)) WITHOUT ROWID;"
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)"
-        " INSERT INTO orders SELECT i, 0, 0, '', hex(zeroblob(8000)) FROM n";
+        " INSERT INTO requests SELECT i, 0, 0, '', hex(zeroblob(8000)) FROM n";
     File file = {.directory = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL), .last = 1000};
     sqlite3 *writer;
     (void)state;
     assert_non_null(mkdtemp(file.directory));
-    snprintf(file.path, sizeof file.path, "%s/books.sqlite", file.directory);
+    snprintf(file.path, sizeof file.path, "%s/ledger.sqlite", file.directory);
     uv_loop_init(&file.loop);
     assert_true(dol_call(file.ctx, NULL, make_entry, &file));
     assert_int_equal(sqlite3_open(file.path, &writer), SQLITE_OK);
@@ -143,7 +143,7 @@ static void test_old_file(void **state)
         write_entries(&file, 1);
     node_sql_export_close(file.view);
     assert_in_range(size_of(&file), 1, LOWER);
-    assert_int_equal(ask(&file, "SELECT max(entry) FROM orders"), 1006);
+    assert_int_equal(ask(&file, "SELECT max(entry) FROM requests"), 1006);
 
     uv_loop_close(&file.loop);
     dol_context_free(file.ctx);
