@@ -12,5 +12,5 @@ build=$1
 measure "24 nodes, ten hours" --seconds 36000
 printf '%-34s ' "the tenth of these hours"
 "$build/tests/bench/ageing"
-measure "24 nodes, one writer, an hour" --seconds 3600 --one-writer
+measure "24 nodes, one writer, an hour" --seconds 3600 --no-consensus
 measure "1,000 nodes, 2 minutes" --nodes 1000 --seconds 120

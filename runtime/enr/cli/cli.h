@@ -8,17 +8,19 @@
 enum {
     ENR_EXIT_OK = 0,
     ENR_EXIT_VIOLATION = 1, /* the network violated one of its rules */
-    ENR_USAGE = 2,          /* the command line is wrong, or the system has reported an error */
-    ENR_UNKNOWN = 3         /* it may have been paid */
+    ENR_EXIT_ERROR = 2,     /* the command line is wrong, or the system has reported an error */
+    ENR_EXIT_UNKNOWN = 3    /* it may have been paid */
 };
 
-/* Prints "enr: …" on standard error and returns ENR_USAGE. */
+/* Prints "enr: …" on standard error and returns ENR_EXIT_ERROR. */
 __attribute__((format(printf, 1, 2))) int enr_error(const char *format, ...);
 
-int enr_sim(int argc, char **argv);
-int enr_chaos(int argc, char **argv);
-int enr_criteria(int argc, char **argv);
-int enr_route(int argc, char **argv);
+/* Entry points of the commands. argv[0] is the command name. Each returns the exit status. */
+#define SECTION(heading)
+#define COMMAND(name, requires, summary) int cmd_##name(int argc, char **argv);
+#include "enr/cli/commands.def"
+#undef COMMAND
+#undef SECTION
 
 /* Reads a whole number up to `most`. Returns false if the text is not such a number. */
 bool enr_read_number(const char *text, uint64_t most, uint64_t *number);
@@ -40,16 +42,16 @@ bool enr_load_rule(const char *path, gateway_Rule *rule);
 
 typedef enum enr_FaultKind {
     ENR_KILL,
-    ENR_DAMAGE,
+    ENR_CORRUPT_LOG,
     ENR_PAUSE,
-    ENR_PART,
-    ENR_DEAF,
-    ENR_MUTE
+    ENR_PARTITION,
+    ENR_PARTITION_IN,
+    ENR_PARTITION_OUT
 } enr_FaultKind;
 
 typedef struct enr_Fault {
     enr_FaultKind kind;
-    char who[16];       /* a node's name, nexus, leaf, pillar, a number of nodes, or N% */
+    char who[16];       /* a node's name, nexus, leaf, poteau-mitan, a number of nodes, or N% */
     sim_Time at, until; /* `until` is SIM_NEVER if the fault does not end */
     uint32_t number; /* the number that sim_inject_fault has returned, once the fault has begun */
 } enr_Fault;

@@ -64,7 +64,7 @@ static bool read_words(int argc, char **argv, const char *usage, node_Config *co
 {
     char path[NODE_PATH];
     int words = enr_read_config_option(argc, argv, usage, path, NULL);
-    *code = words == -1 ? ENR_EXIT_OK : ENR_USAGE;
+    *code = words == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     if (words != 1) {
         if (words != -1)
             enr_error("'enr %s' wants one folder; one that begins with '-' is written ./-name",
@@ -75,7 +75,7 @@ static bool read_words(int argc, char **argv, const char *usage, node_Config *co
     return sodium_init() >= 0 && node_read_config(path, config);
 }
 
-int enr_backup(int argc, char **argv)
+int cmd_backup(int argc, char **argv)
 {
     static const char *const files[] = {"admission", "api.token",    "enr.toml",       "peers",
                                         "revoked",   "node.key.new", "node.key.change"};
@@ -92,7 +92,7 @@ int enr_backup(int argc, char **argv)
     for (size_t i = 0; good && i < DOL_COUNT(files); i++)
         good = copy_file(config.directory, to, files[i], false);
     if (!good || !copy_replica(config.directory, to, &report))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     printf("%s has the node, and its books up to record %" PRIu64 ".\n", to, report.last);
     return ENR_EXIT_OK;
 }
@@ -133,7 +133,7 @@ static bool forget_orders(const node_Config *config)
     return true;
 }
 
-int enr_restore(int argc, char **argv)
+int cmd_restore(int argc, char **argv)
 {
     node_Config config;
     node_LogReport report;
@@ -155,7 +155,7 @@ int enr_restore(int argc, char **argv)
     if (!node_log_quarantine(config.directory))
         return enr_error("the damaged books cannot be renamed: %s", strerror(errno));
     if (!copy_replica(from, config.directory, &report) || !forget_orders(&config))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     printf("The books are back, up to record %" PRIu64 ". What was paid later is lost.\n",
            report.last);
     return ENR_EXIT_OK;

@@ -28,7 +28,7 @@ static const char usage[] =
     "      --real              run each scenario once, with real processes in network\n"
     "                          namespaces; needs root, ip, nft, vde_switch and wirefilter\n"
     "      --nodes N           with --real: how many nodes (7)\n"
-    "      --one-writer        one writer for each region in place of a consensus group\n"
+    "      --no-consensus        one writer for each region in place of a consensus group\n"
     "      --json FILE         write all results as JSON\n"
     "      --junit FILE        write them as JUnit XML\n"
     "      --html FILE         write a page with plots, for a browser\n"
@@ -82,7 +82,7 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"seed", required_argument, NULL, SEED},
                                           {"first", required_argument, NULL, FIRST},
                                           {"jobs", required_argument, NULL, 'j'},
-                                          {"one-writer", no_argument, NULL, ONE_WRITER},
+                                          {"no-consensus", no_argument, NULL, ONE_WRITER},
                                           {"list", no_argument, NULL, 'l'},
                                           {"real", no_argument, NULL, REAL},
                                           {"nodes", required_argument, NULL, NODES},
@@ -116,10 +116,10 @@ static int read_options(int argc, char **argv, Options *o)
         case HTML: o->html = optarg; break;
         case 'l': o->list = true; break;
         case 'h': o->help = true; break;
-        default: return ENR_USAGE; /* getopt has reported the error */
+        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
         }
         if (!good)
-            return ENR_USAGE;
+            return ENR_EXIT_ERROR;
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink needs the --seed of a run that fails");
@@ -162,7 +162,7 @@ static int load(Chaos *chaos, const char *path)
     loaded->next = chaos->loaded;
     chaos->loaded = loaded;
     if (!trial_load(path, &loaded->judge))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     trial_Scenario *scenarios = trial_scenarios(&loaded->judge, &count);
     bool fits = true;
     for (uint32_t i = 0; i < count; i++) {
@@ -327,7 +327,7 @@ static void print_failures(const Chaos *chaos, uint32_t which)
             continue;
         shown++;
         printf("  enr chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[which].argument, result->seed,
-               chaos->options.one_writer ? " --one-writer" : "");
+               chaos->options.one_writer ? " --no-consensus" : "");
         for (const char *line = result->text; *line;) {
             size_t len = strcspn(line, "\n");
             printf("      %.*s\n", (int)len, line);
@@ -387,7 +387,7 @@ static int shrink(const trial_Scenario *scenario, uint64_t seed, trial_Options o
     for (uint32_t i = 0; i < scenario->action_count; i++) {
         options.without[i] = true;
         if (!trial_run(scenario, seed, &options, &result))
-            return ENR_USAGE;
+            return ENR_EXIT_ERROR;
         if (result.findings)
             left--;
         else
@@ -410,12 +410,12 @@ static int run_single(const Chaos *chaos)
         trial_Result result;
         printf("%s, seed %" PRIu64 "\n", chaos->chosen[i].name, o->first);
         if (!trial_run(&chaos->chosen[i], o->first, &options, &result))
-            return ENR_USAGE;
+            return ENR_EXIT_ERROR;
         fputs(result.text, stdout);
         printf("%s, state %016" PRIx64 "\n", result.findings ? "failed" : "passed", result.hash);
         code = result.findings ? ENR_EXIT_VIOLATION : code;
         if (o->shrink && result.findings && shrink(&chaos->chosen[i], o->first, options))
-            return ENR_USAGE;
+            return ENR_EXIT_ERROR;
     }
     return code;
 }
@@ -432,7 +432,7 @@ static int run_real(const Chaos *chaos)
                s->seconds);
         fflush(stdout);
         if (!trial_run_real(s, chaos->options.first, (uint32_t)chaos->options.nodes, &result))
-            return ENR_USAGE;
+            return ENR_EXIT_ERROR;
         for (uint32_t k = 0; k < s->sight_count; k++)
             if (result.taken[k] >= 0)
                 printf("  %s: after %.0f s, within %.0f s\n", s->sights[k],
@@ -448,7 +448,7 @@ static int run_real(const Chaos *chaos)
     return code;
 }
 
-int enr_chaos(int argc, char **argv)
+int cmd_chaos(int argc, char **argv)
 {
     Chaos chaos = {0};
     int code = read_options(argc, argv, &chaos.options);
@@ -475,10 +475,10 @@ int enr_chaos(int argc, char **argv)
         code = chaos.results ? run_all(&chaos) : enr_error("out of memory");
         if (!code && !print_table(&chaos))
             code = ENR_EXIT_VIOLATION;
-        if (code != ENR_USAGE && (write_report(&chaos, chaos.options.json, report_json) ||
-                                  write_report(&chaos, chaos.options.junit, report_junit) ||
-                                  write_report(&chaos, chaos.options.html, report_html)))
-            code = ENR_USAGE;
+        if (code != ENR_EXIT_ERROR && (write_report(&chaos, chaos.options.json, report_json) ||
+                                       write_report(&chaos, chaos.options.junit, report_junit) ||
+                                       write_report(&chaos, chaos.options.html, report_html)))
+            code = ENR_EXIT_ERROR;
     }
     free(chaos.results);
     free(chaos.chosen);

@@ -403,7 +403,7 @@ static void print_json(uint64_t seed, const double *measured)
     puts("]}");
 }
 
-int enr_criteria(int argc, char **argv)
+int cmd_criteria(int argc, char **argv)
 {
     static const struct option names[] = {{"seed", required_argument, NULL, 's'},
                                           {"json", no_argument, NULL, 'j'},
@@ -420,7 +420,7 @@ int enr_criteria(int argc, char **argv)
             return ENR_EXIT_OK;
         }
         if (c == '?')
-            return ENR_USAGE; /* getopt has reported the error */
+            return ENR_EXIT_ERROR; /* getopt has reported the error */
         json = json || c == 'j';
     }
     if (optind < argc)

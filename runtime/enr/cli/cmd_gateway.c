@@ -17,11 +17,11 @@ static const char usage[] =
     "\n"
     "The manual is docs/enr/how-to/gateway.md.\n";
 
-int enr_gateway(int argc, char **argv)
+int cmd_gateway(int argc, char **argv)
 {
     char path[NODE_PATH];
     int words = enr_read_config_option(argc, argv, usage, path, NULL);
     if (words > 0)
         return enr_error("'%s' is no option; 'enr gateway --help' lists them", argv[optind]);
-    return words ? (words == -1 ? ENR_EXIT_OK : ENR_USAGE) : gateway_run(path, enr_load_rule);
+    return words ? (words == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR) : gateway_run(path, enr_load_rule);
 }

@@ -66,7 +66,7 @@ int enr_read_config_option(int argc, char **argv, const char *usage, char path[N
     return argc - optind;
 }
 
-int enr_node(int argc, char **argv)
+int cmd_node(int argc, char **argv)
 {
     enum { LOG_FORMAT = 256, LOG_LEVEL };
     static const struct option options[] = {{"config", required_argument, NULL, 'c'},
@@ -90,7 +90,7 @@ int enr_node(int argc, char **argv)
                                  optarg);
             break;
         case 'h': fputs(node_usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_USAGE;
+        default: return ENR_EXIT_ERROR;
         }
     }
     if (optind < argc)
@@ -103,7 +103,7 @@ int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
     gateway_Gateway *gateway;
     if (!gateway_start(path, enr_load_rule, &gateway))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     const node_Plugin companion = {.show = gateway_show, .user = gateway};
     int code = node_run(path, record, gateway ? &companion : NULL, logger);
     gateway_stop(gateway);
@@ -114,7 +114,7 @@ int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
     node_Config config;
     if (!node_read_config(path, &config))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     if (config.gateway.sin6_family)
         return enr_error("%s has a part [gateway], and this build has no gateway: configure says "
                          "what it needs",
@@ -132,7 +132,7 @@ static const char init_usage[] =
     "with which another machine joins.\n"
     "\n"
     "options:\n"
-    "  -d, --folder DIR        where the node keeps everything (~/.enr)\n"
+    "  -d, --data-dir DIR        where the node keeps everything (~/.enr)\n"
     "  -a, --address HOST:PORT where other nodes reach it (this machine's, port 7946)\n"
     "      --http HOST:PORT    its page, for this machine only (127.0.0.1:7947)\n"
     "      --region N          the region that it founds (0)\n"
@@ -146,11 +146,11 @@ static const char join_usage[] =
     "belongs to the network prints this command with a token.\n"
     "\n"
     "options:\n"
-    "  -d, --folder DIR        where the node keeps everything (~/.enr)\n"
+    "  -d, --data-dir DIR        where the node keeps everything (~/.enr)\n"
     "  -a, --address HOST:PORT where other nodes reach it (this machine's, port 7946)\n"
     "      --http HOST:PORT    its page, for this machine only (127.0.0.1:7947)\n"
     "      --region N          the region to which it belongs (0)\n"
-    "      --found             it opens the books of that region, which must be new\n"
+    "      --new-region             it opens the books of that region, which must be new\n"
     "      --no-start          only write the folder\n"
     "  -h, --help              print this\n";
 
@@ -163,13 +163,13 @@ typedef struct Place {
 static int read_place(int argc, char **argv, const char *usage, bool joins, Place *place)
 {
     enum { HTTP = 256, BALANCE, NO_START, REGION, FOUND };
-    static const struct option names[] = {{"folder", required_argument, NULL, 'd'},
+    static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
                                           {"address", required_argument, NULL, 'a'},
                                           {"http", required_argument, NULL, HTTP},
                                           {"balance", required_argument, NULL, BALANCE},
                                           {"no-start", no_argument, NULL, NO_START},
                                           {"region", required_argument, NULL, REGION},
-                                          {"found", no_argument, NULL, FOUND},
+                                          {"new-region", no_argument, NULL, FOUND},
                                           {"help", no_argument, NULL, 'h'},
                                           {NULL, 0, NULL, 0}};
     const char *home = getenv("HOME");
@@ -195,7 +195,7 @@ static int read_place(int argc, char **argv, const char *usage, bool joins, Plac
         case FOUND: place->found = joins; break;
         case NO_START: place->no_start = joins; break;
         case 'h': fputs(usage, stdout); return -1;
-        default: return ENR_USAGE;
+        default: return ENR_EXIT_ERROR;
         }
     }
     struct sockaddr_in6 address;
@@ -218,7 +218,7 @@ static int print_invitation(const char *directory, const node_Identity *me, cons
     return ENR_EXIT_OK;
 }
 
-int enr_init(int argc, char **argv)
+int cmd_init(int argc, char **argv)
 {
     Place place;
     node_Identity me;
@@ -230,14 +230,14 @@ int enr_init(int argc, char **argv)
         return enr_error("'%s' is no option; 'enr init --help' lists them", argv[optind]);
     if (sodium_init() < 0 ||
         !node_write_directory(place.directory, place.address, place.http, place.region, &me))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     founder.region = place.region;
     memcpy(founder.key, me.key, NODE_KEY);
     node_read_address(place.address, &founder.address);
     node_Network network = {
         .balance = place.balance, .reserve = place.balance, .founders = &founder, .count = 1};
     if (!node_write_founding(place.directory, &network, true))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     printf("The node %s is ready. Run it:\n\n    enr node --config %s/enr.toml\n\n", me.name,
            place.directory);
     return print_invitation(place.directory, &me, place.address);
@@ -249,7 +249,7 @@ static const char invite_usage[] =
     "Prints the command with which another machine joins. Its token works once, within an\n"
     "hour.\n";
 
-int enr_invite(int argc, char **argv)
+int cmd_invite(int argc, char **argv)
 {
     char path[NODE_PATH], address[80];
     node_Config config;
@@ -258,14 +258,14 @@ int enr_invite(int argc, char **argv)
     if (words)
         return words == -1 ? ENR_EXIT_OK : enr_error("'enr invite --help' tells how it is used");
     if (sodium_init() < 0 || !node_read_config(path, &config))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     if (!node_own_key(&config, &me))
         return enr_error("%s: %s", config.key_file, strerror(errno));
     node_show_address(&config.address, address, sizeof address);
     return print_invitation(config.directory, &me, address);
 }
 
-int enr_join(int argc, char **argv)
+int cmd_join(int argc, char **argv)
 {
     Place place;
     node_Identity me;
@@ -278,7 +278,7 @@ int enr_join(int argc, char **argv)
     if (sodium_init() < 0 ||
         !node_write_directory(place.directory, place.address, place.http, place.region, &me) ||
         !node_join(place.directory, &me, argv[optind], argv[optind + 1], place.found, place.region))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     snprintf(path, sizeof path, "%s/enr.toml", place.directory);
     if (!place.no_start)
         return enr_run_node(path, getenv("ENR_RECORD"), &(log_Logger){0});
@@ -297,7 +297,7 @@ static const char replay_usage[] =
     "\n"
     "Exit status: 0; 1: the state differs; 2: the file is not such a recording.\n";
 
-int enr_replay(int argc, char **argv)
+int cmd_replay(int argc, char **argv)
 {
     if (argc == 2 && (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h"))) {
         fputs(replay_usage, stdout);
@@ -317,7 +317,7 @@ static const char log_usage[] =
     "Exit status: 0; 1: the log is damaged; 2: it cannot be read, or\n"
     "another version of enr has written it.\n";
 
-int enr_log(int argc, char **argv)
+int cmd_log(int argc, char **argv)
 {
     static const char *const words[] = {"new", "good", "torn", "foreign", "damaged", "unreadable"};
     char path[NODE_PATH];
@@ -330,7 +330,7 @@ int enr_log(int argc, char **argv)
     if (rest != 1 || strcmp(argv[optind], "verify") != 0)
         return enr_error("'enr log' knows 'verify'; 'enr log --help' tells more");
     if (sodium_init() < 0 || !node_read_config(path, &config))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     node_log_check(config.directory, &report, NULL);
     if (json)
         printf("{\"state\": \"%s\", \"records\": %" PRIu64 ", \"bytes\": %" PRIu64
@@ -353,7 +353,7 @@ int enr_log(int argc, char **argv)
                                                   : "It is damaged",
                report.bytes, report.why, report.promised);
     return report.state == NODE_LOG_DAMAGED      ? ENR_EXIT_VIOLATION
-           : report.state == NODE_LOG_UNREADABLE ? ENR_USAGE
-           : report.state == NODE_LOG_FOREIGN    ? ENR_USAGE
+           : report.state == NODE_LOG_UNREADABLE ? ENR_EXIT_ERROR
+           : report.state == NODE_LOG_FOREIGN    ? ENR_EXIT_ERROR
                                                  : ENR_EXIT_OK;
 }

@@ -53,16 +53,15 @@ static int print_end(const enr_Request *request)
              "tells.");
     else
         puts("Not done in time: the credits are free again.");
-    return good ? ENR_EXIT_OK : !strcmp(end, "unavailable") ? ENR_UNKNOWN : ENR_EXIT_VIOLATION;
+    return good ? ENR_EXIT_OK : !strcmp(end, "unavailable") ? ENR_EXIT_UNKNOWN : ENR_EXIT_VIOLATION;
 }
 
-int cmd_pay(int argc, char **argv)
+static int pay_or_reserve(int argc, char **argv, bool pays)
 {
     char path[200];
     enr_Request request;
     uint64_t number = 0;
     int code;
-    bool pays = !strcmp(argv[0], "pay");
     if (!enr_begin(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
         return code;
     char **words = argv + optind;
@@ -80,6 +79,16 @@ int cmd_pay(int argc, char **argv)
         code = print_end(&request);
     arena_free(request.arena);
     return code;
+}
+
+int cmd_pay(int argc, char **argv)
+{
+    return pay_or_reserve(argc, argv, true);
+}
+
+int cmd_reserve(int argc, char **argv)
+{
+    return pay_or_reserve(argc, argv, false);
 }
 
 /* ---- enr price ---- */
@@ -171,7 +180,7 @@ static int wait_until_free(enr_Request *request)
     return duty ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }
 
-int enr_drain(int argc, char **argv)
+int cmd_drain(int argc, char **argv)
 {
     enr_Request request;
     int code;
@@ -215,7 +224,7 @@ static bool own_credits(const JsonValue *status, uint64_t *credits)
     return owned && owned->len;
 }
 
-int enr_rekey(int argc, char **argv)
+int cmd_rekey(int argc, char **argv)
 {
     char path[100];
     enr_Request request;
@@ -252,7 +261,7 @@ static const char revoke_usage[] =
     "Excludes a node whose key leaked, for ever: no node deals with it any more. Only the node\n"
     "itself can do that, and the one that has admitted it.\n";
 
-int enr_revoke(int argc, char **argv)
+int cmd_revoke(int argc, char **argv)
 {
     char path[100];
     enr_Request request;

@@ -159,7 +159,7 @@ static void print_counts(const Replay *replay)
                replay->sealed, replay->forged);
 }
 
-int enr_route(int argc, char **argv)
+int cmd_route(int argc, char **argv)
 {
     static const struct option names[] = {{"replay", required_argument, NULL, 'r'},
                                           {"with", required_argument, NULL, 'w'},
@@ -173,13 +173,13 @@ int enr_route(int argc, char **argv)
         case 'r': replay.path = optarg; break;
         case 'w': with = optarg; break;
         case 'h': fputs(usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_USAGE;
+        default: return ENR_EXIT_ERROR;
         }
     }
     if (optind < argc || !replay.path)
         return enr_error("'enr route' wants --replay FILE; 'enr route --help' tells more");
     if (with && !enr_load_rule(with, &replay.rule))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     int code = replay_file(&replay);
     if (!code)
         print_counts(&replay);

@@ -26,17 +26,17 @@ static const char usage[] =
     "      --loss PERCENT      frames that the network loses (1)\n"
     "      --trade N           each node gives an order to its market every N seconds (never)\n"
     "      --kill WHO@T[+D]    kill a node at second T, and start it D seconds later\n"
-    "      --damage WHO@T+D    the same, and a bit flips in the log on its disk\n"
+    "      --corrupt-log WHO@T+D    the same, and a bit flips in the log on its disk\n"
     "      --pause WHO@T+D     stop a node at second T for D seconds\n"
-    "      --part WHO@T+D      cut nodes off from the others\n"
-    "      --deaf WHO@T+D      the same, but the others still hear them\n"
-    "      --mute WHO@T+D      the same, but they still hear the others\n"
-    "      --one-writer        one writer for each region in place of a consensus group\n"
+    "      --partition WHO@T+D      cut nodes off from the others\n"
+    "      --partition-in WHO@T+D      the same, but the others still hear them\n"
+    "      --partition-out WHO@T+D      the same, but they still hear the others\n"
+    "      --no-consensus        one writer for each region in place of a consensus group\n"
     "      --cost              tell on standard error what the run has cost\n"
     "  -q, --quiet             only the end\n"
     "  -h, --help              print this\n"
     "\n"
-    "WHO is a node such as n07, nexus, leaf, pillar, a number of nodes or a percentage.\n"
+    "WHO is a node such as n07, nexus, leaf, poteau-mitan, a number of nodes or a percentage.\n"
     "\n"
     "Exit status: 0, 1 if credits were made or lost or a node had a fault, 2 for a wrong\n"
     "command line.\n";
@@ -50,13 +50,15 @@ static const struct {
     sim_FaultKind kind;
     uint64_t strength;
     const char *state; /* of the nodes that a partition affects */
-} kinds[] = {
-    [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
-    [ENR_DAMAGE] = {"damage", KIND(KillNode), 1, NULL},
-    [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
-    [ENR_PART] = {"part", KIND(PartitionNetwork), SIM_BOTH_WAYS, "cut off from the others"},
-    [ENR_DEAF] = {"deaf", KIND(PartitionNetwork), SIM_INCOMING, "unable to hear the others"},
-    [ENR_MUTE] = {"mute", KIND(PartitionNetwork), SIM_OUTGOING, "not heard by the others"}};
+} kinds[] = {[ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
+             [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
+             [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
+             [ENR_PARTITION] = {"partition", KIND(PartitionNetwork), SIM_BOTH_WAYS,
+                                "cut off from the others"},
+             [ENR_PARTITION_IN] = {"partition-in", KIND(PartitionNetwork), SIM_INCOMING,
+                                   "unable to hear the others"},
+             [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
+                                    "not heard by the others"}};
 
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade;
@@ -103,12 +105,12 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"loss", required_argument, NULL, LOSS},
                                           {"trade", required_argument, NULL, TRADE},
                                           {"kill", required_argument, NULL, KILL},
-                                          {"damage", required_argument, NULL, DAMAGE},
-                                          {"deaf", required_argument, NULL, DEAF},
-                                          {"mute", required_argument, NULL, MUTE},
+                                          {"corrupt-log", required_argument, NULL, DAMAGE},
+                                          {"partition-in", required_argument, NULL, DEAF},
+                                          {"partition-out", required_argument, NULL, MUTE},
                                           {"pause", required_argument, NULL, PAUSE},
-                                          {"part", required_argument, NULL, PART},
-                                          {"one-writer", no_argument, NULL, ONE_WRITER},
+                                          {"partition", required_argument, NULL, PART},
+                                          {"no-consensus", no_argument, NULL, ONE_WRITER},
                                           {"cost", no_argument, NULL, COST},
                                           {"quiet", no_argument, NULL, 'q'},
                                           {"help", no_argument, NULL, 'h'},
@@ -153,16 +155,16 @@ static int read_options(int argc, char **argv, Options *o)
             number.what = "trade";
             break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
-        case DAMAGE: code = add_fault(o, ENR_DAMAGE, optarg); break;
+        case DAMAGE: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
-        case PART: code = add_fault(o, ENR_PART, optarg); break;
-        case DEAF: code = add_fault(o, ENR_DEAF, optarg); break;
-        case MUTE: code = add_fault(o, ENR_MUTE, optarg); break;
+        case PART: code = add_fault(o, ENR_PARTITION, optarg); break;
+        case DEAF: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
+        case MUTE: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
         case ONE_WRITER: o->one_writer = true; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
         case 'h': o->help = true; break;
-        default: return ENR_USAGE; /* getopt has reported the error */
+        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
         }
         if (number.to && !enr_read_number(optarg, number.most, number.to))
             code = enr_error("--%s is a whole number up to %" PRIu64 ", not '%s'", number.what,
@@ -220,7 +222,8 @@ static int check_faults(sim_World *world, const Options *o)
                              "%s, nexus, leaf, %sa number from 1 to %u or a percentage",
                              kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
                              sim_node(world, sim_count(world) - 1)->name,
-                             sim_config(world)->poteau_mitans ? "pillar, " : "", sim_count(world));
+                             sim_config(world)->poteau_mitans ? "poteau-mitan, " : "",
+                             sim_count(world));
     return ENR_EXIT_OK;
 }
 
@@ -249,7 +252,7 @@ static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *n
         tell(show, "%u nodes are %s", count, state);
     fault->number = sim_inject_fault(world, kinds[fault->kind].kind, nodes, count,
                                      kinds[fault->kind].strength, 0, fault->until);
-    if (fault->kind == ENR_DAMAGE && count)
+    if (fault->kind == ENR_CORRUPT_LOG && count)
         tell(show, "logs that are damaged: %" PRIu64 " (only voters have one)",
              sim_effects(world, fault->number));
 }
@@ -398,7 +401,7 @@ static void tell_cost(const Show *show, const struct rusage *before)
             (double)o->seconds / seconds, seconds, memory / (double)o->nodes);
 }
 
-int enr_sim(int argc, char **argv)
+int cmd_sim(int argc, char **argv)
 {
     Show show = {0};
     Options *o = &show.options;

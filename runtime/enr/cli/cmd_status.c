@@ -59,7 +59,7 @@ static void print_gateway(const JsonValue *status)
                enr_text(&waiting->items[i], "why"));
 }
 
-static void print_status(const JsonValue *status)
+static int print_status(const JsonValue *status)
 {
     const JsonValue *node_status = json_get(status, "picture"), *log = json_get(status, "log");
     const JsonValue *nexus = json_get(node_status, "nexus"), *events = json_get(status, "events");
@@ -82,6 +82,7 @@ static void print_status(const JsonValue *status)
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         printf("  - %s\n", enr_text(&events->items[i], "text"));
     print_gateway(status);
+    return ENR_EXIT_OK;
 }
 
 static bool is_narrow_terminal(void)
@@ -92,12 +93,12 @@ static bool is_narrow_terminal(void)
 }
 
 /* A `narrow` table has short names, as the events do, and no addresses. */
-static void print_members(const JsonValue *status, bool narrow)
+static void print_member_table(const JsonValue *status, bool narrow)
 {
     const JsonValue *peers = json_get(status, "peers");
     int letters = narrow ? 8 : 32, address = narrow ? 0 : 24;
-    printf("%-*s  %-10s%-*s%-8s%s\n", letters, "name", "is", address, narrow ? "" : "address",
-           "region", "credits");
+    printf("%-*s  %-10s%-*s%-8s%s\n", letters, "NAME", "STATE", address, narrow ? "" : "ADDRESS",
+           "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *name = enr_text(peer, "name"), *credits = credits_of(status, name);
@@ -106,6 +107,12 @@ static void print_members(const JsonValue *status, bool narrow)
                narrow ? "" : enr_text(peer, "address"),
                json_get(peer, "region") ? enr_text(peer, "region") : "-", credits ? credits : "-");
     }
+}
+
+static int print_members(const JsonValue *status)
+{
+    print_member_table(status, false);
+    return ENR_EXIT_OK;
 }
 
 static int print_balance(const JsonValue *status)
@@ -118,7 +125,7 @@ static int print_balance(const JsonValue *status)
     return ENR_EXIT_OK;
 }
 
-static void print_gates(const JsonValue *status)
+static int print_gates(const JsonValue *status)
 {
     const JsonValue *node_status = json_get(status, "picture");
     const JsonValue *shut = json_get(node_status, "shut"),
@@ -129,18 +136,6 @@ static void print_gates(const JsonValue *status)
         printf("%-34sits credits wait in escrow\n", isolated->items[i].text);
     if (!shut->len && !isolated->len)
         puts("All gates are open.");
-}
-
-static int print(const char *command, const JsonValue *answer)
-{
-    if (!strcmp(command, "balance"))
-        return print_balance(answer);
-    if (!strcmp(command, "members"))
-        print_members(answer, false);
-    else if (!strcmp(command, "gates"))
-        print_gates(answer);
-    else
-        print_status(answer);
     return ENR_EXIT_OK;
 }
 
@@ -161,7 +156,7 @@ bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr
     char path[NODE_PATH];
     const char *negative = most ? find_negative(argc, argv) : NULL;
     *request = (enr_Request){0};
-    *code = ENR_USAGE;
+    *code = ENR_EXIT_ERROR;
     if (negative) {
         enr_error("'%s': an amount cannot be negative", negative);
         return false;
@@ -200,48 +195,65 @@ int enr_request(enr_Request *request, const char *method, const char *path)
         return enr_error("the node does not answer; 'enr node' runs it");
     if (status < 0) {
         enr_error("the node did not answer in time%s", post ? "; it may have done this" : "");
-        return post ? ENR_UNKNOWN : ENR_USAGE;
+        return post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
     if (status != 200)
         return enr_error("%s", answer ? enr_text(answer, "error") : "the node refuses");
     return answer ? ENR_EXIT_OK : enr_error("the node's answer cannot be read");
 }
 
-static int ask(const char *command, enr_Request *request)
-{
-    int code = enr_request(request, "GET", "/v1/status");
-    if (!code && request->json)
-        fputs(request->text, stdout);
-    else if (!code)
-        code = print(command, request->answer);
-    return code;
-}
+/* Prints part of a /v1/status response and returns the exit status. */
+typedef int StatusPrinter(const JsonValue *status);
 
-/* Shows the status of the node again and again, until Ctrl-C is pressed or the node ends. */
-static int watch(enr_Request *request)
-{
-    int code = ENR_EXIT_OK;
-    while (code == ENR_EXIT_OK) {
-        fputs("\033[H\033[2J", stdout); /* clears the screen */
-        code = ask("status", request);
-        putchar('\n');
-        if (!code)
-            print_members(request->answer, is_narrow_terminal());
-        fflush(stdout);
-        sleep(1);
-    }
-    return code;
-}
-
-int cmd_status(int argc, char **argv)
+static int show_status(int argc, char **argv, StatusPrinter *print)
 {
     enr_Request request;
     int code;
     if (!enr_begin(argc, argv, usage, 0, 0, &request, &code))
         return code;
-    bool top = !strcmp(argv[0], "top");
-    request.json &= !top;
-    code = top ? watch(&request) : ask(argv[0], &request);
+    code = enr_request(&request, "GET", "/v1/status");
+    if (!code && request.json)
+        fputs(request.text, stdout);
+    else if (!code)
+        code = print(request.answer);
+    arena_free(request.arena);
+    return code;
+}
+
+int cmd_status(int argc, char **argv)
+{
+    return show_status(argc, argv, print_status);
+}
+
+int cmd_members(int argc, char **argv)
+{
+    return show_status(argc, argv, print_members);
+}
+
+int cmd_balance(int argc, char **argv)
+{
+    return show_status(argc, argv, print_balance);
+}
+
+int cmd_gates(int argc, char **argv)
+{
+    return show_status(argc, argv, print_gates);
+}
+
+int cmd_top(int argc, char **argv)
+{
+    enr_Request request;
+    int code;
+    if (!enr_begin(argc, argv, usage, 0, 0, &request, &code))
+        return code;
+    while ((code = enr_request(&request, "GET", "/v1/status")) == ENR_EXIT_OK) {
+        fputs("\033[H\033[2J", stdout); /* clears the screen */
+        print_status(request.answer);
+        putchar('\n');
+        print_member_table(request.answer, is_narrow_terminal());
+        fflush(stdout);
+        sleep(1);
+    }
     arena_free(request.arena);
     return code;
 }

@@ -1,4 +1,4 @@
-/* enr bid, ask, recall and market: the market of the region. */
+/* enr bid, ask, cancel and market: the market of the region. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
@@ -58,7 +58,7 @@ static void print_trades(const JsonValue *answer, bool buys, uint64_t units)
     if (rest)
         printf("%" PRIu64 " did not trade, and do not wait: 100 better orders do.\n", rest);
     if (strcmp(waiting, "0") != 0)
-        printf("%s %s in the market. This withdraws the order:\n\n    enr recall %s\n", waiting,
+        printf("%s %s in the market. This withdraws the order:\n\n    enr cancel %s\n", waiting,
                strcmp(waiting, "1") ? "units wait" : "unit waits", order);
 }
 
@@ -73,7 +73,7 @@ static int end_failed(const enr_Request *request, const char *end)
     else if (!request->json)
         puts("The books did not answer in time. 'enr market' on a node that keeps them tells "
              "whether they have the order.");
-    return refused ? ENR_EXIT_VIOLATION : ENR_UNKNOWN;
+    return refused ? ENR_EXIT_VIOLATION : ENR_EXIT_UNKNOWN;
 }
 
 /* Prints the answer as JSON if that is wanted, and why an order was not carried out. Returns
@@ -95,7 +95,7 @@ static bool is_word(const char *text)
     return text[strspn(text, "abcdefghijklmnopqrstuvwxyz")] == 0;
 }
 
-int cmd_trade(int argc, char **argv)
+static int place_order(int argc, char **argv, bool buys)
 {
     char path[200];
     enr_Request request;
@@ -117,15 +117,25 @@ int cmd_trade(int argc, char **argv)
                          "of units and credits",
                          argv[0]);
     if (is_done(&request, &code))
-        print_trades(request.answer, !strcmp(argv[0], "bid"), units);
+        print_trades(request.answer, buys, units);
     arena_free(request.arena);
     return code;
 }
 
-/* ---- enr recall ---- */
+int cmd_bid(int argc, char **argv)
+{
+    return place_order(argc, argv, true);
+}
+
+int cmd_ask(int argc, char **argv)
+{
+    return place_order(argc, argv, false);
+}
+
+/* ---- enr cancel ---- */
 
 static const char cancel_usage[] =
-    "usage: enr recall ORDER [--config FILE] [--json]\n"
+    "usage: enr cancel ORDER [--config FILE] [--json]\n"
     "\n"
     "Withdraws an order from the market, and frees the credits that it has set aside.\n"
     "\n"
@@ -144,7 +154,7 @@ int cmd_cancel(int argc, char **argv)
         snprintf(path, sizeof path, "/v1/recall?order=%" PRIu64, order);
         code = enr_request(&request, "POST", path);
     } else {
-        code = enr_error("'enr recall' needs the number of an order, which 'enr bid' has printed");
+        code = enr_error("'enr cancel' needs the number of an order, which 'enr bid' has printed");
     }
     if (is_done(&request, &code))
         puts("The order is withdrawn.");
@@ -193,7 +203,7 @@ static void print_market(const JsonValue *markets)
         puts("Nobody has traded in this region yet. 'enr bid' and 'enr ask' do.");
 }
 
-int enr_market(int argc, char **argv)
+int cmd_market(int argc, char **argv)
 {
     enr_Request request;
     int code;

@@ -303,7 +303,7 @@ static int run(up_Network *up)
     char http[80];
     clock_gettime(CLOCK_MONOTONIC, &start);
     if (!up_write_nodes(up))
-        return ENR_USAGE;
+        return ENR_EXIT_ERROR;
     for (uint64_t i = 0; i < up->count; i++)
         if (!up_start(&up->nodes[i]))
             return enr_error("a node cannot start: %s", strerror(errno));
@@ -359,7 +359,7 @@ static int read_options(int argc, char **argv, up_Network *up, bool *keep)
         case BALANCE: good = enr_read_number(optarg, UINT64_C(1) << 40, &up->balance); break;
         case IDLE: up->idle = true; break;
         case 'h': fputs(usage, stdout); return -1;
-        default: return ENR_USAGE;
+        default: return ENR_EXIT_ERROR;
         }
         if (!good)
             return enr_error("'%s' is no whole number, or out of range; 'enr up --help' tells more",
@@ -373,7 +373,7 @@ static int read_options(int argc, char **argv, up_Network *up, bool *keep)
                          : ENR_EXIT_OK;
 }
 
-int enr_up(int argc, char **argv)
+int cmd_up(int argc, char **argv)
 {
     up_Network *up = node_alloc(1, sizeof *up);
     bool keep = false;
@@ -384,11 +384,11 @@ int enr_up(int argc, char **argv)
     int code = read_options(argc, argv, up, &keep);
     if (code || sodium_init() < 0) {
         free(up);
-        return code == -1 ? ENR_EXIT_OK : ENR_USAGE;
+        return code == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     }
     up_catch_interrupts();
     if (!up_make_directory(up)) {
-        code = ENR_USAGE;
+        code = ENR_EXIT_ERROR;
     } else {
         code = run(up);
         up_end_nodes(up);

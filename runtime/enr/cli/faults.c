@@ -29,9 +29,9 @@ bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, cons
 {
     size_t len = strcspn(text, "@");
     const char *at = text + len;
-    *help = kind == ENR_KILL   ? "WHO@SECOND or WHO@SECOND+SECONDS, such as nexus@30"
-            : kind == ENR_PART ? "WHO@SECOND+SECONDS, such as 50%@30+270"
-                               : "WHO@SECOND+SECONDS, such as n07@60+10";
+    *help = kind == ENR_KILL        ? "WHO@SECOND or WHO@SECOND+SECONDS, such as nexus@30"
+            : kind == ENR_PARTITION ? "WHO@SECOND+SECONDS, such as 50%@30+270"
+                                    : "WHO@SECOND+SECONDS, such as n07@60+10";
     *fault = (enr_Fault){.kind = kind, .until = SIM_NEVER};
     if (!len || len >= sizeof fault->who || *at++ != '@' || !read_seconds(&at, &fault->at))
         return false;
@@ -56,7 +56,7 @@ static bool fits(sim_World *world, const sim_Node *node, const char *who)
         return leads;
     if (!strcmp(who, "leaf"))
         return node->index >= poteau_mitans && !leads;
-    if (!strcmp(who, "pillar"))
+    if (!strcmp(who, "poteau-mitan"))
         return node->index < poteau_mitans;
     return isdigit((unsigned char)*who) || !strcmp(who, node->name);
 }

@@ -4,6 +4,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_criteria.c \
     runtime/enr/cli/cmd_route.c \
     runtime/enr/cli/cmd_sim.c \
+    runtime/enr/cli/commands.def \
     runtime/enr/cli/faults.c \
     runtime/enr/cli/main.c \
     runtime/enr/cli/user_module.c

@@ -6,27 +6,6 @@
 #include "enr/common/log.h"
 #include "enr/config/config.h"
 
-int enr_node(int argc, char **argv);
-int enr_init(int argc, char **argv);
-int enr_invite(int argc, char **argv);
-int enr_join(int argc, char **argv);
-int enr_log(int argc, char **argv);
-int enr_replay(int argc, char **argv);
-int enr_backup(int argc, char **argv);
-int enr_restore(int argc, char **argv);
-int enr_up(int argc, char **argv);
-int enr_gateway(int argc, char **argv);
-/* Runs status, members, balance, gates and top, which ask the node of this machine. */
-int cmd_status(int argc, char **argv);
-int cmd_pay(int argc, char **argv); /* pay and reserve */
-int cmd_price(int argc, char **argv);
-int cmd_trade(int argc, char **argv);
-int cmd_cancel(int argc, char **argv);
-int enr_market(int argc, char **argv);
-int enr_drain(int argc, char **argv);
-int enr_rekey(int argc, char **argv);
-int enr_revoke(int argc, char **argv);
-
 /* A command that asks the node of this machine for something. */
 typedef struct enr_Request {
     node_Config config;

@@ -23,7 +23,7 @@ enum {
 
 typedef struct Seen {
     char name[ENR_NAME];
-    enr_MemberState member_state;
+    enr_MemberState state;
 } Seen;
 
 struct enr_Client {
@@ -70,12 +70,12 @@ void enr_client_free(enr_Client *client)
     free(client);
 }
 
-const char *enr_why(const enr_Client *client)
+const char *enr_last_error(const enr_Client *client)
 {
     return client->why;
 }
 
-static enr_Answer fail(enr_Client *client, enr_Answer answer, const char *why)
+static enr_Result fail(enr_Client *client, enr_Result answer, const char *why)
 {
     snprintf(client->why, sizeof client->why, "%s", why);
     return answer;
@@ -205,7 +205,7 @@ static uint64_t number_of(const char *value)
 }
 
 /* Sends a request and keeps the body of the answer. */
-static enr_Answer ask(enr_Client *client, const char *method, const char *path, const void *data,
+static enr_Result ask(enr_Client *client, const char *method, const char *path, const void *data,
                       size_t len)
 {
     int status = 0;
@@ -215,7 +215,7 @@ static enr_Answer ask(enr_Client *client, const char *method, const char *path, 
     client->body = exchange(client, method, path, data, len, &sent);
     char *start = client->body ? strstr(client->body, "\r\n\r\n") : NULL;
     if (!start || sscanf(client->body, "HTTP/1.%*d %d", &status) != 1)
-        return sent ? fail(client, ENR_LATER,
+        return sent ? fail(client, ENR_RETRY,
                            "the node did not answer in time; it may have done "
                            "what it was asked for")
                     : fail(client, ENR_UNREACHABLE, "the node does not answer");
@@ -223,7 +223,7 @@ static enr_Answer ask(enr_Client *client, const char *method, const char *path, 
     if (status == 200)
         return ENR_OK;
     copy_text(value_of(client->body, "error"), client->why, sizeof client->why);
-    return status == 503 ? ENR_LATER : ENR_WRONG;
+    return status == 503 ? ENR_RETRY : ENR_INVALID;
 }
 
 /* Names must fit into a path without escapes. */
@@ -234,10 +234,10 @@ static bool is_name(const char *node)
 }
 
 /* Sends a request that ends with a word: what became of it. */
-static enr_Answer request(enr_Client *client, const char *method, const char *path)
+static enr_Result request(enr_Client *client, const char *method, const char *path)
 {
     char end[20];
-    enr_Answer answer = ask(client, method, path, NULL, 0);
+    enr_Result answer = ask(client, method, path, NULL, 0);
     if (answer != ENR_OK)
         return answer;
     copy_text(value_of(client->body, "end"), end, sizeof end);
@@ -245,56 +245,56 @@ static enr_Answer request(enr_Client *client, const char *method, const char *pa
         return ENR_OK;
     if (!strcmp(end, "refused"))
         return fail(client, ENR_REFUSED, "refused: too few credits, or the node is not available");
-    return fail(client, ENR_LATER, "the books could not be reached, or the work was not done");
+    return fail(client, ENR_RETRY, "the books could not be reached, or the work was not done");
 }
 
 /* ---- credits ---- */
 
 static const char no_name[] = "the name of a node consists of the digits 0 to 9 and a to f";
 
-static enr_Answer buy(enr_Client *client, const char *verb, const char *node, uint64_t credits)
+static enr_Result buy(enr_Client *client, const char *verb, const char *node, uint64_t credits)
 {
     char path[200];
     if (!is_name(node))
-        return fail(client, ENR_WRONG, no_name);
+        return fail(client, ENR_INVALID, no_name);
     snprintf(path, sizeof path, "/v1/%s?to=%s&amount=%" PRIu64, verb, node, credits);
     return request(client, "POST", path);
 }
 
-enr_Answer enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price)
+enr_Result enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price)
 {
-    enr_Answer answer = buy(client, "pay", node, credits);
+    enr_Result answer = buy(client, "pay", node, credits);
     if (answer == ENR_OK && price)
         *price = number_of(value_of(client->body, "price"));
     return answer;
 }
 
-enr_Answer enr_reserve(enr_Client *client, const char *node, uint64_t credits,
+enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
                        uint64_t *reservation)
 {
-    enr_Answer answer = buy(client, "reserve", node, credits);
+    enr_Result answer = buy(client, "reserve", node, credits);
     if (answer == ENR_OK && reservation)
         *reservation = number_of(value_of(client->body, "reservation"));
     return answer;
 }
 
-enr_Answer enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price)
+enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price)
 {
     char path[100];
     snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, reservation);
-    enr_Answer answer = request(client, "POST", path);
+    enr_Result answer = request(client, "POST", path);
     if (answer == ENR_OK && price)
         *price = number_of(value_of(client->body, "price"));
     return answer;
 }
 
-enr_Answer enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
+enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
                               uint64_t *cost)
 {
     char path[200], me[ENR_NAME];
     if (!is_name(node))
-        return fail(client, ENR_WRONG, no_name);
-    enr_Answer answer = ask(client, "GET", "/v1/status", NULL, 0);
+        return fail(client, ENR_INVALID, no_name);
+    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
     if (answer != ENR_OK)
         return answer;
     copy_text(value_of(client->body, "name"), me, sizeof me);
@@ -306,9 +306,9 @@ enr_Answer enr_placement_cost(enr_Client *client, const char *node, uint64_t cre
     return answer;
 }
 
-enr_Answer enr_network_entropy(enr_Client *client, double *entropy)
+enr_Result enr_network_entropy(enr_Client *client, double *entropy)
 {
-    enr_Answer answer = ask(client, "GET", "/v1/status", NULL, 0);
+    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
     const char *value = answer == ENR_OK ? value_of(client->body, "entropy") : NULL;
     value = value ? value_of(value, "network") : NULL;
     if (answer == ENR_OK && !value)
@@ -392,7 +392,7 @@ void enr_on_gossip(enr_Client *client,
     client->gossip_user = user;
 }
 
-enr_Answer enr_tell(enr_Client *client, const void *data, size_t len)
+enr_Result enr_broadcast(enr_Client *client, const void *data, size_t len)
 {
     return ask(client, "POST", "/v1/tell", data, len);
 }
@@ -460,10 +460,10 @@ static bool find_parts(char *status, char *parts[PARTS])
     return true;
 }
 
-enr_Answer enr_watch(enr_Client *client)
+enr_Result enr_poll(enr_Client *client)
 {
     char *parts[PARTS];
-    enr_Answer answer = ask(client, "GET", "/v1/status", NULL, 0);
+    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
     if (answer != ENR_OK)
         return answer;
     uint64_t begun =
@@ -481,32 +481,32 @@ enr_Answer enr_watch(enr_Client *client)
 
 /* ---- identity ---- */
 
-enr_Answer enr_sign(enr_Client *client, const void *data, size_t len, char signature[ENR_SIGNATURE])
+enr_Result enr_sign(enr_Client *client, const void *data, size_t len, char signature[ENR_SIGNATURE])
 {
-    enr_Answer answer = ask(client, "POST", "/v1/sign", data, len);
+    enr_Result answer = ask(client, "POST", "/v1/sign", data, len);
     if (answer == ENR_OK)
         copy_text(value_of(client->body, "signature"), signature, ENR_SIGNATURE);
     return answer;
 }
 
-enr_Answer enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
+enr_Result enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
                       const char *signature)
 {
     char path[300];
     if (!is_name(node) || strspn(signature, "0123456789abcdef") != ENR_SIGNATURE - 1 ||
         strlen(signature) != ENR_SIGNATURE - 1)
-        return fail(client, ENR_WRONG, "this is not a name, or not a signature");
+        return fail(client, ENR_INVALID, "this is not a name, or not a signature");
     snprintf(path, sizeof path, "/v1/verify?node=%s&signature=%s", node, signature);
-    enr_Answer answer = ask(client, "POST", path, data, len);
+    enr_Result answer = ask(client, "POST", path, data, len);
     const char *good = answer == ENR_OK ? value_of(client->body, "valid") : NULL;
     if (answer == ENR_OK && (!good || *good != 't'))
         return fail(client, ENR_REFUSED, "this node has not signed the data");
     return answer;
 }
 
-enr_Answer enr_leader(enr_Client *client, char node[ENR_NAME])
+enr_Result enr_leader(enr_Client *client, char node[ENR_NAME])
 {
-    enr_Answer answer = ask(client, "GET", "/v1/status", NULL, 0);
+    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
     if (answer == ENR_OK)
         copy_text(value_of(client->body, "nexus"), node, ENR_NAME);
     return answer;

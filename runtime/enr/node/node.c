@@ -261,7 +261,7 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
     uint64_t until = strtoull((char *)text.data, NULL, 10);
     node_bytes_free(&text);
     if (len > NODE_INVITATION && !grant_region(node, node_load_le(data + NODE_INVITATION, 8))) {
-        refuse(stream, "another node has founded this region; without --found, yours joins it");
+        refuse(stream, "another node has founded this region; without --new-region, yours joins it");
         return;
     }
     if (unlink(path) != 0 || until < (uint64_t)time(NULL)) {

@@ -48,7 +48,7 @@ if [ "$1" = configure ]; then
     if [ -d /run/systemd/system ]; then
         systemctl daemon-reload
         # A node that runs continues with the new version.
-        systemctl try-restart scheduler.config
+        systemctl try-restart enr.service
     fi
 fi
 END
@@ -56,7 +56,7 @@ cat >"$root/DEBIAN/prerm" <<'END'
 #!/bin/sh
 set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
-    systemctl stop scheduler.config
+    systemctl stop enr.service
 fi
 END
 chmod 755 "$root/DEBIAN/postinst" "$root/DEBIAN/prerm"

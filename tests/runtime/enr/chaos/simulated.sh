@@ -7,7 +7,7 @@ else
     cat "$scratch/table"
     echo "not ok every scenario passes"
 fi
-if enr chaos --seeds 1 --one-writer >"$scratch/table" 2>&1; then
+if enr chaos --seeds 1 --no-consensus >"$scratch/table" 2>&1; then
     echo "ok every scenario passes with one writer for each region"
 else
     cat "$scratch/table"

@@ -108,13 +108,13 @@ static void test_answers(void)
     enr_on_event(client, on_event, &broadcasts);
     enr_on_gossip(client, on_gossip, &heard);
     expect("events of one moment",
-           enr_watch(client) == ENR_OK && broadcasts.events == 2 && heard == 1);
+           enr_poll(client) == ENR_OK && broadcasts.events == 2 && heard == 1);
     expect("providers are no nodes", broadcasts.alive == 1 && !strcmp(broadcasts.other, NAME));
-    expect("a later event of that moment", enr_watch(client) == ENR_OK && broadcasts.events == 3);
+    expect("a later event of that moment", enr_poll(client) == ENR_OK && broadcasts.events == 3);
     expect("a node that has started again",
-           enr_watch(client) == ENR_OK && broadcasts.events == 4 && heard == 2);
+           enr_poll(client) == ENR_OK && broadcasts.events == 4 && heard == 2);
     expect("signals do not end a payment", enr_pay(client, NAME, 5, NULL) == ENR_OK);
-    expect("a payment without an answer", enr_pay(client, NAME, 5, NULL) == ENR_LATER);
+    expect("a payment without an answer", enr_pay(client, NAME, 5, NULL) == ENR_RETRY);
     setitimer(ITIMER_REAL, &never, NULL);
     waitpid(node, NULL, 0);
     expect("a payment without a node", enr_pay(client, NAME, 5, NULL) == ENR_UNREACHABLE);
@@ -135,27 +135,27 @@ int main(int argc, char **argv)
     enr_on_connection_change(client, on_change, &broadcasts);
     enr_on_event(client, on_event, &broadcasts);
     expect("connections",
-           enr_watch(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events > 0);
+           enr_poll(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events > 0);
     unsigned events = broadcasts.events;
     expect("nothing is reported twice",
-           enr_watch(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events < events + 3);
+           enr_poll(client) == ENR_OK && broadcasts.alive == 3 && broadcasts.events < events + 3);
     unsigned heard = 0;
     enr_on_gossip(client, on_gossip, &heard);
-    expect("news of a program",
-           enr_tell(client, "a\0b\"c", 5) == ENR_OK && enr_watch(client) == ENR_OK && heard == 1);
-    expect("they come once", enr_watch(client) == ENR_OK && heard == 1);
-    expect("no news", enr_tell(client, "", 0) == ENR_WRONG);
+    expect("news of a program", enr_broadcast(client, "a\0b\"c", 5) == ENR_OK &&
+                                    enr_poll(client) == ENR_OK && heard == 1);
+    expect("they come once", enr_poll(client) == ENR_OK && heard == 1);
+    expect("no news", enr_broadcast(client, "", 0) == ENR_INVALID);
     expect("a payment", enr_pay(client, broadcasts.other, 50, &price) == ENR_OK && price >= 50);
     expect("a reservation", enr_reserve(client, broadcasts.other, 70, &reservation) == ENR_OK);
     expect("it is paid", enr_spend(client, reservation, &price) == ENR_OK && price >= 70);
     expect("it is paid once", enr_spend(client, reservation, NULL) == ENR_REFUSED);
     expect("too few credits",
            enr_pay(client, broadcasts.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
-               *enr_why(client));
-    expect("a wrong name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_WRONG);
+               *enr_last_error(client));
+    expect("a wrong name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_INVALID);
     expect("no payment without the token",
-           enr_pay(stranger, broadcasts.other, 5, NULL) == ENR_WRONG &&
-               strstr(enr_why(stranger), "token"));
+           enr_pay(stranger, broadcasts.other, 5, NULL) == ENR_INVALID &&
+               strstr(enr_last_error(stranger), "token"));
     /* The tax is 2 %. */
     expect("placement", enr_placement_cost(client, broadcasts.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);
@@ -169,7 +169,7 @@ int main(int argc, char **argv)
     enr_client_free(client);
     enr_client_free(stranger);
     client = enr_client_new(1, NULL);
-    expect("no node", enr_watch(client) == ENR_UNREACHABLE);
+    expect("no node", enr_poll(client) == ENR_UNREACHABLE);
     enr_client_free(client);
     test_answers();
     return 0;

@@ -426,7 +426,7 @@ def enr(*words):
 
 def new_node(home, *command):
     """What `enr init` or `enr join` says, and the configuration that it writes."""
-    said = enr(*command, "--folder", home, "--address", f"127.0.0.1:{stub.free_port()}", "--http",
+    said = enr(*command, "--data-dir", home, "--address", f"127.0.0.1:{stub.free_port()}", "--http",
                f"127.0.0.1:{stub.free_port()}")
     with open(os.path.join(home, "enr.toml"), encoding="utf-8") as file:
         return said, file.read()

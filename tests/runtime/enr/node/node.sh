@@ -133,10 +133,10 @@ for _ in $(seq 40); do
     sleep 0.2
 done
 verdict "the market shows the price" $shown
-enr recall 12 --config "$folder/node$third/enr.toml" >"$scratch/out"
+enr cancel 12 --config "$folder/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '^Refused: the order was filled or withdrawn' "$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
-enr recall 12 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
+enr cancel 12 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"why": "the order was filled' "$scratch/out"
 verdict "so says the exit status with --json" $?
 enr bid gpu 1 99999999999 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
@@ -149,10 +149,10 @@ stop
 
 # --- a network that grows
 first=$scratch/first-node second=$scratch/second-node
-enr init --folder "$first" --address 127.0.0.1:$port --http 127.0.0.1:$((port + 1)) >"$scratch/out"
+enr init --data-dir "$first" --address 127.0.0.1:$port --http 127.0.0.1:$((port + 1)) >"$scratch/out"
 verdict "enr init founds a network" $?
 token=$(sed -n 's/^ *enr join [^ ]* //p' "$scratch/out")
-enr init --folder "$first" >"$scratch/out" 2>&1
+enr init --data-dir "$first" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'enr.toml: File exists' "$scratch/out"
 verdict "enr init overwrites nothing" $?
 run "$first"
@@ -161,7 +161,7 @@ verdict "a node that is alone leads itself" $?
 join() { # folder, more options
     target=$1
     shift
-    enr join 127.0.0.1:$port "$token" --folder "$target" --address 127.0.0.1:$((port + 2)) \
+    enr join 127.0.0.1:$port "$token" --data-dir "$target" --address 127.0.0.1:$((port + 2)) \
         --http 127.0.0.1:$((port + 3)) --no-start "$@" >"$scratch/out" 2>&1
 }
 join "$second"

@@ -156,7 +156,7 @@ verdict "a node whose key is revoked ends" $?
 
 # --- another region
 TOKEN=$(on 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
-run 4 'enr join 10.0.0.1:7946 TOKEN --region 1 --found' 2>>"$scratch/journal4" &
+run 4 'enr join 10.0.0.1:7946 TOKEN --region 1 --new-region' 2>>"$scratch/journal4" &
 until_says 4 '"leads": true' && on 4 'enr status --json' | grep -q '"region":1'
 verdict "a node founds a region" $?
 halt 4

@@ -98,12 +98,12 @@ try:
 
     invitation = subprocess.run(["enr", "invite", "--config", f"{folder}/node1/enr.toml"], capture_output=True, text=True)
     command = next(line.split() for line in invitation.stdout.splitlines() if "enr join" in line)
-    subprocess.run(command + ["--folder", f"{folder}/node7", "--address", f"127.0.0.1:{port + 12}", "--http",
-                              f"127.0.0.1:{port + 13}", "--region", "2", "--found", "--no-start"],
+    subprocess.run(command + ["--data-dir", f"{folder}/node7", "--address", f"127.0.0.1:{port + 12}", "--http",
+                              f"127.0.0.1:{port + 13}", "--region", "2", "--new-region", "--no-start"],
                    check=True, stdout=subprocess.DEVNULL)
     again = subprocess.run(["enr", "invite", "--config", f"{folder}/node1/enr.toml"], capture_output=True, text=True)
     again = next(line.split() for line in again.stdout.splitlines() if "enr join" in line)
-    second = subprocess.run(again + ["--folder", f"{folder}/node8", "--region", "2", "--found", "--no-start"],
+    second = subprocess.run(again + ["--data-dir", f"{folder}/node8", "--region", "2", "--new-region", "--no-start"],
                             capture_output=True, text=True)
     expect("nobody founds the same region", lambda: second.returncode and "has founded this region" in second.stderr)
     nodes.append(start(6))

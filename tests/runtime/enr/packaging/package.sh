@@ -30,7 +30,7 @@ mount -t proc proc "$root/proc"
 cp "$scratch/image/enr.deb" "$root/tmp/enr.deb"
 chroot "$root" sh -c 'dpkg -i /tmp/enr.deb' >"$scratch/out" 2>&1
 verdict "the package can be installed" $?
-chroot "$root" su -s /bin/sh enr -c 'enr init --folder /var/lib/enr && enr status --help' \
+chroot "$root" su -s /bin/sh enr -c 'enr init --data-dir /var/lib/enr && enr status --help' \
     >"$scratch/out" 2>&1
 verdict "its user founds a network" $?
 chroot "$root" sh -c 'enr up --nodes 3 --port 9100 --seconds 4' >"$scratch/out" 2>&1

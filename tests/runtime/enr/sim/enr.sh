@@ -8,7 +8,7 @@ verdict() { # name, whether it is so
 }
 
 run() {
-    "$1" sim --seconds 60 --kill nexus@20 --part 50%@30+10 --seed 7 2>"$scratch/faults"
+    "$1" sim --seconds 60 --kill nexus@20 --partition 50%@30+10 --seed 7 2>"$scratch/faults"
 }
 run enr >"$scratch/first"
 verdict "a network lives and keeps its credits" $?
@@ -18,7 +18,7 @@ grep -q 'follow' "$scratch/first"
 verdict "a nexus is replaced" $?
 run enr | cmp -s - "$scratch/first"
 verdict "a fresh process gives the same run" $?
-enr sim --seconds 20 --kill n03@0+4 --damage nexus@8+2 --deaf n05@12+3 >"$scratch/more" &&
+enr sim --seconds 20 --kill n03@0+4 --corrupt-log nexus@8+2 --partition-in n05@12+3 >"$scratch/more" &&
     [ "$(grep -cE 'is killed|starts again|are damaged|n05 is unable to hear' "$scratch/more")" = 6 ]
 verdict "faults at second 0, restarts, damaged logs and one-way cuts" $?
 
@@ -58,7 +58,7 @@ refused "'--kill nexus' is no fault" sim --kill nexus
 refused 'such as n07@60+10' sim --pause n07@60
 refused "'n99' means no nodes of this network; give a name from n00 to n23" sim --kill n99@5
 refused "'3x' means no nodes" sim --pause 3x@5+1
-refused "'101%' means no nodes" sim --part 101%@5+1
+refused "'101%' means no nodes" sim --partition 101%@5+1
 refused "'1%' means no nodes" sim --kill 1%@5
 refused "'25' means no nodes" sim --kill 25@5
 refused "the name of no scenario" chaos nothing
