@@ -30,14 +30,14 @@ libnode_la_SOURCES =
 libnode_la_CPPFLAGS = $(enr_cppflags)
 node_libs = libnode.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
 else
-node_libs = $(sim_libs)
+node_libs = libutil-core.la $(sim_libs)
 endif
 
 bin_PROGRAMS += enr
 enr_SOURCES =
 enr_CPPFLAGS = $(enr_cppflags) -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
-enr_LDADD = $(node_libs)
+enr_LDADD = libenr-http.la $(node_libs)
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic

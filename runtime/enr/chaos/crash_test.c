@@ -55,18 +55,19 @@ static bool revive(up_Network *up)
     return true;
 }
 
-/* Returns the balance of a node in the books of another one, as text. Returns NULL if that node
-   does not answer or is not up to date. */
-static const char *balance_at(const up_Process *node, const char *whose, Arena *arena,
-                              uint64_t *applied)
+/* Reads the balance of `owner` in the replica of `node`, and the index of the replica's last
+   applied entry. Returns false if the node does not respond or has no such account. */
+static bool balance_at(const up_Process *node, const char *owner, uint64_t *credits,
+                       uint64_t *applied)
 {
-    const JsonValue *status = up_status(node, arena);
-    const JsonValue *node_status = status ? json_get(status, "picture") : NULL;
-    const JsonValue *credits = node_status ? json_get(json_get(node_status, "owned"), whose) : NULL;
-    if (!credits)
-        return NULL;
-    *applied = strtoull(json_get(node_status, "applied")->text, NULL, 10);
-    return json_get(credits, "amount")->text;
+    client_Response status = up_status(node);
+    const JsonValue *section = client_member(status.json, "picture");
+    const JsonValue *account = client_member(client_member(section, "owned"), owner);
+    bool found = account != NULL;
+    *credits = client_u64(account, "amount");
+    *applied = client_u64(section, "applied");
+    client_response_free(&status);
+    return found;
 }
 
 /* Waits until all books have the same last entry. */
@@ -74,19 +75,16 @@ static bool read_balance(up_Network *up, uint64_t *balance)
 {
     const char *whose = up->nodes[up->count - 1].name;
     for (int second = 0; second < CALM_SECONDS && !up_interrupted && revive(up); second++) {
-        Arena *arena = arena_new(0, NULL, NULL);
         uint64_t applied = 0, first = 0, readers = 0;
         bool same = true;
         for (uint64_t i = 0; i < up->count; i++) {
-            const char *text = balance_at(&up->nodes[i], whose, arena, &applied);
-            uint64_t credits = text ? strtoull(text, NULL, 10) : 0;
-            if (!text)
+            uint64_t credits;
+            if (!balance_at(&up->nodes[i], whose, &credits, &applied))
                 continue;
             same &= !readers++ || (applied == first && credits == *balance);
             first = applied;
             *balance = credits;
         }
-        arena_free(arena);
         if (same && readers >= (up->count < 3 ? up->count : 3))
             return true;
         nanosleep(&(struct timespec){1, 0}, NULL);

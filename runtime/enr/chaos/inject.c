@@ -406,22 +406,20 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 /* Finds out what a node has according to the leader. Returns false if nobody leads. */
 static bool find_credits(const Real *real, const up_Process *owner, uint64_t *credits)
 {
-    char key[60];
-    const char *found = NULL;
-    snprintf(key, sizeof key, "\"%s\":{\"amount\":", owner->name);
+    bool found = false;
     for (uint32_t i = 0; i < real->up.count && !found; i++) {
         const real_Machine *machine = &real->machines[i];
-        node_Bytes body;
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
-        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200 &&
-            strstr((char *)body.data, "\"leads\": true"))
-            found = strstr((char *)body.data, key);
+        client_Response status = up_status(machine->node);
+        const JsonValue *balances = client_member(client_member(status.json, "picture"), "owned");
+        const JsonValue *account = client_member(balances, owner->name);
+        found = account && client_is_true(status.json, "leads");
         if (found)
-            *credits = strtoull(found + strlen(key), NULL, 10);
-        node_bytes_free(&body);
+            *credits = client_u64(account, "amount");
+        client_response_free(&status);
     }
-    return found != NULL;
+    return found;
 }
 
 /* Lets a node give its credits to one that keeps its own, except for those that the scenario leaves

@@ -162,7 +162,7 @@ static void buy(void *data)
 
 typedef struct Look {
     Real *real;
-    char *statuses[UP_NODES]; /* what the nodes answer, or NULL */
+    client_Response statuses[UP_NODES]; /* zeroed for nodes that did not respond */
     chaos_runner_GroundTruth truth;
     dol_List_chaos_runner_FaultInjection strikes;
 } Look;
@@ -172,13 +172,9 @@ static void ask_nodes(Real *real, Look *look)
 {
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
-        node_Bytes body;
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
-        if (enr_http(&machine->node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200)
-            look->statuses[i] = (char *)body.data;
-        else
-            node_bytes_free(&body);
+        look->statuses[i] = up_status(machine->node);
     }
     if (!real_enter(real, NULL))
         enr_error("the network namespace cannot be left: %s", strerror(errno));
@@ -186,14 +182,12 @@ static void ask_nodes(Real *real, Look *look)
 
 /* Two nodes whose books end with the same entry must have the same accounts. `answers` has the
    latest accounts for an entry, at its index modulo its length. */
-static void compare_replicas(Real *real, const char *status, uint64_t applied)
+static void compare_replicas(Real *real, const JsonValue *status, uint64_t applied)
 {
-    static const char key[] = "\"accounts\": \"";
-    const char *accounts = strstr(status, key);
-    if (!accounts || !applied)
-        return;
     char hash[20];
-    snprintf(hash, sizeof hash, "%.16s", accounts + strlen(key));
+    snprintf(hash, sizeof hash, "%.16s", client_string(status, "accounts"));
+    if (!*hash || !applied)
+        return;
     size_t place = applied % DOL_COUNT(real->answers);
     if (real->answers[place].applied == applied && strcmp(real->answers[place].accounts, hash) != 0)
         real->contradictions++;
@@ -201,16 +195,28 @@ static void compare_replicas(Real *real, const char *status, uint64_t applied)
     memcpy(real->answers[place].accounts, hash, sizeof hash);
 }
 
-static bool read_status(dol_Context *ctx, const char *status, node_status_NodeStatus *node_status)
+/* Returns the JSON source of a top-level member of a response, or an empty string. The parser
+   records only where values start, so the end is found from the next key or the closing brace. */
+static dol_String member_source(const client_Response *response, const char *key)
 {
-    static const char key[] = "\"picture\": ", next[] = ",\n\"events\": [";
-    const char *from = strstr(status, key), *to = from ? strstr(from, next) : NULL;
-    if (!to)
-        return false;
-    from += strlen(key);
-    dol_json_read(ctx, &node_status_NodeStatus_type, (dol_String){from, (size_t)(to - from)},
-                  node_status);
-    return true;
+    const JsonValue *object = response->json, *value = client_member(object, key);
+    if (!value)
+        return dol_str("");
+    bool is_last = value == &object->items[2 * object->len - 1];
+    const char *start = response->body + value->offset;
+    const char *end = is_last ? strrchr(start, '}') : response->body + value[1].offset;
+    while (!is_last && *end != ',')
+        end--;
+    return (dol_String){start, (size_t)(end - start)};
+}
+
+static bool read_status(dol_Context *ctx, const client_Response *response,
+                        node_status_NodeStatus *node_status)
+{
+    dol_String json = member_source(response, "picture");
+    if (json.len)
+        dol_json_read(ctx, &node_status_NodeStatus_type, json, node_status);
+    return json.len > 0;
 }
 
 /* Finds out whether most of the voters on a side can write, according to the newest picture. */
@@ -238,9 +244,9 @@ static void look_at(dol_Context *ctx, void *data)
     uint32_t seen = 0;
     bool cut_off = false;
     for (uint32_t i = 0; i < real->up.count; i++) {
-        if (!look->statuses[i] || !read_status(ctx, look->statuses[i], &statuses[seen]))
+        if (!read_status(ctx, &look->statuses[i], &statuses[seen]))
             continue;
-        compare_replicas(real, look->statuses[i], statuses[seen].applied);
+        compare_replicas(real, look->statuses[i].json, statuses[seen].applied);
         if (!newest || statuses[seen].term > newest->term)
             newest = &statuses[seen];
         seen++;
@@ -295,7 +301,7 @@ static bool step(Real *real)
         enr_error("the judge has a fault: %.*s", (int)why.len, why.data);
     }
     for (uint32_t i = 0; i < real->up.count; i++)
-        free(look.statuses[i]);
+        client_response_free(&look.statuses[i]);
     return good;
 }
 
@@ -304,16 +310,16 @@ static bool step(Real *real)
 /* Finds the nexus that all nodes follow. Returns false if they do not agree on one. */
 static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
 {
-    static const char key[] = "\"nexus\":\"";
     Look look = {.real = real};
     bool agreed = true;
     ask_nodes(real, &look);
     for (uint32_t i = 0; i < real->up.count; i++) {
-        const char *found = look.statuses[i] ? strstr(look.statuses[i], key) : NULL;
-        if (found && i == 0)
-            snprintf(nexus, NODE_NAME + 1, "%s", found + strlen(key));
-        agreed = agreed && found && !strncmp(nexus, found + strlen(key), NODE_NAME);
-        free(look.statuses[i]);
+        const JsonValue *section = client_member(look.statuses[i].json, "picture");
+        const char *name = client_string(section, "nexus");
+        if (i == 0)
+            snprintf(nexus, NODE_NAME + 1, "%s", name);
+        agreed = agreed && *name && !strcmp(nexus, name);
+        client_response_free(&look.statuses[i]);
     }
     return agreed;
 }

@@ -1,24 +1,10 @@
 /* Writes the results of enr chaos for other programs: as JSON, and as JUnit XML for build
    servers. */
 #include "enr/cli/cli.h"
+#include "enr/cli/json_writer.h"
 #include "enr/chaos/runner.h"
 
-#include <errno.h>
 #include <inttypes.h>
-
-static void put_json(FILE *out, const char *text)
-{
-    putc('"', out);
-    for (; *text; text++) {
-        if (*text == '"' || *text == '\\')
-            putc('\\', out);
-        if ((unsigned char)*text < ' ')
-            fprintf(out, "\\u%04x", (unsigned)*text);
-        else
-            putc(*text, out);
-    }
-    putc('"', out);
-}
 
 static void put_xml(FILE *out, const char *text)
 {
@@ -31,60 +17,66 @@ static void put_xml(FILE *out, const char *text)
         }
 }
 
-/* Writes findings, which are JSON texts on a line each. */
-static void put_findings(FILE *out, const char *text)
+/* `lines` has one JSON value per line. A last line without a newline was truncated, and is
+   omitted. */
+static void put_findings(jw_Writer *w, const char *lines)
 {
-    putc('[', out);
-    for (const char *comma = ""; *text; comma = ", ") {
-        const char *end = text;
-        while (*end && *end != '\n')
-            end++;
-        fprintf(out, "%s%.*s", comma, (int)(end - text), text);
-        text = end + (*end == '\n');
-    }
-    putc(']', out);
+    jw_begin_array(w, "findings");
+    for (const char *end; (end = strchr(lines, '\n')) != NULL; lines = end + 1)
+        jw_raw(w, NULL, lines, (size_t)(end - lines));
+    jw_end_array(w);
 }
 
-static void put_run(FILE *out, const trial_Scenario *scenario, const trial_Result *result)
+static void put_run(jw_Writer *w, const trial_Scenario *scenario, const trial_Result *result)
 {
-    fprintf(out, "        {\"seed\": %" PRIu64 ", \"state\": \"%016" PRIx64 "\", ", result->seed,
-            result->hash);
-    fputs("\"seen_after_ms\": [", out);
+    char hash[17];
+    snprintf(hash, sizeof hash, "%016" PRIx64, result->hash);
+    jw_begin_object(w, NULL);
+    jw_u64(w, "seed", result->seed);
+    jw_string(w, "state", hash);
+    jw_begin_array(w, "seen_after_ms");
     for (uint32_t i = 0; i < scenario->sight_count; i++) {
-        fputs(i ? ", " : "", out);
         if (result->taken[i] < 0)
-            fputs("null", out);
+            jw_null(w, NULL);
         else
-            fprintf(out, "%" PRId64, result->taken[i]);
+            jw_u64(w, NULL, (uint64_t)result->taken[i]);
     }
-    fprintf(out, "], \"lost_majority\": %s, \"findings\": ", result->stuck ? "true" : "false");
-    put_findings(out, result->text);
-    putc('}', out);
+    jw_end_array(w);
+    jw_bool(w, "lost_majority", result->stuck);
+    put_findings(w, result->text);
+    jw_end_object(w);
+}
+
+static void put_scenario(jw_Writer *w, const trial_Scenario *scenario, const trial_Result *results,
+                         uint64_t seeds)
+{
+    jw_begin_object(w, NULL);
+    jw_string(w, "name", scenario->name);
+    jw_begin_array(w, "behaviours");
+    for (uint32_t i = 0; i < scenario->sight_count; i++) {
+        jw_begin_object(w, NULL);
+        jw_string(w, "description", scenario->sights[i]);
+        jw_u64(w, "limit_ms", scenario->within[i]);
+        jw_end_object(w);
+    }
+    jw_end_array(w);
+    jw_begin_array(w, "runs");
+    for (uint64_t i = 0; i < seeds; i++)
+        put_run(w, scenario, &results[i]);
+    jw_end_array(w);
+    jw_end_object(w);
 }
 
 void report_json(FILE *out, const trial_Scenario *scenarios, uint32_t count,
                  const trial_Result *results, uint64_t seeds)
 {
-    fputs("{\"scenarios\": [\n", out);
-    for (uint32_t i = 0; i < count; i++) {
-        const trial_Scenario *scenario = &scenarios[i];
-        fputs("    {\"name\": ", out);
-        put_json(out, scenario->name);
-        fputs(",\n     \"behaviours\": [\n", out);
-        for (uint32_t k = 0; k < scenario->sight_count; k++) {
-            fputs("        {\"description\": ", out);
-            put_json(out, scenario->sights[k]);
-            fprintf(out, ", \"limit_ms\": %" PRIu64 "}%s\n", scenario->within[k],
-                    k + 1 < scenario->sight_count ? "," : "");
-        }
-        fputs("     ],\n     \"runs\": [\n", out);
-        for (uint64_t k = 0; k < seeds; k++) {
-            put_run(out, scenario, &results[i * seeds + k]);
-            fputs(k + 1 < seeds ? ",\n" : "\n", out);
-        }
-        fprintf(out, "     ]}%s\n", i + 1 < count ? "," : "");
-    }
-    fputs("]}\n", out);
+    jw_Writer w = {.out = out};
+    jw_begin_object(&w, NULL);
+    jw_begin_array(&w, "scenarios");
+    for (uint32_t i = 0; i < count; i++)
+        put_scenario(&w, &scenarios[i], &results[i * seeds], seeds);
+    jw_end_array(&w);
+    jw_end_object(&w);
 }
 
 void report_junit(FILE *out, const trial_Scenario *scenarios, uint32_t count,

@@ -1,6 +1,7 @@
 /* enr criteria: the 18 criteria by which the architecture document judges ENR. Those with a bound
    are measured in the simulator, for the others a test or a document is named. */
 #include "enr/cli/cli.h"
+#include "enr/cli/json_writer.h"
 #include "enr/chaos/runner.h"
 
 #include <getopt.h>
@@ -374,33 +375,34 @@ static void print_table(const double *measured)
     }
 }
 
-static void print_member(const char *name, const char *text)
+static void put_criterion(jw_Writer *w, const Criterion *c, const double *measured)
 {
-    if (text)
-        printf(", \"%s\": \"%s\"", name, text);
+    jw_begin_object(w, NULL);
+    jw_string(w, "group", c->group);
+    jw_string(w, "criterion", c->text);
+    jw_string(w, "verdict", verdict(c, measured));
+    if (c->measure) {
+        jw_f64(w, c->least ? "at_least" : "at_most", c->bound);
+        jw_f64(w, "measured", measured[c->measure]);
+        jw_string(w, "unit", c->unit);
+    }
+    if (c->shown)
+        jw_string(w, "see", c->shown);
+    if (c->lacks)
+        jw_string(w, "lacks", c->lacks);
+    jw_end_object(w);
 }
 
-/* The texts are those above. They need no escapes. */
 static void print_json(uint64_t seed, const double *measured)
 {
-    printf("{\"seed\": %" PRIu64 ", \"criteria\": [\n", seed);
-    for (size_t i = 0; i < DOL_COUNT(criteria); i++) {
-        const Criterion *c = &criteria[i];
-        printf("    {\"group\": \"%s\", \"criterion\": \"%s\", \"verdict\": \"%s\"", c->group,
-               c->text, verdict(c, measured));
-        if (c->measure) {
-            printf(", \"%s\": %g, \"measured\": ", c->least ? "at_least" : "at_most", c->bound);
-            if (isfinite(measured[c->measure]))
-                printf("%.6g", measured[c->measure]);
-            else
-                fputs("null", stdout);
-            print_member("unit", c->unit);
-        }
-        print_member("see", c->shown);
-        print_member("lacks", c->lacks);
-        printf("}%s\n", i + 1 < DOL_COUNT(criteria) ? "," : "");
-    }
-    puts("]}");
+    jw_Writer w = {.out = stdout};
+    jw_begin_object(&w, NULL);
+    jw_u64(&w, "seed", seed);
+    jw_begin_array(&w, "criteria");
+    for (size_t i = 0; i < DOL_COUNT(criteria); i++)
+        put_criterion(&w, &criteria[i], measured);
+    jw_end_array(&w);
+    jw_end_object(&w);
 }
 
 int cmd_criteria(int argc, char **argv)

@@ -1,5 +1,6 @@
 /* The commands that set up a node and run it: init, invite, join, node, log and replay. */
 #include "enr/cli/cli.h"
+#include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
 #ifdef ENR_GATEWAY
 #include "enr/gateway/gateway.h"
@@ -317,9 +318,23 @@ static const char log_usage[] =
     "Exit status: 0; 1: the log is damaged; 2: it cannot be read, or\n"
     "another version of enr has written it.\n";
 
+static void print_log_json(const node_LogReport *report)
+{
+    static const char *const states[] = {"new", "good", "torn", "foreign", "damaged", "unreadable"};
+    jw_Writer w = {.out = stdout};
+    jw_begin_object(&w, NULL);
+    jw_string(&w, "state", states[report->state]);
+    jw_u64(&w, "records", report->records);
+    jw_u64(&w, "bytes", report->bytes);
+    jw_u64(&w, "first", report->first);
+    jw_u64(&w, "last", report->last);
+    jw_u64(&w, "confirmed", report->promised);
+    jw_string(&w, "why", report->why);
+    jw_end_object(&w);
+}
+
 int cmd_log(int argc, char **argv)
 {
-    static const char *const words[] = {"new", "good", "torn", "foreign", "damaged", "unreadable"};
     char path[NODE_PATH];
     node_Config config;
     node_LogReport report;
@@ -333,12 +348,7 @@ int cmd_log(int argc, char **argv)
         return ENR_EXIT_ERROR;
     node_log_check(config.directory, &report, NULL);
     if (json)
-        printf("{\"state\": \"%s\", \"records\": %" PRIu64 ", \"bytes\": %" PRIu64
-               ", \"first\": %" PRIu64 ", \"last\": %" PRIu64 ", \"confirmed\": %" PRIu64
-               ", \"why\": %s%s%s}\n",
-               words[report.state], report.records, report.bytes, report.first, report.last,
-               report.promised, report.why ? "\"" : "", report.why ? report.why : "null",
-               report.why ? "\"" : "");
+        print_log_json(&report);
     else if (report.state == NODE_LOG_NEW)
         puts("Nothing has been confirmed yet.");
     else if (report.state == NODE_LOG_UNREADABLE)

@@ -36,16 +36,17 @@ static const char pay_usage[] =
 
 static int print_end(const enr_Request *request)
 {
-    const char *end = enr_text(request->answer, "end"), *price = enr_text(request->answer, "price");
+    const char *end = client_string(request->response.json, "end"),
+               *price = client_string(request->response.json, "price");
     bool good = !strcmp(end, "paid") || !strcmp(end, "held");
     if (request->json)
-        fputs(request->text, stdout);
+        fputs(request->response.body, stdout);
     else if (!strcmp(end, "paid"))
         printf("Paid, for %s credits.\n", price);
     else if (good)
         printf("%s credits are set aside for five minutes. This pays with them:\n\n"
                "    enr pay %s\n",
-               price, enr_text(request->answer, "reservation"));
+               price, client_string(request->response.json, "reservation"));
     else if (!strcmp(end, "refused"))
         puts("Refused: the credits do not suffice, or the node is silent, isolated or drained.");
     else if (!strcmp(end, "unavailable"))
@@ -64,20 +65,20 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     int code;
     if (!enr_begin(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
         return code;
-    char **words = argv + optind;
-    bool good = enr_read_number(words[request.words - 1], UINT64_MAX, &number);
-    if (request.words == 1)
+    char **args = argv + optind;
+    bool good = enr_read_number(args[request.arg_count - 1], UINT64_MAX, &number);
+    if (request.arg_count == 1)
         snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, number);
     else
-        snprintf(path, sizeof path, "/v1/%s?to=%.40s&amount=%" PRIu64, argv[0], words[0], number);
-    if (!good || (request.words == 2 && !is_name(words[0])))
+        snprintf(path, sizeof path, "/v1/%s?to=%.40s&amount=%" PRIu64, argv[0], args[0], number);
+    if (!good || (request.arg_count == 2 && !is_name(args[0])))
         code =
             enr_error("'enr %s' needs the name of a node and a whole number of credits", argv[0]);
     else
         code = enr_request(&request, "POST", path);
     if (!code)
         code = print_end(&request);
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -110,20 +111,21 @@ int cmd_price(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, price_usage, 2, 3, &request, &code))
         return code;
-    char **words = argv + optind;
-    snprintf(path, sizeof path, "/v1/price?from=%.40s&to=%.40s&amount=%s", words[0], words[1],
-             request.words == 3 ? words[2] : "100");
-    if (!is_name(words[0]) || !is_name(words[1]) ||
-        (request.words == 3 && !enr_read_number(words[2], UINT64_MAX / 100, &amount)))
+    char **args = argv + optind;
+    snprintf(path, sizeof path, "/v1/price?from=%.40s&to=%.40s&amount=%s", args[0], args[1],
+             request.arg_count == 3 ? args[2] : "100");
+    if (!is_name(args[0]) || !is_name(args[1]) ||
+        (request.arg_count == 3 && !enr_read_number(args[2], UINT64_MAX / 100, &amount)))
         code = enr_error("'enr price' needs the names of two nodes, and a whole number of credits");
     else
         code = enr_request(&request, "GET", path);
     if (!code) {
-        uint64_t surcharge = strtoull(enr_text(request.answer, "surcharge"), NULL, 10);
-        uint64_t tax = strtoull(enr_text(request.answer, "tax"), NULL, 10);
-        code = strcmp(enr_text(request.answer, "end"), "priced") ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+        uint64_t surcharge = client_u64(request.response.json, "surcharge");
+        uint64_t tax = client_u64(request.response.json, "tax");
+        code = strcmp(client_string(request.response.json, "end"), "priced") ? ENR_EXIT_VIOLATION
+                                                                             : ENR_EXIT_OK;
         if (request.json)
-            fputs(request.text, stdout);
+            fputs(request.response.body, stdout);
         else if (code)
             puts("The buyer does not buy from this node now: it is silent, isolated or drained.");
         else
@@ -131,7 +133,7 @@ int cmd_price(int argc, char **argv)
                    " surcharge, %" PRIu64 " tax.\n",
                    amount + surcharge + tax, amount, surcharge, tax);
     }
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -150,12 +152,12 @@ static const char drain_usage[] =
 /* Returns what the node still has to do, or NULL. */
 static const char *duty_of(const JsonValue *status)
 {
-    const JsonValue *node_status = json_get(status, "picture");
-    if (enr_is_true(status, "leads"))
+    const JsonValue *node_status = client_member(status, "picture");
+    if (client_is_true(status, "leads"))
         return "leads its region";
-    if (enr_is_true(status, "votes"))
+    if (client_is_true(status, "votes"))
         return "keeps the books";
-    return strcmp(enr_text(node_status, "busy"), "0") ? "has orders under way" : NULL;
+    return strcmp(client_string(node_status, "busy"), "0") ? "has orders under way" : NULL;
 }
 
 static int wait_until_free(enr_Request *request)
@@ -167,10 +169,10 @@ static int wait_until_free(enr_Request *request)
         int code = enr_request(request, "GET", "/v1/status");
         if (code)
             return code;
-        duty = duty_of(request->answer);
+        duty = duty_of(request->response.json);
     }
     if (request->json)
-        fputs(request->text, stdout);
+        fputs(request->response.body, stdout);
     else if (duty)
         printf("It still %s, because no other node can do that now. Stop it only if the others can "
                "wait.\n",
@@ -186,14 +188,14 @@ int cmd_drain(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, drain_usage, 0, 1, &request, &code))
         return code;
-    bool off = request.words == 1 && !strcmp(argv[optind], "off");
-    if (request.words == 1 && !off)
+    bool off = request.arg_count == 1 && !strcmp(argv[optind], "off");
+    if (request.arg_count == 1 && !off)
         code = enr_error("'enr drain' knows only 'off'");
     else
         code = enr_request(&request, "POST", off ? "/v1/drain?on=false" : "/v1/drain");
     if (!code && !off)
         code = wait_until_free(&request);
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -217,9 +219,9 @@ static const char rekey_usage[] =
    not know, because it keeps no books. */
 static bool own_credits(const JsonValue *status, uint64_t *credits)
 {
-    const JsonValue *owned = json_get(json_get(status, "picture"), "owned");
-    const JsonValue *mine = owned ? json_get(owned, enr_text(status, "name")) : NULL;
-    uint64_t all = mine ? strtoull(enr_text(mine, "amount"), NULL, 10) : 0;
+    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *mine = client_member(owned, client_string(status, "name"));
+    uint64_t all = mine ? client_u64(mine, "amount") : 0;
     *credits = all ? (all - 1) / 51 * 50 + (all - 1) % 51 * 50 / 51 : 0;
     return owned && owned->len;
 }
@@ -232,24 +234,24 @@ int cmd_rekey(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, rekey_usage, 0, 1, &request, &code))
         return code;
-    if (request.words == 1 && !enr_read_number(argv[optind], UINT64_MAX, &credits)) {
+    if (request.arg_count == 1 && !enr_read_number(argv[optind], UINT64_MAX, &credits)) {
         code = enr_error("'%s' is not a number of credits", argv[optind]);
-    } else if (request.words) {
+    } else if (request.arg_count) {
         code = ENR_EXIT_OK;
     } else {
         code = enr_request(&request, "GET", "/v1/status");
-        if (!code && !own_credits(request.answer, &credits))
+        if (!code && !own_credits(request.response.json, &credits))
             code = enr_error("this node does not know its credits: 'enr balance' on another one "
                              "does; then use 'enr rekey CREDITS'");
     }
     snprintf(path, sizeof path, "/v1/rekey?credits=%" PRIu64, credits);
     if (!code)
         code = enr_request(&request, "POST", path);
-    if (!code && !strcmp(enr_text(request.answer, "end"), "paid"))
+    if (!code && !strcmp(client_string(request.response.json, "end"), "paid"))
         puts("The node has a new key, and takes its credits along. It ends now; start it again.");
     else if (!code)
         code = print_end(&request);
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -275,6 +277,6 @@ int cmd_revoke(int argc, char **argv)
         code = enr_request(&request, "POST", path);
     if (!code)
         puts("The key is revoked. All nodes that run learn it now, the others later.");
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }

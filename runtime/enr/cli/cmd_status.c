@@ -1,6 +1,5 @@
 /* enr status, members, balance, gates and top: questions to the node of this machine. */
 #include "enr/cli/cli.h"
-#include "enr/cli/http.h"
 #include "enr/cli/node_commands.h"
 
 #include <errno.h>
@@ -21,66 +20,59 @@ static const char usage[] =
     "\n"
     "Exit status: 0; 2: the node did not answer, or the command line is wrong.\n";
 
-const char *enr_text(const JsonValue *v, const char *key)
-{
-    const JsonValue *found = v ? json_get(v, key) : NULL;
-    return found && found->text ? found->text : "";
-}
-
-bool enr_is_true(const JsonValue *v, const char *key)
-{
-    const JsonValue *found = json_get(v, key);
-    return found && found->kind == JSON_TRUE;
-}
+enum { REQUEST_TIMEOUT_S = 60 };
 
 /* Returns the credits of a node according to the books of the node that was asked, or NULL if that
    node keeps no books. */
 static const char *credits_of(const JsonValue *status, const char *name)
 {
-    const JsonValue *owned = json_get(json_get(status, "picture"), "owned");
-    const JsonValue *credits = owned ? json_get(owned, name) : NULL;
-    return credits ? enr_text(credits, "amount") : NULL;
+    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *credits = client_member(owned, name);
+    return credits ? client_string(credits, "amount") : NULL;
 }
 
 /* What the machines behind the gateway are doing, and who waits for them. */
 static void print_gateway(const JsonValue *status)
 {
-    const JsonValue *gateway = json_get(status, "gateway");
-    const JsonValue *providers = gateway ? json_get(gateway, "providers") : NULL;
-    const JsonValue *waiting = gateway ? json_get(gateway, "waiting") : NULL;
+    const JsonValue *gateway = client_member(status, "gateway");
+    const JsonValue *providers = client_member(gateway, "providers");
+    const JsonValue *waiting = client_member(gateway, "waiting");
     if (!providers)
         return;
-    printf("\n%s\n", enr_text(gateway, "message"));
+    printf("\n%s\n", client_string(gateway, "message"));
     for (uint32_t i = 0; i < providers->len; i++)
-        printf("  %-20s%s\n", enr_text(&providers->items[i], "name"),
-               enr_text(&providers->items[i], "presence"));
+        printf("  %-20s%s\n", client_string(&providers->items[i], "name"),
+               client_string(&providers->items[i], "presence"));
     for (uint32_t i = 0; waiting && i < waiting->len; i++)
-        printf("  A request for %s waits. %s\n", enr_text(&waiting->items[i], "model"),
-               enr_text(&waiting->items[i], "why"));
+        printf("  A request for %s waits. %s\n", client_string(&waiting->items[i], "model"),
+               client_string(&waiting->items[i], "why"));
 }
 
 static int print_status(const JsonValue *status)
 {
-    const JsonValue *node_status = json_get(status, "picture"), *log = json_get(status, "log");
-    const JsonValue *nexus = json_get(node_status, "nexus"), *events = json_get(status, "events");
-    const char *name = enr_text(status, "name"), *credits = credits_of(status, name);
+    const JsonValue *node_status = client_member(status, "picture"),
+                    *log = client_member(status, "log");
+    const JsonValue *nexus = client_member(node_status, "nexus"),
+                    *events = client_array(status, "events");
+    const char *name = client_string(status, "name"), *credits = credits_of(status, name);
     printf("%s\n", name);
-    if (enr_is_true(node_status, "leaving"))
+    if (client_is_true(node_status, "leaving"))
         puts("  It gives its duties to others ('enr drain').");
-    printf("  It %s.\n", enr_is_true(status, "leads")   ? "leads its region and keeps the books"
-                         : enr_is_true(status, "votes") ? "keeps the books with others"
-                                                        : "follows, and keeps no books");
+    printf("  It %s.\n", client_is_true(status, "leads")   ? "leads its region and keeps the books"
+                         : client_is_true(status, "votes") ? "keeps the books with others"
+                                                           : "follows, and keeps no books");
     if (nexus && nexus->kind == JSON_STRING)
         printf("  The region is led by %.8s, in term %s.\n", nexus->text,
-               enr_text(node_status, "term"));
+               client_string(node_status, "term"));
     else
         puts("  Nobody leads the region now.");
     if (credits)
         printf("  It has %s credits.\n", credits);
     printf("  Its log has %s records in %s bytes; %s entries are in the books.\n",
-           enr_text(log, "records"), enr_text(log, "bytes"), enr_text(log, "applied"));
+           client_string(log, "records"), client_string(log, "bytes"),
+           client_string(log, "applied"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
-        printf("  - %s\n", enr_text(&events->items[i], "text"));
+        printf("  - %s\n", client_string(&events->items[i], "text"));
     print_gateway(status);
     return ENR_EXIT_OK;
 }
@@ -95,17 +87,18 @@ static bool is_narrow_terminal(void)
 /* A `narrow` table has short names, as the events do, and no addresses. */
 static void print_member_table(const JsonValue *status, bool narrow)
 {
-    const JsonValue *peers = json_get(status, "peers");
+    const JsonValue *peers = client_array(status, "peers");
     int letters = narrow ? 8 : 32, address = narrow ? 0 : 24;
     printf("%-*s  %-10s%-*s%-8s%s\n", letters, "NAME", "STATE", address, narrow ? "" : "ADDRESS",
            "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
-        const char *name = enr_text(peer, "name"), *credits = credits_of(status, name);
+        const char *name = client_string(peer, "name"), *credits = credits_of(status, name);
         printf("%.*s  %-10s%-*s%-8s%s\n", letters, name,
-               enr_is_true(peer, "revoked") ? "Revoked" : enr_text(peer, "standing"), address,
-               narrow ? "" : enr_text(peer, "address"),
-               json_get(peer, "region") ? enr_text(peer, "region") : "-", credits ? credits : "-");
+               client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "standing"),
+               address, narrow ? "" : client_string(peer, "address"),
+               client_member(peer, "region") ? client_string(peer, "region") : "-",
+               credits ? credits : "-");
     }
 }
 
@@ -117,19 +110,20 @@ static int print_members(const JsonValue *status)
 
 static int print_balance(const JsonValue *status)
 {
-    const JsonValue *owned = json_get(json_get(status, "picture"), "owned");
+    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
     if (!owned || !owned->len)
         return enr_error("this node keeps no books; ask one that does ('enr status' tells)");
     for (uint32_t i = 0; i < owned->len; i++)
-        printf("%-34s%s\n", owned->items[2 * i].text, enr_text(&owned->items[2 * i + 1], "amount"));
+        printf("%-34s%s\n", owned->items[2 * i].text,
+               client_string(&owned->items[2 * i + 1], "amount"));
     return ENR_EXIT_OK;
 }
 
 static int print_gates(const JsonValue *status)
 {
-    const JsonValue *node_status = json_get(status, "picture");
-    const JsonValue *shut = json_get(node_status, "shut"),
-                    *isolated = json_get(node_status, "isolated");
+    const JsonValue *node_status = client_member(status, "picture");
+    const JsonValue *shut = client_array(node_status, "shut"),
+                    *isolated = client_array(node_status, "isolated");
     for (uint32_t i = 0; i < shut->len; i++)
         printf("%-34sthis node does not deal with it\n", shut->items[i].text);
     for (uint32_t i = 0; i < isolated->len; i++)
@@ -150,23 +144,23 @@ static const char *find_negative(int argc, char **argv)
     return NULL;
 }
 
-bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr_Request *request,
-               int *code)
+bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
+               enr_Request *request, int *code)
 {
     char path[NODE_PATH];
-    const char *negative = most ? find_negative(argc, argv) : NULL;
+    const char *negative = max_args ? find_negative(argc, argv) : NULL;
     *request = (enr_Request){0};
     *code = ENR_EXIT_ERROR;
     if (negative) {
         enr_error("'%s': an amount cannot be negative", negative);
         return false;
     }
-    request->words = enr_read_config_option(argc, argv, help, path, &request->json);
-    if (request->words == -1)
+    request->arg_count = enr_read_config_option(argc, argv, help, path, &request->json);
+    if (request->arg_count == -1)
         *code = ENR_EXIT_OK;
-    if (request->words < 0)
+    if (request->arg_count < 0)
         return false;
-    if (request->words < least || request->words > most) {
+    if (request->arg_count < min_args || request->arg_count > max_args) {
         enr_error("'enr %s --help' tells how it is used", argv[0]);
         return false;
     }
@@ -176,30 +170,30 @@ bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr
 int enr_request(enr_Request *request, const char *method, const char *path)
 {
     char file[NODE_PATH];
-    node_Bytes body, token = {0};
-    JsonError error;
+    node_Bytes token = {0};
     bool post = !strcmp(method, "POST");
     node_data_path(&request->config, "api.token", file);
     if (post && !node_read_file(file, 100, &token))
         return enr_error("%s: %s", file, strerror(errno));
-    arena_free(request->arena);
-    request->arena = arena_new(0, NULL, NULL);
-    int status = enr_http(&request->config.http, method, path, (char *)token.data, "", 60, &body);
-    const char *text = status > 0 ? arena_strndup(request->arena, (char *)body.data, body.len) : "";
-    const JsonValue *answer = json_parse(request->arena, text, strlen(text), 100, &error);
-    request->text = text;
-    request->answer = answer;
-    node_bytes_free(&body);
+    client_Response *response = &request->response;
+    client_response_free(response);
+    *response = client_send(&(client_Request){.address = &request->config.http,
+                                              .method = method,
+                                              .path = path,
+                                              .token = (char *)token.data,
+                                              .timeout_s = REQUEST_TIMEOUT_S});
     node_bytes_free(&token);
-    if (!status)
-        return enr_error("the node does not answer; 'enr node' runs it");
-    if (status < 0) {
-        enr_error("the node did not answer in time%s", post ? "; it may have done this" : "");
+    if (!response->sent)
+        return enr_error("cannot connect to the node; start it with 'enr node'");
+    if (!response->status) {
+        enr_error("no response from the node%s", post ? "; the request may have succeeded" : "");
         return post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
-    if (status != 200)
-        return enr_error("%s", answer ? enr_text(answer, "error") : "the node refuses");
-    return answer ? ENR_EXIT_OK : enr_error("the node's answer cannot be read");
+    const char *error = client_string(response->json, "error");
+    if (response->status != 200)
+        return *error ? enr_error("%s", error)
+                      : enr_error("the node responded with HTTP status %d", response->status);
+    return response->json ? ENR_EXIT_OK : enr_error("the node's response is not valid JSON");
 }
 
 /* Prints part of a /v1/status response and returns the exit status. */
@@ -213,10 +207,10 @@ static int show_status(int argc, char **argv, StatusPrinter *print)
         return code;
     code = enr_request(&request, "GET", "/v1/status");
     if (!code && request.json)
-        fputs(request.text, stdout);
+        fputs(request.response.body, stdout);
     else if (!code)
-        code = print(request.answer);
-    arena_free(request.arena);
+        code = print(request.response.json);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -248,12 +242,12 @@ int cmd_top(int argc, char **argv)
         return code;
     while ((code = enr_request(&request, "GET", "/v1/status")) == ENR_EXIT_OK) {
         fputs("\033[H\033[2J", stdout); /* clears the screen */
-        print_status(request.answer);
+        print_status(request.response.json);
         putchar('\n');
-        print_member_table(request.answer, is_narrow_terminal());
+        print_member_table(request.response.json, is_narrow_terminal());
         fflush(stdout);
         sleep(1);
     }
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }

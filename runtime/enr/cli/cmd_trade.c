@@ -33,28 +33,23 @@ static const char *unit_of(const char *count)
     return strcmp(count, "1") ? "units" : "unit";
 }
 
-static uint64_t number_in(const JsonValue *answer, const char *name)
-{
-    return strtoull(enr_text(answer, name), NULL, 10);
-}
-
 /* `units` is how many the order was for. */
 static void print_trades(const JsonValue *answer, bool buys, uint64_t units)
 {
-    const JsonValue *trades = json_get(answer, "trades");
-    const char *waiting = enr_text(answer, "waiting"), *order = enr_text(answer, "order");
-    uint64_t further = number_in(answer, "further_units");
-    uint64_t rest = units - further - number_in(answer, "waiting");
+    const JsonValue *trades = client_array(answer, "trades");
+    const char *waiting = client_string(answer, "waiting"), *order = client_string(answer, "order");
+    uint64_t further = client_u64(answer, "further_units");
+    uint64_t rest = units - further - client_u64(answer, "waiting");
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
-        const char *count = enr_text(trade, "units");
+        const char *count = client_string(trade, "units");
         printf("%s %.8s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
-               enr_text(trade, "with"), count, unit_of(count), enr_text(trade, "price"));
-        rest -= number_in(trade, "units");
+               client_string(trade, "with"), count, unit_of(count), client_string(trade, "price"));
+        rest -= client_u64(trade, "units");
     }
     if (further)
         printf("%s others: %" PRIu64 " more for %s credits in all.\n",
-               buys ? "Bought from" : "Sold to", further, enr_text(answer, "further_price"));
+               buys ? "Bought from" : "Sold to", further, client_string(answer, "further_price"));
     if (rest)
         printf("%" PRIu64 " did not trade, and do not wait: 100 better orders do.\n", rest);
     if (strcmp(waiting, "0") != 0)
@@ -66,10 +61,10 @@ static void print_trades(const JsonValue *answer, bool buys, uint64_t units)
 static int end_failed(const enr_Request *request, const char *end)
 {
     bool refused = !strcmp(end, "refused");
-    const JsonValue *why = json_get(request->answer, "why");
+    const JsonValue *why = client_member(request->response.json, "why");
     if (!request->json && refused)
         printf("Refused: %s.\n",
-               why ? enr_text(request->answer, "why") : "nobody leads the region");
+               why ? client_string(request->response.json, "why") : "nobody leads the region");
     else if (!request->json)
         puts("The books did not answer in time. 'enr market' on a node that keeps them tells "
              "whether they have the order.");
@@ -80,10 +75,10 @@ static int end_failed(const enr_Request *request, const char *end)
    whether the caller has to describe the result. *code is the exit status. */
 static bool is_done(const enr_Request *request, int *code)
 {
-    const char *end = *code ? "" : enr_text(request->answer, "end");
+    const char *end = *code ? "" : client_string(request->response.json, "end");
     bool traded = !strcmp(end, "traded");
     if (!*code && request->json)
-        fputs(request->text, stdout);
+        fputs(request->response.body, stdout);
     if (!*code && !traded)
         *code = end_failed(request, end);
     return traded && !request->json;
@@ -103,13 +98,13 @@ static int place_order(int argc, char **argv, bool buys)
     int code;
     if (!enr_begin(argc, argv, trade_usage, 3, 4, &request, &code))
         return code;
-    char **words = argv + optind;
-    bool good = is_word(words[0]) && enr_read_number(words[1], UINT64_MAX, &units) &&
-                enr_read_number(words[2], UINT64_MAX, &price) &&
-                (request.words == 3 || enr_read_number(words[3], UINT64_MAX, &seconds));
+    char **args = argv + optind;
+    bool good = is_word(args[0]) && enr_read_number(args[1], UINT64_MAX, &units) &&
+                enr_read_number(args[2], UINT64_MAX, &price) &&
+                (request.arg_count == 3 || enr_read_number(args[3], UINT64_MAX, &seconds));
     snprintf(path, sizeof path,
              "/v1/%s?resource=%.20s&units=%" PRIu64 "&price=%" PRIu64 "&seconds=%" PRIu64, argv[0],
-             words[0], good ? units : 0, good ? price : 0, seconds);
+             args[0], good ? units : 0, good ? price : 0, seconds);
     if (good)
         code = enr_request(&request, "POST", path);
     else
@@ -117,8 +112,8 @@ static int place_order(int argc, char **argv, bool buys)
                          "of units and credits",
                          argv[0]);
     if (is_done(&request, &code))
-        print_trades(request.answer, buys, units);
-    arena_free(request.arena);
+        print_trades(request.response.json, buys, units);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -158,7 +153,7 @@ int cmd_cancel(int argc, char **argv)
     }
     if (is_done(&request, &code))
         puts("The order is withdrawn.");
-    arena_free(request.arena);
+    client_response_free(&request.response);
     return code;
 }
 
@@ -175,29 +170,31 @@ static const char market_usage[] =
 
 static const char *amount_of(const JsonValue *order)
 {
-    return enr_text(json_get(order, "price"), "amount");
+    return client_string(client_member(order, "price"), "amount");
 }
 
 static void print_orders(const char *kind, const JsonValue *orders)
 {
     for (uint32_t i = 0; i < orders->len; i++) {
         const JsonValue *order = &orders->items[i];
-        const char *count = enr_text(order, "quantity");
+        const char *count = client_string(order, "quantity");
         printf("  %-5s%8s %-5s for %8s credits each   %.8s, order %s\n", kind, count,
-               unit_of(count), amount_of(order), enr_text(order, "node"), enr_text(order, "id"));
+               unit_of(count), amount_of(order), client_string(order, "node"),
+               client_string(order, "id"));
     }
 }
 
 static void print_market(const JsonValue *markets)
 {
     for (uint32_t i = 0; i < markets->len; i++) {
-        const JsonValue *market = &markets->items[2 * i + 1], *trades = json_get(market, "trades");
+        const JsonValue *market = &markets->items[2 * i + 1],
+                        *trades = client_array(market, "trades");
         printf("%s", markets->items[2 * i].text);
         if (trades->len)
             printf(": the latest price was %s", amount_of(&trades->items[trades->len - 1]));
         putchar('\n');
-        print_orders("bid", json_get(market, "bids"));
-        print_orders("ask", json_get(market, "asks"));
+        print_orders("bid", client_array(market, "bids"));
+        print_orders("ask", client_array(market, "asks"));
     }
     if (!markets->len)
         puts("Nobody has traded in this region yet. 'enr bid' and 'enr ask' do.");
@@ -210,14 +207,14 @@ int cmd_market(int argc, char **argv)
     if (!enr_begin(argc, argv, market_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/status");
-    const JsonValue *node_status = code ? NULL : json_get(request.answer, "picture");
-    const JsonValue *credits = node_status ? json_get(node_status, "credits") : NULL;
+    const JsonValue *node_status = code ? NULL : client_member(request.response.json, "picture");
+    const JsonValue *credits = client_member(node_status, "credits");
     if (!code && (!credits || credits->kind == JSON_NULL))
         code = enr_error("this node keeps no books; ask one that does ('enr status' tells)");
     else if (!code && request.json)
-        fputs(request.text, stdout);
+        fputs(request.response.body, stdout);
     else if (!code)
-        print_market(json_get(node_status, "markets"));
-    arena_free(request.arena);
+        print_market(client_member(node_status, "markets"));
+    client_response_free(&request.response);
     return code;
 }

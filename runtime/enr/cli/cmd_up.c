@@ -180,17 +180,13 @@ void up_remove_directory(const up_Network *up)
 
 /* ---- the status of nodes ---- */
 
-const JsonValue *up_status(const up_Process *node, Arena *arena)
+client_Response up_status(const up_Process *node)
 {
-    node_Bytes body;
-    JsonError error;
-    const JsonValue *status = NULL;
-    if (enr_http(&node->http, "GET", "/v1/status", NULL, "", 2, &body) == 200) {
-        const char *text = arena_strndup(arena, (char *)body.data, body.len);
-        status = json_parse(arena, text, body.len - 1, 100, &error);
-    }
-    node_bytes_free(&body);
-    return status;
+    client_Response response = client_send(&(client_Request){
+        .address = &node->http, .method = "GET", .path = "/v1/status", .timeout_s = 2});
+    if (response.status != 200)
+        client_response_free(&response);
+    return response;
 }
 
 /* Finds a node that reports itself as leader. Returns NULL if there is not one in each region. */
@@ -199,30 +195,27 @@ static const up_Process *find_leader(const up_Network *up)
     const up_Process *leader = NULL;
     uint64_t leaders = 0;
     for (uint64_t i = 0; i < up->count && leaders < up->regions; i++) {
-        Arena *arena = arena_new(0, NULL, NULL);
-        const JsonValue *status = up_status(&up->nodes[i], arena);
-        const JsonValue *leads = status ? json_get(status, "leads") : NULL;
-        if (leads && leads->kind == JSON_TRUE && !leaders++)
+        client_Response status = up_status(&up->nodes[i]);
+        if (client_is_true(status.json, "leads") && !leaders++)
             leader = &up->nodes[i];
-        arena_free(arena);
+        client_response_free(&status);
     }
     return leaders == up->regions ? leader : NULL;
 }
 
 static void print_events(up_Network *up)
 {
-    Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *status = up_status(&up->nodes[0], arena);
-    const JsonValue *events = status ? json_get(status, "events") : NULL;
-    for (uint32_t i = 0; events && i < events->len; i++) {
-        uint64_t at = strtoull(json_get(&events->items[i], "at")->text, NULL, 10);
+    client_Response status = up_status(&up->nodes[0]);
+    const JsonValue *events = client_array(status.json, "events");
+    for (uint32_t i = 0; i < events->len; i++) {
+        uint64_t at = client_u64(&events->items[i], "at");
         if (at > up->told) {
-            printf("  %s\n", json_get(&events->items[i], "text")->text);
+            printf("  %s\n", client_string(&events->items[i], "text"));
             up->told = at;
         }
     }
     fflush(stdout);
-    arena_free(arena);
+    client_response_free(&status);
 }
 
 /* ---- the workload ---- */
@@ -238,35 +231,45 @@ static void read_token(up_Process *node)
     }
 }
 
-static up_Payment ask_to_pay(up_Process *payer, const char *path, const char *content,
-                             unsigned seconds)
+static up_Payment payment_result(const JsonValue *response)
 {
-    node_Bytes body;
+    const char *outcome = client_string(response, "end");
+    if (!strcmp(outcome, "paid"))
+        return UP_PAID;
+    return strcmp(outcome, "refused") ? UP_UNKNOWN : UP_NOT_PAID;
+}
+
+static up_Payment post_payment(up_Process *payer, const char *path, const char *body,
+                               unsigned timeout_s)
+{
     if (!*payer->token)
         read_token(payer);
-    int status = enr_http(&payer->http, "POST", path, payer->token, content, seconds, &body);
-    const char *text = status == 200 ? (char *)body.data : "";
-    /* If the node has not got the request, or answers with an error, it has not tried to pay. */
-    bool tried = status == 200 || status < 0;
-    up_Payment end = strstr(text, "\"paid\"")                ? UP_PAID
-                     : !tried || strstr(text, "\"refused\"") ? UP_NOT_PAID
-                                                             : UP_UNKNOWN;
-    node_bytes_free(&body);
-    return end;
+    client_Response response = client_send(&(client_Request){.address = &payer->http,
+                                                             .method = "POST",
+                                                             .path = path,
+                                                             .token = payer->token,
+                                                             .body = body,
+                                                             .body_len = strlen(body),
+                                                             .timeout_s = timeout_s});
+    /* The node has not attempted the payment if the request was not sent or was rejected. */
+    bool attempted = response.sent && (response.status == 200 || response.status == 0);
+    up_Payment result = attempted ? payment_result(response.json) : UP_NOT_PAID;
+    client_response_free(&response);
+    return result;
 }
 
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
 {
     char path[100];
     snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
-    return ask_to_pay(payer, path, "", seconds);
+    return post_payment(payer, path, "", seconds);
 }
 
 up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount)
 {
     char line[100];
     snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
-    return ask_to_pay(payer, "/v1/payments", line, UP_TIMEOUT_S);
+    return post_payment(payer, "/v1/payments", line, UP_TIMEOUT_S);
 }
 
 static void pay_somebody(up_Network *up)

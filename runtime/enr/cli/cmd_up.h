@@ -2,10 +2,7 @@
 #ifndef ENR_CLI_CMD_UP_H
 #define ENR_CLI_CMD_UP_H
 
-#include "enr/cli/http.h"
 #include "enr/cli/node_commands.h"
-
-#include "util/json.h"
 
 #include <signal.h>
 #include <sys/types.h>
@@ -46,8 +43,10 @@ bool up_fork(up_Process *node);
 /* Starts a node as a process of its own. */
 bool up_start(up_Process *node);
 void up_end_nodes(up_Network *up); /* and waits until they have ended */
-/* Returns the status that a node reports, allocated in the arena, or NULL if it does not answer. */
-const JsonValue *up_status(const up_Process *node, Arena *arena);
+/* Fetches /v1/status from a node. The result's `json` is NULL if the request fails. The caller
+   frees the result with client_response_free. */
+client_Response up_status(const up_Process *node);
+
 typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
 /* Pays, and waits for the answer for at most `seconds`. */
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);

@@ -6,6 +6,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_sim.c \
     runtime/enr/cli/commands.def \
     runtime/enr/cli/faults.c \
+    runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
     runtime/enr/cli/main.c \
     runtime/enr/cli/user_module.c
 if NODE
@@ -16,7 +17,6 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_status.c \
     runtime/enr/cli/cmd_trade.c \
     runtime/enr/cli/cmd_up.c runtime/enr/cli/cmd_up.h \
-    runtime/enr/cli/http.c runtime/enr/cli/http.h \
     runtime/enr/cli/node_commands.h
 endif
 if GATEWAY

@@ -2,29 +2,25 @@
 #ifndef ENR_CLI_NODE_COMMANDS_H
 #define ENR_CLI_NODE_COMMANDS_H
 
-#include "util/json.h"
 #include "enr/common/log.h"
+#include "enr/client/http.h"
 #include "enr/config/config.h"
 
-/* A command that asks the node of this machine for something. */
+/* The state of a command that sends requests to the local node. */
 typedef struct enr_Request {
     node_Config config;
-    bool json;               /* print the answer as it is */
-    int words;               /* number of arguments after the options */
-    Arena *arena;            /* owns the answer; to be freed at the end */
-    const JsonValue *answer; /* to the latest request */
-    const char *text;        /* the same as JSON */
+    bool json;                /* --json: print the response body unchanged */
+    int arg_count;            /* number of positional arguments, which start at argv[optind] */
+    client_Response response; /* to the last request; the command frees it before it returns */
 } enr_Request;
 
-/* Reads a command line with `least` to `most` arguments after the options. Returns false if the
-   program ends, with the exit status in *code. */
-bool enr_begin(int argc, char **argv, const char *help, int least, int most, enr_Request *request,
-               int *code);
-/* Sends a request. Returns ENR_EXIT_OK, or another exit status after reporting the reason. */
+/* Parses the options, checks the number of positional arguments and reads the configuration.
+   Returns false if the command must exit at once, with the exit status in *code. */
+bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
+               enr_Request *request, int *code);
+/* Sends a request without a body. Returns ENR_EXIT_OK if request->response.json is a successful
+   response. Otherwise reports the error and returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
-/* The text or number of a member of an object, or "" if there is none. */
-const char *enr_text(const JsonValue *v, const char *key);
-bool enr_is_true(const JsonValue *v, const char *key);
 
 /* Runs a node, and its gateway if the configuration has one. Returns the exit status. */
 int enr_run_node(const char *path, const char *record, const log_Logger *logger);

@@ -1,63 +1,67 @@
-#define _POSIX_C_SOURCE 200809L
-#include "enr_client.h"
+#include "enr/client/enr_client.h"
 
-#include <arpa/inet.h>
+#include "enr/client/http.h"
+#include "util/num.h"
+
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-#include <time.h>
-#include <unistd.h>
 
 enum {
-    TOKEN = 33,
-    WHY = 200,
-    SECONDS = 60,
-    MAX_NODES = 1000,
-    MAX_ANSWER = 16 << 20,
-    MAX_BROADCASTS = 1000
+    TOKEN_BYTES = 33,
+    ERROR_BYTES = 200,
+    TIMEOUT_S = 60,
+    MAX_MEMBERS = 1000,
+    MAX_BROADCAST_BYTES = 1000
 };
 
-typedef struct Seen {
-    char name[ENR_NAME];
+typedef struct Member {
+    char name[ENR_NAME_BYTES];
     enr_MemberState state;
-} Seen;
+} Member;
 
 struct enr_Client {
-    uint16_t port;
-    char token[TOKEN], why[WHY];
-    char *body; /* the latest answer */
-    void (*on_change)(void *user, const char *node, enr_MemberState member_state);
+    struct sockaddr_in6 address;
+    char token[TOKEN_BYTES], error[ERROR_BYTES];
+    client_Response response; /* to the last request */
+    void (*on_change)(void *user, const char *node, enr_MemberState state);
     void (*on_event)(void *user, uint64_t at, const char *text);
     void (*on_gossip)(void *user, const char *node, const void *data, size_t len);
     void *change_user, *event_user, *gossip_user;
-    Seen *seen;
-    size_t seen_count;
-    uint64_t begun;  /* when the node started; it counts events and news from then on */
-    uint64_t latest; /* number of the latest event that was reported */
-    uint64_t heard;  /* number of the latest news that were reported */
+    Member *members; /* as last reported to on_change */
+    size_t member_count;
+    uint64_t
+        node_started_ms; /* changes when the node restarts, which resets its sequence numbers */
+    uint64_t last_event, last_broadcast; /* highest sequence numbers reported so far */
 };
+
+static const char malformed[] = "the node's response is malformed";
+static const char bad_name[] = "a node name consists of up to 32 lowercase hexadecimal digits";
 
 enr_Client *enr_client_new(uint16_t port, const char *token_file)
 {
+    static const uint8_t loopback[16] = {[10] = 0xff, 0xff, 127, 0, 0, 1};
     enr_Client *client = calloc(1, sizeof *client);
-    FILE *file = client && token_file ? fopen(token_file, "r") : NULL;
     if (!client)
         return NULL;
-    client->port = port;
+    client->address.sin6_family = AF_INET6;
+    client->address.sin6_port = htons(port);
+    memcpy(&client->address.sin6_addr, loopback, sizeof loopback);
     if (!token_file)
         return client;
-    bool good = file && fgets(client->token, sizeof client->token, file);
-    int why = errno;
+    errno = EINVAL; /* reported for an empty file */
+    FILE *file = fopen(token_file, "r");
+    bool ok = file && fgets(client->token, sizeof client->token, file);
+    int saved_errno = errno;
     if (file)
         fclose(file);
-    if (good)
+    if (ok)
         return client;
     enr_client_free(client);
-    errno = why ? why : EINVAL;
+    errno = saved_errno;
     return NULL;
 }
 
@@ -65,266 +69,161 @@ void enr_client_free(enr_Client *client)
 {
     if (!client)
         return;
-    free(client->body);
-    free(client->seen);
+    client_response_free(&client->response);
+    free(client->members);
     free(client);
 }
 
 const char *enr_last_error(const enr_Client *client)
 {
-    return client->why;
-}
-
-static enr_Result fail(enr_Client *client, enr_Result answer, const char *why)
-{
-    snprintf(client->why, sizeof client->why, "%s", why);
-    return answer;
+    assert(client);
+    return client->error;
 }
 
 /* ---- requests ---- */
 
-static bool send_all(int to, const void *data, size_t len)
+static enr_Result fail(enr_Client *client, enr_Result result, const char *message)
 {
-    const char *from = data;
-    while (len) {
-        ssize_t n = send(to, from, len, MSG_NOSIGNAL);
-        if (n < 0 && errno != EINTR)
-            return false;
-        from += n > 0 ? n : 0;
-        len -= n > 0 ? (size_t)n : 0;
-    }
-    return true;
+    snprintf(client->error, sizeof client->error, "%s", message);
+    return result;
 }
 
-static time_t seconds(void)
+/* Sends a request. After ENR_OK, client->response.json is the parsed body. */
+static enr_Result call(enr_Client *client, const char *method, const char *path, const void *body,
+                       size_t len)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return now.tv_sec;
+    assert(client);
+    client_Response *response = &client->response;
+    client_response_free(response);
+    client->error[0] = 0;
+    *response = client_send(&(client_Request){.address = &client->address,
+                                              .method = method,
+                                              .path = path,
+                                              .token = *client->token ? client->token : NULL,
+                                              .body = body,
+                                              .body_len = len,
+                                              .timeout_s = TIMEOUT_S});
+    if (!response->sent)
+        return fail(client, ENR_UNREACHABLE, "cannot connect to the node");
+    if (!response->status)
+        return fail(client, ENR_RETRY, "no response from the node; the request may have succeeded");
+    if (response->status != 200)
+        return fail(client, response->status == 503 ? ENR_RETRY : ENR_INVALID,
+                    client_string(response->json, "error"));
+    if (!response->json) /* a POST may have taken effect */
+        return fail(client, strcmp(method, "POST") ? ENR_UNREACHABLE : ENR_RETRY, malformed);
+    return ENR_OK;
 }
 
-/* Like recv, but signals that the program handles do not end it. They may come so often that the
-   socket's own limit is never reached. */
-static ssize_t receive(int from, char *data, size_t room, time_t until)
+static enr_Result get_status(enr_Client *client)
 {
-    ssize_t n;
-    do
-        n = recv(from, data, room, 0);
-    while (n < 0 && errno == EINTR && seconds() < until);
-    return n;
+    return call(client, "GET", "/v1/status", NULL, 0);
 }
 
-/* Receives until the node closes the connection. Returns a text that the caller frees, or NULL. */
-static char *receive_all(int from)
+static const JsonValue *node_section(const enr_Client *client)
 {
-    time_t until = seconds() + SECONDS;
-    size_t len = 0, cap = 1 << 16;
-    char *text = malloc(cap);
-    ssize_t n = 1;
-    while (text && n > 0) {
-        if (cap - len < 2) {
-            char *more = cap < MAX_ANSWER ? realloc(text, cap * 2) : NULL;
-            if (!more)
-                break;
-            text = more;
-            cap *= 2;
-        }
-        n = receive(from, text + len, cap - len - 1, until);
-        len += n > 0 ? (size_t)n : 0;
-    }
-    if (text && n == 0) {
-        text[len] = 0;
-        return text;
-    }
-    free(text);
-    return NULL;
+    return client_member(client->response.json, "picture");
 }
 
-/* Sends a request and returns the answer, which the caller frees, or NULL. *sent tells whether the
-   node may have carried out the request. */
-static char *exchange(const enr_Client *client, const char *method, const char *path,
-                      const void *data, size_t len, bool *sent)
+static bool is_hex(const char *string)
 {
-    char head[600];
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons(client->port),
-                                  .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    struct timeval wait = {.tv_sec = SECONDS};
-    int n = snprintf(head, sizeof head,
-                     "%s %s HTTP/1.1\r\nHost: 127.0.0.1:%u\r\nConnection: close\r\n"
-                     "Authorization: Bearer %s\r\nContent-Length: %zu\r\n\r\n",
-                     method, path, client->port, client->token, len);
-    int fd = socket(AF_INET, SOCK_STREAM, 0);
-    char *answer = NULL;
-    *sent = false;
-    if (fd < 0 || n < 0 || (size_t)n >= sizeof head) {
-        if (fd >= 0)
-            close(fd);
-        return NULL;
-    }
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
-    *sent = connect(fd, (const struct sockaddr *)&address, sizeof address) == 0 &&
-            send_all(fd, head, (size_t)n) && send_all(fd, data, len);
-    if (*sent)
-        answer = receive_all(fd);
-    close(fd);
-    return answer;
+    return string[strspn(string, "0123456789abcdef")] == 0;
 }
 
-/* Returns the value of a key in a JSON text, after its colon, or NULL. */
-static const char *value_of(const char *json, const char *key)
-{
-    char quoted[60];
-    int len = snprintf(quoted, sizeof quoted, "\"%s\"", key);
-    const char *at = json;
-    while ((at = strstr(at, quoted)) != NULL) {
-        at += len;
-        const char *value = at + strspn(at, " \t\r\n");
-        if (*value == ':')
-            return value + 1 + strspn(value + 1, " \t\r\n");
-    }
-    return NULL;
-}
-
-/* Copies a JSON string without its quotes. Escapes become '?', since names have none. */
-static void copy_text(const char *value, char *to, size_t room)
-{
-    size_t len = 0;
-    if (value && *value == '"')
-        for (value++; *value && *value != '"' && len + 1 < room; value++) {
-            bool escape = *value == '\\';
-            to[len++] = escape ? '?' : *value;
-            value += escape && value[1];
-        }
-    to[len] = 0;
-}
-
-static uint64_t number_of(const char *value)
-{
-    return value ? strtoull(value + (*value == '"'), NULL, 10) : 0;
-}
-
-/* Sends a request and keeps the body of the answer. */
-static enr_Result ask(enr_Client *client, const char *method, const char *path, const void *data,
-                      size_t len)
-{
-    int status = 0;
-    bool sent;
-    free(client->body);
-    client->why[0] = 0;
-    client->body = exchange(client, method, path, data, len, &sent);
-    char *start = client->body ? strstr(client->body, "\r\n\r\n") : NULL;
-    if (!start || sscanf(client->body, "HTTP/1.%*d %d", &status) != 1)
-        return sent ? fail(client, ENR_RETRY,
-                           "the node did not answer in time; it may have done "
-                           "what it was asked for")
-                    : fail(client, ENR_UNREACHABLE, "the node does not answer");
-    memmove(client->body, start + 4, strlen(start + 4) + 1);
-    if (status == 200)
-        return ENR_OK;
-    copy_text(value_of(client->body, "error"), client->why, sizeof client->why);
-    return status == 503 ? ENR_RETRY : ENR_INVALID;
-}
-
-/* Names must fit into a path without escapes. */
+/* A valid name needs no escaping in a URL. */
 static bool is_name(const char *node)
 {
-    size_t len = strlen(node);
-    return len < ENR_NAME && strspn(node, "0123456789abcdef") == len;
+    assert(node);
+    return strlen(node) < ENR_NAME_BYTES && is_hex(node);
 }
 
-/* Sends a request that ends with a word: what became of it. */
-static enr_Result request(enr_Client *client, const char *method, const char *path)
+/* ---- payments ---- */
+
+/* Sends a request whose response is a payment result. On success, stores the integer member `key`
+   of the response in *out, unless `out` is NULL. */
+static enr_Result call_payment(enr_Client *client, const char *method, const char *path,
+                               const char *key, uint64_t *out)
 {
-    char end[20];
-    enr_Result answer = ask(client, method, path, NULL, 0);
-    if (answer != ENR_OK)
-        return answer;
-    copy_text(value_of(client->body, "end"), end, sizeof end);
-    if (!strcmp(end, "paid") || !strcmp(end, "held") || !strcmp(end, "priced"))
-        return ENR_OK;
-    if (!strcmp(end, "refused"))
-        return fail(client, ENR_REFUSED, "refused: too few credits, or the node is not available");
-    return fail(client, ENR_RETRY, "the books could not be reached, or the work was not done");
+    enr_Result result = call(client, method, path, NULL, 0);
+    if (result != ENR_OK)
+        return result;
+    const char *outcome = client_string(client->response.json, "end");
+    if (!strcmp(outcome, "refused"))
+        return fail(client, ENR_REFUSED, "insufficient credits, or the payee is unavailable");
+    if (strcmp(outcome, "paid") && strcmp(outcome, "held") && strcmp(outcome, "priced"))
+        return fail(client, ENR_RETRY, "the ledger is unavailable, or the request has expired");
+    if (out)
+        *out = client_u64(client->response.json, key);
+    return ENR_OK;
 }
 
-/* ---- credits ---- */
-
-static const char no_name[] = "the name of a node consists of the digits 0 to 9 and a to f";
-
-static enr_Result buy(enr_Client *client, const char *verb, const char *node, uint64_t credits)
+static enr_Result buy(enr_Client *client, const char *verb, const char *node, uint64_t credits,
+                      const char *key, uint64_t *out)
 {
     char path[200];
     if (!is_name(node))
-        return fail(client, ENR_INVALID, no_name);
+        return fail(client, ENR_INVALID, bad_name);
     snprintf(path, sizeof path, "/v1/%s?to=%s&amount=%" PRIu64, verb, node, credits);
-    return request(client, "POST", path);
+    return call_payment(client, "POST", path, key, out);
 }
 
 enr_Result enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price)
 {
-    enr_Result answer = buy(client, "pay", node, credits);
-    if (answer == ENR_OK && price)
-        *price = number_of(value_of(client->body, "price"));
-    return answer;
+    return buy(client, "pay", node, credits, "price", price);
 }
 
 enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
                        uint64_t *reservation)
 {
-    enr_Result answer = buy(client, "reserve", node, credits);
-    if (answer == ENR_OK && reservation)
-        *reservation = number_of(value_of(client->body, "reservation"));
-    return answer;
+    return buy(client, "reserve", node, credits, "reservation", reservation);
 }
 
 enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price)
 {
     char path[100];
     snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, reservation);
-    enr_Result answer = request(client, "POST", path);
-    if (answer == ENR_OK && price)
-        *price = number_of(value_of(client->body, "price"));
-    return answer;
+    return call_payment(client, "POST", path, "price", price);
 }
 
 enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
                               uint64_t *cost)
 {
-    char path[200], me[ENR_NAME];
+    char path[200];
+    uint64_t surcharge = 0;
     if (!is_name(node))
-        return fail(client, ENR_INVALID, no_name);
-    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
-    if (answer != ENR_OK)
-        return answer;
-    copy_text(value_of(client->body, "name"), me, sizeof me);
-    snprintf(path, sizeof path, "/v1/price?from=%s&to=%s&amount=%" PRIu64, me, node, credits);
-    answer = request(client, "GET", path);
-    if (answer == ENR_OK && cost)
-        *cost = credits + number_of(value_of(client->body, "surcharge")) +
-                number_of(value_of(client->body, "tax"));
-    return answer;
+        return fail(client, ENR_INVALID, bad_name);
+    enr_Result result = get_status(client);
+    if (result != ENR_OK)
+        return result;
+    snprintf(path, sizeof path, "/v1/price?from=%.32s&to=%s&amount=%" PRIu64,
+             client_string(client->response.json, "name"), node, credits);
+    result = call_payment(client, "GET", path, "surcharge", &surcharge);
+    if (result == ENR_OK && cost)
+        *cost = credits + surcharge + client_u64(client->response.json, "tax");
+    return result;
 }
 
 enr_Result enr_network_entropy(enr_Client *client, double *entropy)
 {
-    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
-    const char *value = answer == ENR_OK ? value_of(client->body, "entropy") : NULL;
-    value = value ? value_of(value, "network") : NULL;
-    if (answer == ENR_OK && !value)
-        return fail(client, ENR_UNREACHABLE, "the node's answer cannot be understood");
-    if (answer == ENR_OK && entropy)
-        *entropy = strtod(value, NULL);
-    return answer;
+    double value;
+    enr_Result result = get_status(client);
+    if (result != ENR_OK)
+        return result;
+    const char *digits = client_string(client_member(node_section(client), "entropy"), "network");
+    if (!num_f64(digits, strlen(digits), &value))
+        return fail(client, ENR_UNREACHABLE, malformed);
+    if (entropy)
+        *entropy = value;
+    return ENR_OK;
 }
 
-/* ---- what happens ---- */
+/* ---- events ---- */
 
 void enr_on_connection_change(enr_Client *client,
-                              void (*handler)(void *user, const char *node,
-                                              enr_MemberState member_state),
+                              void (*handler)(void *user, const char *node, enr_MemberState state),
                               void *user)
 {
+    assert(client);
     client->on_change = handler;
     client->change_user = user;
 }
@@ -332,182 +231,152 @@ void enr_on_connection_change(enr_Client *client,
 void enr_on_event(enr_Client *client, void (*handler)(void *user, uint64_t at, const char *text),
                   void *user)
 {
+    assert(client);
     client->on_event = handler;
     client->event_user = user;
-}
-
-/* Remembers the standing of a node, and reports it if it is new. */
-static void see(enr_Client *client, const char *name, enr_MemberState member_state)
-{
-    size_t i = 0;
-    while (i < client->seen_count && strcmp(client->seen[i].name, name) != 0)
-        i++;
-    if (i < client->seen_count && client->seen[i].state == member_state)
-        return;
-    if (i == client->seen_count) {
-        Seen *seen = i < MAX_NODES ? realloc(client->seen, (i + 1) * sizeof *seen) : NULL;
-        if (!seen)
-            return;
-        client->seen = seen;
-        client->seen_count++;
-        snprintf(seen[i].name, sizeof seen[i].name, "%s", name);
-    }
-    client->seen[i].state = member_state;
-    if (client->on_change)
-        client->on_change(client->change_user, name, member_state);
-}
-
-static void report_peers(enr_Client *client, const char *at)
-{
-    char name[ENR_NAME], member_state[10];
-    while ((at = value_of(at, "name")) != NULL) {
-        copy_text(at, name, sizeof name);
-        copy_text(value_of(at, "standing"), member_state, sizeof member_state);
-        see(client, name,
-            *member_state == 'A'   ? ENR_ALIVE
-            : *member_state == 'S' ? ENR_SUSPECT
-                                   : ENR_DEAD);
-    }
-}
-
-static void report_events(enr_Client *client, const char *at)
-{
-    char text[300];
-    while ((at = value_of(at, "number")) != NULL) {
-        uint64_t number = number_of(at);
-        copy_text(value_of(at, "text"), text, sizeof text);
-        if (number <= client->latest)
-            continue;
-        client->latest = number;
-        if (client->on_event)
-            client->on_event(client->event_user, number_of(value_of(at, "at")), text);
-    }
 }
 
 void enr_on_gossip(enr_Client *client,
                    void (*handler)(void *user, const char *node, const void *data, size_t len),
                    void *user)
 {
+    assert(client);
     client->on_gossip = handler;
     client->gossip_user = user;
 }
 
 enr_Result enr_broadcast(enr_Client *client, const void *data, size_t len)
 {
-    return ask(client, "POST", "/v1/tell", data, len);
+    return call(client, "POST", "/v1/tell", data, len);
 }
 
-static void report_broadcasts(enr_Client *client, const char *at)
+/* Records a member's state, and calls the handler if the member is new or its state has changed. */
+static void update_member(enr_Client *client, const char *name, enr_MemberState state)
 {
-    char from[ENR_NAME], digits[2 * MAX_BROADCASTS + 1], data[MAX_BROADCASTS];
-    while ((at = value_of(at, "number")) != NULL) {
-        uint64_t number = number_of(at);
-        size_t len = 0;
-        if (number <= client->heard)
+    size_t i = 0;
+    while (i < client->member_count && strcmp(client->members[i].name, name) != 0)
+        i++;
+    if (i < client->member_count && client->members[i].state == state)
+        return;
+    if (i == client->member_count) {
+        Member *grown = i < MAX_MEMBERS ? realloc(client->members, (i + 1) * sizeof *grown) : NULL;
+        if (!grown)
+            return;
+        client->members = grown;
+        client->member_count++;
+        snprintf(grown[i].name, sizeof grown[i].name, "%s", name);
+    }
+    client->members[i].state = state;
+    if (client->on_change)
+        client->on_change(client->change_user, name, state);
+}
+
+static void report_members(enr_Client *client, const JsonValue *peers)
+{
+    for (uint32_t i = 0; i < peers->len; i++) {
+        const char *state = client_string(&peers->items[i], "standing");
+        update_member(client, client_string(&peers->items[i], "name"),
+                      !strcmp(state, "Alive")     ? ENR_ALIVE
+                      : !strcmp(state, "Suspect") ? ENR_SUSPECT
+                                                  : ENR_DEAD);
+    }
+}
+
+static void report_events(enr_Client *client, const JsonValue *events)
+{
+    for (uint32_t i = 0; i < events->len; i++) {
+        const JsonValue *event = &events->items[i];
+        uint64_t number = client_u64(event, "number");
+        if (number <= client->last_event)
             continue;
-        client->heard = number;
-        copy_text(value_of(at, "from"), from, sizeof from);
-        copy_text(value_of(at, "data"), digits, sizeof digits);
-        for (unsigned byte; sscanf(digits + 2 * len, "%2x", &byte) == 1; len++)
-            data[len] = (char)byte;
+        client->last_event = number;
+        if (client->on_event)
+            client->on_event(client->event_user, client_u64(event, "at"),
+                             client_string(event, "text"));
+    }
+}
+
+static size_t decode_hex(const char *hex, unsigned char *out, size_t size)
+{
+    size_t len = 0, available = strlen(hex) / 2;
+    while (len < size && len < available && sscanf(hex + 2 * len, "%2hhx", &out[len]) == 1)
+        len++;
+    return len;
+}
+
+static void report_broadcasts(enr_Client *client, const JsonValue *broadcasts)
+{
+    unsigned char data[MAX_BROADCAST_BYTES];
+    for (uint32_t i = 0; i < broadcasts->len; i++) {
+        const JsonValue *broadcast = &broadcasts->items[i];
+        uint64_t number = client_u64(broadcast, "number");
+        if (number <= client->last_broadcast)
+            continue;
+        client->last_broadcast = number;
+        size_t len = decode_hex(client_string(broadcast, "data"), data, sizeof data);
         if (client->on_gossip)
-            client->on_gossip(client->gossip_user, from, data, len);
+            client->on_gossip(client->gossip_user, client_string(broadcast, "from"), data, len);
     }
-}
-
-/* Returns the end of the JSON value that begins here. */
-static char *end_of(char *at)
-{
-    size_t depth = 0;
-    bool quoted = false;
-    for (; *at; at++) {
-        if (*at == '\\' && at[1])
-            at++;
-        else if (*at == '"')
-            quoted = !quoted;
-        else if (!quoted && strchr("[{", *at))
-            depth++;
-        else if (!quoted && !depth && strchr(",]}", *at))
-            break;
-        else if (!quoted && strchr("]}", *at))
-            depth--;
-    }
-    return at;
-}
-
-enum { PEERS, EVENTS, BROADCASTS, PARTS };
-
-/* Finds the parts of a status, and ends each with a zero. Returns false if one is missing. */
-static bool find_parts(char *status, char *parts[PARTS])
-{
-    static const char *const names[PARTS] = {"\"peers\"", "\"events\"", "\"news\""};
-    char *ends[PARTS] = {NULL};
-    for (char *at = status; *at == '{' || *at == ',';) {
-        at += 1 + strspn(at + 1, " \t\r\n");
-        char *end = end_of(at);
-        for (size_t i = 0; i < PARTS; i++)
-            if (!strncmp(at, names[i], strlen(names[i]))) {
-                parts[i] = at + strlen(names[i]);
-                ends[i] = end;
-            }
-        at = end;
-    }
-    for (size_t i = 0; i < PARTS; i++) {
-        if (!ends[i])
-            return false;
-        *ends[i] = 0;
-    }
-    return true;
 }
 
 enr_Result enr_poll(enr_Client *client)
 {
-    char *parts[PARTS];
-    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
-    if (answer != ENR_OK)
-        return answer;
-    uint64_t begun =
-        number_of(value_of(client->body, "now")) - number_of(value_of(client->body, "up_ms"));
-    if (!find_parts(client->body, parts))
-        return fail(client, ENR_UNREACHABLE, "the node's answer cannot be understood");
-    if (begun != client->begun)
-        client->latest = client->heard = 0;
-    client->begun = begun;
-    report_peers(client, parts[PEERS]);
-    report_events(client, parts[EVENTS]);
-    report_broadcasts(client, parts[BROADCASTS]);
+    enr_Result result = get_status(client);
+    if (result != ENR_OK)
+        return result;
+    const JsonValue *status = client->response.json;
+    if (!client_member(status, "peers") || !client_member(status, "events") ||
+        !client_member(status, "news"))
+        return fail(client, ENR_UNREACHABLE, malformed);
+    uint64_t started_ms = client_u64(status, "now") - client_u64(status, "up_ms");
+    if (started_ms != client->node_started_ms)
+        client->last_event = client->last_broadcast = 0;
+    client->node_started_ms = started_ms;
+    /* A handler may call the client again, which would free client->response. */
+    client_Response response = client->response;
+    client->response = (client_Response){0};
+    report_members(client, client_array(status, "peers"));
+    report_events(client, client_array(status, "events"));
+    report_broadcasts(client, client_array(status, "news"));
+    client_response_free(&response);
     return ENR_OK;
 }
 
 /* ---- identity ---- */
 
-enr_Result enr_sign(enr_Client *client, const void *data, size_t len, char signature[ENR_SIGNATURE])
+enr_Result enr_sign(enr_Client *client, const void *data, size_t len,
+                    char signature[ENR_SIGNATURE_BYTES])
 {
-    enr_Result answer = ask(client, "POST", "/v1/sign", data, len);
-    if (answer == ENR_OK)
-        copy_text(value_of(client->body, "signature"), signature, ENR_SIGNATURE);
-    return answer;
+    assert(signature);
+    enr_Result result = call(client, "POST", "/v1/sign", data, len);
+    if (result == ENR_OK)
+        snprintf(signature, ENR_SIGNATURE_BYTES, "%s",
+                 client_string(client->response.json, "signature"));
+    return result;
 }
 
 enr_Result enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
                       const char *signature)
 {
     char path[300];
-    if (!is_name(node) || strspn(signature, "0123456789abcdef") != ENR_SIGNATURE - 1 ||
-        strlen(signature) != ENR_SIGNATURE - 1)
-        return fail(client, ENR_INVALID, "this is not a name, or not a signature");
+    assert(signature);
+    if (!is_name(node))
+        return fail(client, ENR_INVALID, bad_name);
+    if (strlen(signature) != ENR_SIGNATURE_BYTES - 1 || !is_hex(signature))
+        return fail(client, ENR_INVALID,
+                    "a signature consists of 128 lowercase hexadecimal digits");
     snprintf(path, sizeof path, "/v1/verify?node=%s&signature=%s", node, signature);
-    enr_Result answer = ask(client, "POST", path, data, len);
-    const char *good = answer == ENR_OK ? value_of(client->body, "valid") : NULL;
-    if (answer == ENR_OK && (!good || *good != 't'))
-        return fail(client, ENR_REFUSED, "this node has not signed the data");
-    return answer;
+    enr_Result result = call(client, "POST", path, data, len);
+    if (result == ENR_OK && !client_is_true(client->response.json, "valid"))
+        return fail(client, ENR_REFUSED, "the signature does not match the node and the data");
+    return result;
 }
 
-enr_Result enr_leader(enr_Client *client, char node[ENR_NAME])
+enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES])
 {
-    enr_Result answer = ask(client, "GET", "/v1/status", NULL, 0);
-    if (answer == ENR_OK)
-        copy_text(value_of(client->body, "nexus"), node, ENR_NAME);
-    return answer;
+    assert(node);
+    enr_Result result = get_status(client);
+    if (result == ENR_OK)
+        snprintf(node, ENR_NAME_BYTES, "%s", client_string(node_section(client), "nexus"));
+    return result;
 }

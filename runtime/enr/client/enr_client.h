@@ -1,8 +1,8 @@
-/* A client for programs on the machine of an ENR node: payments, prices, and what happens in the
-   network. It needs only the C library, so a program can contain both files.
+/* libenr: a C client for the ENR node on the local machine. It makes payments, quotes prices and
+   reports events. Link with -lenr; the library depends only on the C library.
 
-   A client belongs to one thread at a time. Every function waits for the node's answer, for at
-   most a minute. */
+   A client must not be used by two threads at once. Functions that return enr_Result block until
+   the node responds, with a timeout of one minute per request. */
 #ifndef ENR_CLIENT_H
 #define ENR_CLIENT_H
 
@@ -14,87 +14,88 @@
 extern "C" {
 #endif
 
-enum { ENR_NAME = 33, ENR_SIGNATURE = 129 /* bytes of these texts, with the final zero */ };
+/* Buffer sizes for a node name and a signature: hexadecimal strings, including the NUL. */
+enum { ENR_NAME_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
 
 typedef enum enr_Result {
     ENR_OK,
-    ENR_REFUSED,    /* the credits do not suffice, or no node deals with that one now */
-    ENR_RETRY,      /* the books cannot be reached, or the node did not answer in time; the same
-                       call may succeed later. A payment may have been made: the balance tells */
-    ENR_INVALID,    /* an argument is wrong, or the token: see enr_last_error */
-    ENR_UNREACHABLE /* nothing was done: the node does not run, or its answer cannot be
-                       understood */
+    ENR_REFUSED,    /* insufficient credits, an unavailable payee, or an invalid signature */
+    ENR_RETRY,      /* the ledger is unavailable or the request timed out. A payment may still have
+                       been made, so check the balance before repeating it */
+    ENR_INVALID,    /* an argument or the API token is invalid; see enr_last_error */
+    ENR_UNREACHABLE /* the node is not running, or its response to a query is malformed */
 } enr_Result;
 
 typedef struct enr_Client enr_Client;
 
-/* Makes a client for the node whose page is at `port` of this machine (7947). `token_file` is the
-   path of its api.token; NULL for a client that only asks. Returns NULL and sets errno if there is
-   no memory, or the file cannot be read. */
+/* Creates a client for the node whose HTTP API listens on 127.0.0.1:`port` (7947 by default).
+   `token_file` is the path of the node's api.token, or NULL for a read-only client. Returns NULL
+   and sets errno if memory runs out or the file cannot be read. */
 enr_Client *enr_client_new(uint16_t port, const char *token_file);
-void enr_client_free(enr_Client *client); /* NULL is fine */
-/* Returns why the latest call failed, in English, or "". The text is valid until the next call. */
+void enr_client_free(enr_Client *client); /* `client` may be NULL */
+/* Returns the error message of the last call, or "" if that call succeeded. The string is valid
+   until the next call with this client. */
 const char *enr_last_error(const enr_Client *client);
 
-/* ---- credits ----
+/* ---- payments ----
 
-   Amounts are whole numbers above 0. `node` is the name of a node, or its beginning. Pointers to
-   results may be NULL. */
+   Amounts are positive integers, in credits. `node` is a node name or a unique prefix of one.
+   Output pointers may be NULL. */
 
-/* Buys work from a node, and waits until it is done. *price is what it has cost, without tax. */
+/* Buys work from a node and waits for the result. *price receives the cost, excluding tax. */
 enr_Result enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price);
-/* Sets credits aside for five minutes. enr_spend buys work with them, given the *reservation. */
+/* Reserves credits for five minutes. *reservation receives the id to pass to enr_spend. */
 enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
                        uint64_t *reservation);
+/* Like enr_pay, but pays from a reservation, which can be spent only once. */
 enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price);
 
-/* ---- where to run something ---- */
+/* ---- placement ---- */
 
-/* Stores what this node would pay another one now for work worth `credits`, with surcharge and
-   tax. */
+/* Stores in *cost what the local node would currently pay `node` for work worth `credits`,
+   including surcharge and tax. */
 enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
                               uint64_t *cost);
-/* Stores the entropy of the network around this node, by which prices rise: 0.1 if answers take
-   equally long and none is lost, up to 10. */
+/* Stores the network entropy that the local node measures. It ranges from 0.1 (constant latency, no
+   packet loss) to 10, and higher values raise prices. */
 enr_Result enr_network_entropy(enr_Client *client, double *entropy);
 
-/* ---- what happens ----
+/* ---- events ----
 
-   enr_poll calls these functions, with the `user` that was given beside them. The texts and data
-   that they get are valid until they return. NULL stands for no function. */
+   Handlers run only inside enr_poll, and receive the `user` pointer that they were registered with.
+   Their string and data arguments are valid until they return. A NULL handler unregisters. */
 
 typedef enum enr_MemberState { ENR_ALIVE, ENR_SUSPECT, ENR_DEAD } enr_MemberState;
 
-/* Sets the function that enr_poll calls when a node answers again, falls silent or is lost, and
-   for every node at the first call. */
+/* Registers a handler for changes of a member's state. The first poll reports every member. */
 void enr_on_connection_change(enr_Client *client,
                               void (*handler)(void *user, const char *node, enr_MemberState state),
                               void *user);
-/* Sets the function that enr_poll calls with each event: its time in ms since 1970, and a
-   sentence. */
+/* Registers a handler for the node's event log. `at` is Unix time in milliseconds, and `text` is a
+   human-readable message. */
 void enr_on_event(enr_Client *client, void (*handler)(void *user, uint64_t at, const char *text),
                   void *user);
-/* Sets the function that enr_poll calls with what programs on all nodes have given to
-   enr_broadcast: the name of their node, and the bytes. */
+/* Registers a handler for messages sent with enr_broadcast. `node` is the sender's name. */
 void enr_on_gossip(enr_Client *client,
                    void (*handler)(void *user, const char *node, const void *data, size_t len),
                    void *user);
-/* Gives 1 to 1000 bytes to the programs of all nodes that are connected now. */
+/* Sends 1 to 1000 bytes to the local clients of all currently connected nodes. */
 enr_Result enr_broadcast(enr_Client *client, const void *data, size_t len);
-/* Asks the node for news and calls the handlers. Call it about once a second. */
+/* Fetches the node's status and calls the handlers for everything that is new since the last poll.
+   Call it about once a second. */
 enr_Result enr_poll(enr_Client *client);
 
 /* ---- identity ---- */
 
-/* Signs at most 65536 bytes in the name of this node. The signature is good only for enr_verify, so
-   nobody can use it to act as the node. */
+/* Signs up to 65536 bytes with the local node's key. The signature is valid only for enr_verify, so
+   it cannot be used to impersonate the node in the network's protocol. */
 enr_Result enr_sign(enr_Client *client, const void *data, size_t len,
-                    char signature[ENR_SIGNATURE]);
-/* Returns ENR_OK if the node has signed the data, and ENR_REFUSED if not. */
+                    char signature[ENR_SIGNATURE_BYTES]);
+/* Returns ENR_OK if `signature` is the signature of `node` over the data, else ENR_REFUSED. */
 enr_Result enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
                       const char *signature);
-/* Stores the name of the node that leads the region, or "". */
-enr_Result enr_leader(enr_Client *client, char node[ENR_NAME]);
+/* Stores the name of the region's leader (its nexus), or "" if there is none. */
+enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES]);
 
 #if defined __cplusplus
 }

@@ -8,7 +8,7 @@ ip netns add "c$$" 2>/dev/null || { echo "no right to make network namespaces"; 
 ip netns del "c$$"
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime
 export TMPDIR ENR_SPECS ENR_INCLUDE
-timeout 300 enr chaos --real node/faults.dol >"$scratch/out" 2>&1
+timeout 300 enr chaos --real runtime/enr/chaos/faults.dol >"$scratch/out" 2>&1
 if [ $? = 0 ] && [ "$(grep -c '^passed' "$scratch/out")" = 2 ] &&
     grep -q 'is no longer cut off' "$scratch/out" && grep -q 'is no longer late' "$scratch/out"; then
     echo "ok faults of real processes"

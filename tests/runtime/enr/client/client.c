@@ -16,7 +16,7 @@
 
 typedef struct Gossip {
     unsigned alive, events;
-    char other[ENR_NAME];
+    char other[ENR_NAME_BYTES];
     const char *me;
 } Gossip;
 
@@ -123,7 +123,7 @@ static void test_answers(void)
 
 int main(int argc, char **argv)
 {
-    char signature[ENR_SIGNATURE], me[ENR_NAME];
+    char signature[ENR_SIGNATURE_BYTES], me[ENR_NAME_BYTES];
     uint64_t price = 0, reservation = 0, cost = 0;
     double entropy = -1;
     enr_Client *client = argc == 3 ? enr_client_new((uint16_t)atoi(argv[1]), argv[2]) : NULL;

@@ -6,8 +6,16 @@ enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
-${CC:-cc} -std=c11 -Wall -Wextra -Werror -I"$srcdir/runtime/enr/client" node/client.c \
-    "$srcdir/runtime/enr/client/enr_client.c" -o "$scratch/client" || exit 1
+(cd "$builddir" && ./libtool --silent --tag=CC --mode=link ${CC:-cc} -std=c11 -Wall -Wextra -Werror \
+    -I"$srcdir/runtime/enr/client" "$srcdir/tests/runtime/enr/client/client.c" libenr.la \
+    -o "$scratch/client") || exit 1
+if [ -f "$builddir/.libs/libenr.so" ]; then
+    if nm -D --defined-only "$builddir/.libs/libenr.so" | grep -v ' enr_'; then
+        echo "not ok libenr exports only enr_* symbols"
+    else
+        echo "ok libenr exports only enr_* symbols"
+    fi
+fi
 enr up --nodes 3 --port $port --seconds 60 --idle --quiet >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT

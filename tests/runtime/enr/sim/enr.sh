@@ -27,15 +27,16 @@ flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"
 others=$(find "$builddir/runtime" -path '*/.libs' -prune -o -name 'libsim_la-*.o' -print -o \
     -name 'enr-*.o' -print)
 engine=$(find "$builddir/runtime/enr/consensus" -maxdepth 1 -name 'libconsensus.a' 2>/dev/null)
+libs="$builddir/.libs/libenr-http.a $builddir/.libs/libutil-core.a"
 if [ -f "$builddir/.libs/libnode.a" ]; then
-    engine="$builddir/.libs/libnode.a $builddir/.libs/libdolc-core.a $engine"
+    engine="$builddir/.libs/libnode.a $engine"
     engine="$engine $(sed -n 's/^NODE_LIBS = //p' "$builddir/Makefile")"
     enr gateway --help >/dev/null && engine="$engine -lcurl"
 fi
 for level in -O0 -O2; do
     # shellcheck disable=SC2086
     ${CC:-cc} $flags $level -o "$scratch/enr$level" "$builddir/enr.gen/node/node.c" $others \
-        $engine "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
+        $engine $libs "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
         run "$scratch/enr$level" | cmp -s - "$scratch/first"
     verdict "the node compiled with $level gives the same run" $?
 done
@@ -51,7 +52,9 @@ refused() { # words of the message, arguments...
     verdict "refused: $words ($label)" $?
 }
 refused 'usage: enr'
-refused "there is no command 'simulate'" simulate
+refused "unknown command 'simulate'" simulate
+refused "use 'enr cancel'" recall
+refused "use '--partition'" sim --part 50%@5+1
 refused 'whole number' sim --nodes many
 refused 'too few for 9 regions' sim --nodes 10 --regions 9
 refused "'--kill nexus' is no fault" sim --kill nexus

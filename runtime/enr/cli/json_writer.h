@@ -1,0 +1,31 @@
+/* A streaming JSON writer for the reports of enr. It inserts separators and escapes strings.
+
+   `key` names the member when the value is written inside an object, and is NULL otherwise. */
+#ifndef ENR_CLI_JSON_WRITER_H
+#define ENR_CLI_JSON_WRITER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+/* Initialise as {.out = file}. Write errors are left in the stream, for ferror. */
+typedef struct jw_Writer {
+    FILE *out;
+    unsigned depth;
+    bool needs_comma;
+} jw_Writer;
+
+void jw_begin_object(jw_Writer *w, const char *key);
+void jw_end_object(jw_Writer *w); /* the outermost value is followed by a newline */
+void jw_begin_array(jw_Writer *w, const char *key);
+void jw_end_array(jw_Writer *w);
+
+void jw_null(jw_Writer *w, const char *key);
+void jw_bool(jw_Writer *w, const char *key, bool value);
+void jw_u64(jw_Writer *w, const char *key, uint64_t value);
+void jw_f64(jw_Writer *w, const char *key, double value);         /* null if not finite */
+void jw_string(jw_Writer *w, const char *key, const char *value); /* null if `value` is NULL */
+/* Copies `len` bytes that already are one valid JSON value. */
+void jw_raw(jw_Writer *w, const char *key, const char *json, size_t len);
+
+#endif

@@ -1,0 +1,195 @@
+#include "enr/client/http.h"
+
+#include "util/num.h"
+
+#include <arpa/inet.h>
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <setjmp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20, MAX_JSON_DEPTH = 100 };
+
+static int64_t now_ms(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* Returns a connected socket, or -1. An IPv4-mapped address gets an IPv4 socket, which also works
+   on hosts where IPv6 is disabled. */
+static int connect_to(const struct sockaddr_in6 *address)
+{
+    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = address->sin6_port};
+    bool is_v4 = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
+    memcpy(&v4.sin_addr, address->sin6_addr.s6_addr + 12, sizeof v4.sin_addr);
+    int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM, 0);
+    if (fd < 0)
+        return -1;
+    fcntl(fd, F_SETFD, FD_CLOEXEC);
+    if ((is_v4 ? connect(fd, (const struct sockaddr *)&v4, sizeof v4)
+               : connect(fd, (const struct sockaddr *)address, sizeof *address)) == 0)
+        return fd;
+    close(fd);
+    return -1;
+}
+
+static bool send_all(int fd, const char *data, size_t len)
+{
+    while (len) {
+        ssize_t n = send(fd, data, len, MSG_NOSIGNAL);
+        if (n < 0 && errno == EINTR)
+            continue;
+        if (n < 0)
+            return false;
+        data += n;
+        len -= (size_t)n;
+    }
+    return true;
+}
+
+static bool send_request(int fd, const client_Request *request)
+{
+    const struct in6_addr *ip = &request->address->sin6_addr;
+    const char *token = request->token;
+    bool is_v4 = IN6_IS_ADDR_V4MAPPED(ip);
+    char host[INET6_ADDRSTRLEN], head[1000];
+    inet_ntop(is_v4 ? AF_INET : AF_INET6, ip->s6_addr + (is_v4 ? 12 : 0), host, sizeof host);
+    int len =
+        snprintf(head, sizeof head,
+                 "%s %s HTTP/1.1\r\nHost: %s%s%s:%u\r\nConnection: close\r\n"
+                 "Content-Length: %zu\r\n%s%s%s\r\n",
+                 request->method, request->path, is_v4 ? "" : "[", host, is_v4 ? "" : "]",
+                 (unsigned)ntohs(request->address->sin6_port), request->body_len,
+                 token ? "Authorization: Bearer " : "", token ? token : "", token ? "\r\n" : "");
+    return len > 0 && (size_t)len < sizeof head && send_all(fd, head, (size_t)len) &&
+           send_all(fd, request->body, request->body_len);
+}
+
+/* Like recv, but retries after signals and returns -1 at the deadline. SO_RCVTIMEO would restart
+   with every signal, and so might never expire. */
+static ssize_t receive(int fd, char *buf, size_t size, int64_t deadline_ms)
+{
+    for (;;) {
+        int64_t left_ms = deadline_ms - now_ms();
+        int ready = poll(&(struct pollfd){fd, POLLIN, 0}, 1, left_ms > 0 ? (int)left_ms : 0);
+        if (ready == 0)
+            return -1;
+        ssize_t n = ready > 0 ? recv(fd, buf, size, 0) : -1;
+        if (n >= 0 || errno != EINTR)
+            return n;
+    }
+}
+
+/* Reads until the node closes the connection. Returns a string that the caller frees, or NULL. */
+static char *receive_all(int fd, int64_t deadline_ms)
+{
+    size_t len = 0, size = 0;
+    char *buf = NULL;
+    ssize_t n = 1;
+    while (n > 0) {
+        if (size - len < 2) {
+            size = size ? size * 2 : MIN_BUFFER_BYTES;
+            char *grown = size <= MAX_RESPONSE_BYTES ? realloc(buf, size) : NULL;
+            if (!grown)
+                break;
+            buf = grown;
+        }
+        n = receive(fd, buf + len, size - len - 1, deadline_ms);
+        len += n > 0 ? (size_t)n : 0;
+    }
+    if (n != 0) {
+        free(buf);
+        return NULL;
+    }
+    buf[len] = 0;
+    return buf;
+}
+
+static void on_out_of_memory(void *recovery, size_t wanted)
+{
+    (void)wanted;
+    longjmp(*(jmp_buf *)recovery, 1);
+}
+
+/* Leaves response->json NULL if memory runs out: a library must not abort its host program. */
+static void parse_body(client_Response *response)
+{
+    jmp_buf recovery;
+    JsonError error;
+    if (setjmp(recovery))
+        return;
+    response->arena = arena_new(0, on_out_of_memory, &recovery);
+    response->json =
+        json_parse(response->arena, response->body, strlen(response->body), MAX_JSON_DEPTH, &error);
+}
+
+client_Response client_send(const client_Request *request)
+{
+    assert(request->address && request->method && request->path && request->timeout_s > 0);
+    assert(request->body || !request->body_len);
+    client_Response response = {0};
+    int fd = connect_to(request->address);
+    if (fd < 0)
+        return response;
+    response.sent = send_request(fd, request);
+    char *raw =
+        response.sent ? receive_all(fd, now_ms() + (int64_t)request->timeout_s * 1000) : NULL;
+    close(fd);
+    const char *head_end = raw ? strstr(raw, "\r\n\r\n") : NULL;
+    int status = 0;
+    if (!head_end || sscanf(raw, "HTTP/1.%*1d %3d", &status) != 1 || status < 100) {
+        free(raw);
+        return response;
+    }
+    response.status = status;
+    response.body = memmove(raw, head_end + 4, strlen(head_end + 4) + 1);
+    parse_body(&response);
+    return response;
+}
+
+void client_response_free(client_Response *response)
+{
+    free(response->body);
+    arena_free(response->arena);
+    *response = (client_Response){0};
+}
+
+const JsonValue *client_member(const JsonValue *object, const char *key)
+{
+    return object ? json_get(object, key) : NULL;
+}
+
+const char *client_string(const JsonValue *object, const char *key)
+{
+    const JsonValue *value = client_member(object, key);
+    return value && (value->kind == JSON_STRING || value->kind == JSON_NUMBER) ? value->text : "";
+}
+
+uint64_t client_u64(const JsonValue *object, const char *key)
+{
+    const char *digits = client_string(object, key);
+    uint64_t number;
+    return num_u64(digits, strlen(digits), &number) ? number : 0;
+}
+
+bool client_is_true(const JsonValue *object, const char *key)
+{
+    const JsonValue *value = client_member(object, key);
+    return value && value->kind == JSON_TRUE;
+}
+
+const JsonValue *client_array(const JsonValue *object, const char *key)
+{
+    static const JsonValue empty = {.kind = JSON_ARRAY};
+    const JsonValue *value = client_member(object, key);
+    return value && value->kind == JSON_ARRAY ? value : &empty;
+}

@@ -1,0 +1,44 @@
+/* The blocking HTTP client for a node's JSON API. Private to libenr and the enr program. */
+#ifndef ENR_CLIENT_HTTP_H
+#define ENR_CLIENT_HTTP_H
+
+#include "util/json.h"
+
+#include <netinet/in.h>
+
+typedef struct client_Request {
+    const struct sockaddr_in6 *address; /* an IPv4 address is given in its IPv4-mapped form */
+    const char *method, *path;
+    const char *token; /* bearer token, or NULL */
+    const void *body;
+    size_t body_len;
+    unsigned timeout_s; /* for receiving the whole response */
+} client_Request;
+
+typedef struct client_Response {
+    int status;            /* HTTP status code, or 0 if no complete response arrived */
+    bool sent;             /* the whole request was sent, so the node may have executed it */
+    char *body;            /* NUL-terminated; NULL if `status` is 0 */
+    const JsonValue *json; /* the parsed body; NULL if the body is missing or is not JSON */
+    Arena *arena;          /* owns `json` */
+} client_Response;
+
+/* Sends a request on a new connection and waits for the response. Signals do not interrupt the
+   wait. Free the result with client_response_free, even after a failure. */
+client_Response client_send(const client_Request *request);
+/* Frees a response and zeroes it. A zeroed response may be freed again. */
+void client_response_free(client_Response *response);
+
+/* Accessors for the members of a JSON object. They tolerate a NULL object, a missing key and a
+   value of the wrong type, so that an unexpected response cannot crash the caller. */
+
+const JsonValue *client_member(const JsonValue *object, const char *key); /* or NULL */
+/* Returns a string member, the digits of a number member, or "". */
+const char *client_string(const JsonValue *object, const char *key);
+/* Returns an unsigned integer member, which may be written as a decimal string, or 0. */
+uint64_t client_u64(const JsonValue *object, const char *key);
+bool client_is_true(const JsonValue *object, const char *key);
+/* Returns an array member, or an empty array. Never returns NULL. */
+const JsonValue *client_array(const JsonValue *object, const char *key);
+
+#endif
