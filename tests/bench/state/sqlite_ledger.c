@@ -45,6 +45,8 @@ typedef struct Version {
     "CREATE TABLE reservations (id INTEGER PRIMARY KEY, holder " key " NOT NULL," \
     "    payee " key " NOT NULL, amount INT NOT NULL, surcharge INT NOT NULL,"    \
     "    tax INT NOT NULL, at INT NOT NULL, CHECK (amount > 0 AND holder <> payee));"
+#define NUMBER_RESERVATIONS RESERVATIONS("INT")
+#define TEXT_RESERVATIONS RESERVATIONS("TEXT")
 #define COMMANDS                                                                       \
     [BEGIN] = "BEGIN", [COMMIT] = "COMMIT", [ROLLBACK] = "ROLLBACK",                   \
     [ISOLATED] = "SELECT 1 FROM isolated WHERE node IN (?1, ?2)",                      \
@@ -61,11 +63,11 @@ static const Version numbers = {
     .schema =
         "CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INT NOT NULL,"
         "    reserved INT NOT NULL, carry INT NOT NULL,"
-        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000));" RESERVATIONS(
-            "INT") "CREATE TABLE isolated (node INTEGER PRIMARY KEY);"
-                   "CREATE TABLE books (sequence INT NOT NULL, supply INT NOT NULL, total INT NOT NULL,"
-                   "    reserved INT NOT NULL, held INT NOT NULL,"
-                   "    CHECK (supply = total AND reserved = held));",
+        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000));" NUMBER_RESERVATIONS
+        "CREATE TABLE isolated (node INTEGER PRIMARY KEY);"
+        "CREATE TABLE books (sequence INT NOT NULL, supply INT NOT NULL, total INT NOT NULL,"
+        "    reserved INT NOT NULL, held INT NOT NULL,"
+        "    CHECK (supply = total AND reserved = held));",
     .fill = "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < ?1 - 1)"
             "    INSERT INTO accounts"
             "    SELECT i, 1000000000, ?3 * 12 * (?2 / ?1 + (i < ?2 % ?1)), 0 FROM n;"
@@ -91,24 +93,26 @@ static const Version triggers = {
     .schema =
         "CREATE TABLE accounts (id TEXT PRIMARY KEY, balance INT NOT NULL, reserved INT NOT NULL,"
         "    carry INT NOT NULL, contributed INT NOT NULL DEFAULT 0,"
-        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000)) WITHOUT ROWID;" RESERVATIONS(
-            "TEXT") "CREATE TABLE isolated (node TEXT PRIMARY KEY) WITHOUT ROWID;"
-                    "CREATE TABLE books (sequence INT NOT NULL, latest INT NOT NULL, supply INT NOT NULL,"
-                    "    total INT NOT NULL, reserved INT NOT NULL, held INT NOT NULL);"
-                    "INSERT INTO books VALUES (0, 0, 0, 0, 0, 0);"
-                    "CREATE TRIGGER opened AFTER INSERT ON accounts BEGIN"
-                    "    UPDATE books SET total = total + new.balance, reserved = reserved + new.reserved; END;"
-                    "CREATE TRIGGER moved AFTER UPDATE OF balance, reserved ON accounts BEGIN"
-                    "    UPDATE books SET total = total + new.balance - old.balance,"
-                    "        reserved = reserved + new.reserved - old.reserved; END;"
-                    "CREATE TRIGGER frozen AFTER UPDATE OF balance, reserved ON accounts"
-                    "    WHEN new.balance > new.reserved AND EXISTS"
-                    "        (SELECT 1 FROM isolated WHERE node = new.id)"
-                    "    BEGIN SELECT RAISE(ABORT, 'gate_safety'); END;"
-                    "CREATE TRIGGER promised AFTER INSERT ON reservations BEGIN"
-                    "    UPDATE books SET held = held + new.amount + new.surcharge + new.tax; END;"
-                    "CREATE TRIGGER ended AFTER DELETE ON reservations BEGIN"
-                    "    UPDATE books SET held = held - old.amount - old.surcharge - old.tax; END;",
+        "    CHECK (reserved BETWEEN 0 AND balance), CHECK (carry < 1000000))"
+        "    WITHOUT ROWID;" TEXT_RESERVATIONS
+        "CREATE TABLE isolated (node TEXT PRIMARY KEY) WITHOUT ROWID;"
+        "CREATE TABLE books (sequence INT NOT NULL, latest INT NOT NULL, supply INT NOT NULL,"
+        "    total INT NOT NULL, reserved INT NOT NULL, held INT NOT NULL);"
+        "INSERT INTO books VALUES (0, 0, 0, 0, 0, 0);"
+        "CREATE TRIGGER opened AFTER INSERT ON accounts BEGIN"
+        "    UPDATE books SET total = total + new.balance,"
+        "        reserved = reserved + new.reserved; END;"
+        "CREATE TRIGGER moved AFTER UPDATE OF balance, reserved ON accounts BEGIN"
+        "    UPDATE books SET total = total + new.balance - old.balance,"
+        "        reserved = reserved + new.reserved - old.reserved; END;"
+        "CREATE TRIGGER frozen AFTER UPDATE OF balance, reserved ON accounts"
+        "    WHEN new.balance > new.reserved AND EXISTS"
+        "        (SELECT 1 FROM isolated WHERE node = new.id)"
+        "    BEGIN SELECT RAISE(ABORT, 'gate_safety'); END;"
+        "CREATE TRIGGER promised AFTER INSERT ON reservations BEGIN"
+        "    UPDATE books SET held = held + new.amount + new.surcharge + new.tax; END;"
+        "CREATE TRIGGER ended AFTER DELETE ON reservations BEGIN"
+        "    UPDATE books SET held = held - old.amount - old.surcharge - old.tax; END;",
     .fill = "WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < ?1 - 1)"
             "    INSERT INTO accounts (id, balance, reserved, carry)"
             "    SELECT 'n' || (10000000 + i), 1000000000,"

@@ -17,6 +17,7 @@ import spellings
 
 tests, work = (Path(p) for p in sys.argv[1:3])
 source, table = tests / "readers.dol", tests / "readers.tsv"
+host = Path(__file__).resolve().parents[2] / "harness/wasm.mjs"
 with_wasm = len(sys.argv) > 3
 NOTHING = {"color", "shape", "record", "tree"}  # the types that are used under their own name
 
@@ -161,7 +162,7 @@ report("large files", list(checked(True)), [w if w == b"error" else b"good" for 
 report("C", called([work / "program"]), wanted)
 if with_wasm:
     # Node accepts only arguments in UTF-8.
-    answers = called(["node", tests.parent / "wasm.mjs", work / "readers.wasm"])
+    answers = called(["node", host, work / "readers.wasm"])
     report("WebAssembly", [a if is_text(c[1]) else c[2] for c, a in zip(cases, answers, strict=True)],
            wanted)
     answers = [c[3] if same(c, a) else a for c, a in zip(cases, in_javascript(), strict=True)]
@@ -173,7 +174,7 @@ report("numbers, dolc check --data", list(checked()), [w if w == b"error" else b
 report("numbers, large files", list(checked(True)), [w if w == b"error" else b"good" for w in wanted])
 report("numbers, C", list(agreed(called([work / "program"]), cases, wanted)), wanted)
 if with_wasm:
-    answers = called(["node", tests.parent / "wasm.mjs", work / "readers.wasm"])
+    answers = called(["node", host, work / "readers.wasm"])
     report("numbers, WebAssembly", list(agreed(answers, cases, wanted)), wanted)
     report("numbers, JavaScript", list(agreed(in_javascript(), cases, wanted, True)), wanted)
 cases = cases[:100]  # each of these needs its own process
