@@ -15,6 +15,8 @@ run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--lo
 test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
     $(smith_programs)
 
+test-programs: $(test_programs)
+
 check-local: $(test_programs)
 	@$(run_tests) $(if $(TESTS),$(TESTS),. $(check_PROGRAMS))
 
@@ -121,7 +123,7 @@ format:
 	@srcdir="$(abs_top_srcdir)" $(SHELL) $(top_srcdir)/tests/tidy/clang_format.sh --write
 
 CLEANFILES += $(EXTRA_PROGRAMS)
-.PHONY: format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
+.PHONY: test-programs format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
 
 # --- the consensus engine in a simulated world with faults; arguments select longer runs or
 # measurements

@@ -1,4 +1,5 @@
 # RUN
+# SOURCE-ONLY
 # Each editor must know exactly the words of tokens.def.
 set -u
 cd "$srcdir" || exit 2

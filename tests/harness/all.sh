@@ -42,11 +42,12 @@ skip() {
     skipped=$((skipped + 1))
 }
 
-variant() { # directory, configure arguments...
+variant() { # directory, value of LONG (1 or empty), configure arguments...
     mkdir -p "$work/$1" && cd "$work/$1" || return 1
-    shift
+    long=$2
+    shift 2
     "$src/configure" --enable-werror --disable-shared "$@" >configure.log 2>&1 &&
-        make -j2 check
+        make -j2 check LONG=$long
 }
 
 under_valgrind() {
@@ -73,13 +74,14 @@ else
     skip "valgrind" "not installed, or a sanitized build"
 fi
 if command -v clang >/dev/null 2>&1; then
-    step "clang with ASan and UBSan" in_subshell variant clang CC=clang --enable-asan \
+    step "clang with ASan and UBSan" in_subshell variant clang 1 CC=clang --enable-asan \
         --enable-ubsan --enable-debug CFLAGS='-O1 -g'
 else
     skip "clang" "not installed"
 fi
 step "fuzz corpus" make fuzz-corpus
-step "gcc without optimisation, checked" in_subshell variant gcc CC=gcc --enable-debug CFLAGS='-O0'
+step "gcc without optimisation, checked" in_subshell variant gcc '' CC=gcc --enable-debug \
+    CFLAGS='-O0'
 step "distcheck" make distcheck
 
 echo "$passed passed, $failed failed, $skipped skipped"

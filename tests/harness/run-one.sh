@@ -8,8 +8,9 @@
 #   // EXIT: 1                   the exit code of the last command; the default is 0
 #   // NEEDS: node               the test is skipped if this program is missing
 #   // WAITS                     the test mostly waits, so it runs beside the others
-#   // LONG                      the test is run only with --long or --slow (make check LONG=1, .ci/run)
+#   // LONG                      the test is run only with --long (.ci/run) or --slow
 #   // SLOW                      the test is run only with --slow (make check-all)
+#   // SOURCE-ONLY               the test runs no code of the build, so sanitized builds omit it
 #
 # A .sh file has # instead of //. If it contains just "# RUN", the file itself is the command.
 # %s stands for the test, %b for its name without suffix, and %t for a path where this test alone can
@@ -72,8 +73,9 @@ read_header() { # sets commands, expected_exit, is_script, skip
 " ;;
         '# RUN') is_script=yes ;;
         '// EXIT: '* | '# EXIT: '*) expected_exit=${line#*EXIT: } ;;
-        '// SLOW'* | '# SLOW'*) [ "$DOLC_TEST_SLOW" = yes ] || skip="slow" ;;
-        '// LONG'* | '# LONG'*) [ "$DOLC_TEST_LONG" = yes ] || skip="slow" ;;
+        '// SLOW'* | '# SLOW'*) [ "$DOLC_TEST_SLOW" = yes ] || skip=omit ;;
+        '// LONG'* | '# LONG'*) [ "$DOLC_TEST_LONG" = yes ] || skip=omit ;;
+        '// SOURCE-ONLY' | '# SOURCE-ONLY') [ -z "${DOLC_TEST_SANITIZED:-}" ] || skip=omit ;;
         '// NEEDS: '* | '# NEEDS: '*)
             for tool in ${line#*NEEDS: }; do
                 command -v "$tool" >/dev/null 2>&1 || skip="no $tool"
@@ -128,7 +130,7 @@ run_file() { # path relative to tests/
     mkdir -p "$DOLC_TEST_WORK/$(dirname "$1")"
     scratch=$DOLC_TEST_WORK/$1.tmp
     if [ -n "$skip" ]; then
-        [ "$skip" = slow ] || report "skip $1: $skip"
+        [ "$skip" = omit ] || report "skip $1: $skip"
     elif [ "$is_script" = yes ]; then
         mkdir -p "$scratch"
         claim_ports

@@ -1,4 +1,5 @@
 # RUN
+# SOURCE-ONLY
 # Checks that all hand-written C is formatted as .clang-format specifies. With --write, which
 # `make format` passes, it formats the files instead.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# SOURCE-ONLY
 # Every diagnostic must have a page, and a test must show it. The test can be the example on the
 # page, or a golden or script that contains its code.
 set -u

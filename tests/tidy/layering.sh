@@ -1,4 +1,5 @@
 # RUN
+# SOURCE-ONLY
 # Lower folders of compiler/ must not include files of higher ones. libdol's reader of times is the
 # compiler's as well.
 set -u

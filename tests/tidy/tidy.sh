@@ -1,4 +1,5 @@
 # RUN
+# SOURCE-ONLY
 # Checks the rules of style in CONTRIBUTING.md that a program can check.
 set -u
 cd "$srcdir" || exit 2

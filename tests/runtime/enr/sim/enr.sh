@@ -33,7 +33,10 @@ if [ -f "$builddir/.libs/libnode.a" ]; then
     engine="$engine $(sed -n 's/^NODE_LIBS = //p' "$builddir/Makefile")"
     enr gateway --help >/dev/null && engine="$engine -lcurl"
 fi
-for level in -O0 -O2; do
+# The default build uses -O2 already, and compiling the node with it takes about a minute.
+levels=-O0
+[ "${DOLC_TEST_SLOW:-no}" = no ] || levels="-O0 -O2"
+for level in $levels; do
     # shellcheck disable=SC2086
     ${CC:-cc} $flags $level -o "$scratch/enr$level" "$builddir/enr.gen/node/node.c" $others \
         $engine $libs "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
