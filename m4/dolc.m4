@@ -76,8 +76,6 @@ AS_IF([test -z "$why_no_consensus"],
        AC_MSG_RESULT([$have_consensus])])
 AS_IF([test "$with_consensus$have_consensus" = yesno],
       [AC_MSG_ERROR([the consensus engine can't be built$why_no_consensus])])
-AS_IF([test "$have_consensus" = yes],
-      [AC_DEFINE([HAVE_CONSENSUS], [1], [The consensus engine is built])])
 AM_CONDITIONAL([CONSENSUS], [test "$have_consensus" = yes])
 ])
 
