@@ -1,13 +1,13 @@
-/* Measures how long specs/routing takes to decide who answers a request: for each strategy, with 64
+/* Measures how long specs/gateway takes to decide who answers a request: for each strategy, with 64
    and with 1,024 machines of which some are busy, the median of many decisions. */
-#include <routing/balancer.h> /* generated */
+#include <gateway/balancer.h> /* generated */
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-enum { CEILING = 1024, ROUNDS = 2000 };
+enum { MAX_PROVIDERS = 1024, ROUNDS = 2000 };
 
 typedef struct Asking {
     gateway_balancer_RoutingInput question;
@@ -55,9 +55,9 @@ int main(void)
 {
     static const char *const names[] = {"RoundRobin", "LeastLoaded", "LatencyAware",
                                         "ModelAffinity"};
-    static gateway_balancer_Provider providers[CEILING];
+    static gateway_balancer_Provider providers[MAX_PROVIDERS];
     dol_Context *ctx = dol_context_new(NULL);
-    for (uint32_t i = 0; i < CEILING; i++)
+    for (uint32_t i = 0; i < MAX_PROVIDERS; i++)
         providers[i] =
             (gateway_balancer_Provider){.name = dol_str("machine"),
                                         .slots = 4,
@@ -73,7 +73,7 @@ int main(void)
         asking.question.providers.data = providers;
         asking.question.providers.len = 64;
         double few = median(ctx, &asking);
-        asking.question.providers.len = CEILING;
+        asking.question.providers.len = MAX_PROVIDERS;
         printf("  %-16s%12.2f%12.2f\n", names[s], few, median(ctx, &asking));
     }
     dol_context_free(ctx);

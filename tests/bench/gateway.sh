@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures how long a decision of specs/routing takes, and what a proxy adds to a request: enr gateway, nginx as a plain proxy, and LiteLLM's proxy, in
+# Measures how long a decision of specs/gateway takes, and what a proxy adds to a request: enr gateway, nginx as a plain proxy, and LiteLLM's proxy, in
 # front of the same provider, which answers at once (nginx with a fixed text). Needs nginx and wrk.
 # LiteLLM is left out unless BENCH_LITELLM names a folder into which pip has installed litellm[proxy].
 #   BENCH_SECONDS=5
@@ -14,7 +14,7 @@ trap 'for pid in $pids; do kill "$pid" 2>/dev/null || :; done; wait; rm -rf "$wo
 
 "$build/dolc" compile "$src/specs/gateway/balancer.dol" -I "$src/specs" --target c --single-file -o "$work/c"
 gcc -std=gnu11 -O2 -ffp-contract=off -I"$work/c" -I"$src/runtime" "$src/tests/bench/decide.c" \
-    "$work/c/routing/choice.c" "$src"/runtime/dol/*.c -lm -o "$work/decide"
+    "$work/c/gateway/balancer.c" "$src"/runtime/dol/*.c -lm -o "$work/decide"
 echo "who answers a request, µs with 64 and with 1,024 machines:"
 "$work/decide"
 

@@ -4,6 +4,7 @@
 # like the one that the page describes. They must succeed, and each must fail when the mistake that
 # it looks for occurs.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL="$scratch/gitconfig"
 unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE 2>/dev/null || :
 rm -rf "$scratch/origin" "$scratch/tree" "$scratch/before" "$scratch/blocks" "$scratch/gitconfig"
@@ -18,7 +19,7 @@ awk -v dir="$scratch/blocks" '
 sed -n 's/^`\(git worktree .*\)`\.$/\1/p' "$srcdir/docs/dol/how-to/ci.md" >"$scratch/blocks/compare.sh"
 
 cd "$scratch/tree" || exit 2
-cp -r "$srcdir/specs/enr" specs
+copy_enr_corpus specs || exit 2
 awk '/^\/\/ file: shop.dol/ { on = 1; next } /^```/ { on = 0 } on { print }' "$srcdir/docs/dol/how-to/ci.md" >specs/shop.dol
 echo '{"id": 1, "price": 30, "paid": 10}' >data/orders.jsonl
 dolc eval specs -e 'config_for(Leaf, "node.key", RegionId { value: 1 })' >config.json

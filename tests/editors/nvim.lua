@@ -203,7 +203,7 @@ local function file_type()
 end
 
 local function indentation()
-  for _, name in ipairs { 'core.dol', 'septal.dol', 'types.dol', 'ledger.dol', 'market.dol', 'nexus.dol', 'revival.dol' } do
+  for _, name in ipairs { 'core.dol', 'septal.dol', 'types.dol', '../ledger/ledger.dol', 'market.dol', 'nexus.dol', 'revival.dol' } do
     open(name)
     local before = vim.api.nvim_buf_get_lines(0, 0, -1, false)
     vim.cmd('silent normal! gg=G')

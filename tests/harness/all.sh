@@ -59,10 +59,10 @@ valgrind_units() {
     for program in "$@"; do
         under_valgrind "./$program" || return 1
     done
-    under_valgrind ./dolc --help && under_valgrind ./dolc check "$src/specs/enr" &&
+    under_valgrind ./dolc --help && under_valgrind ./dolc check "$src/specs" &&
         under_valgrind ./dolc fmt --check "$src/specs" "$src/stdlib" &&
-        under_valgrind ./dolc run "$src/specs/demo.dol" --call demo.report --raw &&
-        under_valgrind ./dolc compile "$src/specs/enr" --target c -o "$work/c"
+        under_valgrind ./dolc run -I "$src/specs" "$src/specs/demo.dol" --call demo.report --raw &&
+        under_valgrind ./dolc compile "$src/specs" --target c -o "$work/c"
 }
 
 in_subshell() { ("$@"); }

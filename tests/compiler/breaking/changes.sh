@@ -15,5 +15,5 @@ dolc breaking old.dol 2>err; [ $? -eq 2 ] && grep -q 'needs two' err && echo "ok
     echo "not ok one is too few"
 dolc breaking old.dol missing.dol 2>err; [ $? -eq 2 ] && grep -q 'missing.dol' err &&
     echo "ok a file that is not there" || echo "not ok a file that is not there"
-dolc breaking "$srcdir/specs/enr" "$srcdir/specs/enr" && echo "ok ENR breaks nothing of ENR" ||
+dolc breaking "$srcdir/specs" "$srcdir/specs" && echo "ok ENR breaks nothing of ENR" ||
     echo "not ok ENR breaks nothing of ENR"

@@ -2,6 +2,7 @@
 # NEEDS: python3
 # Functions that may trap must be documented as such.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 compare() { # name, files...
     name=$1
     shift
@@ -11,8 +12,8 @@ compare() { # name, files...
         grep -vxE 'lists\.looks|text\.measure')
     if [ -z "$found" ]; then echo "ok $name"; else echo "$found"; echo "not ok $name"; fi
 }
-compare enr "$srcdir/specs/enr"
-compare cases "$srcdir/specs/enr" "$srcdir/tests/specs/enr/cases.dol"
+compare enr $enr_corpus
+compare cases $enr_corpus "$srcdir/tests/specs/enr/cases.dol"
 for name in depth detours flow laws lists maps numbers text; do
     compare "$name" "$srcdir/tests/compiler/run/$name.dol"
 done

@@ -3,6 +3,7 @@
 # Makes pages for specs/enr with the standard library, and for a module with every construct. They
 # must be well-formed and have no dead links.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 cd "$scratch" || exit 2
 made() { # name, arguments...
     name=$1
@@ -18,14 +19,14 @@ made() { # name, arguments...
         echo "not ok $name: $(cat out)"
     fi
 }
-made enr "$srcdir/specs/enr" --imports
+made enr $enr_corpus --imports
 made std "$srcdir/stdlib"
 made show "$srcdir/tests/compiler/doc/showcase" --private
 [ "$(grep -o '^[0-9]*' <out)" -ge 3 ] && echo "ok pages were looked at" || echo "not ok pages were looked at"
 
 # In Markdown, every link to a page or to a place in a page must have a target.
 for name in enr show; do
-    case $name in enr) from="$srcdir/specs/enr --imports" ;; show) from="$srcdir/tests/compiler/doc/showcase" ;; esac
+    case $name in enr) from="$enr_corpus --imports" ;; show) from="$srcdir/tests/compiler/doc/showcase" ;; esac
     dolc doc $from -Wno-tautology --pages markdown -o "md-$name" 2>err || echo "not ok md-$name: $(cat err)"
     python3 - "md-$name" <<'LINKS' && echo "ok links of md-$name" || echo "not ok links of md-$name"
 import os, re, sys

@@ -9,7 +9,7 @@ cd "$scratch/tree" || exit 2
 
 # Conditions and signatures are part of a program as text that people see, so they are left out.
 meaning() {
-    dolc dump --stage hir specs/enr | sed 's/ conjunct "[^"]*"//; s/^ *signature .*//'
+    dolc dump --stage hir specs | sed 's/ conjunct "[^"]*"//; s/^ *signature .*//'
 }
 same() { # name, two files
     cmp -s "$2" "$3" && echo "ok $1" || {

@@ -1,4 +1,4 @@
-"""Calls every method of the server on specs/enr, and prints the answers.
+"""Calls every method of the server on specs/enr and the ledger, and prints the answers.
 usage: methods.py SOURCES WORK"""
 import pathlib
 import shutil
@@ -11,6 +11,8 @@ source, work = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
 shutil.rmtree(work, ignore_errors=True)
 root = work / "enr"
 shutil.copytree(source / "specs" / "enr", root)
+for name in "ledger", "machine", "inter_region", "exchange", "split_merge", "redistribution":
+    shutil.copy(source / "specs" / "ledger" / (name + ".dol"), root)
 client = Client(["dolc", "lsp", "--stdlib", str(source / "stdlib")])
 legend = client.start(root)["capabilities"]["semanticTokensProvider"]["legend"]
 texts = {uri_of(p): p.read_text(encoding="utf-8") for p in sorted(root.glob("*.dol"))}
@@ -71,7 +73,7 @@ for marked in ("gene Cre‸dits", "fun pa‸rt(", "has am‸ount", "const MIL‸
                "use enr.ty‸pes"):
     ask("textDocument/hover", "core.dol", marked)
 ask("textDocument/hover", "accounts.dol", "gene Acc‸ount ")
-ask("textDocument/hover", "ledger.dol", "system ‸")
+ask("textDocument/hover", "machine.dol", "system ‸")
 ask("textDocument/hover", "core.dol", "the ledger's mi‸nt")
 for marked in ("this.amo‸unt ==", "has from: Account‸Id", "enr.ty‸pes"):
     ask("textDocument/definition", "core.dol", marked)

@@ -186,7 +186,9 @@ def main():
     dolc, spec_dir, scratch, n = sys.argv[1:4] + [int(sys.argv[4])]
     rng = random.Random(int(sys.argv[5]) if len(sys.argv) > 5 else 1)
     files = {f: open(os.path.join(spec_dir, f), encoding="utf-8").read()
-             for f in sorted(os.listdir(spec_dir)) if f.endswith(".dol")}
+             for f in sorted(os.path.relpath(os.path.join(directory, name), spec_dir)
+                             for directory, _, names in os.walk(spec_dir) for name in names)
+             if f.endswith(".dol")}
     mutator = specs.Mutator(files, rng)
     measure = Measure(Copy(dolc, scratch, files), mutator)
     six, more = mutator.six(), [mutator.brace_doubled, mutator.keyword_misspelt]

@@ -5,10 +5,11 @@
 # 95% must be reported within two lines, with at most 0.3 follow-on errors on average. Nine of ten
 # errors in one file must be reported. A fix that is marked certain must not make a file worse.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 n=120
 [ "${DOLC_TEST_SLOW:-no}" = yes ] && n=1000
-mkdir -p "$scratch/copy"
-if PYTHONDONTWRITEBYTECODE=1 python3 "$srcdir/tests/compiler/mutate/measure.py" dolc "$srcdir/specs/enr" \
+copy_enr_corpus "$scratch/specs" && copy_enr_corpus "$scratch/copy" || exit 2
+if PYTHONDONTWRITEBYTECODE=1 python3 "$srcdir/tests/compiler/mutate/measure.py" dolc "$scratch/specs" \
     "$scratch/copy" "$n" 1 >"$scratch/report" 2>&1; then
     echo "ok planted faults are found"
     sed -n '/^fault  /,$p' "$scratch/report"

@@ -3,8 +3,9 @@
 # NEEDS: python3 z3
 # The verdicts on the constraints in specs/, stdlib/ and docs/ must match the results of manual
 # review (shipped.txt).
+. "$srcdir/tests/harness/enr.inc"
 cd "$srcdir" || exit 2
-dolc prove --all -I specs specs/enr specs/routing specs/mesh/picture.dol stdlib/prelude.dol \
+dolc prove --all $enr_corpus specs/gateway specs/scheduler specs/node/status.dol stdlib/prelude.dol \
     docs/examples/shop >"$scratch/answer" 2>/dev/null
 # Selects the documentation examples that are complete modules with constraints.
 for page in $(find docs -name '*.md' ! -path 'docs/diagnostics/*' | LC_ALL=C sort); do

@@ -2,12 +2,15 @@
 # The tests of specs/enr notice at least 95 of 100 small changes, of 500 that a fixed seed selects. They are
 # the tests of this folder in DOL, and the tables with known answers as tests.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 cd "$srcdir" || exit 2
-python3 - "$scratch/table.dol" <<'PY' || exit 1
-import glob, json, re, sys
+# Relative paths, because `equivalent` and the report name files that way.
+files=$(for file in $enr_files; do find "specs/$file" -name '*.dol'; done | sort)
+python3 - "$scratch/table.dol" $files <<'PY' || exit 1
+import json, re, sys
 
 modules = [re.search(r'^module (\S+)', open(path).read(), re.M).group(1)
-           for path in sorted(glob.glob('specs/enr/*.dol')) + ['tests/specs/enr/cases.dol']]
+           for path in sys.argv[2:] + ['tests/specs/enr/cases.dol']]
 lines = ['module enr.table', ''] + ['use %s.*' % name for name in modules] + ['']
 for name in 'behaviour', 'vectors':
     for row in open('tests/specs/enr/%s.tsv' % name):
@@ -25,8 +28,8 @@ for name in 'behaviour', 'vectors':
 open(sys.argv[1], 'w').write('\n'.join(lines))
 PY
 
-dolc test --written --host tests/specs/enr/hosted.json --mutate 500 --change specs/enr specs/enr \
-    tests/specs/enr/*.dol "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
+dolc test --written --host tests/specs/enr/hosted.json --mutate 500 $(printf -- '--change %s ' $files) \
+    -I specs $files tests/specs/enr/*.dol "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
 [ $? -eq 0 ] && echo "ok all tests pass" || echo "not ok a test fails"
 
 python3 - "$scratch/out" "$scratch/err" <<'PY'

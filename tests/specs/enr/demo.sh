@@ -5,13 +5,14 @@
 # exactly the lines that depend on it must change, and their new values must follow from the
 # formula.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 work=$DOLC_TEST_WORK/demo.$$
 mkdir -p "$work"
 demo() {
-    dolc run "$1" --call demo.report --raw
+    dolc run -I "$1" "$1/demo.dol" --call demo.report --raw
 }
 
-demo "$srcdir/specs/enr" >"$work/lines" || exit 1
+demo "$srcdir/specs" >"$work/lines" || exit 1
 if [ "${DOLC_TEST_BLESS:-no}" = yes ]; then
     cp "$work/lines" "$srcdir/tests/specs/enr/demo.txt"
 fi
@@ -20,11 +21,10 @@ diff -u "$srcdir/tests/specs/enr/demo.txt" "$work/lines" || exit 1
 # Arguments: file, sed expression, and the lines that must change (diff -U0 without its headers).
 changes() {
     rm -rf "$work/specs"
-    cp -R "$srcdir/specs/enr" "$work/specs"
-    chmod -R u+w "$work/specs"
-    sed -i.orig "$2" "$work/specs/$1"
-    rm "$work/specs/$1.orig"
-    if cmp -s "$work/specs/$1" "$srcdir/specs/enr/$1"; then
+    copy_enr_corpus "$work/specs"
+    sed -i.orig "$2" "$work/specs/enr/$1"
+    rm "$work/specs/enr/$1.orig"
+    if cmp -s "$work/specs/enr/$1" "$srcdir/specs/enr/$1"; then
         echo "not ok demo: $2 changes nothing in $1"
         return
     fi

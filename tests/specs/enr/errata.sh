@@ -4,7 +4,7 @@
 # in the tables, and the laws, constraints, genes, functions and files of the specifications.
 set -u
 errata=$srcdir/docs/errata.md
-cat "$srcdir"/specs/enr/*.dol "$srcdir"/stdlib/*.dol >"$scratch/specs"
+cat "$srcdir"/specs/*.dol "$srcdir"/specs/*/*.dol "$srcdir"/stdlib/*.dol >"$scratch/specs"
 cut -f 1 "$srcdir"/tests/specs/enr/*.tsv "$srcdir"/tests/stdlib/*.tsv >"$scratch/ids"
 
 awk -F ' [|] ' '/^\| [0-9]+ \|/ { sub(/^\| /, "", $1); print $1 }' "$errata" | sort -n >"$scratch/numbers"
@@ -25,8 +25,8 @@ missing=0
 while read -r number kind word; do
     case $word in
     *.dol | *.txt | *.tsv | *.md)
-        for folder in specs/enr tests/specs/enr stdlib . docs; do
-            [ -f "$srcdir/$folder/$word" ] && continue 2
+        for directory in specs/enr specs/ledger specs/chaos specs/node specs tests/specs/enr stdlib . docs; do
+            [ -f "$srcdir/$directory/$word" ] && continue 2
         done
         ;;
     'dolc '*) continue ;;

@@ -5,7 +5,8 @@ set -u
 runs=20 races=1000
 [ "${DOLC_TEST_SLOW:-no}" = no ] || { runs=1000 races=100000; }
 seed=${SEED:-1}
-files="$srcdir/specs/gateway/config.dol $srcdir/specs/scheduler/config.dol $srcdir/specs/routing $srcdir/tests/specs/routing/fleets.dol $srcdir/tests/specs/routing/faults.dol"
+files="-I $srcdir/specs $srcdir/specs/gateway $srcdir/specs/scheduler
+    $srcdir/tests/specs/routing/fleets.dol $srcdir/tests/specs/routing/faults.dol"
 optimize=-O2
 
 # compute EXPRESSION...: the values, one on a line, in $scratch/compiled

@@ -1,7 +1,7 @@
 # RUN
-# The rules of specs/routing in the situations of cases.dol. The answers are worked out by hand, or taken
-# from the documents ("doc").
+# Tests specs/gateway and specs/scheduler with the fixtures of cases.dol. The expected values are
+# calculated by hand or taken from the source documents ("doc").
 set -u
 . "$srcdir/tests/harness/values.sh"
-values "$srcdir/tests/specs/routing/values.tsv" routing "$srcdir/specs/gateway/config.dol" "$srcdir/specs/scheduler/config.dol" \
-    "$srcdir/specs/routing" "$srcdir/tests/specs/routing/cases.dol"
+values "$srcdir/tests/specs/routing/values.tsv" routing -I "$srcdir/specs" \
+    "$srcdir/specs/gateway" "$srcdir/specs/scheduler" "$srcdir/tests/specs/routing/cases.dol"

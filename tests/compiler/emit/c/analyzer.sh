@@ -5,7 +5,8 @@
 # library and every construct of HIR. (At -O2, gcc 12 wrongly reports results of calls as
 # uninitialised in long chains of inlined calls.)
 set -u
-dolc compile "$srcdir/specs/enr" --target c -o "$scratch/enr" || exit 1
+. "$srcdir/tests/harness/enr.inc"
+dolc compile $enr_corpus --target c -o "$scratch/enr" || exit 1
 dolc compile "$srcdir/tests/compiler/emit/c/kitchen.hir" --target c -o "$scratch/kitchen" || exit 1
 analyze() { # name, options and files...
     name=$1

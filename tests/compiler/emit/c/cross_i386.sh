@@ -4,10 +4,11 @@
 # Tests 32-bit pointers. The vectors of ENR, the values of the standard library and the run tests
 # must cross-compile without a warning, and give the same results under emulation as the evaluator.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/targets.sh"
 cross_compiler="i386 i686-linux-gnu-gcc -msse2 -mfpmath=sse" emulator="qemu-i386"
-targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
     "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

@@ -5,10 +5,11 @@
 # tests must cross-compile without a warning, and give the same results under emulation as the
 # evaluator.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/targets.sh"
 cross_compiler="s390x s390x-linux-gnu-gcc -fexcess-precision=fast" emulator="qemu-s390x"
-targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
     "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

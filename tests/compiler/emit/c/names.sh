@@ -2,6 +2,7 @@
 # Tests names that C, C++, macros or libc reserve, and declarations that would have the same C name.
 # The output must be the same every time, and files whose content is the same must not be rewritten.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 here=$srcdir/tests/compiler/emit/c
 . "$srcdir/tests/harness/targets.sh"
 work=$scratch prefix=names
@@ -153,8 +154,8 @@ while read -r name command; do
 done <"$scratch/compilers"
 
 # --- the same output from another directory
-cp -R "$srcdir/specs/enr" "$scratch/enr" && chmod -R u+w "$scratch/enr"
-dolc compile "$srcdir/specs/enr" --target c -o "$scratch/first" || exit 1
+copy_enr_corpus "$scratch/enr" && copy_enr_corpus "$scratch/elsewhere/specs" || exit 2
+dolc compile "$scratch/elsewhere/specs" --target c -o "$scratch/first" || exit 1
 (cd "$scratch" && dolc compile enr --target c -o second) || exit 1
 check "deterministic" diff -r "$scratch/first" "$scratch/second"
 
@@ -165,11 +166,11 @@ check "-MD names outputs and inputs" awk '/signal_[.]c:/ { out = 1 } out && /sig
 
 # --- a new field in one module changes only the files of that module
 sed 's/^    has role: NodeRole$/&\n    has nickname: String = "none"/' "$srcdir/specs/node/config.dol" \
-    >"$scratch/enr/config.dol"
+    >"$scratch/enr/node/config.dol"
 find "$scratch/second" -type f -exec touch -d '2001-01-01' {} +
 dolc compile "$scratch/enr" --target c -o "$scratch/second" || exit 1
 changed=$(cd "$scratch/second" && find . -type f -newermt '2002-01-01' | sort | tr '\n' ' ')
-check "one field changes one module: $changed" [ "$changed" = "./enr/config.c ./enr/config.h " ]
+check "one field changes one module: $changed" [ "$changed" = "./node/config.c ./node/config.h " ]
 
 # --- a program in one file has the name of the module that was given first
 for first in derived signal; do

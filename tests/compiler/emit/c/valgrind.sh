@@ -4,14 +4,15 @@
 # Runs tests under valgrind, which must find no invalid access, no use of uninitialised memory and
 # no leak.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/targets.sh"
 tab=$(printf '\t')
 cross_compiler="valgrind gcc -g"
 emulator="valgrind -q --error-exitcode=99 --leak-check=full --show-leak-kinds=all"
 static=
 except="^numbers.single$tab" # valgrind rounds from 64 bits to a Float32 twice
-targets "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" \
+targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
+targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
     "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

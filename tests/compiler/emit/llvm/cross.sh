@@ -5,6 +5,7 @@
 # Runs cross-compiled native code under emulation. The run tests, the ENR test vectors and the
 # standard library's values must produce the same results as in the evaluator.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/targets.sh"
 reason=$(native_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
@@ -61,8 +62,8 @@ expressions() { # TABLE NAME FILE...: the expressions of a table (see values.sh)
     everywhere "$name" "$scratch/calls" "$@"
 }
 
-expressions "$srcdir/tests/specs/enr/vectors.tsv" vectors "$srcdir/specs/enr"
-expressions "$srcdir/tests/specs/enr/behaviour.tsv" behaviour "$srcdir/specs/enr" "$srcdir/tests/specs/enr/cases.dol"
+expressions "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
+expressions "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus "$srcdir/tests/specs/enr/cases.dol"
 expressions "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 for file in "$srcdir"/tests/compiler/run/*.dol; do
     calls_in "$file" >"$scratch/calls"

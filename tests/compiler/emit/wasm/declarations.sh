@@ -4,6 +4,7 @@
 # The output of --emit dts must compile with `tsc --strict`, and wrong uses of it must be errors
 # (declarations/use.ts).
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/wasm.sh"
 reason=$(wasm_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
@@ -17,7 +18,7 @@ strictly() { # FILE...
         --target es2022 --module nodenext --moduleResolution nodenext --lib es2022,dom "$@"
 }
 dolc compile "$srcdir/tests/compiler/emit/wasm/shop.dol" --target wasm -O0 --emit js,dts -o shop.wasm || exit 1
-dolc compile "$srcdir/specs/enr" --target wasm -O0 --emit js,dts -o enr/enr.wasm || exit 1
+dolc compile $enr_corpus --target wasm -O0 --emit js,dts -o enr/enr.wasm || exit 1
 dolc compile "$srcdir/tests/compiler/emit/wasm/odd.dol" "$srcdir/tests/compiler/emit/wasm/odd_free.dol" --target wasm -O0 \
     --emit js,dts -o odd/odd.wasm || exit 1
 sed -i 's/"private"/"type": "module", "private"/' package.json

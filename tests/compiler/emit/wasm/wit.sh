@@ -4,11 +4,12 @@
 # wasm-tools must accept the output of --emit wit (cargo install wasm-tools --version 1.219.1
 # --locked).
 set -u
+. "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/wasm.sh"
 reason=$(wasm_missing)
 [ -z "$reason" ] || { echo "$reason"; exit 77; }
 dolc compile "$srcdir/tests/compiler/emit/wasm/shop.dol" --target wasm -O0 --emit wit -o "$scratch/shop.wasm" &&
-    dolc compile "$srcdir/specs/enr" --target wasm -O0 --emit wit -o "$scratch/enr.wasm" || exit 1
+    dolc compile $enr_corpus --target wasm -O0 --emit wit -o "$scratch/enr.wasm" || exit 1
 for name in shop enr; do
     wasm-tools component wit "$scratch/$name.wit" >"$scratch/$name.read" && echo "ok $name.wit" ||
         echo "not ok $name.wit"

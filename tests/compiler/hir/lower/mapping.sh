@@ -3,6 +3,7 @@
 # Tests the rows of the document's section 10.1, "DOL to HIR translation". The document names the
 # nodes of another compiler, and the right column contains their counterparts here.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 cd "$srcdir/tests/compiler/hir/lower" || exit 2
 dolc dump --stage hir --after layout mapping.dol >"$scratch/hir" || exit 1
 
@@ -34,13 +35,14 @@ row 'if' '                if (event.credits.amount > 0u64) {'
 row 'else' '                } else {'
 row 'sentence' '    sentence "enr.core.Event: event is logged"'
 
-# Each constraint and each condition of a field in specs/enr becomes a check, and nothing else does.
+# Each constraint and each condition of a field in the specs becomes a check, and nothing else does.
+copy_enr_corpus "$scratch/specs" || exit 2
 awk '/^module / { module = $2 } /^gene / { gene = $2 }
     /^    constraint / { print $2 " of " module "." gene }
     /^    has .* where / { sub(":", "", $2); print $2 " of " module "." gene }' \
-    "$srcdir"/specs/enr/*.dol | sort >"$scratch/written"
-dolc dump --stage hir -I "$srcdir/specs" "$srcdir"/specs/enr/*.dol |
-    sed -nE 's/^constraint ([^ ]+ of enr\.[^ ]+) \[.*holds @.*/\1/p' | sort >"$scratch/checks"
+    "$scratch"/specs/*.dol "$scratch"/specs/*/*.dol | sort >"$scratch/written"
+dolc dump --stage hir "$scratch/specs" |
+    sed -nE 's/^constraint ([^ ]+ of (enr|ledger|chaos|node|gateway|scheduler|demo)\.[^ ]+) \[.*holds @.*/\1/p' | sort >"$scratch/checks"
 if [ -s "$scratch/written" ] && diff "$scratch/written" "$scratch/checks"; then
     echo "ok no constraint is lost"
 else
