@@ -1,4 +1,4 @@
-/* enr-demo: the demonstration of specs/enr, compiled to C. `make enr-demo` builds it. */
+/* enr-demo: specs/demo.dol, compiled to C. `make enr-demo` builds it. */
 #include <demo.h>
 
 #include <stdio.h>
