@@ -1,6 +1,6 @@
 #!/bin/sh
 # RUN
-# Tests the ENR specifications in the situations of cases.dol. The expected results were worked out
+# Tests the ENR specifications with the fixtures of cases.dol. The expected results are calculated
 # by hand.
 set -u
 . "$srcdir/tests/harness/enr.inc"

@@ -1,6 +1,6 @@
 # RUN
-# The tests of specs/enr notice at least 95 of 100 small changes, of 500 that a fixed seed selects. They are
-# the tests of this folder in DOL, and the tables with known answers as tests.
+# Mutation test: the DOL tests in this directory, together with the rows of its tables, must kill at
+# least 95% of 500 mutants, which are sampled with a fixed seed.
 set -u
 . "$srcdir/tests/harness/enr.inc"
 cd "$srcdir" || exit 2

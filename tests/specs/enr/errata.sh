@@ -44,7 +44,7 @@ while read -r number kind word; do
 done <"$scratch/words"
 [ "$missing" -eq 0 ] || exit 1
 
-# The table of what finds the faults has every number once, and those that a test shows are in it.
+# The "Found by" table must list every number once, and agree with the tests that it names.
 awk -F ' [|] ' '/^\| Found by/ { on = 1; next } on && !/^\|/ { exit } on && /[0-9]/ {
     sub(/ \|$/, "", $2)
     n = split($2, parts, ", ")

@@ -1,6 +1,6 @@
 #!/bin/sh
 # RUN
-# Tests the systems that make decisions, with a host that gives the same answer to every question.
+# Tests the systems that make decisions, with constant responses from the host functions.
 # managers.txt contains the expected decisions, and the commands that the systems send to the
 # ledger.
 set -u
@@ -14,7 +14,7 @@ call() { # FUNCTION ARGUMENTS [--host NAME=JSON]...
     echo
 }
 
-# The host's information about a node: its answer to a ping, and when it was last heard.
+# The host's information about a node: the result of a ping, and when it was last heard from.
 seen() {
     set -- "$1" "$2" \
         --host "enr.septal.ping_node=$1" \
@@ -30,7 +30,7 @@ call_with() {
     call "$function" "$given" "$@"
 }
 
-# The things that a dead node leaves behind: its role, reservations and items.
+# The estate of a failed node: its role, reservations and items.
 left() {
     witness='"last_heard":{"ms":0}}'
     set -- --host "enr.revival.estate_of={\"node\":\"ada\",\"role\":\"$1\",\"frozen\":{\"amount\":500},\
@@ -62,8 +62,8 @@ shared() {
         '{"key":"k1","has_replicas":true,"deposit":{"amount":30}},
          {"key":"k2","has_replicas":false,"deposit":{"amount":40}}'
     function=welcomed given='[]' && left Leaf '' ''
-    function=last_redistribution given='[3599999]' && shared
-    function=last_redistribution given='[3600000]' && shared
+    function=redistributed given='[3599999]' && shared
+    function=redistributed given='[3600000]' && shared
 } >"$scratch/found"
 
 if [ "${DOLC_TEST_BLESS:-no}" = yes ]; then

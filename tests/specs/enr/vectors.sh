@@ -1,7 +1,7 @@
 #!/bin/sh
 # RUN
-# Tests the numbers of the ENR specifications. Every expression of vectors.tsv must have the value
-# beside it. Where the listing in the architecture document gives another value, that one is wrong.
+# Tests the numbers of the ENR specifications. Every expression of vectors.tsv must evaluate to
+# its expected value. The "document" column has the wrong value from the architecture document.
 set -u
 . "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/values.sh"

@@ -1,5 +1,6 @@
 # RUN
-# The simulated fleets of fleets.dol and faults.dol keep their promises. `make check-all` makes the full number of runs.
+# Checks the statistics of the simulations in fleets.dol and faults.dol. `make check-all` performs
+# the full number of runs.
 set -u
 . "$srcdir/tests/harness/values.sh"
 runs=20 races=1000
@@ -9,7 +10,7 @@ files="-I $srcdir/specs $srcdir/specs/gateway $srcdir/specs/scheduler
     $srcdir/tests/specs/routing/fleets.dol $srcdir/tests/specs/routing/faults.dol"
 optimize=-O2
 
-# compute EXPRESSION...: the values, one on a line, in $scratch/compiled
+# compute EXPRESSION...: writes one value per line to $scratch/compiled
 compute() {
     for expression in "$@"; do
         shift
@@ -25,7 +26,7 @@ compute "completion($runs, 0.5, $seed)" "completion($runs, 0.7, $seed)" "complet
     "estimate_error(1000, $seed)" "jobs($runs, 0.3, $seed)" "writes($runs, $seed)" \
     "inference($runs, 1.0, $seed)" "served($runs, $seed)" "fanned($runs, $seed)"
 
-# holds NAME LINE CONDITION: over the numbers $1, $2, … of that line
+# holds NAME LINE CONDITION: checks an awk condition on the numbers $1, $2, … of that output line
 holds() {
     line=$(sed -n "$2p" "$scratch/compiled")
     if echo "$line" | tr -c '0-9.\n' ' ' | awk -v runs="$runs" "{ exit !($3) }"; then
@@ -35,25 +36,25 @@ holds() {
     fi
 }
 for load in 50 70 90; do
-    holds "at $load % load, least loaded is at most 20 % above who knows all lengths" \
+    holds "at $load % load, least loaded is at most 20 % slower than shortest job first" \
         $((load / 20 - 1)) '$1 >= 0.99 && $1 <= 1.2'
 done
-holds "taking turns gives each its share" 4 '$1 <= 1.0001'
-holds "least loaded gives nobody more than twice his share" 5 '$1 > 1 && $1 <= 2'
-holds "latency aware gives nobody more than twice his share" 6 '$1 > 1 && $1 <= 2'
+holds "round robin gives each machine its share" 4 '$1 <= 1.0001'
+holds "least loaded gives no machine more than twice its share" 5 '$1 > 1 && $1 <= 2'
+holds "latency aware gives no machine more than twice its share" 6 '$1 > 1 && $1 <= 2'
 holds "with 30 % loss a machine is found within 250 ms" 7 '$1 == 0 && $2 >= 0.95 * runs'
 holds "50 callers at once fill the machines" 8 '$1 == 0 && $2 > 20 * runs && $2 <= 28 * runs'
-holds "a fault that comes again costs less" 9 '$1 > 0 && $3 < $1 && $2 <= $1'
+holds "a recurring failure affects fewer jobs" 9 '$1 > 0 && $3 < $1 && $2 <= $1'
 holds "the work of a singleton never counts twice" 10 '$1 > 0 && $2 == 0 && $3 > 0 && $4 == 0'
-holds "four deaths of five leave a service alive" 11 '$1 == 0 && $2 <= runs / 10'
+holds "a service survives the failure of four of five machines" 11 '$1 == 0 && $2 <= runs / 10'
 holds "model affinity finds the model in memory, and keeps the balance" 12 '$1 >= 0.375 * $2 && $3 <= 1.25'
-holds "taking turns finds it in one of eight cases" 13 '$1 >= 0.1 * $2 && $1 <= 0.15 * $2'
+holds "round robin finds the model loaded in one of eight cases" 13 '$1 >= 0.1 * $2 && $1 <= 0.15 * $2'
 holds "the expected time is right within 20 %" 14 '$1 <= 0.2'
 holds "a job runs on one machine at a time, and its result counts once" 15 \
     '$1 == 5 * runs && $2 == 0 && $3 == 0 && $4 + $5 == $1 && $6 == 0'
-holds "no copy writes after a later primary" 16 '$1 > 0 && $2 > 0 && $3 == 0'
+holds "no replica writes after a newer primary has written" 16 '$1 > 0 && $2 > 0 && $3 == 0'
 holds "models find nearly as much memory as in one big machine" 17 '$2 >= 0.95 * $3 && $2 < $1'
-holds "a death costs no request after 5 s, and a new machine gets work" 18 '$1 > 0 && $3 == 0 && $4 > 0'
-holds "what one machine cannot take goes from link to link" 19 \
+holds "no request fails later than 5 s after a crash, and a new machine gets work" 18 '$1 > 0 && $3 == 0 && $4 > 0'
+holds "excess jobs are forwarded between neighbors" 19 \
     '$1 == 20 * runs && $2 == 0 && $3 >= 5 * runs'
 cat "$scratch/compiled"
