@@ -148,7 +148,7 @@ static void take_stream(const uint8_t *data, size_t size)
     node_transport_received(&listener, other, 1, true, data + part, size - part);
     node_stream_close_all(&listener);
     uv_run(&loop, UV_RUN_DEFAULT);
-    if (uv_loop_close(&loop) != 0 || listener.strangers)
+    if (uv_loop_close(&loop) != 0 || listener.handshakes)
         abort();
 }
 

@@ -1,5 +1,6 @@
 #include "enr/common/bytes.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { PATH_ROOM = 4096 };
+enum { PATH_BYTES = 4096 };
 
 void *node_alloc(size_t count, size_t size)
 {
@@ -43,6 +44,7 @@ void node_bytes_free(node_Bytes *bytes)
 
 void node_bytes_consume(node_Bytes *bytes, size_t len)
 {
+    assert(len <= bytes->len);
     bytes->len -= len;
     if (bytes->len)
         memmove(bytes->data, bytes->data + len, bytes->len);
@@ -50,19 +52,21 @@ void node_bytes_consume(node_Bytes *bytes, size_t len)
 
 void node_store_le(uint8_t *to, uint64_t number, unsigned size)
 {
+    assert(size <= sizeof number);
     for (unsigned i = 0; i < size; i++)
         to[i] = (uint8_t)(number >> (8 * i));
 }
 
 uint64_t node_load_le(const uint8_t *from, unsigned size)
 {
+    assert(size <= sizeof(uint64_t));
     uint64_t number = 0;
     for (unsigned i = 0; i < size; i++)
         number |= (uint64_t)from[i] << (8 * i);
     return number;
 }
 
-bool node_read_file(const char *path, size_t most, node_Bytes *bytes)
+bool node_read_file(const char *path, size_t max_bytes, node_Bytes *bytes)
 {
     struct stat info;
     *bytes = (node_Bytes){0};
@@ -70,12 +74,12 @@ bool node_read_file(const char *path, size_t most, node_Bytes *bytes)
     if (file < 0)
         return false;
     bool good = fstat(file, &info) == 0;
-    if (good && (info.st_size < 0 || (uint64_t)info.st_size > most)) {
+    if (good && (info.st_size < 0 || (uint64_t)info.st_size > max_bytes)) {
         errno = EFBIG;
         good = false;
     }
     size_t size = good ? (size_t)info.st_size : 0;
-    bytes->data = node_alloc(size + 1, 1); /* the final 0 turns it into a C string */
+    bytes->data = node_alloc(size + 1, 1); /* the trailing NUL makes it a C string */
     bytes->cap = size + 1;
     while (good && bytes->len < size) {
         ssize_t n = read(file, bytes->data + bytes->len, size - bytes->len);
@@ -86,17 +90,17 @@ bool node_read_file(const char *path, size_t most, node_Bytes *bytes)
         else if (errno != EINTR)
             good = false;
     }
-    int why = errno;
+    int saved_errno = errno;
     close(file);
     if (!good)
         node_bytes_free(bytes);
-    errno = why;
+    errno = saved_errno;
     return good;
 }
 
 bool node_sync_directory(const char *path)
 {
-    char directory[PATH_ROOM];
+    char directory[PATH_BYTES];
     const char *slash = strrchr(path, '/');
     snprintf(directory, sizeof directory, "%.*s", slash ? (int)(slash - path + 1) : 1,
              slash ? path : ".");
@@ -109,13 +113,13 @@ bool node_sync_directory(const char *path)
 
 bool node_write_file(const char *path, const void *data, size_t len, unsigned mode)
 {
-    char fresh[PATH_ROOM];
+    char temporary[PATH_BYTES];
     const char *from = data;
-    if ((size_t)snprintf(fresh, sizeof fresh, "%s.new", path) >= sizeof fresh) {
+    if ((size_t)snprintf(temporary, sizeof temporary, "%s.new", path) >= sizeof temporary) {
         errno = ENAMETOOLONG;
         return false;
     }
-    int file = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, (mode_t)mode);
+    int file = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, (mode_t)mode);
     if (file < 0)
         return false;
     bool good = true;
@@ -126,11 +130,11 @@ bool node_write_file(const char *path, const void *data, size_t len, unsigned mo
         len -= n > 0 ? (size_t)n : 0;
     }
     good = good && fsync(file) == 0;
-    int why = errno;
+    int saved_errno = errno;
     close(file);
     if (!good) {
-        errno = why;
+        errno = saved_errno;
         return false;
     }
-    return rename(fresh, path) == 0 && node_sync_directory(path);
+    return rename(temporary, path) == 0 && node_sync_directory(path);
 }

@@ -9,22 +9,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAX_BYTES = 1 << 20, NESTING = 32 };
+enum { MAX_FILE_BYTES = 1 << 20, MAX_NESTING = 32 };
 
-/* The content of enr.toml, converted to JSON for libdol. Each value is on its own line, so that the
-   place of an error in the JSON leads back to its place in the file. */
-typedef struct Reading {
+/* The state of reading one file. The TOML is converted to JSON for libdol, with one value per line,
+   so that the line number of a JSON error identifies the value's position in enr.toml. */
+typedef struct Reader {
     const char *path;
-    node_Bytes text, json, places; /* places: for each line of json, its offset in text */
+    node_Bytes text, json, offsets; /* offsets: each JSON value's position in `text` */
     node_config_EnrConfig config;
     enr_types_NodeRecord record;
     dol_List_Violation violations;
     Arena *arena;
     const JsonValue *tree;
     bool good;
-} Reading;
+} Reader;
 
-static void complain(const Reading *r, uint32_t offset, const char *key, const char *why)
+static void report_error(const Reader *r, uint32_t offset, const char *key, const char *why)
 {
     unsigned line = 1;
     for (uint32_t i = 0; i < offset && i < r->text.len; i++)
@@ -34,12 +34,12 @@ static void complain(const Reading *r, uint32_t offset, const char *key, const c
 
 /* ---- JSON ---- */
 
-static void put(Reading *r, const char *text, size_t len)
+static void put(Reader *r, const char *text, size_t len)
 {
     node_bytes_append(&r->json, text, len);
 }
 
-static void put_string(Reading *r, const JsonValue *v)
+static void put_string(Reader *r, const JsonValue *v)
 {
     static const char hex[] = "0123456789abcdef";
     put(r, "\"", 1);
@@ -63,9 +63,9 @@ static const dol_Type *type_of_member(const dol_Type *type, const JsonValue *key
     return NULL;
 }
 
-static void put_value(Reading *r, const JsonValue *v, const dol_Type *type);
+static void put_value(Reader *r, const JsonValue *v, const dol_Type *type);
 
-static void put_members(Reading *r, const JsonValue *v, const dol_Type *type)
+static void put_members(Reader *r, const JsonValue *v, const dol_Type *type)
 {
     bool object = v->kind == JSON_OBJECT;
     put(r, object ? "{" : "[", 1);
@@ -78,14 +78,14 @@ static void put_members(Reading *r, const JsonValue *v, const dol_Type *type)
     put(r, object ? "}" : "]", 1);
 }
 
-/* Writes a value as JSON. `type` is NULL if it does not matter. */
-static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
+/* Appends a value as JSON. `type` is the expected DOL type, or NULL if unknown. */
+static void put_value(Reader *r, const JsonValue *v, const dol_Type *type)
 {
-    static const char *const words[] = {
+    static const char *const literals[] = {
         [JSON_NULL] = "null", [JSON_FALSE] = "false", [JSON_TRUE] = "true"};
     if (type && type->kind == DOL_KIND_OPTION)
         type = type->elem;
-    /* A plain 1000 stands for { amount = 1000 }. */
+    /* A bare number abbreviates a record with one field: 1000 means { amount = 1000 }. */
     bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD && type->count == 1;
     if (bare) {
         put(r, "{\"", 2);
@@ -93,11 +93,11 @@ static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
         put(r, "\":", 2);
     }
     put(r, "\n", 1);
-    node_bytes_append(&r->places, &v->offset, sizeof v->offset);
+    node_bytes_append(&r->offsets, &v->offset, sizeof v->offset);
     switch (v->kind) {
     case JSON_NULL:
     case JSON_FALSE:
-    case JSON_TRUE: put(r, words[v->kind], strlen(words[v->kind])); break;
+    case JSON_TRUE: put(r, literals[v->kind], strlen(literals[v->kind])); break;
     case JSON_NUMBER: put(r, v->text, v->len); break;
     case JSON_STRING: put_string(r, v); break;
     case JSON_ARRAY:
@@ -109,9 +109,9 @@ static void put_value(Reading *r, const JsonValue *v, const dol_Type *type)
 
 /* ---- reporting errors ---- */
 
-/* Returns the place of the value at a path such as "entropy.network_weight". If the file lacks it,
-   returns the place of the innermost value around it. */
-static uint32_t place_of(const Reading *r, dol_String path)
+/* Returns the file offset of the value at a key such as "entropy.network_weight". If the file does
+   not set that key, returns the offset of the innermost enclosing table. */
+static uint32_t offset_of(const Reader *r, dol_String path)
 {
     const JsonValue *v = r->tree;
     uint32_t offset = 0;
@@ -130,7 +130,7 @@ static uint32_t place_of(const Reading *r, dol_String path)
 
 static void read_value(dol_Context *ctx, void *data)
 {
-    Reading *r = data;
+    Reader *r = data;
     dol_String json = {(const char *)r->json.data, r->json.len};
     dol_json_read(ctx, &node_config_EnrConfig_type, json, &r->config);
     r->violations = dol_violations(ctx, &node_config_EnrConfig_type, &r->config);
@@ -138,12 +138,13 @@ static void read_value(dol_Context *ctx, void *data)
         const dol_Violation *v = &r->violations.data[i];
         char key[200], why[400];
         snprintf(key, sizeof key, "%.*s", (int)v->path.len, v->path.data);
-        int n = snprintf(why, sizeof why, "breaks the rule '%.*s': %.*s", (int)v->constraint.len,
-                         v->constraint.data, (int)v->conjunct.len, v->conjunct.data);
+        int n = snprintf(why, sizeof why, "violates the constraint '%.*s': %.*s",
+                         (int)v->constraint.len, v->constraint.data, (int)v->conjunct.len,
+                         v->conjunct.data);
         for (uint32_t k = 0; k < v->values.len && n > 0 && (size_t)n < sizeof why; k++)
-            n += snprintf(why + n, sizeof why - (size_t)n, "%s%.*s", k ? ", " : "; here ",
+            n += snprintf(why + n, sizeof why - (size_t)n, "%s%.*s", k ? ", " : "; with ",
                           (int)v->values.data[k].len, v->values.data[k].data);
-        complain(r, place_of(r, v->path), key, why);
+        report_error(r, offset_of(r, v->path), key, why);
     }
     r->good = r->violations.len == 0;
     if (r->good)
@@ -151,28 +152,29 @@ static void read_value(dol_Context *ctx, void *data)
                                             &(prelude_Timestamp){0});
 }
 
-/* Stores the path of the last member that begins before an offset, such as "node.region". */
-static void key_at(const Reading *r, uint32_t offset, char *key, size_t room)
+/* Stores the dotted key, such as "node.region", of the last setting that starts at or before
+   `offset`. */
+static void key_at(const Reader *r, uint32_t offset, char *key, size_t size)
 {
     const JsonValue *v = r->tree;
     size_t len = 0;
     *key = 0;
-    while (v && v->kind == JSON_OBJECT && len < room) {
+    while (v && v->kind == JSON_OBJECT && len < size) {
         const JsonValue *inner = NULL;
         for (uint32_t i = 0; i < v->len; i++)
             if (v->items[2 * i].offset <= offset &&
                 (!inner || v->items[2 * i].offset >= inner->offset))
                 inner = &v->items[2 * i];
         if (inner)
-            len += (size_t)snprintf(key + len, room - len, "%s%s", len ? "." : "", inner->text);
+            len += (size_t)snprintf(key + len, size - len, "%s%s", len ? "." : "", inner->text);
         v = inner ? inner + 1 : NULL;
         if (v && v->kind == JSON_OBJECT && inner->offset == offset)
             return;
     }
 }
 
-/* Reports an error of libdol. Its place in the JSON is translated into a place in the file. */
-static void explain(const Reading *r, const dol_Error *error)
+/* Reports a JSON decoding error at the corresponding line of enr.toml. */
+static void report_dol_error(const Reader *r, const dol_Error *error)
 {
     unsigned line = 0, column;
     int rest = 0;
@@ -180,10 +182,10 @@ static void explain(const Reading *r, const dol_Error *error)
     char why[400], key[200];
     snprintf(why, sizeof why, "%.*s", (int)error->message.len, error->message.data);
     if (sscanf(why, "line %u, column %u: %n", &line, &column, &rest) == 2 && line >= 2 &&
-        (line - 1) * sizeof offset <= r->places.len)
-        memcpy(&offset, r->places.data + (line - 2) * sizeof offset, sizeof offset);
+        (line - 1) * sizeof offset <= r->offsets.len)
+        memcpy(&offset, r->offsets.data + (line - 2) * sizeof offset, sizeof offset);
     key_at(r, offset, key, sizeof key);
-    complain(r, offset, key, why + rest);
+    report_error(r, offset, key, why + rest);
 }
 
 /* ---- renamed settings ---- */
@@ -221,7 +223,7 @@ static const char *new_name_of(const char *key)
 
 /* Reports each key under `v` that `type` does not have and that has a new name. `path` is the key
    of `v`, without array indices. Returns true if there was nothing to report. */
-static bool reject_renamed(const Reading *r, const JsonValue *v, const dol_Type *type,
+static bool reject_renamed(const Reader *r, const JsonValue *v, const dol_Type *type,
                            const char *path)
 {
     bool good = true;
@@ -238,7 +240,7 @@ static bool reject_renamed(const Reading *r, const JsonValue *v, const dol_Type 
             good &= reject_renamed(r, name + 1, member, key);
         } else if (new_name_of(key)) {
             snprintf(why, sizeof why, "this setting was renamed to '%s'", new_name_of(key));
-            complain(r, name->offset, key, why);
+            report_error(r, name->offset, key, why);
             good = false;
         }
     }
@@ -247,8 +249,8 @@ static bool reject_renamed(const Reading *r, const JsonValue *v, const dol_Type 
 
 /* ---- the settings ---- */
 
-/* The keys that a node uses, with all below them. The rest of node.config holds for a whole
-   network, whose nodes have to agree on it. */
+/* The keys and tables that enr.toml may set. The other settings of specs/node/config.dol must be
+   equal on all nodes, so a single node cannot override them. */
 static const char *const used[] = {"node",
                                    "septal",
                                    "gateway",
@@ -272,8 +274,8 @@ static bool is_used(const char *key)
     return false;
 }
 
-/* Reports the keys below a value that would have no effect. Returns whether there are none. */
-static bool refuse_unused(const Reading *r, const JsonValue *v, const char *path)
+/* Reports each key under `v` that is not listed in `used`. Returns true if there is none. */
+static bool reject_unused(const Reader *r, const JsonValue *v, const char *path)
 {
     char key[200];
     bool good = true;
@@ -283,29 +285,29 @@ static bool refuse_unused(const Reading *r, const JsonValue *v, const char *path
         if (is_used(key))
             continue;
         if (value->kind == JSON_OBJECT) {
-            good &= refuse_unused(r, value, key);
+            good &= reject_unused(r, value, key);
         } else {
-            complain(r, name->offset, key,
-                     "the network decides this, not a single node; remove it");
+            report_error(r, name->offset, key,
+                         "this setting is network-wide and cannot be set per node; remove it");
             good = false;
         }
     }
     return good;
 }
 
-static bool take_address(const Reading *r, const char *key, dol_String text,
-                         struct sockaddr_in6 *address)
+static bool parse_address(const Reader *r, const char *key, dol_String text,
+                          struct sockaddr_in6 *address)
 {
     char copy[100];
     snprintf(copy, sizeof copy, "%.*s", (int)text.len, text.data);
     if (node_read_address(copy, address))
         return true;
-    complain(r, place_of(r, dol_str(key)), key,
-             "this is not an address; one is written \"10.0.0.1:7946\" or \"[::1]:7946\"");
+    report_error(r, offset_of(r, dol_str(key)), key,
+                 "invalid address; expected the form \"10.0.0.1:7946\" or \"[::1]:7946\"");
     return false;
 }
 
-static bool take_directory(const Reading *r, node_Config *config)
+static bool set_directory(const Reader *r, node_Config *config)
 {
     const char *slash = strrchr(r->path, '/');
     size_t len = !slash || slash == r->path ? 1 : (size_t)(slash - r->path);
@@ -318,26 +320,26 @@ static bool take_directory(const Reading *r, node_Config *config)
     return true;
 }
 
-static bool take_key_file(const Reading *r, node_Config *config)
+static bool set_key_file(const Reader *r, node_Config *config)
 {
     static const char key[] = "node.key_file";
     dol_String file = r->config.node.key_file;
-    bool whole = file.len && *file.data == '/';
+    bool absolute = file.len && *file.data == '/';
     char name[NODE_PATH];
-    if (file.len >= (whole ? NODE_PATH : NODE_FILE)) {
-        complain(r, place_of(r, dol_str(key)), key, "this path is too long");
+    if (file.len >= (absolute ? NODE_PATH : NODE_FILE)) {
+        report_error(r, offset_of(r, dol_str(key)), key, "the path is too long");
         return false;
     }
     memcpy(name, file.data, file.len);
     name[file.len] = 0;
-    if (whole)
+    if (absolute)
         memcpy(config->key_file, name, file.len + 1);
     else
         node_data_path(config, name, config->key_file);
     return true;
 }
 
-static bool take_bus(const Reading *r, node_Config *config)
+static bool set_bus(const Reader *r, node_Config *config)
 {
     static const char key[] = "gossip.bus", scheme[] = "nats://";
     dol_String bus = r->config.gossip.bus;
@@ -345,35 +347,36 @@ static bool take_bus(const Reading *r, node_Config *config)
     bool good = !bus.len ||
                 (bus.len > len && bus.len < sizeof config->bus && !memcmp(bus.data, scheme, len));
     if (!good)
-        complain(r, place_of(r, dol_str(key)), key,
-                 "this is not the address of a message bus, such as \"nats://10.0.0.1:4222\"");
+        report_error(r, offset_of(r, dol_str(key)), key,
+                     "invalid URL; expected the form \"nats://10.0.0.1:4222\"");
     else
         snprintf(config->bus, sizeof config->bus, "%.*s", (int)bus.len, bus.data);
     return good;
 }
 
-static bool take_seeds(const Reading *r, node_Config *config)
+static bool set_seeds(const Reader *r, node_Config *config)
 {
     static const char key[] = "gossip.seed_addresses";
     dol_List_String seeds = r->config.gossip.seed_addresses;
     bool good = true;
     if (seeds.len > NODE_SEEDS) {
-        complain(r, place_of(r, dol_str(key)), key, "at most 16 addresses are possible");
+        report_error(r, offset_of(r, dol_str(key)), key, "too many addresses; the maximum is 16");
         return false;
     }
     for (uint32_t i = 0; i < seeds.len; i++)
-        good &= take_address(r, key, seeds.data[i], &config->seeds[config->seed_count++]);
+        good &= parse_address(r, key, seeds.data[i], &config->seeds[config->seed_count++]);
     return good;
 }
 
-static bool take_settings(const Reading *r, node_Config *config)
+static bool apply_settings(const Reader *r, node_Config *config)
 {
     const node_config_EnrConfig *from = &r->config;
     config->record = r->record;
-    bool good = take_directory(r, config) && take_key_file(r, config);
-    good &= take_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
-    good &= take_address(r, "node.http_address", from->node.http_address, &config->http);
-    good &= refuse_unused(r, r->tree, "") && take_seeds(r, config) && take_bus(r, config);
+    bool good = set_directory(r, config) && set_key_file(r, config);
+    good &=
+        parse_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
+    good &= parse_address(r, "node.http_address", from->node.http_address, &config->http);
+    good &= reject_unused(r, r->tree, "") && set_seeds(r, config) && set_bus(r, config);
     config->gates = from->septal;
     config->critical_ttl_ms = from->gossip.critical_ttl.ms;
     config->market_ttl_ms = from->gossip.market_ttl.ms;
@@ -381,61 +384,61 @@ static bool take_settings(const Reading *r, node_Config *config)
     config->budget = from->entropy.default_budget;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
-        good &= take_address(r, "gateway.address", from->gateway.value.address, &config->gateway);
+        good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);
     return good;
 }
 
-/* Reads and checks a whole file. Its values live in the context. */
-static bool read_whole(Reading *r, dol_Context *ctx, node_Config *config)
+/* Reads and validates the file. The decoded values are allocated in `ctx`. */
+static bool read_and_validate(Reader *r, dol_Context *ctx, node_Config *config)
 {
     JsonError error;
     *config = (node_Config){0};
-    if (!node_read_file(r->path, MAX_BYTES, &r->text)) {
+    if (!node_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
     }
     r->tree = r->arena && ctx
-                  ? toml_parse(r->arena, (char *)r->text.data, r->text.len, NESTING, &error)
+                  ? toml_parse(r->arena, (char *)r->text.data, r->text.len, MAX_NESTING, &error)
                   : NULL;
     if (!r->arena || !ctx)
         return false;
     if (!r->tree) {
-        complain(r, error.offset, "", error.message);
+        report_error(r, error.offset, "", error.message);
         return false;
     }
     if (!reject_renamed(r, r->tree, &node_config_EnrConfig_type, ""))
         return false;
     put_value(r, r->tree, &node_config_EnrConfig_type);
     if (!dol_call(ctx, NULL, read_value, r))
-        explain(r, dol_error(ctx));
-    return r->good && take_settings(r, config);
+        report_dol_error(r, dol_error(ctx));
+    return r->good && apply_settings(r, config);
 }
 
-static void drop(Reading *r)
+static void reader_free(Reader *r)
 {
     arena_free(r->arena);
     node_bytes_free(&r->text);
     node_bytes_free(&r->json);
-    node_bytes_free(&r->places);
+    node_bytes_free(&r->offsets);
 }
 
 bool node_read_config(const char *path, node_Config *config)
 {
-    Reading r = {.path = path, .arena = arena_new(0, NULL, NULL)};
+    Reader r = {.path = path, .arena = arena_new(0, NULL, NULL)};
     dol_Context *ctx = dol_context_new(NULL);
-    bool good = read_whole(&r, ctx, config);
+    bool good = read_and_validate(&r, ctx, config);
     dol_context_free(ctx);
-    drop(&r);
+    reader_free(&r);
     return good;
 }
 
 bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
                         node_config_EnrConfig *settings)
 {
-    Reading r = {.path = path, .arena = arena_new(0, NULL, NULL)};
-    bool good = read_whole(&r, ctx, config);
+    Reader r = {.path = path, .arena = arena_new(0, NULL, NULL)};
+    bool good = read_and_validate(&r, ctx, config);
     *settings = r.config;
-    drop(&r);
+    reader_free(&r);
     return good;
 }
 

@@ -1,19 +1,18 @@
-/* consensus: one member of a group that keeps the same log of commands (Raft).
+/* One member of a Raft group (Ongaro and Ousterhout, 2014), built on the crate `raft`.
 
    A Consensus is a pure state machine. It uses no threads, clock, files, sockets or random numbers,
-   and the same calls always have the same results. The program around it, the driver, sends
-   messages, stores the log, and applies committed commands to a state of its own, the "books". To
-   this library commands are only bytes.
+   so it is deterministic. The caller, called the driver, sends messages, stores the log, and
+   applies committed commands to its own state machine. Commands and snapshots are opaque bytes.
 
    A driver has a loop like this one. After each event, consensus_ready returns what must be done:
 
        consensus_tick(c, 1);                             a tick has passed,
-       consensus_step(c, sender, bytes, size);           or a message has come,
-       consensus_propose(c, bytes, size, &place);        or somebody wants something written
+       consensus_step(c, sender, bytes, size);           or a message has arrived,
+       consensus_propose(c, bytes, size, &place);        or a client submits a command
 
        while ((work = consensus_ready(c)) != NULL) {
            send(work->messages);                         may be sent before anything is stored
-           if (work->restored) books = work->books;      before applying commands
+           if (work->restored) restore(work->snapshot);  before applying commands
            apply(work->committed);                       in this order, each exactly once
            if (work->write) {
                if (work->replace) replace_file(work->log); else append_to_file(work->log);
@@ -24,16 +23,16 @@
 
    The driver need not wait for the disk. It may call consensus_stored later, after other calls, but
    it must store and confirm writes in the order of their numbers. A crash may lose writes that were
-   not confirmed, or parts of them. A driver of many groups can save calls: it calls consensus_tick
-   only when consensus_ticks_until_due says so, and before any other call that changes the member,
-   so that the member's clock is right.
+   not confirmed, or parts of them. To save calls, a driver may batch ticks: it then calls
+   consensus_tick when consensus_ticks_until_due have passed, and before any other call that changes
+   the member.
 
    Memory: functions copy the bytes that they receive. Results belong to the member and are valid
    until the next call for the same member, unless that call takes it as const. So read work->write
    before calling consensus_stored, as above. Members share no data, so each may run in a thread of
    its own.
 
-   The driver chooses the number ("id") of each member. It must not be 0. A member that has lost its
+   The driver chooses the id of each member. It must not be 0. A member that has lost its
    log must get a new id. */
 #ifndef ENR_CONSENSUS_CONSENSUS_H
 #define ENR_CONSENSUS_CONSENSUS_H
@@ -52,18 +51,18 @@ typedef enum ConsensusResult {
     CONSENSUS_OK,
     CONSENSUS_NO_LEADER,    /* as far as this member knows, there is no leader now */
     CONSENSUS_NOT_LEADER,   /* another member leads: ConsensusStatus.leader */
-    CONSENSUS_TRANSFERRING, /* this leader is handing over leadership; try again in some ticks */
-    CONSENSUS_BUSY,         /* the log is too far ahead of others; try again in some ticks */
-    CONSENSUS_IN_PROGRESS,  /* the change of members is not complete; call again in some ticks */
-    CONSENSUS_BAD_ARGUMENT, /* too large, an id of 0 or given twice, no voters, no such index */
-    CONSENSUS_BAD_MESSAGE,  /* bytes that no honest member sends; nothing has changed */
-    CONSENSUS_DAMAGED,      /* the stored log is damaged, see consensus_open */
-    CONSENSUS_BROKEN,       /* an error in this library: free the member and open it again */
+    CONSENSUS_TRANSFERRING, /* a leadership transfer is in progress; retry later */
+    CONSENSUS_BUSY,         /* the log is too far ahead of the followers; retry later */
+    CONSENSUS_IN_PROGRESS,  /* the membership change is incomplete; call again later */
+    CONSENSUS_BAD_ARGUMENT, /* too large, zero or duplicate id, no voters, or no such index */
+    CONSENSUS_BAD_MESSAGE,  /* the message is malformed; nothing has changed */
+    CONSENSUS_DAMAGED,      /* the stored log is corrupt: see consensus_open */
+    CONSENSUS_BROKEN,       /* internal error: free the member and open it again */
     CONSENSUS_OBJECTION,    /* ConsensusOptions.accepts was false for a command of a message */
 } ConsensusResult;
 
-/* Returns the sentence for a message to people, such as "no member leads the group now". */
-const char *consensus_strerror(ConsensusResult answer);
+/* Returns a static description of a result, such as "the group has no leader". */
+const char *consensus_strerror(ConsensusResult result);
 
 typedef struct ConsensusBytes {
     const uint8_t *data; /* may be NULL when size is 0 */
@@ -71,7 +70,7 @@ typedef struct ConsensusBytes {
 } ConsensusBytes;
 
 #define CONSENSUS_MAX_COMMAND (1u << 20)  /* bytes of one command */
-#define CONSENSUS_MAX_SNAPSHOT (1u << 30) /* bytes of the books in a snapshot */
+#define CONSENSUS_MAX_SNAPSHOT (1u << 30) /* bytes of one snapshot */
 #define CONSENSUS_MAX_MEMBERS 64          /* voters and learners of a group */
 
 typedef struct ConsensusOptions {
@@ -85,58 +84,55 @@ typedef struct ConsensusOptions {
     uint32_t heartbeat_ticks;
     uint32_t election_ticks;
 
-    /* A group is idle when all members have the whole log and no command is proposed. Then its
-       clock runs slower by this factor, which saves messages. It is 1 to 10000 and the same for all
-       members. If it is more than 1, the driver should call consensus_suspect when it notices that
-       a member is silent. Otherwise an idle group takes that much longer to notice that its leader
-       is dead. Followers stay idle while they store a few commands. They wake if one of them does
-       not answer, or if commands keep coming for election_ticks. */
+    /* A group is idle when every member has the whole log and nothing is proposed. An idle group's
+       clock runs slower by this factor, which reduces heartbeats. The range is 1 to 10000, and all
+       members must use the same value. Above 1, the driver should call consensus_suspect for silent
+       members; otherwise an idle group detects a dead leader that many times more slowly. Followers
+       stay idle through a short burst of commands. They wake if a member does not respond, or if
+       the burst lasts for election_ticks. */
     uint32_t idle_factor;
 
     /* Approximate limit for the bytes of commands in one message, at most 16 MiB; 0 stands for
        64 KiB. A message contains at least one command, and a snapshot is a single message. */
     uint32_t message_bytes;
 
-    /* Decides whether a command that the leader wants to write may be written. It is NULL or must
-       not call the member. If it returns false, this member ignores this command and those after
-       it, so it is not committed unless a majority accepts it. For four times election_ticks the
-       member then votes only for candidates that do not have the command. It is not asked about
-       commands that the leader reports as committed, because all members must have the same log.
+    /* Validates an uncommitted command from the leader. May be NULL, and must not call into the
+       member. If it returns false, the member ignores that command and all later ones, so a command
+       commits only if a quorum accepts it. For the next 4 * election_ticks, the member votes only
+       for candidates that lack the command. Commands that the leader reports as committed are not
+       validated, because all members must have the same log.
 
-       `ticks` is the time since the first objection to a command that is not committed yet, and 0
-       if there was none. A leader cannot remove a command from its log. If other voters are dead,
-       the group commits nothing until this member accepts the command. So an objection has to end,
-       unless no honest leader can have written the command. */
+       `ticks` is the time since the member first rejected a command that is still uncommitted, or
+       0. A leader cannot withdraw a command, so if other voters are down, a rejection blocks the
+       whole group. The callback should therefore accept a command eventually, unless no honest
+       leader could have proposed it. */
     bool (*accepts)(void *user, ConsensusBytes command, uint64_t ticks);
     void *user;
 } ConsensusOptions;
 
-/* --- beginning and end --------------------------------------------------------------------------
+/* Creating and freeing members.
 
-   consensus_new makes a member that has not stored anything yet. All first voters of a group must
-   be made with the same voters and the same books, which are the state before the first command and
-   at most CONSENSUS_MAX_SNAPSHOT long. The first of `voters` starts an election at its first tick,
-   so the group soon has a leader, and normally this one. A member that joins later is made without
-   voters (count 0) and without books. The leader sends it everything (see consensus_members).
+   consensus_new creates a member that has no stored log. All initial voters of a group must be
+   created with the same `voters` and the same `snapshot`, which is the state before the first
+   command. The first voter starts an election at its first tick, so it normally becomes the leader.
+   A member that joins later is created with no voters and no snapshot, and receives both from the
+   leader (see consensus_members).
 
-   consensus_open restarts a member from its log, which consists of the last write that replaced the
-   log and all writes that were appended since. If a crash has left an incomplete write at the end,
-   it is removed. The answer is CONSENSUS_DAMAGED if the log belongs to another member or group, or
-   if bytes are damaged that had been confirmed. Such a member may have forgotten a vote or a
-   command that it had confirmed to others, so remove its id from the group and let it join with a
-   new one.
+   consensus_open restarts a member from its log: the last replacing write, followed by all later
+   appends. A torn write at the end is discarded. The result is CONSENSUS_DAMAGED if the log belongs
+   to another member or group, or if confirmed bytes are corrupt. Such a member may have forgotten a
+   vote or an acknowledged command, so it must rejoin the group under a new id.
 
-   After either function, consensus_ready first returns the books of the newest snapshot (restored),
-   then the commands since then that are known to be committed.
+   After either function, consensus_ready first returns the latest snapshot, and then the later
+   commands that are known to be committed.
 
-   *member is NULL unless the answer is CONSENSUS_OK. The answer is CONSENSUS_BAD_ARGUMENT if an
-   option is out of range, if the voters do not include this member, or if the log is empty. A
-   member that has not stored anything must be made with consensus_new. */
+   *member is NULL unless the result is CONSENSUS_OK. The result is CONSENSUS_BAD_ARGUMENT if an
+   option is out of range, if the voters do not include this member, or if the log is empty. */
 ConsensusResult consensus_new(const ConsensusOptions *options, const uint64_t *voters, size_t count,
                               ConsensusBytes snapshot, Consensus **member);
 ConsensusResult consensus_open(const ConsensusOptions *options, ConsensusBytes log,
                                Consensus **member);
-void consensus_free(Consensus *member); /* NULL is fine */
+void consensus_free(Consensus *member); /* accepts NULL */
 
 /* --- events ----------------------------------------------------------------------------------- */
 
@@ -160,12 +156,12 @@ typedef struct ConsensusPlace {
 
 /* Proposes a command of 1 to CONSENSUS_MAX_COMMAND bytes. Only the leader accepts commands.
    CONSENSUS_OK does not mean that the command is committed. It stores the index and term that the
-   command will have in *place (which may be NULL), and later work shows what has become of it:
+   command will have in *place (which may be NULL), and later work reveals the outcome:
 
      - The command is committed when ConsensusReady contains a command with this index and term.
      - The command is lost when ConsensusReady.applied reaches the index without such a command.
-     - If books with this index or a later one are restored first, only the books show whether they
-       contain the command. So give each command an id, and let the books ignore duplicates. */
+     - If a snapshot at this index or later is restored first, the outcome is unknown. Make commands
+       idempotent, for example with ids, so that they can be proposed again. */
 ConsensusResult consensus_propose(Consensus *member, const void *bytes, size_t size,
                                   ConsensusPlace *place);
 
@@ -190,18 +186,17 @@ typedef struct ConsensusReady {
     const ConsensusMessage *messages;
     size_t message_count;
 
-    /* If `restored` is set, replace the books by these, which contain all commands up to some
-       index. */
+    /* If `restored` is set, replace the state machine's state with `snapshot`. */
     bool restored;
     ConsensusBytes snapshot;
 
-    /* Committed commands, to be applied after that. All members get the same commands at the same
-       indexes. Some indexes are missing, because the log also has entries that are not commands.
-       Followers learn from the leader's next message what is committed, so they may be
-       heartbeat_ticks late. */
+    /* Committed commands, to be applied after the snapshot. All members get the same commands at
+       the same indexes. The indexes have gaps, because the log also contains internal entries.
+       Followers learn the commit index from the leader's next message, so they may lag by
+       heartbeat_ticks. */
     const ConsensusCommand *committed;
     size_t committed_count;
-    uint64_t applied; /* after this work, the books contain everything up to this index */
+    uint64_t applied; /* the last applied index once this work is done */
 
     /* Unless `write` is 0, `log` must be stored. It is appended to the stored log, or with
        `replace` it replaces the stored log. In that case either the old or the new log must survive
@@ -219,31 +214,29 @@ const ConsensusReady *consensus_ready(Consensus *member);
 /* Confirms that this write, and all before it, will survive a crash. */
 void consensus_stored(Consensus *member, uint64_t write);
 
-/* Shortens the log by replacing entries with a snapshot. `books` is the state after all commands up
-   to `index`, which is the latest ConsensusReady.applied or an earlier one since the last snapshot.
-   The newest `keep` entries stay in the log, so that members that are only a little behind do not
-   need the snapshot. The next work replaces the stored log. ConsensusStatus.entries shows when the
-   log is long enough to make this worthwhile. */
+/* Compacts the log. `snapshot` is the state after all commands up to `index`, which must lie
+   between the previous snapshot's index and the latest ConsensusReady.applied. The last `keep`
+   entries before `index` are retained, so that slightly lagging members do not need the snapshot.
+   The next write replaces the stored log. */
 ConsensusResult consensus_compact(Consensus *member, uint64_t index, ConsensusBytes snapshot,
                                   uint64_t keep);
 
-/* --- members and leadership -------------------------------------------------------------------
+/* Changes the group's membership to these voters and learners. Learners receive the log but do not
+   vote. Only the leader can make the change, and it proceeds in steps: new members first catch up
+   as learners, then all voters change at once (joint consensus). A leader that is being removed
+   transfers leadership, and its successor continues the change.
 
-   consensus_members changes the group to these voters and learners. Learners receive the log but do
-   not vote. Only the leader can make the change, and it does so in safe steps: new members become
-   learners and catch up, then all voters change at once (joint consensus). A leader that is to
-   leave first hands over to a successor, which continues. So call this function about every second
-   for the current leader, until the answer is CONSENSUS_OK. Then the change is complete and known
-   to a majority. Only then may the members that have left be switched off. The driver must do so,
-   because they are not told that they have left. */
+   Call this about once a second on the current leader until it returns CONSENSUS_OK, which means
+   that a quorum knows that the change is committed. Only then may the driver stop the removed
+   members, which are not notified of their removal. */
 ConsensusResult consensus_members(Consensus *member, const uint64_t *voters, size_t voter_count,
                                   const uint64_t *learners, size_t learner_count);
 
-/* Starts to hand leadership over to another voter. No command can be proposed until that voter
-   leads, or until election_ticks have passed. ConsensusStatus.leader shows whether it has
-   succeeded. The answer is CONSENSUS_BUSY if that voter is more than a heartbeat behind.
+/* Starts a leadership transfer. Proposals are refused until `voter` is the leader or election_ticks
+   have passed; ConsensusStatus.leader shows the outcome. Returns CONSENSUS_BUSY if `voter` lags by
+   more than a heartbeat.
 
-   A leader whose disk has confirmed nothing for twice election_ticks hands over by itself. */
+   A leader whose disk has confirmed no write for 2 * election_ticks starts a transfer by itself. */
 ConsensusResult consensus_transfer_leader(Consensus *member, uint64_t voter);
 
 typedef enum ConsensusRole {

@@ -5,30 +5,29 @@
 #include <string.h>
 
 enum {
-    HEARTBEAT = 3,
-    ELECTION = 10, /* ticks */
-    IDLE = 10      /* the clock of an idle group is slower by this factor */
+    HEARTBEAT_TICKS = 3,
+    ELECTION_TICKS = 10,
+    IDLE_FACTOR = 10 /* an idle group's clock runs slower by this factor */
 };
 
-/* Lengths of time, in ms. */
 enum {
-    TICK = 100,
-    IGNORE = 4000,     /* long enough for the others to elect another leader */
-    FORGOTTEN = 10000, /* a leader that has been silent for so long is forgotten */
-    /* How long a voter objects to an entry before it wants another leader. It may have missed the
-       latest news, and a leader repeats what was not confirmed several times a second. */
-    INSISTS = 2000,
-    REVIEW = 1000, /* between two steps of a change of voters */
-    /* A nexus repeats its wish for other voters every five seconds. Otherwise it has changed its
-       mind, for example because a lost voter is back. */
-    WANTED = 7000
+    TICK_MS = 100,
+    IGNORE_MS = 4000,          /* long enough for the others to elect another leader */
+    LEADER_TIMEOUT_MS = 10000, /* a leader that is silent for this long is reported as absent */
+    /* How long a voter keeps rejecting an entry before it ignores the leader. The voter may merely
+       have missed recent gossip, and the leader resends the entry several times a second. */
+    REJECTION_TIMEOUT_MS = 2000,
+    REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
+    /* A nexus repeats a request to change the voters every five seconds. A request that is not
+       repeated expires, for example because the dead voter has recovered. */
+    VOTER_REQUEST_TTL_MS = 7000
 };
 
 typedef struct core_PendingRequest {
     struct core_PendingRequest *next;
     mesh_wire_ConsensusRequest_tag tag;
-    size_t count;     /* of the ids; for Write, of the bytes */
-    uint64_t about[]; /* the ids of the members that it names; for Write, the bytes of the entry */
+    size_t count;       /* number of ids; for Write, number of bytes */
+    uint64_t payload[]; /* member ids; for Write, the bytes of the entry */
 } core_PendingRequest;
 
 static ConsensusBytes bytes_of(dol_String text)
@@ -36,12 +35,12 @@ static ConsensusBytes bytes_of(dol_String text)
     return (ConsensusBytes){(const uint8_t *)text.data, text.len};
 }
 
-/* ---- beginning and end ---- */
+/* ---- starting and stopping ---- */
 
 static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
 {
     const core_Voter *voter = user;
-    return !voter->driver->objects(voter->user, ticks * TICK,
+    return !voter->driver->objects(voter->user, ticks * TICK_MS,
                                    (dol_String){(const char *)entry.data, entry.size});
 }
 
@@ -51,9 +50,9 @@ ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driv
     const ConsensusOptions options = {.group = start->group,
                                       .id = start->id,
                                       .seed = start->seed,
-                                      .heartbeat_ticks = HEARTBEAT,
-                                      .election_ticks = ELECTION,
-                                      .idle_factor = IDLE,
+                                      .heartbeat_ticks = HEARTBEAT_TICKS,
+                                      .election_ticks = ELECTION_TICKS,
+                                      .idle_factor = IDLE_FACTOR,
                                       .message_bytes = driver->message_bytes,
                                       .accepts = accepts,
                                       .user = voter};
@@ -69,15 +68,15 @@ ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driv
                          &voter->member);
 }
 
-/* Removes the earliest wish and returns it, or NULL. The caller frees it. */
+/* Dequeues the oldest request, or returns NULL. The caller frees it. */
 static core_PendingRequest *take_request(core_Voter *voter)
 {
-    core_PendingRequest *proposal = voter->requests;
-    if (proposal)
-        voter->requests = proposal->next;
+    core_PendingRequest *request = voter->requests;
+    if (request)
+        voter->requests = request->next;
     if (!voter->requests)
         voter->last_request = &voter->requests;
-    return proposal;
+    return request;
 }
 
 void core_voter_end(core_Voter *voter)
@@ -89,18 +88,18 @@ void core_voter_end(core_Voter *voter)
     *voter = (core_Voter){0};
 }
 
-/* ---- wishes ---- */
+/* ---- requests ---- */
 
-/* Finds the nodes that a wish names, and returns their number. */
-static size_t nodes_in(const mesh_wire_ConsensusRequest *proposal, const enr_types_NodeId **nodes)
+/* Stores the nodes that a request refers to, and returns their count. */
+static size_t nodes_in(const mesh_wire_ConsensusRequest *request, const enr_types_NodeId **nodes)
 {
-    switch (proposal->tag) {
-    case mesh_wire_ConsensusRequest_HandOver: *nodes = &proposal->as.HandOver; return 1;
-    case mesh_wire_ConsensusRequest_Ignore: *nodes = &proposal->as.Ignore; return 1;
-    case mesh_wire_ConsensusRequest_Suspect: *nodes = &proposal->as.Suspect; return 1;
+    switch (request->tag) {
+    case mesh_wire_ConsensusRequest_HandOver: *nodes = &request->as.HandOver; return 1;
+    case mesh_wire_ConsensusRequest_Ignore: *nodes = &request->as.Ignore; return 1;
+    case mesh_wire_ConsensusRequest_Suspect: *nodes = &request->as.Suspect; return 1;
     case mesh_wire_ConsensusRequest_Voters:
-        *nodes = proposal->as.Voters.data;
-        return proposal->as.Voters.len;
+        *nodes = request->as.Voters.data;
+        return request->as.Voters.len;
     default: *nodes = NULL; return 0;
     }
 }
@@ -110,54 +109,55 @@ void core_voter_request(core_Voter *voter, const mesh_wire_ConsensusRequest *wha
     const enr_types_NodeId *nodes;
     size_t count = nodes_in(what, &nodes);
     assert(!count || !entry.len);
-    core_PendingRequest *proposal =
-        voter->member ? malloc(sizeof *proposal + count * sizeof *proposal->about + entry.len)
+    core_PendingRequest *request =
+        voter->member ? malloc(sizeof *request + count * sizeof *request->payload + entry.len)
                       : NULL;
-    if (!proposal)
+    if (!request)
         return;
-    *proposal = (core_PendingRequest){.tag = what->tag, .count = count + entry.len};
+    *request = (core_PendingRequest){.tag = what->tag, .count = count + entry.len};
     for (size_t i = 0; i < count; i++)
-        proposal->about[i] = voter->driver->id_of(voter->user, nodes[i].value);
+        request->payload[i] = voter->driver->id_of(voter->user, nodes[i].value);
     if (entry.len)
-        memcpy(proposal->about, entry.data, entry.len);
-    *voter->last_request = proposal;
-    voter->last_request = &proposal->next;
+        memcpy(request->payload, entry.data, entry.len);
+    *voter->last_request = request;
+    voter->last_request = &request->next;
 }
 
 static void ignore(core_Voter *voter, uint64_t now, uint64_t id)
 {
     voter->ignored = id;
-    voter->ignored_until = now + IGNORE;
+    voter->ignored_until = now + IGNORE_MS;
 }
 
-/* Takes ownership of the wish. If the member refuses it, the node will ask again. */
-static void fulfil(core_Voter *voter, uint64_t now, core_PendingRequest *proposal)
+/* Executes a request and takes ownership of it. Errors are ignored, because the core retries. */
+static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest *request)
 {
     Consensus *member = voter->member;
-    switch (proposal->tag) {
+    switch (request->tag) {
     case mesh_wire_ConsensusRequest_Write:
-        consensus_propose(member, proposal->about, proposal->count, NULL);
+        consensus_propose(member, request->payload, request->count, NULL);
         break;
     case mesh_wire_ConsensusRequest_HandOver:
-        consensus_transfer_leader(member, proposal->about[0]);
+        consensus_transfer_leader(member, request->payload[0]);
         break;
-    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, proposal->about[0]); break;
-    case mesh_wire_ConsensusRequest_Ignore: ignore(voter, now, proposal->about[0]); break;
+    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
+    case mesh_wire_ConsensusRequest_Ignore: ignore(voter, now, request->payload[0]); break;
     case mesh_wire_ConsensusRequest_Leave: voter->left = true; break;
-    case mesh_wire_ConsensusRequest_Found: break; /* the driver begins another voter for that */
+    case mesh_wire_ConsensusRequest_Found: break; /* the driver starts a new voter instead */
     case mesh_wire_ConsensusRequest_Voters:
         free(voter->wanted);
-        voter->wanted = proposal;
-        voter->wanted_until = now + WANTED;
+        voter->wanted = request;
+        voter->wanted_until = now + VOTER_REQUEST_TTL_MS;
         voter->review = now;
         return;
     }
-    free(proposal);
+    free(request);
 }
 
 /* ---- changes of voters ---- */
 
-/* Stores the ids that the nodes of these members have now, and returns their number. */
+/* Maps member ids to the current ids of the same nodes, and returns their count. An id changes when
+   its node loses its log. */
 static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t count,
                           uint64_t present[CONSENSUS_MAX_MEMBERS])
 {
@@ -175,21 +175,21 @@ static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t c
     return found;
 }
 
-/* As a leader, makes the next step towards the voters that the group should have. These are
-   determined anew for each step, because a node can lose its log again in between. */
+/* On the leader, takes the next step towards the desired voters. Their ids are looked up again for
+   every step, because a node can lose its log between steps. */
 static void review_voters(core_Voter *voter, uint64_t now)
 {
     ConsensusStatus status;
     uint64_t ids[CONSENSUS_MAX_MEMBERS];
     consensus_status(voter->member, &status);
-    voter->review = now + REVIEW;
+    voter->review = now + REVIEW_INTERVAL_MS;
     if (status.role != CONSENSUS_LEADER) {
         voter->changing = false;
         voter->wanted_until = 0;
         return;
     }
     size_t count = now < voter->wanted_until
-                       ? present_ids(voter, voter->wanted->about, voter->wanted->count, ids)
+                       ? present_ids(voter, voter->wanted->payload, voter->wanted->count, ids)
                        : present_ids(voter, status.voters, status.voter_count, ids);
     bool same = count == status.voter_count && !memcmp(ids, status.voters, count * sizeof *ids);
     if (!same || status.learner_count || voter->changing)
@@ -198,11 +198,11 @@ static void review_voters(core_Voter *voter, uint64_t now)
 
 /* ---- events ---- */
 
-static void let_time_pass(core_Voter *voter, uint64_t now)
+static void advance_clock(core_Voter *voter, uint64_t now)
 {
     assert(voter->member && now >= voter->ticked);
-    uint64_t ticks = (now - voter->ticked) / TICK;
-    voter->ticked += ticks * TICK;
+    uint64_t ticks = (now - voter->ticked) / TICK_MS;
+    voter->ticked += ticks * TICK_MS;
     if (ticks)
         consensus_tick(voter->member, ticks);
 }
@@ -210,54 +210,56 @@ static void let_time_pass(core_Voter *voter, uint64_t now)
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
                                       ConsensusBytes message)
 {
-    let_time_pass(voter, now);
+    advance_clock(voter, now);
     if (voter->left || (sender == voter->ignored && now < voter->ignored_until))
         return MESH_HEARD;
     voter->heard = now;
-    ConsensusResult answer = consensus_step(voter->member, sender, message.data, message.size);
-    if (answer != CONSENSUS_OBJECTION)
-        return answer == CONSENSUS_BAD_MESSAGE ? MESH_MALFORMED : MESH_HEARD;
-    if (now - voter->objected > INSISTS)
+    ConsensusResult result = consensus_step(voter->member, sender, message.data, message.size);
+    if (result != CONSENSUS_OBJECTION)
+        return result == CONSENSUS_BAD_MESSAGE ? MESH_MALFORMED : MESH_HEARD;
+    if (now - voter->objected > REJECTION_TIMEOUT_MS)
         voter->objecting = now;
     voter->objected = now;
-    if (now - voter->objecting < INSISTS)
+    if (now - voter->objecting < REJECTION_TIMEOUT_MS)
         return MESH_HEARD;
     ignore(voter, now, sender);
     return MESH_OPPOSED;
 }
 
-/* Returns all whose votes count, and stores their number. During a change, the group still needs
-   the old voters, so their nodes must not learn yet that they have left. `ids` is room for them. */
+/* Returns the union of the old and new voters, and stores its size in *number. During joint
+   consensus the old voters are still needed, so the core must not treat them as removed. The result
+   may point to the buffer `ids`. */
 static const uint64_t *all_voters(const ConsensusStatus *status,
                                   uint64_t ids[CONSENSUS_MAX_MEMBERS], uint32_t *number)
 {
-    const uint64_t *new = status->voters, *old = status->old_voters;
-    size_t gossip = status->voter_count, olds = status->old_voter_count;
+    const uint64_t *new_ids = status->voters, *old_ids = status->old_voters;
+    size_t new_count = status->voter_count, old_count = status->old_voter_count;
     uint32_t count = 0;
-    if (!olds && gossip <= CONSENSUS_MAX_MEMBERS) {
-        *number = (uint32_t)gossip;
-        return new;
+    if (!old_count && new_count <= CONSENSUS_MAX_MEMBERS) {
+        *number = (uint32_t)new_count;
+        return new_ids;
     }
-    while ((gossip || olds) && count < CONSENSUS_MAX_MEMBERS) {
-        uint64_t id = ids[count++] = !olds || (gossip && *new < *old) ? *new : *old;
-        if (gossip && *new == id)
-            new ++, gossip--;
-        if (olds && *old == id)
-            old++, olds--;
+    while ((new_count || old_count) && count < CONSENSUS_MAX_MEMBERS) {
+        uint64_t id = ids[count++] =
+            !old_count || (new_count && *new_ids < *old_ids) ? *new_ids : *old_ids;
+        if (new_count && *new_ids == id)
+            new_ids++, new_count--;
+        if (old_count && *old_ids == id)
+            old_ids++, old_count--;
     }
     *number = count;
     return ids;
 }
 
-/* Tells the node if the leader, the term or the voters have changed. */
-static void tell_leader(core_Voter *voter, uint64_t now, const ConsensusStatus *status)
+/* Notifies the core if the leader, the term or the voters have changed. */
+static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
-    /* A node that hears nothing may no longer belong to the group. */
-    bool forgotten = status->role != CONSENSUS_LEADER && now - voter->heard > FORGOTTEN;
-    uint64_t leader = forgotten ? 0 : status->leader, hash = 0, room[CONSENSUS_MAX_MEMBERS];
+    /* A member that receives no messages may have been removed from the group. */
+    bool timed_out = status->role != CONSENSUS_LEADER && now - voter->heard > LEADER_TIMEOUT_MS;
+    uint64_t leader = timed_out ? 0 : status->leader, hash = 0, buffer[CONSENSUS_MAX_MEMBERS];
     uint32_t count;
-    const uint64_t *ids = all_voters(status, room, &count);
+    const uint64_t *ids = all_voters(status, buffer, &count);
     for (uint32_t i = 0; i < count; i++)
         hash = (hash + ids[i]) * UINT64_C(0x9e3779b97f4a7c15);
     if (leader == voter->leader && status->term == voter->term && hash == voter->voters)
@@ -271,12 +273,12 @@ static void tell_leader(core_Voter *voter, uint64_t now, const ConsensusStatus *
     voter->term = status->term;
     voter->voters = hash;
     if (!driver->leader(voter->user, name, changed, status->term, names, count))
-        voter->term = 0; /* so that the next call tells the node again */
+        voter->term = 0; /* makes the next call retry the notification */
 }
 
-/* Replaces old entries of the log by a snapshot of the books, if there are many or large ones.
-   Returns whether it has done so. The whole log is written again then, so at least half of it must
-   go. Otherwise a voter that is far behind would write it again and again while it catches up. */
+/* Compacts the log into a ledger snapshot if it has grown too large, and returns whether it did.
+   Compaction rewrites the whole log, so the entry limit applies only once half of the entries have
+   been applied. Otherwise a lagging voter would rewrite its log repeatedly while catching up. */
 static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
@@ -294,7 +296,7 @@ bool core_voter_work(core_Voter *voter, core_Node *node, uint64_t now)
 {
     const ConsensusReady *work;
     ConsensusStatus status;
-    let_time_pass(voter, now);
+    advance_clock(voter, now);
     if (now >= voter->review)
         review_voters(voter, now);
     while (!voter->left && (work = consensus_ready(voter->member)) != NULL) {
@@ -306,17 +308,19 @@ bool core_voter_work(core_Voter *voter, core_Node *node, uint64_t now)
     if (voter->left)
         return false;
     consensus_status(voter->member, &status);
-    tell_leader(voter, now, &status);
+    notify_leader(voter, now, &status);
     if (!voter->requests)
         return compact(voter, node, &status);
     while (voter->requests)
-        fulfil(voter, now, take_request(voter));
+        execute_request(voter, now, take_request(voter));
     return true;
 }
 
 uint64_t core_voter_due(const core_Voter *voter)
 {
+    assert(voter->member);
     uint64_t quiet = consensus_ticks_until_due(voter->member);
-    uint64_t due = voter->ticked + (quiet < FORGOTTEN / TICK ? quiet * TICK : FORGOTTEN);
+    uint64_t due =
+        voter->ticked + (quiet < LEADER_TIMEOUT_MS / TICK_MS ? quiet * TICK_MS : LEADER_TIMEOUT_MS);
     return voter->changing && voter->review < due ? voter->review : due;
 }

@@ -1,11 +1,12 @@
 #include "enr/identity/keys.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { SEED = crypto_sign_SEEDBYTES, DIGITS = 2 * SEED };
+enum { SEED_BYTES = crypto_sign_SEEDBYTES, SEED_DIGITS = 2 * SEED_BYTES };
 
 void node_name(const uint8_t key[NODE_KEY], char name[NODE_NAME + 1])
 {
@@ -21,44 +22,45 @@ bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size)
            got == size;
 }
 
-static void from_seed(node_Identity *identity, uint8_t seed[SEED])
+static void from_seed(node_Identity *identity, uint8_t seed[SEED_BYTES])
 {
     crypto_sign_seed_keypair(identity->key, identity->secret, seed);
-    sodium_memzero(seed, SEED);
+    sodium_memzero(seed, SEED_BYTES);
     node_name(identity->key, identity->name);
 }
 
 bool node_new_key(const char *path, node_Identity *identity)
 {
-    uint8_t seed[SEED];
-    char text[DIGITS + 2];
+    uint8_t seed[SEED_BYTES];
+    char text[SEED_DIGITS + 2];
     randombytes_buf(seed, sizeof seed);
     sodium_bin2hex(text, sizeof text, seed, sizeof seed);
-    text[DIGITS] = '\n';
+    text[SEED_DIGITS] = '\n';
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0)
         return false;
-    bool good = write(file, text, DIGITS + 1) == DIGITS + 1 && fsync(file) == 0;
+    bool good = write(file, text, SEED_DIGITS + 1) == SEED_DIGITS + 1 && fsync(file) == 0;
     close(file);
     sodium_memzero(text, sizeof text);
     from_seed(identity, seed);
     if (good && node_sync_directory(path))
         return true;
-    int why = errno;
-    unlink(path); /* half a key would be in the way for ever */
-    errno = why;
+    int saved_errno = errno;
+    unlink(path); /* a partial key file would make every retry fail with EEXIST */
+    errno = saved_errno;
     return false;
 }
 
 bool node_read_key(const char *path, node_Identity *identity)
 {
-    uint8_t seed[SEED];
+    uint8_t seed[SEED_BYTES];
     node_Bytes text;
-    if (!node_read_file(path, DIGITS + 1, &text)) {
+    if (!node_read_file(path, SEED_DIGITS + 1, &text)) {
         errno = errno == EFBIG ? EINVAL : errno;
         return false;
     }
-    bool good = text.len >= DIGITS && node_from_hex((char *)text.data, DIGITS, seed, sizeof seed);
+    bool good =
+        text.len >= SEED_DIGITS && node_from_hex((char *)text.data, SEED_DIGITS, seed, sizeof seed);
     sodium_memzero(text.data, text.len);
     node_bytes_free(&text);
     if (good)
@@ -68,10 +70,10 @@ bool node_read_key(const char *path, node_Identity *identity)
     return good;
 }
 
-/* Computes the hash that is signed, since the data may be long. The purpose is used as the key of
-   the hash. */
+/* Computes the digest that is signed: BLAKE2b-512 of the length-prefixed purpose and the data. */
 static void digest(const char *purpose, const uint8_t *data, size_t len, uint8_t hash[64])
 {
+    assert(strlen(purpose) <= UINT8_MAX);
     crypto_generichash_state state;
     uint8_t size = (uint8_t)strlen(purpose);
     crypto_generichash_init(&state, NULL, 0, 64);

@@ -1,5 +1,5 @@
-/* The identity of a node: an Ed25519 key. The name of the node is computed from it, so nobody can
-   claim the name of another node. */
+/* A node's identity is an Ed25519 key pair. Its name is the BLAKE2b-128 hash of the public key in
+   hexadecimal, so no node can claim another node's name. */
 #ifndef ENR_IDENTITY_KEYS_H
 #define ENR_IDENTITY_KEYS_H
 
@@ -17,20 +17,20 @@ typedef struct node_Identity {
 
 void node_name(const uint8_t key[NODE_KEY], char name[NODE_NAME + 1]);
 
-/* Creates a key in a new file that only its owner can read. On failure it returns false and sets
-   errno. If the file exists already, errno is EEXIST and the file stays as it is. */
+/* Generates a key and writes it to a new file with mode 0600. On failure, returns false and sets
+   errno. An existing file is never overwritten (EEXIST). */
 bool node_new_key(const char *path, node_Identity *identity);
-/* Reads a key. On failure it returns false and sets errno, which is EINVAL if the file contains no
-   key. */
+/* Reads a key file. On failure, returns false and sets errno (EINVAL if the file is malformed). */
 bool node_read_key(const char *path, node_Identity *identity);
 
-/* Signs data for a purpose. The signature is valid for this purpose only. */
+/* Signs `data`. The string `purpose` provides domain separation: the signature verifies only with
+   the same purpose. */
 void node_sign(const node_Identity *identity, const char *purpose, const uint8_t *data, size_t len,
                uint8_t signature[NODE_SIGNATURE]);
 bool node_signed(const uint8_t key[NODE_KEY], const char *purpose, const uint8_t *data, size_t len,
                  const uint8_t signature[NODE_SIGNATURE]);
 
-/* Reads hexadecimal digits. Returns false if the text does not stand for exactly `size` bytes. */
+/* Decodes hexadecimal digits. Returns false unless they encode exactly `size` bytes. */
 bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size);
 
 #endif

@@ -1,31 +1,36 @@
 #include "enr/identity/peers.h"
 
+#include <assert.h>
 #include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* The parts of a record, with their offsets. */
+/* Field offsets in a peer record. */
 enum {
     KEY = 0,
     BY = KEY + NODE_KEY,
     ADMISSION = BY + NODE_KEY,
     ADDRESS = ADMISSION + NODE_SIGNATURE,
     PORT = ADDRESS + 16,
-    LIFE = PORT + 2,
-    STAMP = LIFE + 4,
+    GENERATION = PORT + 2,
+    STAMP = GENERATION + 4,
     SIGNATURE = STAMP + 8
 };
 
-/* The parts of a revocation: the revoked key, the key of the node that revokes it, the new key or
-   zeros, and a signature of the first and the third. */
-enum { REVOKER = NODE_KEY, SUCCESSOR = REVOKER + NODE_KEY, REVOKING = SUCCESSOR + NODE_KEY };
+/* Field offsets in a revocation: the revoked key (at 0), the revoker's key, the successor's key or
+   zeros, and the revoker's signature of these three keys. */
+enum {
+    REVOKER = NODE_KEY,
+    SUCCESSOR = REVOKER + NODE_KEY,
+    REVOKER_SIGNATURE = SUCCESSOR + NODE_KEY
+};
 
-enum { WINDOW = 64, LIFE_BITS = 24 };
+enum { REPLAY_WINDOW = 64, GENERATION_BITS = 24 };
 
-static const char admitting[] = "enr: admit", introducing[] = "enr: introduce";
-static const char revoking[] = "enr: revoke";
+static const char admit_purpose[] = "enr: admit", record_purpose[] = "enr: introduce";
+static const char revoke_purpose[] = "enr: revoke";
 
 /* ---- addresses ---- */
 
@@ -41,29 +46,29 @@ bool node_read_address(const char *text, struct sockaddr_in6 *address)
     if (*end || colon[1] < '0' || colon[1] > '9' || port > 65535)
         return false;
     address->sin6_port = htons((uint16_t)port);
-    bool six = *text == '[' && colon[-1] == ']';
-    const char *from = text + six;
-    snprintf(host, sizeof host, "%.*s", (int)(colon - six - from), from);
-    if (six)
+    bool ipv6 = *text == '[' && colon[-1] == ']';
+    const char *from = text + ipv6;
+    snprintf(host, sizeof host, "%.*s", (int)(colon - ipv6 - from), from);
+    if (ipv6)
         return inet_pton(AF_INET6, host, &address->sin6_addr) == 1;
-    /* The form in which an IPv6 socket reports the address: ::ffff:10.0.0.1 */
+    /* Store the IPv4-mapped form (::ffff:10.0.0.1), which dual-stack sockets use. */
     uint8_t *bytes = address->sin6_addr.s6_addr;
     bytes[10] = bytes[11] = 0xff;
     return inet_pton(AF_INET, host, bytes + 12) == 1;
 }
 
-void node_show_address(const struct sockaddr_in6 *address, char *text, size_t room)
+void node_show_address(const struct sockaddr_in6 *address, char *text, size_t size)
 {
     char host[INET6_ADDRSTRLEN];
-    bool four = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
+    bool ipv4 = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
     const uint8_t *bytes = address->sin6_addr.s6_addr;
-    inet_ntop(four ? AF_INET : AF_INET6, four ? bytes + 12 : bytes, host, sizeof host);
-    snprintf(text, room, four ? "%s:%u" : "[%s]:%u", host, ntohs(address->sin6_port));
+    inet_ntop(ipv4 ? AF_INET : AF_INET6, ipv4 ? bytes + 12 : bytes, host, sizeof host);
+    snprintf(text, size, ipv4 ? "%s:%u" : "[%s]:%u", host, ntohs(address->sin6_port));
 }
 
 /* ---- the network ---- */
 
-static void name_network(node_Network *network)
+static void compute_network_id(node_Network *network)
 {
     node_Bytes text = {0};
     node_write_network(network, &text);
@@ -125,7 +130,7 @@ bool node_read_network(const char *text, node_Network *network, unsigned *line)
         if (!good)
             return false;
     }
-    name_network(network);
+    compute_network_id(network);
     return network->count > 0;
 }
 
@@ -147,16 +152,17 @@ node_Peer *node_peer_named(const node_Peers *peers, const char *name, size_t len
     return NULL;
 }
 
-uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t life)
+uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation)
 {
     uint8_t hash[NODE_NAME / 2];
     crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
-    return (node_load_le(hash, 8) | 1u << LIFE_BITS) >> LIFE_BITS << LIFE_BITS | life;
+    return (node_load_le(hash, 8) | 1u << GENERATION_BITS) >> GENERATION_BITS << GENERATION_BITS |
+           generation;
 }
 
 bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member)
 {
-    return node_member(key, 0) >> LIFE_BITS == member >> LIFE_BITS;
+    return node_member(key, 0) >> GENERATION_BITS == member >> GENERATION_BITS;
 }
 
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member)
@@ -169,6 +175,7 @@ node_Peer *node_peer_member(const node_Peers *peers, uint64_t member)
 
 static node_Peer *add_peer(node_Peers *peers, const uint8_t key[NODE_KEY])
 {
+    assert(peers->count < NODE_MAX_PEERS);
     node_Peer *peer = node_alloc(1, sizeof *peer);
     memcpy(peer->key, key, NODE_KEY);
     node_name(key, peer->name);
@@ -201,8 +208,10 @@ bool node_is_founder(const node_Network *network, const uint8_t key[NODE_KEY])
     return false;
 }
 
-/* Stores the signed text, which is the network's name followed by the data. */
-static size_t within(const node_Network *network, const uint8_t *data, size_t len, uint8_t *out)
+/* Stores the network id followed by `data`, and returns the total length. Signing the id makes the
+   signature invalid in other networks. */
+static size_t with_network_id(const node_Network *network, const uint8_t *data, size_t len,
+                              uint8_t *out)
 {
     memcpy(out, network->id, NODE_NETWORK);
     memcpy(out + NODE_NETWORK, data, len);
@@ -213,12 +222,12 @@ void node_admit(const node_Identity *me, const node_Network *network, const uint
                 uint8_t admission[NODE_SIGNATURE])
 {
     uint8_t text[NODE_NETWORK + NODE_KEY];
-    size_t len = within(network, key, NODE_KEY, text);
-    node_sign(me, admitting, text, len, admission);
+    size_t len = with_network_id(network, key, NODE_KEY, text);
+    node_sign(me, admit_purpose, text, len, admission);
 }
 
 void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
-                          const struct sockaddr_in6 *address, uint32_t life, uint64_t now)
+                          const struct sockaddr_in6 *address, uint32_t generation, uint64_t now)
 {
     uint8_t record[NODE_RECORD] = {0}, text[NODE_NETWORK + NODE_RECORD];
     const node_Identity *me = peers->me;
@@ -228,9 +237,9 @@ void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *a
         memcpy(record + ADMISSION, admission, NODE_SIGNATURE);
     memcpy(record + ADDRESS, address->sin6_addr.s6_addr, 16);
     node_store_le(record + PORT, ntohs(address->sin6_port), 2);
-    node_store_le(record + LIFE, life, 4);
+    node_store_le(record + GENERATION, generation, 4);
     node_store_le(record + STAMP, now, 8);
-    node_sign(me, introducing, text, within(peers->network, record, SIGNATURE, text),
+    node_sign(me, record_purpose, text, with_network_id(peers->network, record, SIGNATURE, text),
               record + SIGNATURE);
     node_peers_update(peers, record);
 }
@@ -248,7 +257,8 @@ static bool is_admitted(const node_Peers *peers, const uint8_t record[NODE_RECOR
         return node_is_founder(peers->network, by);
     const node_Peer *admitter = node_peer_with(peers, by);
     return admitter && (!admitter->revoked || node_is_successor(admitter, record + KEY)) &&
-           node_signed(by, admitting, text, within(peers->network, record + KEY, NODE_KEY, text),
+           node_signed(by, admit_purpose, text,
+                       with_network_id(peers->network, record + KEY, NODE_KEY, text),
                        record + ADMISSION);
 }
 
@@ -257,23 +267,24 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
     uint8_t text[NODE_NETWORK + NODE_RECORD];
     const uint8_t *key = record + KEY;
     node_Peer *peer = node_peer_with(peers, key);
-    uint64_t stamp = node_load_le(record + STAMP, 8), life = node_load_le(record + LIFE, 4);
+    uint64_t stamp = node_load_le(record + STAMP, 8),
+             generation = node_load_le(record + GENERATION, 4);
     if (peer && (stamp <= peer->stamp || peer->revoked))
         return NODE_OLD;
-    if (life >> LIFE_BITS ||
+    if (generation >> GENERATION_BITS ||
         (!peer && (peers->count == NODE_MAX_PEERS || node_peer_member(peers, node_member(key, 0)))))
         return NODE_FORGED;
     /* An admission stays valid when the key of the admitting node is revoked later. */
     bool known = peer && peer->stamp && !memcmp(peer->record + BY, record + BY, NODE_KEY);
     if ((!known && !is_admitted(peers, record)) ||
-        !node_signed(key, introducing, text, within(peers->network, record, SIGNATURE, text),
-                     record + SIGNATURE))
+        !node_signed(key, record_purpose, text,
+                     with_network_id(peers->network, record, SIGNATURE, text), record + SIGNATURE))
         return NODE_FORGED;
     if (!peer)
         peer = add_peer(peers, key);
     memcpy(peer->record, record, NODE_RECORD);
     peer->stamp = stamp;
-    peer->life = (uint32_t)life;
+    peer->life = (uint32_t)generation;
     peer->address = (struct sockaddr_in6){
         .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)node_load_le(record + PORT, 2))};
     memcpy(peer->address.sin6_addr.s6_addr, record + ADDRESS, 16);
@@ -292,27 +303,29 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
                           const uint8_t key[NODE_KEY], const uint8_t *successor,
                           uint8_t revocation[NODE_REVOCATION])
 {
-    uint8_t text[NODE_NETWORK + REVOKING];
+    uint8_t text[NODE_NETWORK + REVOKER_SIGNATURE];
     memset(revocation, 0, NODE_REVOCATION);
     memcpy(revocation, key, NODE_KEY);
     memcpy(revocation + REVOKER, me->key, NODE_KEY);
     if (successor)
         memcpy(revocation + SUCCESSOR, successor, NODE_KEY);
-    node_sign(me, revoking, text, within(network, revocation, REVOKING, text),
-              revocation + REVOKING);
+    node_sign(me, revoke_purpose, text,
+              with_network_id(network, revocation, REVOKER_SIGNATURE, text),
+              revocation + REVOKER_SIGNATURE);
 }
 
 node_UpdateResult node_learn_revocation(node_Peers *peers,
                                         const uint8_t revocation[NODE_REVOCATION])
 {
-    uint8_t text[NODE_NETWORK + REVOKING];
+    uint8_t text[NODE_NETWORK + REVOKER_SIGNATURE];
     const uint8_t *by = revocation + REVOKER;
     node_Peer *peer = node_peer_with(peers, revocation);
     if (!peer || peer->revoked)
         return NODE_OLD;
     if (!node_may_revoke(peer, by) ||
-        !node_signed(by, revoking, text, within(peers->network, revocation, REVOKING, text),
-                     revocation + REVOKING))
+        !node_signed(by, revoke_purpose, text,
+                     with_network_id(peers->network, revocation, REVOKER_SIGNATURE, text),
+                     revocation + REVOKER_SIGNATURE))
         return NODE_FORGED;
     peer->revoked = true;
     memcpy(peer->revocation, revocation, NODE_REVOCATION);
@@ -323,12 +336,12 @@ bool node_replay_window_accept(node_Peer *peer, uint64_t number)
 {
     if (number > peer->highest) {
         uint64_t ahead = number - peer->highest;
-        peer->seen = ahead < WINDOW ? peer->seen << ahead | UINT64_C(1) << (ahead - 1) : 0;
+        peer->seen = ahead < REPLAY_WINDOW ? peer->seen << ahead | UINT64_C(1) << (ahead - 1) : 0;
         peer->highest = number;
         return true;
     }
     uint64_t behind = peer->highest - number;
-    if (behind == 0 || behind >= WINDOW || peer->seen >> (behind - 1) & 1)
+    if (behind == 0 || behind >= REPLAY_WINDOW || peer->seen >> (behind - 1) & 1)
         return false;
     peer->seen |= UINT64_C(1) << (behind - 1);
     return true;

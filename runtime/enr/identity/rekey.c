@@ -5,50 +5,51 @@
 #include <string.h>
 #include <unistd.h>
 
-/* KEY.change has the new key, the content of the file `admission`, and the revocation of the old
-   key. */
+/* The layout of KEY.change: the new public key, the contents of the file `admission`, and the
+   revocation of the old key. */
 enum {
     ADMISSION = NODE_KEY,
     ADMISSION_LEN = NODE_KEY + NODE_SIGNATURE,
     REVOCATION = ADMISSION + ADMISSION_LEN,
-    CHANGE = REVOCATION + NODE_REVOCATION
+    CHANGE_BYTES = REVOCATION + NODE_REVOCATION
 };
 
-enum { KEY_PATH = NODE_PATH + 10 };
+enum { KEY_PATH_BYTES = NODE_PATH + 10 };
 
-static void beside_key(const node_Config *config, const char *ending, char path[KEY_PATH])
+static void key_path(const node_Config *config, const char *suffix, char path[KEY_PATH_BYTES])
 {
-    snprintf(path, KEY_PATH, "%s.%s", config->key_file, ending);
+    snprintf(path, KEY_PATH_BYTES, "%s.%s", config->key_file, suffix);
 }
 
 bool node_find_new_key(const node_Config *config, node_Identity *new)
 {
-    char path[KEY_PATH];
-    beside_key(config, "new", path);
+    char path[KEY_PATH_BYTES];
+    key_path(config, "new", path);
     return node_read_key(path, new);
 }
 
 bool node_make_new_key(const node_Config *config, node_Identity *new)
 {
-    char path[KEY_PATH];
-    beside_key(config, "new", path);
+    char path[KEY_PATH_BYTES];
+    key_path(config, "new", path);
     return node_read_key(path, new) || (errno == ENOENT && node_new_key(path, new));
 }
 
 bool node_decide_change(const node_Config *config, const node_Network *network,
                         const node_Identity *me, const uint8_t new_key[NODE_KEY])
 {
-    char path[KEY_PATH];
-    uint8_t change[CHANGE];
+    char path[KEY_PATH_BYTES];
+    uint8_t change[CHANGE_BYTES];
     memcpy(change, new_key, NODE_KEY);
     memcpy(change + ADMISSION, me->key, NODE_KEY);
     node_admit(me, network, new_key, change + ADMISSION + NODE_KEY);
     node_sign_revocation(me, network, me->key, new_key, change + REVOCATION);
-    beside_key(config, "change", path);
+    key_path(config, "change", path);
     return node_write_file(path, change, sizeof change, 0600);
 }
 
-/* Adds the revocation of the old key to those that the node tells others. */
+/* Adds the old key's revocation to the file `revoked`, whose contents the node sends to its
+   peers. */
 static bool add_revocation(const node_Config *config, const uint8_t revocation[NODE_REVOCATION])
 {
     char path[NODE_PATH];
@@ -66,13 +67,13 @@ static bool add_revocation(const node_Config *config, const uint8_t revocation[N
     return good;
 }
 
-/* Every step can be repeated, because the node may crash after each. */
-static bool carry_out(const node_Config *config, const uint8_t change[CHANGE])
+/* Installs the new key. Every step is idempotent, so this can be run again after a crash. */
+static bool complete_rotation(const node_Config *config, const uint8_t change[CHANGE_BYTES])
 {
-    char admission[NODE_PATH], new[KEY_PATH], old[KEY_PATH];
+    char admission[NODE_PATH], new[KEY_PATH_BYTES], old[KEY_PATH_BYTES];
     node_data_path(config, "admission", admission);
-    beside_key(config, "new", new);
-    beside_key(config, "revoked", old);
+    key_path(config, "new", new);
+    key_path(config, "revoked", old);
     return add_revocation(config, change + REVOCATION) &&
            node_write_file(admission, change + ADMISSION, ADMISSION_LEN, 0600) &&
            (rename(config->key_file, old) == 0 || errno == ENOENT) &&
@@ -81,16 +82,17 @@ static bool carry_out(const node_Config *config, const uint8_t change[CHANGE])
 
 bool node_own_key(const node_Config *config, node_Identity *identity)
 {
-    char path[KEY_PATH];
+    char path[KEY_PATH_BYTES];
     node_Bytes change;
     node_Identity new;
-    beside_key(config, "change", path);
-    if (node_read_file(path, CHANGE, &change)) {
+    key_path(config, "change", path);
+    if (node_read_file(path, CHANGE_BYTES, &change)) {
         bool good = true;
-        /* If the new key is not there any more, only the file of the change is left. */
-        if (change.len == CHANGE && node_find_new_key(config, &new) &&
+        /* If KEY.new is gone, the rotation is complete and only KEY.change remains to be
+           removed. */
+        if (change.len == CHANGE_BYTES && node_find_new_key(config, &new) &&
             !memcmp(new.key, change.data, NODE_KEY))
-            good = carry_out(config, change.data);
+            good = complete_rotation(config, change.data);
         sodium_memzero(&new, sizeof new);
         node_bytes_free(&change);
         if (!good || unlink(path) != 0)

@@ -1,24 +1,23 @@
-/* Replaces the key of a node, so that a crash at any moment leaves the old key or the new one, and
-   no credits without a key.
+/* Crash-safe key rotation: after a crash at any point, the node still has the key that owns its
+   credits.
 
-   The new key is stored in KEY.new before it gets any credits. As soon as it has them, KEY.change
-   is written, which contains all that the node needs with the new key. From then on the change is
-   final: whoever reads the node's key carries it out first. */
+   The new key is written to KEY.new before any credits are transferred to it. After the transfer,
+   writing KEY.change commits the rotation. node_own_key completes a committed rotation the next
+   time that the key is read. */
 #ifndef ENR_IDENTITY_REKEY_H
 #define ENR_IDENTITY_REKEY_H
 
 #include "enr/config/config.h"
 
-/* Reads the key of the node, after carrying out a change that is final. On failure it returns false
-   and sets errno, like node_read_key. */
+/* Completes a committed rotation, if any, and reads the node's key. Fails like node_read_key. */
 bool node_own_key(const node_Config *config, node_Identity *identity);
 
-/* Reads the new key of an earlier attempt. On failure it returns false and sets errno. */
+/* Reads KEY.new. On failure, returns false and sets errno. */
 bool node_find_new_key(const node_Config *config, node_Identity *new);
-/* The same, but creates the key if there is none. */
+/* Reads KEY.new, and generates it first if it does not exist. */
 bool node_make_new_key(const node_Config *config, node_Identity *new);
-/* Makes the change from the key of `me` to the new key final. On failure it returns false and sets
-   errno, and nothing has changed. */
+/* Commits the rotation from the key of `me` to `new_key` by writing KEY.change. On failure, returns
+   false and sets errno. */
 bool node_decide_change(const node_Config *config, const node_Network *network,
                         const node_Identity *me, const uint8_t new_key[NODE_KEY]);
 

@@ -14,22 +14,22 @@
 #include <time.h>
 
 static const char template[] =
-    "# What a node of the network is told. All other keys have a default; they are in\n"
-    "# docs/enr/how-to/operations.md, and a wrong one is refused with its line.\n"
+    "# The configuration of an enr node. All other settings have defaults, which are listed in\n"
+    "# docs/enr/reference/settings.md.\n"
     "\n"
     "[node]\n"
-    "# The key is the node's name and its purse. Keep it secret, and keep a copy.\n"
+    "# The key is the node's identity and owns its wallet. Keep it secret and back it up.\n"
     "key_file = \"node.key\"\n"
     "role = \"Leaf\"\n"
-    "# Each region has its own books. Nodes that are near each other belong to the same region.\n"
+    "# Each region has its own ledger. Put nodes that are close together in the same region.\n"
     "region = %" PRIu64 "\n"
-    "# Programs of this machine talk to the node here, and this is the address of its page.\n"
+    "# The address of the HTTP API and the status page, for local clients.\n"
     "http_address = \"%s\"\n"
-    "# How many megabytes ledger.sqlite may take. It forgets the oldest orders.\n"
+    "# The maximum size of ledger.sqlite in megabytes. The oldest requests are deleted first.\n"
     "history_mb = 500\n"
     "\n"
     "[gossip]\n"
-    "# Other nodes reach this one here, by UDP and TCP.\n"
+    "# The UDP and TCP address for traffic from other nodes.\n"
     "listen_address = \"%s\"\n";
 
 static bool failed(const char *path)

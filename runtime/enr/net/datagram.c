@@ -1,15 +1,17 @@
 #include "enr/net/datagram.h"
 
+#include <assert.h>
 #include <string.h>
 
 enum { MAGIC = 4, NUMBER = MAGIC + NODE_KEY };
 
 static const uint8_t magic[MAGIC] = {'E', 'N', 'F', MESH_FORMAT};
-static const char purpose[] = "enr: frame", order_purpose[] = "enr: order";
+static const char purpose[] = "enr: frame", request_purpose[] = "enr: order";
 
-/* Stores the signed text. It begins with the name of the network, which is not sent. */
-static size_t signed_text(const node_Network *network, const uint8_t *datagram, size_t len,
-                          uint8_t text[NODE_NETWORK + NODE_DATAGRAM])
+/* Stores the bytes that the signature covers: the network id, which is not sent, and the
+   datagram. */
+static size_t signed_bytes(const node_Network *network, const uint8_t *datagram, size_t len,
+                           uint8_t text[NODE_NETWORK + NODE_DATAGRAM])
 {
     memcpy(text, network->id, NODE_NETWORK);
     memcpy(text + NODE_NETWORK, datagram, len);
@@ -19,44 +21,45 @@ static size_t signed_text(const node_Network *network, const uint8_t *datagram, 
 size_t node_datagram_sign(const node_Identity *me, const node_Network *network, uint64_t number,
                           const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM])
 {
+    assert(len <= NODE_FRAME_MAX_BYTES);
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
     size_t size = NODE_FRAME_HEAD + len;
     memcpy(datagram, magic, MAGIC);
     memcpy(datagram + MAGIC, me->key, NODE_KEY);
     node_store_le(datagram + NUMBER, number, 8);
     memcpy(datagram + NODE_FRAME_HEAD, frame, len);
-    size_t text_len = signed_text(network, datagram, size, text);
+    size_t text_len = signed_bytes(network, datagram, size, text);
     node_sign(me, purpose, text, text_len, datagram + size);
     return size + NODE_SIGNATURE;
 }
 
-/* Returns what is signed: the name of the network, and the order. */
-static node_Bytes order_text(const node_Network *network, dol_String order)
+/* Returns the bytes that a request's signature covers: the network id and the request. */
+static node_Bytes signed_request(const node_Network *network, dol_String request)
 {
     node_Bytes text = {0};
     node_bytes_append(&text, network->id, NODE_NETWORK);
-    node_bytes_append(&text, order.data, order.len);
+    node_bytes_append(&text, request.data, request.len);
     return text;
 }
 
-void node_sign_order(const node_Identity *me, const node_Network *network, dol_String order,
+void node_sign_order(const node_Identity *me, const node_Network *network, dol_String request,
                      uint8_t proof[CORE_PROOF_BYTES])
 {
-    node_Bytes text = order_text(network, order);
+    node_Bytes text = signed_request(network, request);
     memcpy(proof, me->key, NODE_KEY);
-    node_sign(me, order_purpose, text.data, text.len, proof + NODE_KEY);
+    node_sign(me, request_purpose, text.data, text.len, proof + NODE_KEY);
     node_bytes_free(&text);
 }
 
-bool node_verify_order(const node_Network *network, dol_String by, dol_String order,
+bool node_verify_order(const node_Network *network, dol_String by, dol_String request,
                        const uint8_t proof[CORE_PROOF_BYTES])
 {
     char name[NODE_NAME + 1];
     node_name(proof, name);
     if (!dol_string_equal(by, dol_str(name)))
         return false;
-    node_Bytes text = order_text(network, order);
-    bool good = node_signed(proof, order_purpose, text.data, text.len, proof + NODE_KEY);
+    node_Bytes text = signed_request(network, request);
+    bool good = node_signed(proof, request_purpose, text.data, text.len, proof + NODE_KEY);
     node_bytes_free(&text);
     return good;
 }
@@ -82,7 +85,7 @@ node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t 
     if (!*from || (*from)->revoked)
         return NODE_UNKNOWN_PEER;
     len -= NODE_SIGNATURE;
-    if (!node_signed((*from)->key, purpose, text, signed_text(peers->network, datagram, len, text),
+    if (!node_signed((*from)->key, purpose, text, signed_bytes(peers->network, datagram, len, text),
                      datagram + len))
         return NODE_BAD_SIGNATURE;
     if (!node_replay_window_accept(*from, node_load_le(datagram + NUMBER, 8)))

@@ -28,7 +28,7 @@ static bool on_ready(void *user, node_Stream *stream)
     node_name(node_stream_peer_key(stream), name);
     node_from_hex(name, NODE_NAME, inviting, sizeof inviting);
     if (memcmp(inviting, joining->token + NODE_INVITATION, sizeof inviting) != 0) {
-        fputs("enr: the node at this address is not the one that made the token\n", stderr);
+        fputs("enr: the token was not issued by the node at this address\n", stderr);
         ((Joining *)user)->reported = true;
         return false;
     }
@@ -90,7 +90,7 @@ bool node_join(const char *directory, const node_Identity *me, const char *addre
     struct sockaddr_in6 where;
     if (!node_read_address(address, &where) ||
         !node_from_hex(token, strlen(token), joining.token, NODE_TOKEN_BYTES)) {
-        fputs("enr: 'enr join ADDRESS TOKEN' wants both as 'enr invite' prints them\n", stderr);
+        fputs("enr: invalid address or token; copy both from the output of 'enr invite'\n", stderr);
         return false;
     }
     if (uv_loop_init(&joining.loop) < 0)
@@ -101,7 +101,8 @@ bool node_join(const char *directory, const node_Identity *me, const char *addre
     uv_run(&joining.loop, UV_RUN_DEFAULT);
     uv_loop_close(&joining.loop);
     if (!joining.joined && !joining.reported)
-        fprintf(stderr, "enr: no node answers at %s, or one with another version of enr\n",
+        fprintf(stderr,
+                "enr: no response from %s; check that a node of the same version runs there\n",
                 address);
     return joining.joined;
 }

@@ -5,26 +5,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A message is: load (1), name of the sender, number of the call (8), bytes. */
+/* Message layout: type (1 byte), sender's name, stream id (8 bytes), payload. */
 enum {
-    HEAD = 1 + NODE_NAME + 8,
-    PIECE = 256 << 10,      /* a server accepts 1 MiB by default */
-    MAX_WAITING = 64 << 20, /* received bytes that the loop has not processed; more are dropped */
-    SUBJECT = 100
+    HEADER_BYTES = 1 + NODE_NAME + 8,
+    MAX_CHUNK_BYTES = 256 << 10, /* a server accepts 1 MiB by default */
+    MAX_QUEUED_BYTES = 64 << 20, /* queued input beyond this is dropped */
+    SUBJECT_BYTES = 100
 };
 
 struct node_Bus {
     natsConnection *connection;
     natsSubscription *subscription;
-    char network[SUBJECT - NODE_NAME - 10], me[NODE_NAME + 1];
-    node_BusHandler take;
+    char network[SUBJECT_BYTES - NODE_NAME - 10], me[NODE_NAME + 1];
+    node_BusHandler handler;
     void *user;
     uv_async_t arrived;
-    uv_mutex_t lock;    /* for `waiting`, which the thread of the library fills */
+    uv_mutex_t lock;    /* protects `waiting`, which a NATS thread appends to */
     node_Bytes waiting; /* messages: length (4), bytes */
 };
 
-/* Runs in a thread of the library. */
+/* Runs in a thread of the NATS client. */
 static void on_message(natsConnection *connection, natsSubscription *subscription, natsMsg *message,
                        void *closure)
 {
@@ -34,7 +34,7 @@ static void on_message(natsConnection *connection, natsSubscription *subscriptio
     (void)connection;
     (void)subscription;
     uv_mutex_lock(&bus->lock);
-    if (len >= HEAD && bus->waiting.len < MAX_WAITING) {
+    if (len >= HEADER_BYTES && bus->waiting.len < MAX_QUEUED_BYTES) {
         node_store_le(size, len, 4);
         node_bytes_append(&bus->waiting, size, 4);
         node_bytes_append(&bus->waiting, natsMsg_GetData(message), len);
@@ -56,21 +56,23 @@ static void on_arrived(uv_async_t *arrived)
         const uint8_t *message = messages.data + at + 4;
         char from[NODE_NAME + 1] = "";
         memcpy(from, message + 1, NODE_NAME);
-        /* Answers go to a subject with this name, so it must not contain a command of NATS. */
+        /* The name becomes part of the subject of replies, so validate it to prevent injection of
+           NATS protocol commands. */
         if (strspn(from, "0123456789abcdef") == NODE_NAME)
-            bus->take(bus->user, (node_BusMessageType)message[0], from,
-                      node_load_le(message + 1 + NODE_NAME, 8), message + HEAD, len - HEAD);
+            bus->handler(bus->user, (node_BusMessageType)message[0], from,
+                         node_load_le(message + 1 + NODE_NAME, 8), message + HEADER_BYTES,
+                         len - HEADER_BYTES);
         at += 4 + len;
     }
     node_bytes_free(&messages);
 }
 
-static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJECT])
+static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJECT_BYTES])
 {
-    snprintf(subject, SUBJECT, "enr.%s.%.32s", bus->network, name);
+    snprintf(subject, SUBJECT_BYTES, "enr.%s.%.32s", bus->network, name);
 }
 
-/* The library connects in the background only if it can report success. */
+/* The NATS client retries its first connection in the background only if this callback is set. */
 static void on_connected(natsConnection *connection, void *closure)
 {
     (void)connection;
@@ -80,7 +82,7 @@ static void on_connected(natsConnection *connection, void *closure)
 static natsStatus connect_to(node_Bus *bus, const char *server)
 {
     natsOptions *options = NULL;
-    char subject[SUBJECT];
+    char subject[SUBJECT_BYTES];
     subject_of(bus, bus->me, subject);
     natsStatus status = natsOptions_Create(&options);
     if (status == NATS_OK)
@@ -103,10 +105,10 @@ static natsStatus connect_to(node_Bus *bus, const char *server)
 }
 
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
-                        node_BusHandler take, void *user, const char **why)
+                        node_BusHandler handler, void *user, const char **why)
 {
     node_Bus *bus = node_alloc(1, sizeof *bus);
-    bus->take = take;
+    bus->handler = handler;
     bus->user = user;
     snprintf(bus->network, sizeof bus->network, "%s", network);
     snprintf(bus->me, sizeof bus->me, "%s", me);
@@ -134,31 +136,31 @@ void node_bus_free(node_Bus *bus)
 {
     if (!bus)
         return;
-    nats_Close(); /* waits for the threads of the library */
+    nats_Close(); /* stops the NATS client's threads */
     uv_mutex_destroy(&bus->lock);
     node_bytes_free(&bus->waiting);
     free(bus);
 }
 
-void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call,
+void node_bus_send(node_Bus *bus, node_BusMessageType type, const char *to, uint64_t stream_id,
                    const void *data, size_t len)
 {
-    char subject[SUBJECT];
+    char subject[SUBJECT_BYTES];
     const uint8_t *from = data;
     subject_of(bus, to, subject);
     do {
-        size_t now = len < PIECE ? len : PIECE;
+        size_t chunk = len < MAX_CHUNK_BYTES ? len : MAX_CHUNK_BYTES;
         node_Bytes message = {0};
         uint8_t number[8];
-        node_store_le(number, call, 8);
-        node_bytes_append(&message, &(uint8_t){(uint8_t)load}, 1);
+        node_store_le(number, stream_id, 8);
+        node_bytes_append(&message, &(uint8_t){(uint8_t)type}, 1);
         node_bytes_append(&message, bus->me, NODE_NAME);
         node_bytes_append(&message, number, sizeof number);
-        node_bytes_append(&message, from, now);
-        /* What cannot be sent is lost, as in any network. */
+        node_bytes_append(&message, from, chunk);
+        /* Errors are ignored: the protocols above this transport tolerate loss. */
         (void)natsConnection_Publish(bus->connection, subject, message.data, (int)message.len);
         node_bytes_free(&message);
-        from += now;
-        len -= now;
+        from += chunk;
+        len -= chunk;
     } while (len);
 }

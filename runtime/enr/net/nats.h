@@ -1,6 +1,6 @@
-/* A message bus in place of direct connections: for machines that reach each other only through an
-   existing server. It carries the same datagrams and encrypted streams, so the server can neither
-   read nor forge anything. Only the first contact of a joining node needs a direct connection. */
+/* A NATS transport for machines that cannot connect to each other directly. It carries the same
+   signed datagrams and encrypted streams as UDP and TCP, so the server cannot forge messages or
+   read streams. Joining a network still needs one direct connection. */
 #ifndef ENR_NET_NATS_H
 #define ENR_NET_NATS_H
 
@@ -11,28 +11,29 @@
 typedef struct node_Bus node_Bus;
 
 typedef enum node_BusMessageType {
-    NODE_LOAD_DATAGRAM = 1,
-    NODE_LOAD_CALLER, /* bytes of a stream, from the side that has made the call */
-    NODE_LOAD_CALLED, /* the same, from the other side */
-    NODE_LOAD_END     /* the sender has closed the stream, or does not know it */
+    NODE_BUS_DATAGRAM = 1,
+    NODE_BUS_FROM_INITIATOR, /* stream data from the initiator */
+    NODE_BUS_FROM_RESPONDER, /* stream data from the responder */
+    NODE_BUS_CLOSE           /* the sender has closed the stream, or does not know it */
 } node_BusMessageType;
 
-/* Receives what has arrived. `call` is the number of the stream, which its caller has chosen. The
-   name of the sender is not verified. */
-typedef void (*node_BusHandler)(void *user, node_BusMessageType load,
-                                const char from[NODE_NAME + 1], uint64_t call, const uint8_t *data,
-                                size_t len);
+/* Receives a message. `stream_id` is the random id that the stream's initiator chose. The sender's
+   name is not authenticated. */
+typedef void (*node_BusHandler)(void *user, node_BusMessageType type,
+                                const char from[NODE_NAME + 1], uint64_t stream_id,
+                                const uint8_t *data, size_t len);
 
-/* Connects with a NATS server, such as "nats://10.0.0.1:4222", again and again if it does not
-   answer. `network` is a name that only the nodes of one network use. If that can never succeed,
-   *why is a reason, otherwise NULL; the bus must be closed and freed either way. */
+/* Connects to a NATS server such as "nats://10.0.0.1:4222", and keeps retrying in the background.
+   `network` is the network id, which separates the subjects of different networks. Sets *why to a
+   static error string on a permanent failure, and to NULL otherwise. The caller must close and free
+   the bus in both cases. */
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
-                        node_BusHandler take, void *user, const char **why);
-void node_bus_close(node_Bus *bus); /* before the end of the loop; NULL is fine */
-void node_bus_free(node_Bus *bus);  /* after the end of the loop; NULL is fine */
+                        node_BusHandler handler, void *user, const char **why);
+void node_bus_close(node_Bus *bus); /* call before the loop ends; accepts NULL */
+void node_bus_free(node_Bus *bus);  /* call after the loop has ended; accepts NULL */
 
-/* Sends bytes to a node. They may be lost. */
-void node_bus_send(node_Bus *bus, node_BusMessageType load, const char *to, uint64_t call,
+/* Sends bytes to a node. Delivery is not guaranteed. */
+void node_bus_send(node_Bus *bus, node_BusMessageType type, const char *to, uint64_t stream_id,
                    const void *data, size_t len);
 
 #endif

@@ -2,29 +2,30 @@
 
 #include "enr/core/core.h"
 
+#include <assert.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 enum {
-    HELLO = 4,
-    DRAWN = 32,
-    HEADER = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
-    EXTRA = crypto_secretstream_xchacha20poly1305_ABYTES,
-    PIECE = 1 << 16,
-    TIMEOUT = 5000, /* ms after which the other side must have proved its key */
-    MAX_STRANGERS = 128,
-    WAITING = 64 << 20 /* the most bytes that may wait to be sent */
+    HELLO_BYTES = 4,
+    EPHEMERAL_BYTES = 32,
+    HEADER_BYTES = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
+    OVERHEAD_BYTES = crypto_secretstream_xchacha20poly1305_ABYTES,
+    CHUNK_BYTES = 1 << 16,
+    PEER_TIMEOUT_MS = 5000,
+    MAX_HANDSHAKES = 128,
+    MAX_QUEUED_BYTES = 64 << 20
 };
 
-static const uint8_t hello[HELLO] = {'E', 'N', 'R', MESH_FORMAT};
-static const char proving[] = "enr: stream";
+static const uint8_t hello[HELLO_BYTES] = {'E', 'N', 'R', MESH_FORMAT};
+static const char handshake_purpose[] = "enr: stream";
 
 typedef crypto_secretstream_xchacha20poly1305_state Cipher;
 
-/* What is expected next from the other side. */
-typedef enum Phase { WANTS_KEY, WANTS_HEADER, WANTS_PROOF, OPEN } Phase;
+/* The step of the handshake that the stream is waiting for. */
+typedef enum Phase { AWAIT_KEY, AWAIT_HEADER, AWAIT_PROOF, OPEN } Phase;
 
 struct node_Stream {
     uv_tcp_t tcp;
@@ -33,22 +34,22 @@ struct node_Stream {
     node_Listener *listener;
     node_Stream *next, **link; /* links of the listener's list */
     Phase phase;
-    bool called, closing, belongs;
+    bool initiator, closing, is_member;
     unsigned handles;          /* number of handles that are not closed yet */
-    uint64_t call;             /* with a carrier: the number of the stream; otherwise 0 */
-    char other[NODE_NAME + 1]; /* with a carrier: the name of the other node */
-    uint8_t secret[DRAWN], drawn[DRAWN], key[NODE_KEY];
+    uint64_t stream_id;        /* nonzero only on a message bus */
+    char other[NODE_NAME + 1]; /* the peer's name, on a message bus */
+    uint8_t secret[EPHEMERAL_BYTES], ephemeral[EPHEMERAL_BYTES], key[NODE_KEY];
     uint8_t transcript[32];
     Cipher in, out;
     node_Bytes inbox, message;
-    node_Bytes early; /* messages sent before the keys were exchanged: length (4), bytes */
-    char buffer[PIECE];
+    node_Bytes queued; /* messages sent before the keys were exchanged: length (4), bytes */
+    char buffer[CHUNK_BYTES];
 };
 
-typedef struct Writing {
+typedef struct WriteRequest {
     uv_write_t request;
     uint8_t *data;
-} Writing;
+} WriteRequest;
 
 const uint8_t *node_stream_peer_key(const node_Stream *stream)
 {
@@ -56,14 +57,14 @@ const uint8_t *node_stream_peer_key(const node_Stream *stream)
 }
 bool node_stream_is_initiator(const node_Stream *stream)
 {
-    return stream->called;
+    return stream->initiator;
 }
 void node_stream_set_member(node_Stream *stream)
 {
-    stream->belongs = true;
+    stream->is_member = true;
 }
 
-/* ---- beginning and end ---- */
+/* ---- opening and closing ---- */
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -72,7 +73,7 @@ static void on_closed(uv_handle_t *handle)
         return;
     node_bytes_free(&stream->inbox);
     node_bytes_free(&stream->message);
-    node_bytes_free(&stream->early);
+    node_bytes_free(&stream->queued);
     sodium_memzero(stream, sizeof *stream);
     free(stream);
 }
@@ -86,11 +87,11 @@ void node_stream_close(node_Stream *stream)
     if (stream->next)
         stream->next->link = stream->link;
     if (stream->phase != OPEN)
-        stream->listener->strangers -= !stream->called;
+        stream->listener->handshakes -= !stream->initiator;
     stream->listener->closed(stream->listener->user, stream);
     const node_Transport *carrier = stream->listener->carrier;
-    if (stream->call)
-        carrier->end(carrier->user, stream->other, stream->call);
+    if (stream->stream_id)
+        carrier->end(carrier->user, stream->other, stream->stream_id);
     uv_close((uv_handle_t *)&stream->tcp, on_closed);
     uv_close((uv_handle_t *)&stream->timeout, on_closed);
 }
@@ -106,19 +107,19 @@ static void on_timeout(uv_timer_t *timer)
     node_stream_close(timer->data);
 }
 
-static node_Stream *begin(node_Listener *listener, bool called)
+static node_Stream *stream_new(node_Listener *listener, bool initiator)
 {
     node_Stream *stream = node_alloc(1, sizeof *stream);
     stream->listener = listener;
-    stream->called = called;
+    stream->initiator = initiator;
     stream->handles = 2;
     uv_tcp_init(listener->loop, &stream->tcp);
     uv_timer_init(listener->loop, &stream->timeout);
     stream->tcp.data = stream->timeout.data = stream->connecting.data = stream;
-    uv_timer_start(&stream->timeout, on_timeout, TIMEOUT, 0);
-    randombytes_buf(stream->secret, DRAWN);
-    crypto_scalarmult_base(stream->drawn, stream->secret);
-    listener->strangers += !called;
+    uv_timer_start(&stream->timeout, on_timeout, PEER_TIMEOUT_MS, 0);
+    randombytes_buf(stream->secret, EPHEMERAL_BYTES);
+    crypto_scalarmult_base(stream->ephemeral, stream->secret);
+    listener->handshakes += !initiator;
     stream->next = listener->streams;
     stream->link = &listener->streams;
     if (stream->next)
@@ -131,7 +132,7 @@ static node_Stream *begin(node_Listener *listener, bool called)
 
 static void on_written(uv_write_t *request, int status)
 {
-    Writing *writing = (Writing *)request;
+    WriteRequest *writing = (WriteRequest *)request;
     node_Stream *stream = request->handle->data;
     free(writing->data);
     free(writing);
@@ -143,13 +144,13 @@ static void on_written(uv_write_t *request, int status)
 static void write_out(node_Stream *stream, node_Bytes *bytes)
 {
     const node_Transport *carrier = stream->listener->carrier;
-    if (stream->call) {
-        carrier->send(carrier->user, stream->other, stream->call, stream->called, bytes->data,
-                      bytes->len);
+    if (stream->stream_id) {
+        carrier->send(carrier->user, stream->other, stream->stream_id, stream->initiator,
+                      bytes->data, bytes->len);
         node_bytes_free(bytes);
         return;
     }
-    Writing *writing = node_alloc(1, sizeof *writing);
+    WriteRequest *writing = node_alloc(1, sizeof *writing);
     writing->data = bytes->data;
     uv_buf_t buffer = uv_buf_init((char *)bytes->data, (unsigned)bytes->len);
     *bytes = (node_Bytes){0};
@@ -160,20 +161,20 @@ static void write_out(node_Stream *stream, node_Bytes *bytes)
     }
 }
 
-/* Encrypts a message in pieces and appends them to `out`. */
+/* Encrypts a message in chunks and appends them to `out`. TAG_PUSH marks the last chunk. */
 static void encrypt(node_Stream *stream, const uint8_t *data, size_t len, node_Bytes *out)
 {
-    uint8_t piece[4 + PIECE + EXTRA];
+    uint8_t chunk[4 + CHUNK_BYTES + OVERHEAD_BYTES];
     do {
-        size_t now = len < PIECE ? len : PIECE;
-        len -= now;
+        size_t chunk_len = len < CHUNK_BYTES ? len : CHUNK_BYTES;
+        len -= chunk_len;
         uint8_t tag = len ? crypto_secretstream_xchacha20poly1305_TAG_MESSAGE
                           : crypto_secretstream_xchacha20poly1305_TAG_PUSH;
-        node_store_le(piece, now + EXTRA, 4);
-        crypto_secretstream_xchacha20poly1305_push(&stream->out, piece + 4, NULL, data, now, NULL,
-                                                   0, tag);
-        node_bytes_append(out, piece, 4 + now + EXTRA);
-        data += now;
+        node_store_le(chunk, chunk_len + OVERHEAD_BYTES, 4);
+        crypto_secretstream_xchacha20poly1305_push(&stream->out, chunk + 4, NULL, data, chunk_len,
+                                                   NULL, 0, tag);
+        node_bytes_append(out, chunk, 4 + chunk_len + OVERHEAD_BYTES);
+        data += chunk_len;
     } while (len);
 }
 
@@ -181,13 +182,13 @@ bool node_stream_send(node_Stream *stream, const void *data, size_t len)
 {
     node_Bytes out = {0};
     uint8_t size[4];
-    if (stream->closing || len > NODE_STREAM_MAX_BYTES || stream->early.len > WAITING ||
-        uv_stream_get_write_queue_size((uv_stream_t *)&stream->tcp) > WAITING)
+    if (stream->closing || len > NODE_STREAM_MAX_BYTES || stream->queued.len > MAX_QUEUED_BYTES ||
+        uv_stream_get_write_queue_size((uv_stream_t *)&stream->tcp) > MAX_QUEUED_BYTES)
         return false;
-    if (stream->phase < WANTS_HEADER) {
+    if (stream->phase < AWAIT_HEADER) {
         node_store_le(size, len, 4);
-        node_bytes_append(&stream->early, size, 4);
-        node_bytes_append(&stream->early, data, len);
+        node_bytes_append(&stream->queued, size, 4);
+        node_bytes_append(&stream->queued, data, len);
         return true;
     }
     encrypt(stream, data, len, &out);
@@ -195,85 +196,87 @@ bool node_stream_send(node_Stream *stream, const void *data, size_t len)
     return true;
 }
 
-/* ---- keys ---- */
+/* ---- handshake ---- */
 
-/* Computes the shared keys when both sides have sent theirs. From here on, everything is
-   encrypted. */
-static bool exchange(node_Stream *stream, const uint8_t other[DRAWN])
+/* Derives the session keys from the peer's ephemeral key, then sends this node's proof of identity
+   and the queued messages. Returns false if the peer's key is invalid. */
+static bool exchange_keys(node_Stream *stream, const uint8_t other[EPHEMERAL_BYTES])
 {
-    uint8_t shared[DRAWN], keys[2][32], proof[NODE_KEY + NODE_SIGNATURE], text[33];
-    uint8_t header[HEADER];
+    uint8_t shared[EPHEMERAL_BYTES], keys[2][32], proof[NODE_KEY + NODE_SIGNATURE], text[33];
+    uint8_t header[HEADER_BYTES];
     crypto_generichash_state state;
     node_Bytes out = {0};
     if (crypto_scalarmult(shared, stream->secret, other) != 0)
         return false;
     crypto_generichash_init(&state, NULL, 0, 32);
-    crypto_generichash_update(&state, hello, HELLO);
-    crypto_generichash_update(&state, stream->called ? stream->drawn : other, DRAWN);
-    crypto_generichash_update(&state, stream->called ? other : stream->drawn, DRAWN);
+    crypto_generichash_update(&state, hello, HELLO_BYTES);
+    crypto_generichash_update(&state, stream->initiator ? stream->ephemeral : other,
+                              EPHEMERAL_BYTES);
+    crypto_generichash_update(&state, stream->initiator ? other : stream->ephemeral,
+                              EPHEMERAL_BYTES);
     crypto_generichash_final(&state, stream->transcript, 32);
-    for (uint8_t side = 0; side < 2; side++) { /* a key for the caller's messages, and one for the
-                                                  other side's */
+    for (uint8_t side = 0; side < 2; side++) { /* one key for each direction */
         memcpy(text, stream->transcript, 32);
         text[32] = side;
         crypto_generichash(keys[side], 32, text, sizeof text, shared, sizeof shared);
     }
-    memcpy(stream->secret, keys[stream->called], 32); /* for reading */
-    if (!stream->called)
-        node_bytes_append(&out, stream->drawn, DRAWN);
-    crypto_secretstream_xchacha20poly1305_init_push(&stream->out, header, keys[!stream->called]);
-    node_bytes_append(&out, header, HEADER);
-    text[32] = stream->called;
+    /* replaces the ephemeral secret by the receive key */
+    memcpy(stream->secret, keys[stream->initiator], 32);
+    if (!stream->initiator)
+        node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);
+    crypto_secretstream_xchacha20poly1305_init_push(&stream->out, header, keys[!stream->initiator]);
+    node_bytes_append(&out, header, HEADER_BYTES);
+    text[32] = stream->initiator;
     memcpy(proof, stream->listener->me->key, NODE_KEY);
-    node_sign(stream->listener->me, proving, text, sizeof text, proof + NODE_KEY);
+    node_sign(stream->listener->me, handshake_purpose, text, sizeof text, proof + NODE_KEY);
     encrypt(stream, proof, sizeof proof, &out);
-    for (size_t at = 0; at < stream->early.len;) {
-        size_t len = node_load_le(stream->early.data + at, 4);
-        encrypt(stream, stream->early.data + at + 4, len, &out);
+    for (size_t at = 0; at < stream->queued.len;) {
+        size_t len = node_load_le(stream->queued.data + at, 4);
+        encrypt(stream, stream->queued.data + at + 4, len, &out);
         at += 4 + len;
     }
-    node_bytes_free(&stream->early);
+    node_bytes_free(&stream->queued);
     sodium_memzero(keys, sizeof keys);
     sodium_memzero(shared, sizeof shared);
     write_out(stream, &out);
-    stream->phase = WANTS_HEADER;
+    stream->phase = AWAIT_HEADER;
     return true;
 }
 
-static bool prove(node_Stream *stream, const uint8_t *data, size_t len)
+static bool verify_proof(node_Stream *stream, const uint8_t *data, size_t len)
 {
     uint8_t text[33];
     memcpy(text, stream->transcript, 32);
-    text[32] = !stream->called;
+    text[32] = !stream->initiator;
     if (len != NODE_KEY + NODE_SIGNATURE ||
-        !node_signed(data, proving, text, sizeof text, data + NODE_KEY))
+        !node_signed(data, handshake_purpose, text, sizeof text, data + NODE_KEY))
         return false;
     memcpy(stream->key, data, NODE_KEY);
     stream->phase = OPEN;
-    stream->listener->strangers -= !stream->called;
+    stream->listener->handshakes -= !stream->initiator;
     uv_timer_stop(&stream->timeout);
     return stream->listener->ready(stream->listener->user, stream);
 }
 
 /* ---- receiving ---- */
 
-/* Decrypts a piece, and passes the message on when it is complete. */
-static bool take_piece(node_Stream *stream, const uint8_t *data, size_t len)
+/* Decrypts a chunk, and delivers the message if this chunk completes it. */
+static bool receive_chunk(node_Stream *stream, const uint8_t *data, size_t len)
 {
-    uint8_t plain[PIECE];
+    uint8_t plain[CHUNK_BYTES];
     unsigned long long size;
     uint8_t tag;
-    size_t most = stream->belongs ? NODE_STREAM_MAX_BYTES : NODE_UNAUTHENTICATED_MAX_BYTES;
+    size_t max_bytes = stream->is_member ? NODE_STREAM_MAX_BYTES : NODE_UNAUTHENTICATED_MAX_BYTES;
     if (crypto_secretstream_xchacha20poly1305_pull(&stream->in, plain, &size, &tag, data, len, NULL,
                                                    0) != 0 ||
-        stream->message.len + size > most)
+        stream->message.len + size > max_bytes)
         return false;
     node_bytes_append(&stream->message, plain, size);
     if (tag != crypto_secretstream_xchacha20poly1305_TAG_PUSH)
         return true;
     bool good = true;
-    if (stream->phase == WANTS_PROOF)
-        good = prove(stream, stream->message.data, stream->message.len);
+    if (stream->phase == AWAIT_PROOF)
+        good = verify_proof(stream, stream->message.data, stream->message.len);
     else
         stream->listener->message(stream->listener->user, stream, stream->message.data,
                                   stream->message.len);
@@ -281,46 +284,46 @@ static bool take_piece(node_Stream *stream, const uint8_t *data, size_t len)
     return good;
 }
 
-/* Processes one part of the received bytes. Stores its length in *used, or 0 if it is
-   incomplete. */
-static bool take_part(node_Stream *stream, const uint8_t *data, size_t len, size_t *used)
+/* Parses the next handshake element or chunk. Stores its length in *used, or 0 if more bytes are
+   needed. Returns false if the stream must be closed. */
+static bool receive_element(node_Stream *stream, const uint8_t *data, size_t len, size_t *used)
 {
-    size_t front = stream->called ? 0 : HELLO;
+    size_t front = stream->initiator ? 0 : HELLO_BYTES;
     *used = 0;
-    if (stream->phase == WANTS_KEY) {
+    if (stream->phase == AWAIT_KEY) {
         if (memcmp(data, hello, len < front ? len : front) != 0)
             return false;
-        if (len < front + DRAWN)
+        if (len < front + EPHEMERAL_BYTES)
             return true;
-        *used = front + DRAWN;
-        return exchange(stream, data + front);
+        *used = front + EPHEMERAL_BYTES;
+        return exchange_keys(stream, data + front);
     }
-    if (stream->phase == WANTS_HEADER) {
-        if (len < HEADER)
+    if (stream->phase == AWAIT_HEADER) {
+        if (len < HEADER_BYTES)
             return true;
-        *used = HEADER;
-        stream->phase = WANTS_PROOF;
+        *used = HEADER_BYTES;
+        stream->phase = AWAIT_PROOF;
         return crypto_secretstream_xchacha20poly1305_init_pull(&stream->in, data, stream->secret) ==
                0;
     }
     if (len < 4)
         return true;
     size_t size = node_load_le(data, 4);
-    if (size < EXTRA || size > PIECE + EXTRA)
+    if (size < OVERHEAD_BYTES || size > CHUNK_BYTES + OVERHEAD_BYTES)
         return false;
     if (len < 4 + size)
         return true;
     *used = 4 + size;
-    return take_piece(stream, data + 4, size);
+    return receive_chunk(stream, data + 4, size);
 }
 
-static void take_bytes(node_Stream *stream, const void *data, size_t len)
+static void receive_bytes(node_Stream *stream, const void *data, size_t len)
 {
     size_t at = 0, used = 1;
     bool good = true;
     node_bytes_append(&stream->inbox, data, len);
     while (good && used && !stream->closing && at < stream->inbox.len) {
-        good = take_part(stream, stream->inbox.data + at, stream->inbox.len - at, &used);
+        good = receive_element(stream, stream->inbox.data + at, stream->inbox.len - at, &used);
         at += used;
     }
     if (!good)
@@ -334,37 +337,37 @@ static void on_read(uv_stream_t *tcp, ssize_t len, const uv_buf_t *buffer)
     if (len < 0)
         node_stream_close(tcp->data);
     else
-        take_bytes(tcp->data, buffer->base, (size_t)len);
+        receive_bytes(tcp->data, buffer->base, (size_t)len);
 }
 
-static void on_room(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
+static void on_alloc(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 {
     node_Stream *stream = handle->data;
     (void)size;
     *buffer = uv_buf_init(stream->buffer, sizeof stream->buffer);
 }
 
-/* ---- calls ---- */
+/* ---- TCP ---- */
 
-/* Enables TCP's keep-alive, so that the loss of the other machine is noticed within seconds instead
-   of hours. */
-static void listen_to(node_Stream *stream)
+/* Starts reading, with TCP keepalive and a user timeout so that a dead peer is detected within
+   seconds rather than hours. */
+static void start_reading(node_Stream *stream)
 {
     int file;
-    unsigned gone = TIMEOUT;
+    unsigned timeout_ms = PEER_TIMEOUT_MS;
     uv_tcp_nodelay(&stream->tcp, 1);
     uv_tcp_keepalive(&stream->tcp, 1, 5);
     if (uv_fileno((uv_handle_t *)&stream->tcp, &file) == 0)
-        setsockopt(file, IPPROTO_TCP, TCP_USER_TIMEOUT, &gone, sizeof gone);
-    if (uv_read_start((uv_stream_t *)&stream->tcp, on_room, on_read) < 0)
+        setsockopt(file, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
+    if (uv_read_start((uv_stream_t *)&stream->tcp, on_alloc, on_read) < 0)
         node_stream_close(stream);
 }
 
-static void greet(node_Stream *stream)
+static void send_hello(node_Stream *stream)
 {
     node_Bytes out = {0};
-    node_bytes_append(&out, hello, HELLO);
-    node_bytes_append(&out, stream->drawn, DRAWN);
+    node_bytes_append(&out, hello, HELLO_BYTES);
+    node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);
     write_out(stream, &out);
 }
 
@@ -375,14 +378,14 @@ static void on_connected(uv_connect_t *request, int status)
         node_stream_close(stream);
         return;
     }
-    listen_to(stream);
+    start_reading(stream);
     if (!stream->closing)
-        greet(stream);
+        send_hello(stream);
 }
 
 node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address)
 {
-    node_Stream *stream = begin(listener, true);
+    node_Stream *stream = stream_new(listener, true);
     if (uv_tcp_connect(&stream->connecting, &stream->tcp, (const struct sockaddr *)address,
                        on_connected) == 0)
         return stream;
@@ -392,60 +395,64 @@ node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_
 
 void node_stream_accept(node_Listener *listener, uv_stream_t *server)
 {
-    node_Stream *stream = begin(listener, false);
-    if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->strangers > MAX_STRANGERS)
+    node_Stream *stream = stream_new(listener, false);
+    if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->handshakes > MAX_HANDSHAKES)
         node_stream_close(stream);
     else
-        listen_to(stream);
+        start_reading(stream);
 }
 
-/* ---- calls through a carrier ---- */
+/* ---- message bus ---- */
 
-static node_Stream *begin_carried(node_Listener *listener, const char *other, uint64_t call,
-                                  bool called)
+static node_Stream *bus_stream_new(node_Listener *listener, const char *other, uint64_t stream_id,
+                                   bool initiator)
 {
-    node_Stream *stream = begin(listener, called);
-    stream->call = call;
+    node_Stream *stream = stream_new(listener, initiator);
+    stream->stream_id = stream_id;
     memcpy(stream->other, other, NODE_NAME);
     return stream;
 }
 
 node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name)
 {
-    uint64_t call;
-    randombytes_buf(&call, sizeof call);
-    node_Stream *stream = begin_carried(listener, name, call | 1, true);
-    greet(stream);
+    assert(listener->carrier);
+    uint64_t stream_id;
+    randombytes_buf(&stream_id, sizeof stream_id);
+    node_Stream *stream = bus_stream_new(listener, name, stream_id | 1, true);
+    send_hello(stream);
     return stream;
 }
 
-static node_Stream *find_carried(const node_Listener *listener, const char *from, uint64_t call)
+static node_Stream *find_bus_stream(const node_Listener *listener, const char *from,
+                                    uint64_t stream_id)
 {
     node_Stream *stream = listener->streams;
-    while (stream && (stream->call != call || memcmp(stream->other, from, NODE_NAME) != 0))
+    while (stream &&
+           (stream->stream_id != stream_id || memcmp(stream->other, from, NODE_NAME) != 0))
         stream = stream->next;
     return stream;
 }
 
-void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
-                             const uint8_t *data, size_t len)
+void node_transport_received(node_Listener *listener, const char *from, uint64_t stream_id,
+                             bool initiator, const uint8_t *data, size_t len)
 {
     const node_Transport *carrier = listener->carrier;
-    node_Stream *stream = find_carried(listener, from, call);
-    /* A stream whose beginning is unknown was open before this node started, or was closed. */
-    bool new = !stream &&called &&call &&len >= HELLO && !memcmp(data, hello, HELLO) &&
-               listener->strangers <= MAX_STRANGERS;
-    if (new)
-        stream = begin_carried(listener, from, call, false);
-    if (stream && stream->called != called)
-        take_bytes(stream, data, len);
+    node_Stream *stream = find_bus_stream(listener, from, stream_id);
+    /* Only a hello opens a stream. Other data for an unknown id belongs to a stream that was closed
+       or that predates a restart, and the sender is told to close it. */
+    bool opens = !stream && initiator && stream_id && len >= HELLO_BYTES &&
+                 !memcmp(data, hello, HELLO_BYTES) && listener->handshakes <= MAX_HANDSHAKES;
+    if (opens)
+        stream = bus_stream_new(listener, from, stream_id, false);
+    if (stream && stream->initiator != initiator)
+        receive_bytes(stream, data, len);
     else
-        carrier->end(carrier->user, from, call);
+        carrier->end(carrier->user, from, stream_id);
 }
 
-void node_transport_closed(node_Listener *listener, const char *from, uint64_t call)
+void node_transport_closed(node_Listener *listener, const char *from, uint64_t stream_id)
 {
-    node_Stream *stream = call ? find_carried(listener, from, call) : NULL;
+    node_Stream *stream = stream_id ? find_bus_stream(listener, from, stream_id) : NULL;
     if (stream)
         node_stream_close(stream);
 }

@@ -1,12 +1,12 @@
-/* Encrypted streams of messages between two nodes, over TCP.
+/* Encrypted, authenticated message streams between two nodes, over TCP or a message bus.
 
-   Each side generates an X25519 key for this stream only. Then it proves its identity by signing
-   everything exchanged so far. So nobody can read the messages, not even later with a stolen key,
-   or pretend to be another node.
+   In the handshake, the two sides exchange ephemeral X25519 keys, which provides forward secrecy.
+   Each side then authenticates itself by signing the transcript with its Ed25519 key.
 
-       caller → "ENR" MESH_FORMAT, new key (32)      other → new key (32)
-       then in both directions: header of crypto_secretstream (24), and pieces: size (4), ciphertext
-       first message: key (32), signature (64); the following ones are whatever the nodes say */
+       initiator:      "ENR" · MESH_FORMAT (1) · ephemeral key (32)
+       responder:      ephemeral key (32)
+       both:           crypto_secretstream header (24), then chunks of size (4) · ciphertext
+       first message:  public key (32) · signature (64) */
 #ifndef ENR_NET_STREAM_H
 #define ENR_NET_STREAM_H
 
@@ -16,62 +16,62 @@
 #include <uv.h>
 
 enum {
-    NODE_STREAM_MAX_BYTES = 64 << 20, /* the most bytes of a message */
-    NODE_UNAUTHENTICATED_MAX_BYTES =
-        4096 /* the same if the sender does not belong to the network */
+    NODE_STREAM_MAX_BYTES = 64 << 20,     /* maximum message size from a member */
+    NODE_UNAUTHENTICATED_MAX_BYTES = 4096 /* maximum message size from any other sender */
 };
 
 typedef struct node_Stream node_Stream;
 
-/* Carries the bytes of streams in place of TCP: see bus.h. */
+/* A transport that replaces UDP and TCP, such as the one in nats.h. */
 typedef struct node_Transport {
     void *user;
-    /* Sends bytes to the node of this name, in the stream that has the number `call` there. */
-    void (*send)(void *user, const char *to, uint64_t call, bool called, const void *data,
+    /* Sends stream data to the node named `to`. `initiator` is true if this node opened the
+       stream. */
+    void (*send)(void *user, const char *to, uint64_t stream_id, bool initiator, const void *data,
                  size_t len);
-    /* Says that the stream is closed. */
-    void (*end)(void *user, const char *to, uint64_t call);
+    /* Notifies the node named `to` that the stream is closed. */
+    void (*end)(void *user, const char *to, uint64_t stream_id);
     void (*datagram)(void *user, const char *to, const void *data, size_t len);
-    void (*close)(void *user); /* before the end of the loop */
-    void (*free)(void *user);  /* after it */
+    void (*close)(void *user); /* called before the loop ends */
+    void (*free)(void *user);  /* called after the loop has ended */
 } node_Transport;
 
-/* The functions of a listener may close the stream. */
+/* Owns a node's streams and receives their events. The callbacks may close the stream. */
 typedef struct node_Listener {
     void *user;
     uv_loop_t *loop;
     const node_Identity *me;
-    /* The other side has proved its key. If the function returns false, the stream is closed. */
+    /* Called when the handshake has authenticated the peer. Returning false closes the stream. */
     bool (*ready)(void *user, node_Stream *stream);
     void (*message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);
     void (*closed)(void *user, node_Stream *stream);
-    size_t strangers;              /* callers that have not shown their key yet */
+    size_t handshakes;             /* number of inbound streams still in the handshake */
     node_Stream *streams;          /* the open streams */
     const node_Transport *carrier; /* for node_stream_connect_bus, or NULL */
 } node_Listener;
 
-/* Calls another node. Messages can be sent at once; they wait until the stream is open. Returns
-   NULL if no socket is available. */
+/* Opens a stream over TCP. Messages may be sent immediately, and are queued until the key exchange
+   is done. Returns NULL if the connection attempt fails at once. */
 node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address);
-/* The same through the carrier, to the node of this name. */
+/* Opens a stream to the named node over the listener's transport. */
 node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name);
-/* Takes bytes that the carrier has brought, of a stream of this node or of a new one. `called`: the
-   sender has made the call. */
-void node_transport_received(node_Listener *listener, const char *from, uint64_t call, bool called,
-                             const uint8_t *data, size_t len);
-void node_transport_closed(node_Listener *listener, const char *from, uint64_t call);
-/* Accepts a call that is waiting at a listening socket. */
+/* Processes stream data that arrived over the transport, and creates the stream if the data starts
+   a handshake. `initiator` is true if the sender opened the stream. */
+void node_transport_received(node_Listener *listener, const char *from, uint64_t stream_id,
+                             bool initiator, const uint8_t *data, size_t len);
+void node_transport_closed(node_Listener *listener, const char *from, uint64_t stream_id);
+/* Accepts a pending connection on a listening socket. */
 void node_stream_accept(node_Listener *listener, uv_stream_t *server);
-/* Sends a message. Returns false if too many bytes are waiting already; then the message is
-   lost. */
+/* Sends a message. Returns false and drops the message if the stream is closing, the message is too
+   large or the send queue is full. */
 bool node_stream_send(node_Stream *stream, const void *data, size_t len);
-/* Allows long messages, because the other side belongs to the network. */
+/* Marks the peer as a member, which raises its size limit to NODE_STREAM_MAX_BYTES. */
 void node_stream_set_member(node_Stream *stream);
 void node_stream_close(node_Stream *stream);
 void node_stream_close_all(node_Listener *listener);
-/* Returns the key of the other side. It is all zeros until the other side has proved it. */
+/* Returns the peer's public key, which is all zeros until the handshake is complete. */
 const uint8_t *node_stream_peer_key(const node_Stream *stream);
-/* Whether this side has made the call. */
+/* Whether this node opened the stream. */
 bool node_stream_is_initiator(const node_Stream *stream);
 
 #endif

@@ -1,23 +1,24 @@
-/* Connects a node with its message bus. */
+/* Adapts the NATS client of net/nats.h to the interface node_Transport. */
 #include "enr/net/nats.h"
 #include "enr/node/node.h"
 
 #include <stdio.h>
 
-static void carry(void *user, const char *to, uint64_t call, bool called, const void *data,
-                  size_t len)
+static void send_stream(void *user, const char *to, uint64_t stream_id, bool initiator,
+                        const void *data, size_t len)
 {
-    node_bus_send(user, called ? NODE_LOAD_CALLER : NODE_LOAD_CALLED, to, call, data, len);
+    node_bus_send(user, initiator ? NODE_BUS_FROM_INITIATOR : NODE_BUS_FROM_RESPONDER, to,
+                  stream_id, data, len);
 }
 
-static void end(void *user, const char *to, uint64_t call)
+static void close_stream(void *user, const char *to, uint64_t stream_id)
 {
-    node_bus_send(user, NODE_LOAD_END, to, call, "", 0);
+    node_bus_send(user, NODE_BUS_CLOSE, to, stream_id, "", 0);
 }
 
 static void send_datagram(void *user, const char *to, const void *data, size_t len)
 {
-    node_bus_send(user, NODE_LOAD_DATAGRAM, to, 0, data, len);
+    node_bus_send(user, NODE_BUS_DATAGRAM, to, 0, data, len);
 }
 
 static void close_bus(void *user)
@@ -29,19 +30,19 @@ static void free_bus(void *user)
     node_bus_free(user);
 }
 
-static void on_load(void *user, node_BusMessageType load, const char from[NODE_NAME + 1],
-                    uint64_t call, const uint8_t *data, size_t len)
+static void on_message(void *user, node_BusMessageType type, const char from[NODE_NAME + 1],
+                       uint64_t stream_id, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
-    switch (load) {
-    case NODE_LOAD_DATAGRAM: node_take_datagram(node, data, len); break;
-    case NODE_LOAD_CALLER:
-        node_transport_received(&node->listener, from, call, true, data, len);
+    switch (type) {
+    case NODE_BUS_DATAGRAM: node_take_datagram(node, data, len); break;
+    case NODE_BUS_FROM_INITIATOR:
+        node_transport_received(&node->listener, from, stream_id, true, data, len);
         break;
-    case NODE_LOAD_CALLED:
-        node_transport_received(&node->listener, from, call, false, data, len);
+    case NODE_BUS_FROM_RESPONDER:
+        node_transport_received(&node->listener, from, stream_id, false, data, len);
         break;
-    case NODE_LOAD_END: node_transport_closed(&node->listener, from, call); break;
+    case NODE_BUS_CLOSE: node_transport_closed(&node->listener, from, stream_id); break;
     }
 }
 
@@ -50,13 +51,13 @@ bool node_open_bus(node_Node *node)
     char network[2 * NODE_NETWORK + 1];
     const char *why;
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
-    node->carrier = (node_Transport){
-        node_bus_open(&node->loop, node->config.bus, network, node->me.name, on_load, node, &why),
-        carry,
-        end,
-        send_datagram,
-        close_bus,
-        free_bus};
+    node->carrier = (node_Transport){node_bus_open(&node->loop, node->config.bus, network,
+                                                   node->me.name, on_message, node, &why),
+                                     send_stream,
+                                     close_stream,
+                                     send_datagram,
+                                     close_bus,
+                                     free_bus};
     node->listener.carrier = &node->carrier;
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",

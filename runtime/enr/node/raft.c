@@ -1,5 +1,5 @@
-/* Gives the voter of a real node what it needs (mesh/voter.h): messages over streams, and a log on
-   the disk. */
+/* The daemon's driver for core/voter.h: it sends Raft messages over streams and stores the Raft log
+   in the write-ahead log. */
 #include "enr/core/voter.h"
 #include "enr/node/node.h"
 
@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { RETRY = 1000 }; /* ms until a failed write is repeated */
+enum { WRITE_RETRY_MS = 1000, GENERATION_MASK = 0xffffff /* see node_member */ };
 
 /* A record that is waiting to be written to the disk. */
 typedef struct Write {
@@ -24,12 +24,12 @@ typedef struct Write {
 struct node_Raft {
     core_Voter voter;
     node_Log log;
-    node_LogReport report; /* about the log as it was found at the start */
-    node_Bytes found;      /* the payload of that log, until the member begins */
-    uint32_t life;
+    node_LogReport report; /* the state of the log when it was last read */
+    node_Bytes found;      /* that log's payload, until the Raft member has started */
+    uint32_t generation;
     bool founding, opened;
     Write *writes, **last_write;
-    /* A separate thread writes to the disk, one write at a time. */
+    /* A worker thread performs the writes, one at a time. */
     uv_work_t work;
     uv_timer_t retry;
     Write *writing;
@@ -58,7 +58,8 @@ static void on_retry(uv_timer_t *timer)
     uv_queue_work(&node->loop, &node->raft->work, write_in_thread, on_written);
 }
 
-/* The first books have been written. Makes sure that they are never opened again. */
+/* Removes the marker file `founding`, so that the node never bootstraps the ledger a second
+   time. */
 static void end_founding(node_Node *node)
 {
     char path[NODE_PATH];
@@ -81,7 +82,7 @@ static void on_written(uv_work_t *work, int status)
                            "entries until a retry succeeds.",
                            strerror(raft->write_error));
         raft->failing = true;
-        uv_timer_start(&raft->retry, on_retry, RETRY, 0);
+        uv_timer_start(&raft->retry, on_retry, WRITE_RETRY_MS, 0);
         return;
     }
     if (raft->failing)
@@ -101,8 +102,8 @@ static void on_written(uv_work_t *work, int status)
     node_process_pending(node);
 }
 
-/* Starts the next write. It combines all waiting records that fit into one, so that many payments
-   need only one sync. */
+/* Starts the next write. Consecutive appends are merged into one record (group commit), so that
+   many payments share one sync. */
 static void begin_write(node_Node *node)
 {
     node_Raft *raft = node->raft;
@@ -139,7 +140,7 @@ static void store(node_Node *node, const ConsensusReady *work)
 
 static uint64_t own_id(const node_Node *node)
 {
-    return node_member(node->me.key, node->raft->life);
+    return node_member(node->me.key, node->raft->generation);
 }
 
 static uint64_t id_of(void *user, dol_String name)
@@ -152,7 +153,8 @@ static uint64_t id_of(void *user, dol_String name)
     uint64_t id = node_member(peer->key, peer->life);
     if (peer->stamp)
         return id;
-    /* The node has not sent its record yet, so the id that the group uses is more reliable. */
+    /* Without the peer's record its generation is unknown, so prefer the id in the Raft
+       configuration. */
     consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
         if (node_is_member(peer->key, status.voters[i]))
@@ -167,8 +169,9 @@ static dol_String name_of(void *user, uint64_t id)
     return dol_str(peer ? peer->name : "unknown");
 }
 
-/* Lists the first voters. consensus_new must get the same voters in the same order on all nodes. */
-static size_t first_voters(node_Node *node, uint64_t *ids)
+/* Stores the ids of the initial voters and returns their count. Every founder must pass the same
+   list, in the same order, to consensus_new. */
+static size_t initial_voters(node_Node *node, uint64_t *ids)
 {
     node_status_NodeStatus node_status;
     size_t count = 0;
@@ -183,20 +186,21 @@ static size_t first_voters(node_Node *node, uint64_t *ids)
     return count;
 }
 
-/* ---- what the voter asks for ---- */
+/* ---- callbacks of the voter ---- */
 
-/* After a machine has slept, the node's own clock is late, and the machine's is right. */
-static bool objects(void *user, uint64_t doubted, dol_String entry)
+/* Validates an entry against the later of the node's clock and the system clock, because the node's
+   monotonic clock falls behind while the machine is suspended. */
+static bool objects(void *user, uint64_t rejected_for_ms, dol_String entry)
 {
     const node_Node *node = user;
     struct timespec machine;
     clock_gettime(CLOCK_REALTIME, &machine);
     uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
-    return core_rejects_entry(node->mesh, now > other ? now : other, doubted, entry);
+    return core_rejects_entry(node->mesh, now > other ? now : other, rejected_for_ms, entry);
 }
 
-static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
-                        const dol_String *voters, uint32_t count)
+static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term,
+                      const dol_String *voters, uint32_t count)
 {
     node_Node *node = user;
     char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_NAME + 1)];
@@ -212,7 +216,7 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     return node_input(node, NODE_IN_LEADER, term, (dol_String){names, len});
 }
 
-static void tell_renewal(void *user, dol_String name)
+static void on_member_reset(void *user, dol_String name)
 {
     node_log_event(user, LOG_LEVEL_WARN, "raft.member_reset",
                    "Node %.8s lost its log and rejoins the Raft group from a snapshot.", name.data);
@@ -231,7 +235,7 @@ static bool do_work(void *user, const ConsensusReady *work)
     if (work->restored &&
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
-        /* Without them, it would begin anew and confirm what contradicts them. */
+        /* Continuing without the snapshot could acknowledge entries that contradict the ledger. */
         node_log_event(node, LOG_LEVEL_ERROR, "ledger.snapshot_invalid",
                        "Cannot decode a ledger snapshot from %s or from the leader. Exiting "
                        "without changing the log. Run the same version of enr as the other "
@@ -254,8 +258,7 @@ static bool do_work(void *user, const ConsensusReady *work)
                            command->place.index);
         }
         if (!good && core_out_of_memory(node->core)) {
-            /* The books would be wrong from here on. After a restart they are read from the log
-               again. */
+            /* The replica would diverge from here on. A restart rebuilds it from the log. */
             node_log_event(node, LOG_LEVEL_ERROR, "ledger.out_of_memory",
                            "Out of memory while applying a log entry; exiting.");
             exit(2);
@@ -266,15 +269,15 @@ static bool do_work(void *user, const ConsensusReady *work)
     return true;
 }
 
-/* Becomes a member of the group, either with the state found in the log or as a new member. */
+/* Starts the Raft member, from the stored log if there is one. */
 static bool join_group(node_Node *node)
 {
     static const core_VoterDriver driver = {.id_of = id_of,
                                             .name_of = name_of,
                                             .objects = objects,
                                             .work = do_work,
-                                            .leader = tell_leader,
-                                            .renews = tell_renewal,
+                                            .leader = on_leader,
+                                            .renews = on_member_reset,
                                             .most_entries = 4096,
                                             .most_bytes = 16 << 20,
                                             .kept_entries = 256};
@@ -292,15 +295,15 @@ static bool join_group(node_Node *node)
         return false;
     }
     raft->opened = true;
-    start.founder_count = raft->founding ? first_voters(node, founders) : 0;
+    start.founder_count = raft->founding ? initial_voters(node, founders) : 0;
     if (start.founder_count)
         start.snapshot = core_snapshot(node->mesh);
-    ConsensusResult answer = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
+    ConsensusResult result = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
     node_bytes_free(&raft->found);
-    if (answer != CONSENSUS_OK)
+    if (result != CONSENSUS_OK)
         node_log_event(node, LOG_LEVEL_ERROR, "raft.join_failed", "Cannot join the Raft group: %s.",
-                       consensus_strerror(answer));
-    return answer == CONSENSUS_OK;
+                       consensus_strerror(result));
+    return result == CONSENSUS_OK;
 }
 
 /* ---- events ---- */
@@ -334,17 +337,17 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
     core_Voter *voter = &node->raft->voter;
     if (!voter->member && !join_group(node))
         return;
-    core_MessageResult heard = core_voter_message(
+    core_MessageResult result = core_voter_message(
         voter, node_now(node), node_member(from->key, from->life), (ConsensusBytes){data, len});
-    node->counts.verdicts[NODE_MALFORMED] += heard == MESH_MALFORMED;
-    if (heard == MESH_OPPOSED)
+    node->counts.verdicts[NODE_MALFORMED] += result == MESH_MALFORMED;
+    if (result == MESH_OPPOSED)
         node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",
                        "Rejected an invalid entry from the leader %.8s; trying to elect another "
                        "leader.",
                        from->name);
 }
 
-/* Ends the membership. Its log is kept, and the node continues from there when it is needed
+/* Stops the Raft member. The log is kept, and the node resumes from it if it becomes a voter
    again. */
 static void leave_group(node_Node *node)
 {
@@ -372,11 +375,11 @@ uint64_t node_raft_due(const node_Node *node)
     return node->raft->voter.member ? core_voter_due(&node->raft->voter) : UINT64_MAX;
 }
 
-/* ---- beginning and end ---- */
+/* ---- startup and shutdown ---- */
 
-/* Handles a damaged log. The node no longer knows what it has acknowledged, but the others still
-   have everything. */
-static bool survive_damage(node_Node *node)
+/* Quarantines a corrupt log, so that the node can recover the ledger from its peers. Returns false
+   if there is no peer or the log cannot be renamed. */
+static bool quarantine_corrupt_log(node_Node *node)
 {
     const node_Raft *raft = node->raft;
     const node_LogReport *report = &raft->report;
@@ -402,9 +405,9 @@ static bool survive_damage(node_Node *node)
     return true;
 }
 
-/* Puts the books aside that were kept under the former key of this node. It fetches them again from
-   the others, because its new key is a new member of the group. */
-static bool forget_replica(node_Node *node)
+/* Quarantines a log that was written under the node's previous key. The new key is a new Raft
+   member, which receives the ledger from the leader. */
+static bool quarantine_previous_log(node_Node *node)
 {
     node_Raft *raft = node->raft;
     if (!node_log_quarantine(node->config.directory)) {
@@ -437,9 +440,9 @@ bool node_raft_begin(node_Node *node)
     if (raft->founding && raft->report.state != NODE_LOG_NEW)
         end_founding(node);
     if (raft->report.member && !node_is_member(node->me.key, raft->report.member) &&
-        !forget_replica(node))
+        !quarantine_previous_log(node))
         return false;
-    raft->life = (uint32_t)(raft->report.member & 0xffffff);
+    raft->generation = (uint32_t)(raft->report.member & GENERATION_MASK);
     switch (raft->report.state) {
     case NODE_LOG_UNREADABLE:
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read %s/%s: %s",
@@ -458,7 +461,7 @@ bool node_raft_begin(node_Node *node)
                        node->config.directory, NODE_WAL_FILE, raft->report.format, MESH_FORMAT);
         return false;
     case NODE_LOG_DAMAGED:
-        if (!survive_damage(node))
+        if (!quarantine_corrupt_log(node))
             return false;
         raft->report = (node_LogReport){.state = NODE_LOG_NEW, .time = raft->report.time};
         node_bytes_free(&raft->found);
@@ -466,7 +469,7 @@ bool node_raft_begin(node_Node *node)
     case NODE_LOG_NEW: break;
     }
     if (!raft->founding && !raft->report.member)
-        raft->life = 1 + randombytes_uniform(0xffffff);
+        raft->generation = 1 + randombytes_uniform(GENERATION_MASK);
     return true;
 }
 
@@ -475,10 +478,10 @@ void node_raft_start(node_Node *node)
     uint64_t voters[CONSENSUS_MAX_MEMBERS];
     if (node->raft->founding) {
         bool votes = false;
-        for (size_t i = first_voters(node, voters); i > 0; i--)
+        for (size_t i = initial_voters(node, voters); i > 0; i--)
             votes |= voters[i - 1] == own_id(node);
         if (!votes)
-            end_founding(node); /* other nodes open the books */
+            end_founding(node); /* other nodes bootstrap the ledger */
     }
     if (node->raft->founding || node->raft->found.len)
         join_group(node);
@@ -500,7 +503,7 @@ bool node_raft_is_bootstrapping(const node_Node *node)
 }
 uint32_t node_raft_generation(const node_Node *node)
 {
-    return node->raft->life;
+    return node->raft->generation;
 }
 uint64_t node_raft_time(const node_Node *node)
 {

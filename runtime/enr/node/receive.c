@@ -1,23 +1,23 @@
-/* Receives datagrams. They are processed after all that have arrived were read, the urgent ones
-   first: see inbox.h. */
+/* Receives datagrams. They are queued as they are read and processed in priority order after each
+   poll of the event loop: see net/inbox.h. */
 #include "enr/node/node.h"
 
 #include <stdlib.h>
 
-enum { AT_ONCE = 16 /* datagrams that are processed before the next ones are read */ };
+enum { BATCH_SIZE = 16 /* datagrams processed between two polls */ };
 
-static void process(node_Node *node, const node_Datagram *letter)
+static void process(node_Node *node, const node_Datagram *datagram)
 {
     node_Peer *peer;
     const uint8_t *frame;
     size_t len;
-    node_DatagramStatus verdict =
-        node_datagram_verify(&node->peers, letter->data, letter->len, &peer, &frame, &len);
-    if (!node->counts.verdicts[verdict]++ && verdict == NODE_VERSION_MISMATCH)
+    node_DatagramStatus status =
+        node_datagram_verify(&node->peers, datagram->data, datagram->len, &peer, &frame, &len);
+    if (!node->counts.verdicts[status]++ && status == NODE_VERSION_MISMATCH)
         node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
                        "Dropped a datagram from another version of enr. All nodes of a network "
                        "must use the same wire format.");
-    if (verdict == NODE_VALID)
+    if (status == NODE_VALID)
         node_take_frame(node, frame, len);
 }
 
@@ -29,14 +29,14 @@ static void on_busy(uv_idle_t *busy)
 static void on_polled(uv_check_t *polled)
 {
     node_Node *node = polled->data;
-    node_Datagram letter;
+    node_Datagram datagram;
     int count = 0;
-    while (count < AT_ONCE && node_inbox_pop(&node->inbox, node_now(node), &letter)) {
-        process(node, &letter);
-        free(letter.data);
+    while (count < BATCH_SIZE && node_inbox_pop(&node->inbox, node_now(node), &datagram)) {
+        process(node, &datagram);
+        free(datagram.data);
         count++;
     }
-    if (count == AT_ONCE)
+    if (count == BATCH_SIZE)
         uv_idle_start(&node->busy, on_busy);
     else
         uv_idle_stop(&node->busy);
@@ -52,7 +52,7 @@ static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,
 {
     node_Node *node = udp->data;
     if (len < 0 || !from)
-        return; /* there is no further datagram */
+        return; /* an error, or nothing left to read */
     if (flags & UV_UDP_PARTIAL)
         node->counts.verdicts[NODE_MALFORMED]++;
     else

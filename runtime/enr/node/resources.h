@@ -1,11 +1,11 @@
-/* Measures how much of its machine's capacity a node has free. */
+/* Measures the free resources of the machine. */
 #ifndef ENR_NODE_RESOURCES_H
 #define ENR_NODE_RESOURCES_H
 
 #include "enr/core/core.h"
 
-/* `folder` selects the disk that is measured. The caller fills in the balance. Two things cannot be
-   measured: graphics processors count as fully used, and the network connection as unused. */
+/* Returns the free fractions of CPU, memory and the file system that contains `directory`. GPUs and
+   bandwidth are not measured: they are reported as 0 and 1. The caller fills in the balance. */
 enr_core_ResourceGradient node_measure(const char *directory);
 
 #endif

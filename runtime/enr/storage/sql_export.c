@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 enum {
-    MAX_WAITING = 256 << 20, /* bytes of waiting entries; further entries are left out */
-    STEP = 1 << 20,          /* bytes of entries that are written at a time */
-    DROPS = 50,              /* how often old orders are removed after each step */
-    PAGE = 4096
+    MAX_BACKLOG_BYTES = 256 << 20, /* entries beyond this backlog are not exported */
+    TRANSACTION_BYTES = 1 << 20,   /* entries written per transaction */
+    MAX_DELETIONS = 50,            /* maximum deletions of old requests per transaction */
+    PAGE_BYTES = 4096
 };
 
 struct node_SqlExport {
@@ -17,16 +17,16 @@ struct node_SqlExport {
     uv_work_t work;
     bool busy;
     node_Bytes waiting; /* entries: index (8), length (4), bytes */
-    /* The data of the thread. An element of `accounts` is: credits (8), length (4), name. */
+    /* Owned by the worker thread while `busy`. Each account is: credits (8), length (4), name. */
     node_Bytes entries, accounts;
     sqlite3 *file;
-    sqlite3_stmt *add_order, *add_account, *count_pages, *drop_orders;
-    uint64_t most_pages;
+    sqlite3_stmt *add_request, *add_account, *count_pages, *drop_requests;
+    uint64_t max_pages;
     dol_Context *ctx;
 };
 
-/* The settings make sure that writing does not wait for the disk, and that readers do not wait for
-   the node. A file that has become larger than it may be shrinks again. */
+/* With these pragmas, writes do not wait for the disk, readers are not blocked by the node, and the
+   file can shrink when its limit is lowered. */
 static const char schema[] =
     "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;"
     "PRAGMA journal_size_limit = 4000000; PRAGMA synchronous = OFF; PRAGMA busy_timeout = 50;"
@@ -34,74 +34,74 @@ static const char schema[] =
     "CREATE TABLE IF NOT EXISTS requests (entry INTEGER, place INTEGER, at INTEGER, node TEXT,"
     " command TEXT, PRIMARY KEY (entry, place)) WITHOUT ROWID;";
 
-/* The size of the file in pages, and the number of those that contain nothing. */
+/* The total number of pages, and the number of free pages. */
 static const char count_pages[] =
     "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count";
 
-/* Removes the oldest hundredth of the entries, but at least one. */
-static const char drop_orders[] =
+/* Deletes the requests of the oldest 1% of the entries, and of at least one entry. */
+static const char drop_requests[] =
     "DELETE FROM requests WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
     " FROM requests)";
 
-static bool prepare(const node_SqlExport *view, const char *text, sqlite3_stmt **statement)
+static bool prepare(const node_SqlExport *sql, const char *text, sqlite3_stmt **statement)
 {
-    return sqlite3_prepare_v2(view->file, text, -1, statement, NULL) == SQLITE_OK;
+    return sqlite3_prepare_v2(sql->file, text, -1, statement, NULL) == SQLITE_OK;
 }
 
-/* Files of earlier versions cannot shrink before they have been written anew. */
+/* Ensures that auto_vacuum is on. Enabling it in an existing database requires a VACUUM. */
 static bool can_shrink(sqlite3 *file)
 {
-    sqlite3_stmt *question;
-    if (sqlite3_prepare_v2(file, "PRAGMA auto_vacuum", -1, &question, NULL) != SQLITE_OK)
+    sqlite3_stmt *query;
+    if (sqlite3_prepare_v2(file, "PRAGMA auto_vacuum", -1, &query, NULL) != SQLITE_OK)
         return false;
-    bool can = sqlite3_step(question) == SQLITE_ROW && sqlite3_column_int(question, 0) != 0;
-    sqlite3_finalize(question);
+    bool can = sqlite3_step(query) == SQLITE_ROW && sqlite3_column_int(query, 0) != 0;
+    sqlite3_finalize(query);
     return can || sqlite3_exec(file, "PRAGMA auto_vacuum = INCREMENTAL; VACUUM", NULL, NULL,
                                NULL) == SQLITE_OK;
 }
 
-node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t most,
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t max_bytes,
                                      const char **why)
 {
-    node_SqlExport *view = node_alloc(1, sizeof *view);
-    view->loop = loop;
-    view->work.data = view;
-    view->most_pages = most / PAGE;
-    view->ctx = dol_context_new(NULL);
-    if (view->ctx && sqlite3_open(path, &view->file) == SQLITE_OK &&
-        sqlite3_exec(view->file, schema, NULL, NULL, NULL) == SQLITE_OK && can_shrink(view->file) &&
-        prepare(view, "INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?, ?)", &view->add_order) &&
-        prepare(view, "INSERT INTO accounts VALUES (?, ?)", &view->add_account) &&
-        prepare(view, count_pages, &view->count_pages) &&
-        prepare(view, drop_orders, &view->drop_orders))
-        return view;
-    *why = view->file ? sqlite3_errstr(sqlite3_errcode(view->file)) : "out of memory";
-    node_sql_export_close(view);
+    node_SqlExport *sql = node_alloc(1, sizeof *sql);
+    sql->loop = loop;
+    sql->work.data = sql;
+    sql->max_pages = max_bytes / PAGE_BYTES;
+    sql->ctx = dol_context_new(NULL);
+    if (sql->ctx && sqlite3_open(path, &sql->file) == SQLITE_OK &&
+        sqlite3_exec(sql->file, schema, NULL, NULL, NULL) == SQLITE_OK && can_shrink(sql->file) &&
+        prepare(sql, "INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?, ?)", &sql->add_request) &&
+        prepare(sql, "INSERT INTO accounts VALUES (?, ?)", &sql->add_account) &&
+        prepare(sql, count_pages, &sql->count_pages) &&
+        prepare(sql, drop_requests, &sql->drop_requests))
+        return sql;
+    *why = sql->file ? sqlite3_errstr(sqlite3_errcode(sql->file)) : "out of memory";
+    node_sql_export_close(sql);
     return NULL;
 }
 
-void node_sql_export_close(node_SqlExport *view)
+void node_sql_export_close(node_SqlExport *sql)
 {
-    if (!view)
+    if (!sql)
         return;
-    sqlite3_finalize(view->add_order);
-    sqlite3_finalize(view->add_account);
-    sqlite3_finalize(view->count_pages);
-    sqlite3_finalize(view->drop_orders);
-    sqlite3_close(view->file);
-    if (view->ctx)
-        dol_context_free(view->ctx);
-    node_bytes_free(&view->waiting);
-    node_bytes_free(&view->entries);
-    node_bytes_free(&view->accounts);
-    free(view);
+    sqlite3_finalize(sql->add_request);
+    sqlite3_finalize(sql->add_account);
+    sqlite3_finalize(sql->count_pages);
+    sqlite3_finalize(sql->drop_requests);
+    sqlite3_close(sql->file);
+    if (sql->ctx)
+        dol_context_free(sql->ctx);
+    node_bytes_free(&sql->waiting);
+    node_bytes_free(&sql->entries);
+    node_bytes_free(&sql->accounts);
+    free(sql);
 }
 
-/* ---- in the thread ---- */
+/* ---- worker thread ---- */
 
-static void bind_text(sqlite3_stmt *statement, int place, dol_String text)
+static void bind_text(sqlite3_stmt *statement, int parameter, dol_String text)
 {
-    sqlite3_bind_text(statement, place, text.data, (int)text.len, SQLITE_TRANSIENT);
+    sqlite3_bind_text(statement, parameter, text.data, (int)text.len, SQLITE_TRANSIENT);
 }
 
 static void run(sqlite3_stmt *statement)
@@ -111,95 +111,96 @@ static void run(sqlite3_stmt *statement)
 }
 
 typedef struct Entry {
-    node_SqlExport *view;
+    node_SqlExport *sql;
     uint64_t index;
     dol_String bytes;
 } Entry;
 
-static void add_orders(dol_Context *ctx, void *data)
+static void add_requests(dol_Context *ctx, void *data)
 {
     const Entry *entry = data;
-    sqlite3_stmt *add = entry->view->add_order;
+    sqlite3_stmt *add = entry->sql->add_request;
     mesh_wire_Batch batch;
     dol_unpack(ctx, &mesh_wire_Batch_type, entry->bytes, &batch);
     for (uint32_t i = 0; i < batch.orders.len; i++) {
-        const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
+        const mesh_wire_LedgerRequest *request = &batch.orders.data[i];
         sqlite3_bind_int64(add, 1, (sqlite3_int64)entry->index);
         sqlite3_bind_int64(add, 2, i);
         sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.at.ms);
-        bind_text(add, 4, order->by.value);
-        bind_text(add, 5, dol_json_write(ctx, &enr_commands_LedgerCommand_type, &order->command));
+        bind_text(add, 4, request->by.value);
+        bind_text(add, 5, dol_json_write(ctx, &enr_commands_LedgerCommand_type, &request->command));
         run(add);
     }
 }
 
-/* Removes the oldest orders if the file is nearly full. The rest is room for the next step. */
-static void drop_old(const node_SqlExport *view)
+/* Deletes the oldest requests until at most 90% of the limit is used, which leaves space for the
+   next transaction. */
+static void drop_old(const node_SqlExport *sql)
 {
     uint64_t pages = 0, empty = 0;
-    for (int i = 0; i < DROPS; i++) {
-        if (sqlite3_step(view->count_pages) == SQLITE_ROW) {
-            pages = (uint64_t)sqlite3_column_int64(view->count_pages, 0);
-            empty = (uint64_t)sqlite3_column_int64(view->count_pages, 1);
+    for (int i = 0; i < MAX_DELETIONS; i++) {
+        if (sqlite3_step(sql->count_pages) == SQLITE_ROW) {
+            pages = (uint64_t)sqlite3_column_int64(sql->count_pages, 0);
+            empty = (uint64_t)sqlite3_column_int64(sql->count_pages, 1);
         }
-        sqlite3_reset(view->count_pages);
-        if (pages - empty <= view->most_pages / 10 * 9)
+        sqlite3_reset(sql->count_pages);
+        if (pages - empty <= sql->max_pages / 10 * 9)
             break;
-        run(view->drop_orders);
+        run(sql->drop_requests);
     }
-    if (pages > view->most_pages) /* the limit was higher before */
-        sqlite3_exec(view->file, "PRAGMA incremental_vacuum", NULL, NULL, NULL);
+    if (pages > sql->max_pages) /* the limit has been lowered */
+        sqlite3_exec(sql->file, "PRAGMA incremental_vacuum", NULL, NULL, NULL);
 }
 
-static void write_accounts(node_SqlExport *view)
+static void write_accounts(node_SqlExport *sql)
 {
-    const node_Bytes *accounts = &view->accounts;
-    sqlite3_exec(view->file, "DELETE FROM accounts", NULL, NULL, NULL);
+    const node_Bytes *accounts = &sql->accounts;
+    sqlite3_exec(sql->file, "DELETE FROM accounts", NULL, NULL, NULL);
     for (size_t at = 0; at < accounts->len;) {
         dol_String name = {(char *)accounts->data + at + 12,
                            node_load_le(accounts->data + at + 8, 4)};
-        sqlite3_bind_int64(view->add_account, 2,
+        sqlite3_bind_int64(sql->add_account, 2,
                            (sqlite3_int64)node_load_le(accounts->data + at, 8));
-        bind_text(view->add_account, 1, name);
-        run(view->add_account);
+        bind_text(sql->add_account, 1, name);
+        run(sql->add_account);
         at += 12 + name.len;
     }
 }
 
 static void write_all(uv_work_t *work)
 {
-    node_SqlExport *view = work->data;
-    const node_Bytes *entries = &view->entries;
+    node_SqlExport *sql = work->data;
+    const node_Bytes *entries = &sql->entries;
     size_t written = 0;
-    sqlite3_exec(view->file, "BEGIN IMMEDIATE", NULL, NULL, NULL);
+    sqlite3_exec(sql->file, "BEGIN IMMEDIATE", NULL, NULL, NULL);
     for (size_t at = 0; at < entries->len;) {
-        Entry entry = {view,
+        Entry entry = {sql,
                        node_load_le(entries->data + at, 8),
                        {(char *)entries->data + at + 12, node_load_le(entries->data + at + 8, 4)}};
-        /* Entries that nodes refuse are left out. */
-        dol_call(view->ctx, NULL, add_orders, &entry);
-        dol_context_reset(view->ctx);
+        /* An entry that cannot be decoded is skipped, as the replicas skip it. */
+        dol_call(sql->ctx, NULL, add_requests, &entry);
+        dol_context_reset(sql->ctx);
         at += 12 + entry.bytes.len;
-        if (at - written < STEP)
+        if (at - written < TRANSACTION_BYTES)
             continue;
-        drop_old(view);
-        sqlite3_exec(view->file, "COMMIT; BEGIN IMMEDIATE", NULL, NULL, NULL);
+        drop_old(sql);
+        sqlite3_exec(sql->file, "COMMIT; BEGIN IMMEDIATE", NULL, NULL, NULL);
         written = at;
     }
-    drop_old(view);
-    write_accounts(view);
-    sqlite3_exec(view->file, "COMMIT", NULL, NULL, NULL);
+    drop_old(sql);
+    write_accounts(sql);
+    sqlite3_exec(sql->file, "COMMIT", NULL, NULL, NULL);
 }
 
-/* ---- beside it ---- */
+/* ---- event loop thread ---- */
 
 static void on_written(uv_work_t *work, int status)
 {
-    node_SqlExport *view = work->data;
+    node_SqlExport *sql = work->data;
     (void)status;
-    view->busy = false;
-    node_bytes_free(&view->entries);
-    node_bytes_free(&view->accounts);
+    sql->busy = false;
+    node_bytes_free(&sql->entries);
+    node_bytes_free(&sql->accounts);
 }
 
 static void add_part(node_Bytes *bytes, uint64_t number, dol_String text)
@@ -211,26 +212,26 @@ static void add_part(node_Bytes *bytes, uint64_t number, dol_String text)
     node_bytes_append(bytes, text.data, text.len);
 }
 
-void node_sql_export_entry(node_SqlExport *view, uint64_t index, dol_String entry)
+void node_sql_export_entry(node_SqlExport *sql, uint64_t index, dol_String entry)
 {
-    if (view->waiting.len < MAX_WAITING)
-        add_part(&view->waiting, index, entry);
+    if (sql->waiting.len < MAX_BACKLOG_BYTES)
+        add_part(&sql->waiting, index, entry);
 }
 
-bool node_sql_export_update(node_SqlExport *view, const node_status_NodeStatus *node_status)
+bool node_sql_export_update(node_SqlExport *sql, const node_status_NodeStatus *node_status)
 {
     const dol_List owned = {node_status->owned.entries, node_status->owned.len,
                             node_status->owned.cap};
-    if (view->busy)
+    if (sql->busy)
         return false;
     for (uint32_t i = 0; i < owned.len; i++) {
         const dol_Map_enr_types_NodeId_enr_core_Credits_entry *entry =
             dol_get(owned, i, sizeof *entry);
-        add_part(&view->accounts, entry->value.amount, entry->key.value);
+        add_part(&sql->accounts, entry->value.amount, entry->key.value);
     }
-    view->entries = view->waiting;
-    view->waiting = (node_Bytes){0};
-    view->busy = true;
-    uv_queue_work(view->loop, &view->work, write_all, on_written);
+    sql->entries = sql->waiting;
+    sql->waiting = (node_Bytes){0};
+    sql->busy = true;
+    uv_queue_work(sql->loop, &sql->work, write_all, on_written);
     return true;
 }

@@ -2,6 +2,7 @@
 
 #include "enr/core/core.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
@@ -12,20 +13,20 @@
 #include <unistd.h>
 
 enum {
-    MAGIC = 4,
-    SIZE = 4,
-    NUMBER = 8,
-    HEAD = MAGIC + SIZE + NUMBER + NODE_CHECK, /* the part of the head that the checksum covers,
-                                                  besides the payload */
-    HEADER = HEAD + NODE_CHECK,
-    MARK_HEAD = 3 * 8 + NODE_CHECK,
-    MARK = MARK_HEAD + NODE_CHECK,
-    PLACE = 512,    /* bytes of a sector, which a disk writes as a whole */
-    AHEAD = 1 << 20 /* bytes of zeros that are added at a time */
+    MAGIC_BYTES = 4,
+    SIZE_BYTES = 4,
+    NUMBER_BYTES = 8,
+    CHECKED_BYTES = MAGIC_BYTES + SIZE_BYTES + NUMBER_BYTES +
+                    NODE_CHECK, /* the checksummed part of the header */
+    HEADER_BYTES = CHECKED_BYTES + NODE_CHECK,
+    INDEX_CHECKED_BYTES = 3 * 8 + NODE_CHECK,
+    INDEX_BYTES = INDEX_CHECKED_BYTES + NODE_CHECK,
+    SLOT_BYTES = 512, /* one sector, which a disk writes atomically */
+    PREALLOCATE_BYTES = 1 << 20
 };
 #define MAX_BYTES (UINT64_C(4) << 30)
 
-static const uint8_t magic[MAGIC] = {'E', 'N', 'L', MESH_FORMAT};
+static const uint8_t magic[MAGIC_BYTES] = {'E', 'N', 'L', MESH_FORMAT};
 
 static void checksum(const void *head, size_t head_len, const void *data, size_t len,
                      uint8_t check[NODE_CHECK])
@@ -39,97 +40,103 @@ static void checksum(const void *head, size_t head_len, const void *data, size_t
 
 /* ---- reading ---- */
 
-typedef struct Mark {
+typedef struct DurableIndex {
     uint64_t number, member, time;
     uint8_t check[NODE_CHECK];
-} Mark;
+} DurableIndex;
 
-/* Reads the newer valid one of the two places. A crash may have left one of them incomplete. */
-static bool read_mark(const char *path, Mark *mark)
+/* Reads the newer valid slot of the durable index. A crash may have torn one of the two slots. */
+static bool read_durable_index(const char *path, DurableIndex *mark)
 {
     node_Bytes bytes;
     bool found = false;
-    if (!node_read_file(path, 2 * PLACE, &bytes))
+    if (!node_read_file(path, 2 * SLOT_BYTES, &bytes))
         return false;
-    for (size_t at = 0; at + MARK <= bytes.len; at += PLACE) {
-        const uint8_t *place = bytes.data + at;
+    for (size_t at = 0; at + INDEX_BYTES <= bytes.len; at += SLOT_BYTES) {
+        const uint8_t *slot = bytes.data + at;
         uint8_t check[NODE_CHECK];
-        checksum(place, MARK_HEAD, NULL, 0, check);
-        uint64_t number = node_load_le(place, 8);
-        if (memcmp(check, place + MARK_HEAD, NODE_CHECK) != 0 || (found && number < mark->number))
+        checksum(slot, INDEX_CHECKED_BYTES, NULL, 0, check);
+        uint64_t number = node_load_le(slot, 8);
+        if (memcmp(check, slot + INDEX_CHECKED_BYTES, NODE_CHECK) != 0 ||
+            (found && number < mark->number))
             continue;
         found = true;
-        *mark = (Mark){number, node_load_le(place + 8, 8), node_load_le(place + 16, 8), {0}};
-        memcpy(mark->check, place + 24, NODE_CHECK);
+        *mark = (DurableIndex){number, node_load_le(slot + 8, 8), node_load_le(slot + 16, 8), {0}};
+        memcpy(mark->check, slot + 24, NODE_CHECK);
     }
     node_bytes_free(&bytes);
     return found;
 }
 
-/* Returns the version of a record, or 0 if none begins here. The first version wrote "ENRL". */
+/* Returns the format of the record at `from`, or 0 if its magic is wrong. Format 1 used "ENRL". */
 static unsigned format_of(const uint8_t *from)
 {
-    return !memcmp(from, "ENRL", MAGIC) ? 1 : !memcmp(from, magic, MAGIC - 1) ? from[MAGIC - 1] : 0;
+    return !memcmp(from, "ENRL", MAGIC_BYTES)      ? 1
+           : !memcmp(from, magic, MAGIC_BYTES - 1) ? from[MAGIC_BYTES - 1]
+                                                   : 0;
 }
 
-/* Returns what is wrong with the record at the beginning of `from`, or NULL. */
-static const char *fault_of(node_LogReport *report, const uint8_t *from, size_t left)
+/* Returns a description of the defect in the record at `from`, or NULL if it is valid. */
+static const char *check_record(node_LogReport *report, const uint8_t *from, size_t left)
 {
     uint8_t check[NODE_CHECK];
-    if (left < HEADER)
-        return "it ends within the head of a record";
+    if (left < HEADER_BYTES)
+        return "truncated record header";
     unsigned format = format_of(from);
     if (!format)
-        return "no record begins here";
-    uint64_t size = node_load_le(from + MAGIC, SIZE);
-    if (size > left - HEADER)
-        return "it ends within a record";
-    checksum(from, HEAD, from + HEADER, size, check);
-    if (memcmp(check, from + HEAD, NODE_CHECK) != 0)
-        return "the checksum of a record is wrong";
+        return "invalid record magic";
+    uint64_t size = node_load_le(from + MAGIC_BYTES, SIZE_BYTES);
+    if (size > left - HEADER_BYTES)
+        return "truncated record";
+    checksum(from, CHECKED_BYTES, from + HEADER_BYTES, size, check);
+    if (memcmp(check, from + CHECKED_BYTES, NODE_CHECK) != 0)
+        return "checksum mismatch";
     report->format = format;
     if (format != MESH_FORMAT)
-        return "another version of enr has written this";
-    if (report->records && (node_load_le(from + MAGIC + SIZE, NUMBER) != report->last + 1 ||
-                            memcmp(from + MAGIC + SIZE + NUMBER, report->check, NODE_CHECK) != 0))
-        return "a record does not follow the one before";
+        return "another version of enr wrote this record";
+    if (report->records &&
+        (node_load_le(from + MAGIC_BYTES + SIZE_BYTES, NUMBER_BYTES) != report->last + 1 ||
+         memcmp(from + MAGIC_BYTES + SIZE_BYTES + NUMBER_BYTES, report->check, NODE_CHECK) != 0))
+        return "the record does not continue the hash chain";
     return NULL;
 }
 
-static bool is_blank(const uint8_t *from, size_t left)
+static bool is_zero(const uint8_t *from, size_t left)
 {
-    static const uint8_t zeros[HEADER];
-    return !memcmp(from, zeros, left < HEADER ? left : HEADER);
+    static const uint8_t zeros[HEADER_BYTES];
+    return !memcmp(from, zeros, left < HEADER_BYTES ? left : HEADER_BYTES);
 }
 
-static void read_records(const node_Bytes *file, const Mark *mark, node_LogReport *report,
+static void read_records(const node_Bytes *file, const DurableIndex *mark, node_LogReport *report,
                          node_Bytes *payload)
 {
     while (report->bytes < file->len && !report->why) {
         const uint8_t *from = file->data + report->bytes;
-        if (is_blank(from, file->len - report->bytes))
+        if (is_zero(from, file->len - report->bytes))
             return;
-        report->why = fault_of(report, from, file->len - report->bytes);
-        uint64_t number = report->why ? 0 : node_load_le(from + MAGIC + SIZE, NUMBER);
-        if (number && number == mark->number && memcmp(from + HEAD, mark->check, NODE_CHECK) != 0)
-            report->why = "this is not the record that was acknowledged";
+        report->why = check_record(report, from, file->len - report->bytes);
+        uint64_t number =
+            report->why ? 0 : node_load_le(from + MAGIC_BYTES + SIZE_BYTES, NUMBER_BYTES);
+        if (number && number == mark->number &&
+            memcmp(from + CHECKED_BYTES, mark->check, NODE_CHECK) != 0)
+            report->why = "the record differs from the acknowledged record";
         if (report->why)
             return;
-        size_t size = node_load_le(from + MAGIC, SIZE);
+        size_t size = node_load_le(from + MAGIC_BYTES, SIZE_BYTES);
         if (payload)
-            node_bytes_append(payload, from + HEADER, size);
+            node_bytes_append(payload, from + HEADER_BYTES, size);
         if (!report->records++)
             report->first = number;
         report->last = number;
-        report->bytes += HEADER + size;
-        memcpy(report->check, from + HEAD, NODE_CHECK);
+        report->bytes += HEADER_BYTES + size;
+        memcpy(report->check, from + CHECKED_BYTES, NODE_CHECK);
     }
 }
 
-static void paths(const char *directory, char *log, char *mark, size_t room)
+static void paths(const char *directory, char *log, char *mark, size_t size)
 {
-    snprintf(log, room, "%s/" NODE_WAL_FILE, directory);
-    snprintf(mark, room, "%s/" NODE_DURABLE_FILE, directory);
+    snprintf(log, size, "%s/" NODE_WAL_FILE, directory);
+    snprintf(mark, size, "%s/" NODE_DURABLE_FILE, directory);
 }
 
 const char *node_log_obsolete_name(const char *directory)
@@ -148,10 +155,10 @@ void node_log_check(const char *directory, node_LogReport *report, node_Bytes *p
 {
     char path[4096], mark_path[4096];
     node_Bytes file;
-    Mark mark = {0};
+    DurableIndex mark = {0};
     *report = (node_LogReport){.state = NODE_LOG_GOOD};
     paths(directory, path, mark_path, sizeof path);
-    bool marked = read_mark(mark_path, &mark);
+    bool marked = read_durable_index(mark_path, &mark);
     report->promised = mark.number;
     report->member = mark.member;
     report->time = mark.time;
@@ -168,13 +175,14 @@ void node_log_check(const char *directory, node_LogReport *report, node_Bytes *p
     }
     read_records(&file, &mark, report, payload);
     if (marked && !mark.number) {
-        report->state = NODE_LOG_NEW; /* it crashed before it acknowledged anything */
+        report->state = NODE_LOG_NEW; /* the node crashed before its first acknowledgement */
     } else if (report->format && report->format != MESH_FORMAT) {
         report->state = NODE_LOG_FOREIGN;
     } else if (!marked || report->last < mark.number) {
         report->state = NODE_LOG_DAMAGED;
         if (!report->why)
-            report->why = marked ? "records are missing at the end" : "the mark is missing";
+            report->why =
+                marked ? "records are missing at the end" : "the durable index is missing";
     } else if (report->why) {
         report->state = NODE_LOG_TORN;
     }
@@ -200,16 +208,17 @@ static bool write_at(int file, const void *data, size_t len, uint64_t at)
     return true;
 }
 
-static bool write_mark(node_Log *log, uint64_t number, const uint8_t check[NODE_CHECK],
-                       uint64_t time)
+static bool write_durable_index(node_Log *log, uint64_t number, const uint8_t check[NODE_CHECK],
+                                uint64_t time)
 {
-    uint8_t mark[MARK];
+    uint8_t mark[INDEX_BYTES];
     node_store_le(mark, number, 8);
     node_store_le(mark + 8, log->member, 8);
     node_store_le(mark + 16, time, 8);
     memcpy(mark + 24, check, NODE_CHECK);
-    checksum(mark, MARK_HEAD, NULL, 0, mark + MARK_HEAD);
-    return write_at(log->mark, mark, MARK, number % 2 * PLACE) && fdatasync(log->mark) == 0;
+    checksum(mark, INDEX_CHECKED_BYTES, NULL, 0, mark + INDEX_CHECKED_BYTES);
+    return write_at(log->mark, mark, INDEX_BYTES, number % 2 * SLOT_BYTES) &&
+           fdatasync(log->mark) == 0;
 }
 
 bool node_log_open(node_Log *log, const char *directory, const node_LogReport *report,
@@ -223,9 +232,9 @@ bool node_log_open(node_Log *log, const char *directory, const node_LogReport *r
         log->number = report->last;
         memcpy(log->check, report->check, NODE_CHECK);
     }
-    /* The mark is created first, because a log without a mark counts as damaged. */
+    /* Create the durable index first, because a log without one is treated as corrupt. */
     log->mark = open(log->mark_path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (log->mark >= 0 && (!fresh || write_mark(log, 0, log->check, report->time)))
+    if (log->mark >= 0 && (!fresh || write_durable_index(log, 0, log->check, report->time)))
         log->file = open(log->path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (log->file >= 0 && ftruncate(log->file, (off_t)log->size) == 0 &&
         node_sync_directory(log->path))
@@ -237,8 +246,8 @@ bool node_log_open(node_Log *log, const char *directory, const node_LogReport *r
 void node_log_close(node_Log *log)
 {
     if (log->file >= 0) {
-        /* If this fails, the zeros do no harm. */
-        if (log->room > log->size && ftruncate(log->file, (off_t)log->size) != 0)
+        /* Failure is harmless: readers ignore trailing zeros. */
+        if (log->allocated > log->size && ftruncate(log->file, (off_t)log->size) != 0)
             errno = 0;
         close(log->file);
     }
@@ -247,7 +256,7 @@ void node_log_close(node_Log *log)
     log->file = log->mark = -1;
 }
 
-/* Writes a new file that contains only this record, and replaces the log by it. */
+/* Atomically replaces the log with a file that contains only this record. */
 static bool replace_file(node_Log *log, const node_Bytes *record)
 {
     if (!node_write_file(log->path, record->data, record->len, 0600))
@@ -260,47 +269,49 @@ static bool replace_file(node_Log *log, const node_Bytes *record)
     return true;
 }
 
-/* Adds zeros to the file, if a record would not fit into those that it has. If there is no room for
-   them, the record may still fit. */
-static void make_room(node_Log *log, size_t len)
+/* Extends the file with zeros if a record of `len` bytes would not fit. Errors are ignored, because
+   the record itself may still fit on the disk. */
+static void preallocate(node_Log *log, size_t len)
 {
     static const char zeros[1 << 16];
-    if (log->size + len <= log->room)
+    if (log->size + len <= log->allocated)
         return;
-    uint64_t end = log->size + len + AHEAD;
-    if (log->room < log->size)
-        log->room = log->size;
-    while (log->room < end) {
-        size_t part = end - log->room < sizeof zeros ? (size_t)(end - log->room) : sizeof zeros;
-        if (!write_at(log->file, zeros, part, log->room))
+    uint64_t end = log->size + len + PREALLOCATE_BYTES;
+    if (log->allocated < log->size)
+        log->allocated = log->size;
+    while (log->allocated < end) {
+        size_t part =
+            end - log->allocated < sizeof zeros ? (size_t)(end - log->allocated) : sizeof zeros;
+        if (!write_at(log->file, zeros, part, log->allocated))
             return;
-        log->room += part;
+        log->allocated += part;
     }
 }
 
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time)
 {
-    uint8_t header[HEADER];
+    assert(log->file >= 0 && len <= UINT32_MAX);
+    uint8_t header[HEADER_BYTES];
     node_Bytes record = {0};
-    memcpy(header, magic, MAGIC);
-    node_store_le(header + MAGIC, len, SIZE);
-    node_store_le(header + MAGIC + SIZE, log->number + 1, NUMBER);
-    memcpy(header + MAGIC + SIZE + NUMBER, log->check, NODE_CHECK);
-    checksum(header, HEAD, data, len, header + HEAD);
-    node_bytes_append(&record, header, HEADER);
+    memcpy(header, magic, MAGIC_BYTES);
+    node_store_le(header + MAGIC_BYTES, len, SIZE_BYTES);
+    node_store_le(header + MAGIC_BYTES + SIZE_BYTES, log->number + 1, NUMBER_BYTES);
+    memcpy(header + MAGIC_BYTES + SIZE_BYTES + NUMBER_BYTES, log->check, NODE_CHECK);
+    checksum(header, CHECKED_BYTES, data, len, header + CHECKED_BYTES);
+    node_bytes_append(&record, header, HEADER_BYTES);
     node_bytes_append(&record, data, len);
     if (!replace)
-        make_room(log, record.len);
+        preallocate(log, record.len);
     bool good = replace ? replace_file(log, &record)
                         : write_at(log->file, record.data, record.len, log->size) &&
                               fdatasync(log->file) == 0;
-    good = good && write_mark(log, log->number + 1, header + HEAD, time);
+    good = good && write_durable_index(log, log->number + 1, header + CHECKED_BYTES, time);
     if (good) {
         log->size = (replace ? 0 : log->size) + record.len;
         if (replace)
-            log->room = log->size;
+            log->allocated = log->size;
         log->number++;
-        memcpy(log->check, header + HEAD, NODE_CHECK);
+        memcpy(log->check, header + CHECKED_BYTES, NODE_CHECK);
     }
     node_bytes_free(&record);
     return good;
@@ -308,10 +319,10 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
 
 bool node_log_quarantine(const char *directory)
 {
-    char path[4096], mark[4096], aside[4200];
+    char path[4096], mark[4096], quarantined[4200];
     paths(directory, path, mark, sizeof path);
-    snprintf(aside, sizeof aside, "%s.damaged-%lld", path, (long long)time(NULL));
-    if (rename(path, aside) != 0 && errno != ENOENT)
+    snprintf(quarantined, sizeof quarantined, "%s.damaged-%lld", path, (long long)time(NULL));
+    if (rename(path, quarantined) != 0 && errno != ENOENT)
         return false;
     return (unlink(mark) == 0 || errno == ENOENT) && node_sync_directory(path);
 }

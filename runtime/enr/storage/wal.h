@@ -1,17 +1,15 @@
-/* The log of a node's books: a file of records that is only appended to, or replaced as a whole.
+/* The write-ahead log: a file of records that is either appended to or replaced as a whole.
 
-   Each record contains its length, a checksum, and the checksum of the previous record, so that a
-   record confirms all earlier ones. A second file, the mark, names the last record that was
-   acknowledged. An invalid record after that one is an incomplete write that a crash has left; an
-   invalid record up to that one is damage.
+   Each record includes the checksum of the previous record, so the records form a hash chain. A
+   second file, the durable index, identifies the last acknowledged record. An invalid record after
+   that point is a torn write from a crash. An invalid record at or before it is corruption.
 
-   The file ends with zeros, into which the next records are written. To sync a record is faster if
-   the file does not grow.
+   The file is preallocated with zeros, because fdatasync is faster when the size does not change.
 
        record: "ENL" · MESH_FORMAT (1 byte) · size (4) · number (8) ·
                checksum of the previous record (32) ·
                checksum of the fields so far and the payload (32) · payload
-       mark:   two places 512 bytes apart, for even and odd numbers:
+       index:  two slots 512 bytes apart, for even and odd numbers:
                number (8) · member (8) · time (8) · checksum of the record (32) · checksum (32) */
 #ifndef ENR_STORAGE_WAL_H
 #define ENR_STORAGE_WAL_H
@@ -26,54 +24,53 @@ enum { NODE_CHECK = 32 };
 typedef enum node_LogState {
     NODE_LOG_NEW, /* nothing was ever stored */
     NODE_LOG_GOOD,
-    NODE_LOG_TORN,      /* good, except for an incomplete end that was never acknowledged */
-    NODE_LOG_FOREIGN,   /* another version of enr has written it, whose books differ */
-    NODE_LOG_DAMAGED,   /* an acknowledged record is wrong or missing */
+    NODE_LOG_TORN,      /* valid, except for an unacknowledged partial record at the end */
+    NODE_LOG_FOREIGN,   /* written in another version's format */
+    NODE_LOG_DAMAGED,   /* an acknowledged record is corrupt or missing */
     NODE_LOG_UNREADABLE /* the file cannot be read: see errno */
 } node_LogState;
 
 typedef struct node_LogReport {
     node_LogState state;
-    uint64_t records, bytes;   /* number and total size of the good records */
-    uint64_t first, last;      /* numbers of the first and the last good record */
+    uint64_t records, bytes;   /* count and total size of the valid records */
+    uint64_t first, last;      /* numbers of the first and last valid records */
     uint64_t promised;         /* number of the last record that was acknowledged */
-    unsigned format;           /* MESH_FORMAT of the version that has written the latest record that
-                                  was read; 1 if it did not write one */
-    const char *why;           /* what is wrong at the byte `bytes` of the file, or NULL */
-    uint8_t check[NODE_CHECK]; /* checksum of the last good record */
-    uint64_t member;           /* who stores this: see consensus.h, "ids" */
-    uint64_t time; /* ms since 1970 when the latest record was acknowledged, or 0 if none was */
+    unsigned format;           /* MESH_FORMAT of the last record read */
+    const char *why;           /* the defect at file offset `bytes`, or NULL */
+    uint8_t check[NODE_CHECK]; /* checksum of the last valid record */
+    uint64_t member;           /* the Raft member id that owns the log */
+    uint64_t time;             /* Unix time in ms of the last acknowledged write, or 0 */
 } node_LogReport;
 
 typedef struct node_Log {
     int file, mark;
     uint64_t size, number, member;
-    uint64_t room; /* size of the file with its zeros */
+    uint64_t allocated; /* file size, including the preallocated zeros */
     uint8_t check[NODE_CHECK];
     char path[4096], mark_path[4096];
 } node_Log;
 
-/* Reads the log in a folder without changing it. `payload` receives the payloads of all good
-   records, one after the other; it may be NULL. */
+/* Reads and verifies the log in a data directory, without changing it. Appends the payloads of the
+   valid records to `payload`, which may be NULL. */
 void node_log_check(const char *directory, node_LogReport *report, node_Bytes *payload);
 
-/* Opens the log for the consensus member `member`. New records follow the good records of the
-   report. On failure it returns false and sets errno. */
+/* Opens the log for appending as Raft member `member`, and truncates it after the last valid record
+   of `report`. On failure, returns false and sets errno. */
 bool node_log_open(node_Log *log, const char *directory, const node_LogReport *report,
                    uint64_t member);
 void node_log_close(node_Log *log);
 
-/* Appends a record, or with `replace` replaces all records by it. If it returns true, the record
-   will survive a crash. On failure it returns false and sets errno, and the same call may be
-   repeated. It waits for the disk, so call it in a thread of its own. */
+/* Appends a record, or with `replace` makes it the only record. The record is durable when this
+   returns true. On failure, returns false and sets errno; the call may be retried. Blocks on the
+   disk, so do not call it from the event loop. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
 
 /* Returns instructions for the operator if the directory has a log under its obsolete file name,
    and NULL otherwise. A node must not start then: it would begin with an empty log. */
 const char *node_log_obsolete_name(const char *directory);
 
-/* Renames a damaged log, so that a new one can begin. On failure it returns false and sets
-   errno. */
+/* Renames the log to ledger.wal.damaged-TIME and removes the durable index, so that a new log can
+   start. On failure, returns false and sets errno. */
 bool node_log_quarantine(const char *directory);
 
 #endif

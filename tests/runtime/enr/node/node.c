@@ -172,7 +172,7 @@ static void test_open_log(void **state)
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.records, RECORDS + 1);
     assert_int_equal(report.bytes, log.size);
-    assert_true(log.room > log.size);
+    assert_true(log.allocated > log.size);
     node_log_close(&log);
     remove_log(&place);
 }
