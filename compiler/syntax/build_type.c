@@ -53,15 +53,27 @@ void push_seg(Parser *p, const Token *name, uint32_t targs, bool has_args)
     SCRATCH_PUSH(p, seg);
 }
 
+/* Returns whether the last token that starts before `offset` is a dot. The preceding byte is not
+   enough, because white space or a comment may follow the dot. */
+static bool follows_dot(const Tokens *tokens, uint32_t offset)
+{
+    uint32_t lo = 0, hi = tokens->len;
+    while (lo < hi) {
+        uint32_t middle = lo + (hi - lo) / 2;
+        if (tokens->data[middle].lo < offset)
+            lo = middle + 1;
+        else
+            hi = middle;
+    }
+    return lo > 0 && tokens->data[lo - 1].kind == T_DOT;
+}
+
 void mk_path(Parser *p, uint32_t segs, Span at, Path *out)
 {
     *out = (Path){.span = at};
     TAKE(p, segs, out->segs);
-    for (uint32_t i = 1; i < out->segs.len; i++) {
-        uint32_t before = out->segs.data[i].name.span.lo - 1 - p->file->base;
-        if (p->tokens.text[before] == '.')
-            out->dotted = true;
-    }
+    for (uint32_t i = 1; i < out->segs.len; i++)
+        out->dotted |= follows_dot(&p->tokens, out->segs.data[i].name.span.lo);
 }
 
 TypeExpr *mk_path_type(Parser *p, uint32_t segs, Span at)
