@@ -17,7 +17,12 @@ if GATEWAY
 enr_cppflags += -DENR_GATEWAY
 endif
 
+# These libraries are linked only into programs. Without this flag, libtool compiles every file a
+# second time as position-independent code.
+static_only = --tag=disable-shared
+
 noinst_LTLIBRARIES += libsim.la
+libsim_la_LIBTOOLFLAGS = $(static_only)
 libsim_la_SOURCES =
 nodist_libsim_la_SOURCES = enr.gen/node/node.c
 libsim_la_CPPFLAGS = $(enr_cppflags)
@@ -26,6 +31,7 @@ sim_libs = libsim.la $(CONSENSUS_LIBS)
 
 if NODE
 noinst_LTLIBRARIES += libnode.la
+libnode_la_LIBTOOLFLAGS = $(static_only)
 libnode_la_SOURCES =
 libnode_la_CPPFLAGS = $(enr_cppflags)
 node_libs = libnode.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
