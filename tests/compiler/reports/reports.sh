@@ -38,7 +38,7 @@ with_libdolc() {
 without_wasm() {
     mkdir -p "$scratch/without"
     sed '/HAVE_BINARYEN/d' "$builddir/config.h" >"$scratch/without/config.h"
-    ${CC:-cc} -I"$scratch/without" -I"$srcdir/compiler" -I"$srcdir/include" \
+    ${CC:-cc} -I"$scratch/without" -I"$srcdir/compiler" -I"$srcdir/include" -I"$srcdir/runtime" \
         "$srcdir/compiler/emit/targets.c" "$builddir/compiler/driver/main.o" \
         "$builddir/.libs/libdolc-core.a" -lm -o "$scratch/without/dolc" &&
         "$scratch/without/dolc" "$@"
