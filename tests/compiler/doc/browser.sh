@@ -5,9 +5,10 @@
 # fit, search must work with the keyboard, and both themes must be readable. Without scripts, the
 # pages must still be complete.
 set -u
+. "$srcdir/tests/harness/enr.inc"
 page=$scratch/browser
 rm -rf "$page"
-dolc doc "$srcdir/specs/enr" "$srcdir/tests/compiler/doc/showcase" --imports -Wno-tautology -o "$page" 2>/dev/null || exit 1
+dolc doc $enr_corpus "$srcdir/tests/compiler/doc/showcase" --imports -Wno-tautology -o "$page" 2>/dev/null || exit 1
 cp "$srcdir/tests/compiler/doc/browser.html" "$page/browser-test.html"
 . "$srcdir/tests/harness/browser.inc"
 serve_folder "$page"

@@ -74,7 +74,7 @@ for marked in ("gene Cre‸dits", "fun pa‸rt(", "has am‸ount", "const MIL‸
     ask("textDocument/hover", "core.dol", marked)
 ask("textDocument/hover", "accounts.dol", "gene Acc‸ount ")
 ask("textDocument/hover", "machine.dol", "system ‸")
-ask("textDocument/hover", "core.dol", "the ledger's mi‸nt")
+ask("textDocument/hover", "core.dol", "the ledger's Mi‸nt")
 for marked in ("this.amo‸unt ==", "has from: Account‸Id", "enr.ty‸pes"):
     ask("textDocument/definition", "core.dol", marked)
 ask("textDocument/declaration", "core.dol", "has from: Account‸Id")

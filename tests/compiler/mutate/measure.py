@@ -64,18 +64,19 @@ def errors(diagnostics):
 
 def places(diagnostic):
     spans = [diagnostic] + diagnostic["peers"]
-    return [(os.path.basename(s["file"]), s["start"]["line"]) for s in spans if s.get("file")]
+    return [(s["file"], s["start"]["line"]) for s in spans if s.get("file")]
 
 
 def near(found, file, lines):
-    return any(f == file and abs(line - at) <= 2 for e in found for f, line in places(e) for at in lines)
+    return any(f.endswith("/" + file) and abs(line - at) <= 2
+               for e in found for f, line in places(e) for at in lines)
 
 
 def certain_fixes(diagnostics, file):
     fixes = {}
     for d in diagnostics:
         for fix in d["fixes"]:
-            inside = all(os.path.basename(e["file"]) == file for e in fix["edits"])
+            inside = all(e["file"].endswith("/" + file) for e in fix["edits"])
             if fix["certain"] and inside:
                 fixes[json.dumps(fix["edits"], sort_keys=True)] = fix["edits"]
     return list(fixes.values())

@@ -36,7 +36,7 @@ python3 - "$scratch/out" "$scratch/err" <<'PY'
 import re, sys
 
 same = [line.rstrip('\n').split('\t') for line in open('tests/specs/enr/equivalent') if line[0] != '#']
-noticed, tried = map(int, re.match(r'(\d+) of (\d+) changes', open(sys.argv[1]).read()).groups())
+noticed, tried = map(int, re.match(r'(\d+) of (\d+) mutants killed', open(sys.argv[1]).read()).groups())
 missed = []
 for line in open(sys.argv[2]):
     found = re.match(r'(specs/\S+):(\d+):\d+: warning\[W1135\]: (.*)', line)
@@ -50,5 +50,5 @@ for line in open(sys.argv[2]):
         missed.append('%s:%s: %s' % (path, number, message))
 percent = 100 * noticed / tried
 print('\n'.join(missed))
-print('%s at least 95 %% of the changes are noticed (%.1f %%)' % ('ok' if percent >= 95 else 'not ok', percent))
+print('%s at least 95 %% of the mutants are killed (%.1f %%)' % ('ok' if percent >= 95 else 'not ok', percent))
 PY
