@@ -1,6 +1,7 @@
-/* enr up --kill: nodes are killed at any time, even while they write, and restarted. All others pay
-   the last node, so its balance shows which payments were made. It must be at least the sum of the
-   confirmed payments, and at most that sum plus the payments whose result is unknown. */
+/* enr up --kill: kills and restarts nodes at random times, including in the middle of a write. All
+   other nodes pay the last node, so its gain shows which payments were made. The gain must be at
+   least the sum of the confirmed payments, and at most that sum plus the payments whose result is
+   unknown. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 
@@ -11,9 +12,9 @@
 #include <time.h>
 
 enum {
-    MAX_WAIT = 1500000, /* greatest time until the next kill, in µs */
-    TIMEOUT = 1,        /* s. A killed node is restarted only between two payments. */
-    CALM_SECONDS = 40   /* time for all books to agree at the end */
+    MAX_KILL_INTERVAL_US = 1500000, /* between two kills */
+    PAYMENT_TIMEOUT_S = 1,          /* short, because nodes are restarted only between payments */
+    CONVERGENCE_TIMEOUT_S = 40      /* for the replicas to agree at the end */
 };
 
 static volatile sig_atomic_t victim; /* the process to be killed next, or 0 */
@@ -28,15 +29,15 @@ static void on_alarm(int number)
 
 static void choose_victim(up_Network *up)
 {
-    struct itimerval when = {.it_value = {0, 1000 + randombytes_uniform(MAX_WAIT)}};
+    struct itimerval when = {.it_value = {0, 1000 + randombytes_uniform(MAX_KILL_INTERVAL_US)}};
     when.it_value.tv_sec = when.it_value.tv_usec / 1000000;
     when.it_value.tv_usec %= 1000000;
     victim = up->nodes[randombytes_uniform((uint32_t)up->count)].pid;
     setitimer(ITIMER_REAL, &when, NULL);
 }
 
-/* Restarts the nodes that were killed. Returns false if one cannot start or has ended by itself. */
-static bool revive(up_Network *up)
+/* Restarts the killed nodes. Returns false if a node cannot start or has exited on its own. */
+static bool restart_killed(up_Network *up)
 {
     for (uint64_t i = 0; i < up->count; i++) {
         int status;
@@ -44,8 +45,7 @@ static bool revive(up_Network *up)
         if (waitpid(node->pid, &status, WNOHANG) != node->pid)
             continue;
         if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL) {
-            enr_error("%.8s has ended by itself; %s/journal tells more", node->name,
-                      node->directory);
+            enr_error("%.8s exited unexpectedly; see %s/journal", node->name, node->directory);
             node->pid = 0;
             return false;
         }
@@ -70,16 +70,18 @@ static bool balance_at(const up_Process *node, const char *owner, uint64_t *cred
     return found;
 }
 
-/* Waits until all books have the same last entry. */
+/* Waits until the replicas agree on the last applied entry and on the payee's balance, and stores
+   that balance. Returns false on a timeout. */
 static bool read_balance(up_Network *up, uint64_t *balance)
 {
-    const char *whose = up->nodes[up->count - 1].name;
-    for (int second = 0; second < CALM_SECONDS && !up_interrupted && revive(up); second++) {
+    const char *payee = up->nodes[up->count - 1].name;
+    for (int second = 0; second < CONVERGENCE_TIMEOUT_S && !up_interrupted && restart_killed(up);
+         second++) {
         uint64_t applied = 0, first = 0, readers = 0;
         bool same = true;
         for (uint64_t i = 0; i < up->count; i++) {
             uint64_t credits;
-            if (!balance_at(&up->nodes[i], whose, &credits, &applied))
+            if (!balance_at(&up->nodes[i], payee, &credits, &applied))
                 continue;
             same &= !readers++ || (applied == first && credits == *balance);
             first = applied;
@@ -102,30 +104,30 @@ int up_crash_test(up_Network *up)
         if (!victim) {
             if (kills == up->kills)
                 break;
-            if (!revive(up))
+            if (!restart_killed(up))
                 return ENR_EXIT_VIOLATION;
             choose_victim(up);
             kills++;
         }
         unsigned amount = 1 + randombytes_uniform(5);
         up_Process *payer = &up->nodes[randombytes_uniform((uint32_t)up->count - 1)];
-        up_Payment end = up_pay(payer, payee, amount, TIMEOUT);
-        up->paid += end == UP_PAID;
-        confirmed += end == UP_PAID ? amount : 0;
-        unknown += end == UP_UNKNOWN ? amount : 0;
+        up_Payment result = up_pay(payer, payee, amount, PAYMENT_TIMEOUT_S);
+        up->paid += result == UP_PAID;
+        confirmed += result == UP_PAID ? amount : 0;
+        unknown += result == UP_UNKNOWN ? amount : 0;
     }
     victim = 0;
     if (!read_balance(up, &balance)) {
-        enr_error("%s", up_interrupted ? "interrupted before the books were compared"
-                                       : "the nodes do not agree on their books");
+        enr_error("%s", up_interrupted ? "interrupted before the ledger was checked"
+                                       : "the ledger replicas do not agree");
         return ENR_EXIT_VIOLATION;
     }
     uint64_t earned = balance - up->balance;
-    bool good = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
-    printf("%" PRIu64 " kills, %" PRIu64 " payments confirmed, of %" PRIu64 " credits; %" PRIu64
-           " credits arrived, and the end of %" PRIu64 " was unknown.\n%s\n",
+    bool ok = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
+    printf("%" PRIu64 " kills, %" PRIu64 " payments confirmed for %" PRIu64 " credits; %" PRIu64
+           " credits arrived, and %" PRIu64 " credits had an unknown result.\n%s\n",
            kills, up->paid, confirmed, earned, unknown,
-           good ? "Nothing that was confirmed is lost, and nothing was paid twice."
-                : "BROKEN: the books do not have what was confirmed.");
-    return good ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
+           ok ? "No confirmed payment was lost, and none was made twice."
+              : "FAILED: the ledger does not match the confirmed payments.");
+    return ok ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
 }

@@ -1,8 +1,10 @@
-/* What enr chaos --real does to processes: the actions of specs/chaos/scenarios.dol. */
+/* Fault injection for enr chaos --real: applies the actions of specs/chaos/scenarios.dol to real
+   processes. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/real.h"
 #include "enr/node/node.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -16,18 +18,19 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SLOW = 100,
-    BUSY = 40,             /* ms of each REAL_PERIOD */
-    SPARE = 1 << 20,       /* bytes that a process with limited memory can still allocate */
-    BANDWIDTH = 30000,     /* bytes a second of a saturated line */
-    QUEUE = BANDWIDTH / 2, /* bytes that wait before it; the next are lost */
-    MESSAGE = 500,         /* usual bytes of a message */
-    EMPTY = 60             /* a wallet with so many credits counts as empty */
+    SLOW_STOPPED_MS = 100,         /* SlowNode: time stopped per REAL_PERIOD_MS */
+    BUSY_STOPPED_MS = 40,          /* SpikeCpu: time stopped per REAL_PERIOD_MS */
+    HEADROOM_BYTES = 1 << 20,      /* what a memory-limited process may still allocate */
+    BANDWIDTH_BYTES_PER_S = 30000, /* of a saturated link */
+    QUEUE_BYTES =
+        BANDWIDTH_BYTES_PER_S / 2, /* a saturated link drops packets beyond this backlog */
+    MESSAGE_BYTES = 500,           /* typical message size */
+    EMPTY_CREDITS = 60             /* a wallet at or below this balance counts as empty */
 };
 
-/* Returns the first live machine that the action has not hit, or else the one after `node`.
-   effect->nodes is sorted. */
-static uint32_t spared(const Real *real, const real_Effect *effect, uint32_t node)
+/* Returns the first live machine that the action does not target, or the machine after `node` if
+   there is none. effect->nodes must be sorted. */
+static uint32_t untargeted_machine(const Real *real, const real_Effect *effect, uint32_t node)
 {
     for (uint32_t k = 0, i = 0; k < real->up.count; k++) {
         if (i < effect->count && effect->nodes[i] == k)
@@ -38,91 +41,93 @@ static uint32_t spared(const Real *real, const real_Effect *effect, uint32_t nod
     return (node + 1) % (uint32_t)real->up.count;
 }
 
-/* ---- nodes that lie ---- */
+/* ---- Byzantine nodes ---- */
 
-typedef struct Liar {
+typedef struct ByzantineNode {
     const Real *real;
-    real_Lies *lies;
-    mesh_wire_MemberUpdate rumours[SIM_RUMOURS];
-    enr_types_NodeRecord record; /* as that of any node */
-} Liar;
+    real_Byzantine *byzantine;
+    mesh_wire_MemberUpdate false_updates[SIM_RUMOURS];
+    enr_types_NodeRecord record; /* template for forged member updates */
+} ByzantineNode;
 
-/* Changes what a node is about to say. Runs in the process of the node. */
-static void lie(void *user, mesh_wire_Message *message)
+/* Tampers with an outgoing message. Runs in the node's process. */
+static void tamper(void *user, mesh_wire_Message *message)
 {
-    Liar *liar = user;
-    real_Lies *lies = liar->lies;
-    unsigned victim = atomic_load(&lies->victim);
-    if (atomic_load(&lies->inverts) && message->tag == mesh_wire_Message_Claimed) {
+    ByzantineNode *self = user;
+    real_Byzantine *byzantine = self->byzantine;
+    unsigned victim = atomic_load(&byzantine->victim);
+    if (atomic_load(&byzantine->inverts) && message->tag == mesh_wire_Message_Claimed) {
         sim_invert(&message->as.Claimed.gradient);
-        atomic_fetch_add(&lies->claims, 1);
+        atomic_fetch_add(&byzantine->false_aggregates, 1);
     }
     if (victim && message->tag == mesh_wire_Message_Ack) {
-        mesh_wire_MemberUpdate rumour = {.record = liar->record,
+        mesh_wire_MemberUpdate update = {.record = self->record,
                                          .state = mesh_wire_MemberState_Suspect,
-                                         .incarnation = real_now(liar->real) / 1000};
-        rumour.record.id.value = dol_str(liar->real->up.nodes[victim - 1].name);
-        if (sim_spread(&message->as.Ack.updates, &rumour, liar->rumours))
-            atomic_fetch_add(&lies->rumours, 1);
+                                         .incarnation = real_now(self->real) / 1000};
+        update.record.id.value = dol_str(self->real->up.nodes[victim - 1].name);
+        if (sim_spread(&message->as.Ack.updates, &update, self->false_updates))
+            atomic_fetch_add(&byzantine->false_updates, 1);
     }
 }
 
 bool real_start(Real *real, real_Machine *machine)
 {
     node_Config config;
-    if (machine->node->faketime) /* only a new program loads the library */
+    if (machine->node->faketime) /* LD_PRELOAD takes effect only on exec */
         return up_start(machine->node);
     if (!up_fork(machine->node))
         return machine->node->pid > 0;
     if (!node_read_config(machine->node->config, &config))
         _exit(2);
-    Liar liar = {.real = real, .lies = machine->lies, .record = config.record};
-    const node_Plugin companion = {.tamper = lie, .user = &liar};
-    _exit(node_run(machine->node->config, NULL, &companion, NULL));
+    ByzantineNode self = {.real = real, .byzantine = machine->byzantine, .record = config.record};
+    const node_Plugin plugin = {.tamper = tamper, .user = &self};
+    _exit(node_run(machine->node->config, NULL, &plugin, NULL));
 }
 
 static bool invert(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    atomic_store(&real->machines[node].lies->inverts, true);
+    atomic_store(&real->machines[node].byzantine->inverts, true);
     return false;
 }
 
-static bool slander(Real *real, const real_Effect *effect, uint32_t node)
+static bool spread_suspicion(Real *real, const real_Effect *effect, uint32_t node)
 {
-    atomic_store(&real->machines[node].lies->victim, spared(real, effect, node) + 1);
+    atomic_store(&real->machines[node].byzantine->victim,
+                 untargeted_machine(real, effect, node) + 1);
     return false;
 }
 
-static uint64_t be_honest(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t end_byzantine(Real *real, const real_Effect *effect, uint32_t node)
 {
-    real_Lies *lies = real->machines[node].lies;
+    real_Byzantine *byzantine = real->machines[node].byzantine;
     if (effect->kind == KIND(SendFalseGradients)) {
-        atomic_store(&lies->inverts, false);
-        return atomic_exchange(&lies->claims, 0);
+        atomic_store(&byzantine->inverts, false);
+        return atomic_exchange(&byzantine->false_aggregates, 0);
     }
-    atomic_store(&lies->victim, 0);
-    return atomic_exchange(&lies->rumours, 0);
+    atomic_store(&byzantine->victim, 0);
+    return atomic_exchange(&byzantine->false_updates, 0);
 }
 
 /* ---- the network ---- */
 
-/* Each action has its own rules, so that the packets that it drops can be counted. */
-static int number_of(const Real *real, const real_Effect *effect)
+/* Returns the action's index. It names the action's nftables chains, so that dropped packets are
+   counted per action. */
+static int action_index(const Real *real, const real_Effect *effect)
 {
     return (int)(effect - real->effects);
 }
 
-/* Lets a machine speak only to those that are cut off with it, or hear only those, or both. */
-static bool cut(Real *real, const real_Effect *effect, uint32_t node)
+/* Drops a machine's traffic from, to, or both from and to the machines outside its partition. */
+static bool partition(Real *real, const real_Effect *effect, uint32_t node)
 {
-    char addresses[UP_NODES * 13] = "";
+    char addresses[UP_MAX_NODES * 13] = "";
     size_t len = 0;
     for (uint32_t i = 0; i < effect->count; i++)
         len += (size_t)snprintf(addresses + len, sizeof addresses - len, "%s10.77.0.%u",
                                 i ? ", " : "", effect->nodes[i] + 1);
     atomic_store(&real->machines[node].side, 1);
-    int i = number_of(real, effect);
+    int i = action_index(real, effect);
     if (effect->strength != SIM_OUTGOING)
         real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
                  "priority 0; }; add rule inet chaos in%d iifname eth0 ip saddr != { %s } counter "
@@ -138,7 +143,7 @@ static bool cut(Real *real, const real_Effect *effect, uint32_t node)
 
 static bool drop(Real *real, const real_Effect *effect, uint32_t node)
 {
-    int i = number_of(real, effect);
+    int i = action_index(real, effect);
     real_run("ip netns exec enr%d-%u nft 'add chain inet chaos in%d { type filter hook input "
              "priority 0; }; add rule inet chaos in%d iifname eth0 numgen random mod 1000000 < "
              "%" PRIu64 " counter drop'",
@@ -146,12 +151,12 @@ static bool drop(Real *real, const real_Effect *effect, uint32_t node)
     return false;
 }
 
-/* Removes the rules of an action, and counts the packets that they have dropped. */
-static uint64_t mend(Real *real, const real_Effect *effect, uint32_t node)
+/* Removes the action's nftables chains and returns the number of packets that they dropped. */
+static uint64_t remove_rules(Real *real, const real_Effect *effect, uint32_t node)
 {
     char command[300];
     unsigned long long packets = 0, sum = 0;
-    int i = number_of(real, effect);
+    int i = action_index(real, effect);
     snprintf(command, sizeof command,
              "ip netns exec enr%d-%u sh -c 'for c in in%d out%d; do nft list chain inet chaos $c "
              "&& nft flush chain inet chaos $c && nft delete chain inet chaos $c; done "
@@ -167,27 +172,27 @@ static uint64_t mend(Real *real, const real_Effect *effect, uint32_t node)
     return sum;
 }
 
-static bool unplug(Real *real, const real_Effect *effect, uint32_t node)
+static bool link_down(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)real, (void)effect;
     return real_run("ip -n enr%d-%u link set eth0 down", getpid(), node + 1);
 }
 
-static uint64_t plug(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t link_up(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)real, (void)effect;
     real_run("ip -n enr%d-%u link set eth0 up", getpid(), node + 1);
     return 0;
 }
 
-/* Each end of a connection adds half of the delay. */
+/* A packet crosses the sender's link and the receiver's link, so each adds half the delay. */
 static bool delay(Real *real, const real_Effect *effect, uint32_t node)
 {
     return real_set_link(real, node, "delay %" PRIu64 "+%" PRIu64 "\n", effect->strength / 2,
                          effect->variance / 2);
 }
 
-static bool delay_answers(Real *real, const real_Effect *effect, uint32_t node)
+static bool delay_responses(Real *real, const real_Effect *effect, uint32_t node)
 {
     return real_set_link(real, node, "delay LR %" PRIu64 "\n", effect->strength);
 }
@@ -195,17 +200,17 @@ static bool delay_answers(Real *real, const real_Effect *effect, uint32_t node)
 static bool saturate(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    return real_set_link(real, node, "chanbufsize %d\n", QUEUE) &&
-           real_set_link(real, node, "bandwidth %d\n", BANDWIDTH);
+    return real_set_link(real, node, "chanbufsize %d\n", QUEUE_BYTES) &&
+           real_set_link(real, node, "bandwidth %d\n", BANDWIDTH_BYTES_PER_S);
 }
 
 static bool corrupt(Real *real, const real_Effect *effect, uint32_t node)
 {
-    /* wirefilter expects the number of wrong bits per megabyte. */
-    return real_set_link(real, node, "noise %" PRIu64 "\n", effect->strength / MESSAGE);
+    /* wirefilter expects the number of flipped bits per megabyte. */
+    return real_set_link(real, node, "noise %" PRIu64 "\n", effect->strength / MESSAGE_BYTES);
 }
 
-static uint64_t repair(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t reset_link(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
     static const char *const settings[] = {"delay", "bandwidth", "chanbufsize", "noise"};
@@ -234,11 +239,11 @@ static bool flip_bit(const up_Process *node)
     if (file < 0)
         return false;
     off_t at = randombytes_uniform((uint32_t)lseek(file, 0, SEEK_END));
-    bool good = pread(file, &byte, 1, at) == 1;
+    bool ok = pread(file, &byte, 1, at) == 1;
     byte ^= (uint8_t)(1u << randombytes_uniform(8));
-    good = good && pwrite(file, &byte, 1, at) == 1;
+    ok = ok && pwrite(file, &byte, 1, at) == 1;
     close(file);
-    return good;
+    return ok;
 }
 
 static bool kill_node(Real *real, const real_Effect *effect, uint32_t node)
@@ -272,12 +277,12 @@ static bool pause_node(Real *real, const real_Effect *effect, uint32_t node)
     (void)effect;
     uv_mutex_lock(&real->signals);
     machine->paused = true;
-    bool good = machine->alive && kill(machine->node->pid, SIGSTOP) == 0;
+    bool ok = machine->alive && kill(machine->node->pid, SIGSTOP) == 0;
     uv_mutex_unlock(&real->signals);
-    return good;
+    return ok;
 }
 
-static uint64_t go_on(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t resume_node(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
     atomic_store(&real->machines[node].paused, false);
@@ -287,14 +292,15 @@ static uint64_t go_on(Real *real, const real_Effect *effect, uint32_t node)
 
 static bool slow(Real *real, const real_Effect *effect, uint32_t node)
 {
-    atomic_fetch_add(&real->machines[node].held, effect->kind == KIND(SlowNode) ? SLOW : BUSY);
+    atomic_fetch_add(&real->machines[node].stopped_ms,
+                     effect->kind == KIND(SlowNode) ? SLOW_STOPPED_MS : BUSY_STOPPED_MS);
     return true;
 }
 
 static uint64_t speed_up(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
-    atomic_store(&real->machines[node].held, 0);
+    atomic_store(&real->machines[node].stopped_ms, 0);
     return 0;
 }
 
@@ -302,23 +308,23 @@ void real_slow_down(void *data)
 {
     Real *real = data;
     while (!atomic_load(&real->over)) {
-        unsigned held[UP_NODES];
+        unsigned stopped_ms[UP_MAX_NODES];
         for (uint32_t i = 0; i < real->up.count; i++)
-            if ((held[i] = atomic_load(&real->machines[i].held)))
+            if ((stopped_ms[i] = atomic_load(&real->machines[i].stopped_ms)))
                 send_signal(real, &real->machines[i], SIGSTOP);
-        for (unsigned ms = 0; ms < REAL_PERIOD; ms += 10) {
+        for (unsigned ms = 0; ms < REAL_PERIOD_MS; ms += 10) {
             usleep(10000);
             for (uint32_t i = 0; i < real->up.count; i++)
-                if (held[i] && ms + 10 >= held[i]) {
+                if (stopped_ms[i] && ms + 10 >= stopped_ms[i]) {
                     send_signal(real, &real->machines[i], SIGCONT);
-                    held[i] = 0;
+                    stopped_ms[i] = 0;
                 }
         }
     }
 }
 
-/* Limits the memory of a process to little more than it has now. */
-static bool starve(Real *real, const real_Effect *effect, uint32_t node)
+/* Limits a process's address space to slightly more than its current size. */
+static bool limit_memory(Real *real, const real_Effect *effect, uint32_t node)
 {
     char path[40];
     unsigned long long pages = 0;
@@ -329,11 +335,11 @@ static bool starve(Real *real, const real_Effect *effect, uint32_t node)
     bool known = file && fscanf(file, "%llu", &pages) == 1;
     if (file)
         fclose(file);
-    rlim_t most = pages * (rlim_t)sysconf(_SC_PAGESIZE) + SPARE;
-    return known && prlimit(pid, RLIMIT_AS, &(struct rlimit){most, RLIM_INFINITY}, NULL) == 0;
+    rlim_t limit = pages * (rlim_t)sysconf(_SC_PAGESIZE) + HEADROOM_BYTES;
+    return known && prlimit(pid, RLIMIT_AS, &(struct rlimit){limit, RLIM_INFINITY}, NULL) == 0;
 }
 
-static uint64_t feed(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t unlimit_memory(Real *real, const real_Effect *effect, uint32_t node)
 {
     (void)effect;
     if (real->machines[node].alive)
@@ -382,7 +388,7 @@ bool real_fake_clocks(Real *real)
     for (uint32_t i = 0; i < real->up.count; i++) {
         real->up.nodes[i].faketime = real->faketime;
         if (!set_clock(&real->up.nodes[i], 0))
-            return enr_error("the clock of a node cannot be set") == ENR_EXIT_OK;
+            return enr_error("cannot set the clock of a node") == ENR_EXIT_OK;
     }
     return true;
 }
@@ -403,7 +409,8 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- credits ---- */
 
-/* Finds out what a node has according to the leader. Returns false if nobody leads. */
+/* Reads the balance of `owner` from the leader. Returns false if no leader reports it. Leaves the
+   thread in a machine's namespace. */
 static bool find_credits(const Real *real, const up_Process *owner, uint64_t *credits)
 {
     bool found = false;
@@ -422,68 +429,70 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
     return found;
 }
 
-/* Lets a node give its credits to one that keeps its own, except for those that the scenario leaves
-   it. Returns false if the books cannot be read or written now. */
+/* Transfers a node's credits, except effect->strength of them, to a node that is not targeted.
+   Returns false if the ledger is currently unavailable. */
 static bool drain(Real *real, const real_Effect *effect, uint32_t node)
 {
     const real_Machine *payer = &real->machines[node];
-    const up_Process *payee = &real->up.nodes[spared(real, effect, node)];
+    const up_Process *payee = &real->up.nodes[untargeted_machine(real, effect, node)];
     bool empty = false, paid = true;
     for (uint64_t credits = 0; paid && find_credits(real, payer->node, &credits);) {
-        uint64_t more = credits > effect->strength ? credits - effect->strength : 0;
-        empty = more <= EMPTY;
-        /* The node keeps a fifth, so that it can pay the tax and its open purchases. */
+        uint64_t excess = credits > effect->strength ? credits - effect->strength : 0;
+        empty = excess <= EMPTY_CREDITS;
+        /* Transfer 80% at a time; the rest covers the tax and pending purchases. */
         paid = !empty && !payer->paused && real_enter(real, payer) &&
-               up_give(payer->node, payee, more / 10 * 8) == UP_PAID;
+               up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
     }
     real_enter(real, NULL);
     return empty;
 }
 
-/* ---- all kinds ---- */
+/* ---- the table of faults ---- */
 
 typedef struct Injection {
-    const char *begun, *ended; /* the rest of a sentence that begins with the name of a node */
-    /* Returns whether it has had an effect. */
+    const char *begun, *ended; /* trace messages, printed after the node's name */
+    /* Starts the fault and returns whether it had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
-    /* Returns how many more effects it has had. If this is NULL, the fault is a single action,
-       and `begin` is called again until it succeeds. */
+    /* Ends the fault and returns the number of further effects that it had. NULL for a one-shot
+       fault, whose `begin` is retried until it succeeds. */
     uint64_t (*end)(Real *real, const real_Effect *effect, uint32_t node);
-    bool hinders; /* whether purchases of such a machine may fail */
+    bool hinders; /* purchases of an affected machine may fail */
 } Injection;
 
 static const Injection injections[] = {
-    [KIND(PartitionNetwork)] = {"is cut off from the others", "is no longer cut off", cut, mend,
-                                false},
-    [KIND(AddLatency)] = {"has a slow line", "has a fast line again", delay, repair, false},
-    [KIND(DropPackets)] = {"loses packets", "no longer loses packets", drop, mend, true},
-    [KIND(CorruptMessages)] = {"has a line that damages packets", "has a good line again", corrupt,
-                               repair, true},
-    [KIND(KillNode)] = {"is killed", "starts again", kill_node, restart, false},
-    [KIND(PauseNode)] = {"is stopped", "goes on", pause_node, go_on, false},
+    [KIND(PartitionNetwork)] = {"is partitioned from the others", "is no longer partitioned",
+                                partition, remove_rules, false},
+    [KIND(AddLatency)] = {"has a high-latency link", "has normal latency again", delay, reset_link,
+                          false},
+    [KIND(DropPackets)] = {"loses packets", "no longer loses packets", drop, remove_rules, true},
+    [KIND(CorruptMessages)] = {"has a link that corrupts packets", "no longer corrupts packets",
+                               corrupt, reset_link, true},
+    [KIND(KillNode)] = {"is killed", "restarts", kill_node, restart, false},
+    [KIND(PauseNode)] = {"is paused", "resumes", pause_node, resume_node, false},
     [KIND(SlowNode)] = {"is slowed down", "runs at full speed again", slow, speed_up, true},
-    [KIND(ExhaustMemory)] = {"gets no more memory", "gets memory again", starve, feed, true},
-    [KIND(SpikeCpu)] = {"has a busy processor", "runs at full speed again", slow, speed_up, true},
-    [KIND(FillDisk)] = {"has a full disk", "has room on its disk again", fill_disk, clear_disk,
+    [KIND(ExhaustMemory)] = {"has a memory limit", "no longer has a memory limit", limit_memory,
+                             unlimit_memory, true},
+    [KIND(SpikeCpu)] = {"has a CPU spike", "runs at full speed again", slow, speed_up, true},
+    [KIND(FillDisk)] = {"has a full disk", "has free disk space again", fill_disk, clear_disk,
                         true},
-    [KIND(SaturateBandwidth)] = {"has a full line", "has a free line again", saturate, repair,
-                                 true},
+    [KIND(SaturateBandwidth)] = {"has a saturated link", "has full bandwidth again", saturate,
+                                 reset_link, true},
     [KIND(DrainCredits)] = {"loses its credits", NULL, drain, NULL, false},
-    [KIND(SendFalseGradients)] = {"lies about its region", "is honest again", invert, be_honest,
+    [KIND(SendFalseGradients)] = {"sends false gradients", "is honest again", invert, end_byzantine,
                                   false},
-    [KIND(DelayResponses)] = {"is late with its answers", "is no longer late", delay_answers,
-                              repair, true},
-    [KIND(ColludeNodes)] = {"lies about another node", "is honest again", slander, be_honest,
-                            false},
-    [KIND(TakeLinkDown)] = {"has lost its link", "has its link again", unplug, plug, true},
-    [KIND(JumpClock)] = {"has a clock that is ahead", "has the right time again", jump, jump_back,
+    [KIND(DelayResponses)] = {"delays its responses", "no longer delays its responses",
+                              delay_responses, reset_link, true},
+    [KIND(ColludeNodes)] = {"spreads false suspicions", "is honest again", spread_suspicion,
+                            end_byzantine, false},
+    [KIND(TakeLinkDown)] = {"has lost its link", "has its link again", link_down, link_up, true},
+    [KIND(JumpClock)] = {"has a clock that is ahead", "has the correct time again", jump, jump_back,
                          false}};
 
-/* Except for rules, the end of an action also ends others that work in the same way on that
-   machine. These begin again. */
-static void resume(Real *real, const real_Effect *ended, uint32_t node)
+/* Ending a fault also resets the other faults on that machine that share its `end` function, so
+   restart them. Faults with their own nftables chains are not affected. */
+static void restart_overlapping(Real *real, const real_Effect *ended, uint32_t node)
 {
-    if (injections[ended->kind].end == mend)
+    if (injections[ended->kind].end == remove_rules)
         return;
     for (size_t k = 0; k < DOL_COUNT(real->effects); k++) {
         const real_Effect *other = &real->effects[k];
@@ -500,41 +509,42 @@ void real_heal(Real *real, real_Effect *effect)
     for (uint32_t i = 0; injection->end && i < effect->count; i++) {
         real_Machine *machine = &real->machines[effect->nodes[i]];
         effect->done += injection->end(real, effect, effect->nodes[i]);
-        resume(real, effect, effect->nodes[i]);
+        restart_overlapping(real, effect, effect->nodes[i]);
         atomic_fetch_sub(&machine->hindered, injection->hinders);
         atomic_store(&machine->healed, real_now(real));
-        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->ended);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->ended);
     }
     effect->count = 0;
 }
 
-void real_inject_fault(Real *real, const chaos_runner_FaultInjection *what)
+void real_inject_fault(Real *real, const chaos_runner_FaultInjection *fault)
 {
-    real_Effect *effect = &real->effects[what->action];
-    const Injection *injection = &injections[what->kind];
-    if (what->over) {
+    assert(fault->action < real->action_count && (size_t)fault->kind < DOL_COUNT(injections));
+    real_Effect *effect = &real->effects[fault->action];
+    const Injection *injection = &injections[fault->kind];
+    if (fault->over) {
         real_heal(real, effect);
         return;
     }
-    effect->kind = what->kind;
-    effect->strength = what->strength;
-    effect->variance = what->variance;
+    effect->kind = fault->kind;
+    effect->strength = fault->strength;
+    effect->variance = fault->variance;
     for (uint32_t k = 0; k < real->up.count; k++)
-        for (uint32_t i = 0; i < what->nodes.len; i++)
-            if (!memcmp(real->up.nodes[k].name, what->nodes.data[i].value.data, NODE_NAME))
+        for (uint32_t i = 0; i < fault->nodes.len; i++)
+            if (!memcmp(real->up.nodes[k].name, fault->nodes.data[i].value.data, NODE_NAME))
                 effect->nodes[effect->count++] = k;
     for (uint32_t i = 0; i < effect->count; i++) {
-        real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
         atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, injection->hinders);
         bool done = injection->begin(real, effect, effect->nodes[i]);
         effect->done += done;
         effect->pending[i] = !done && !injection->end;
         if (effect->pending[i])
-            real_tell(real, "that is not possible now, and is tried again every second");
+            real_trace(real, "the fault cannot be injected yet; retrying every second");
     }
 }
 
-void real_try_again(Real *real)
+void real_retry_pending(Real *real)
 {
     for (real_Effect *effect = real->effects; effect < real->effects + real->action_count; effect++)
         for (uint32_t i = 0; i < effect->count; i++) {
@@ -543,6 +553,6 @@ void real_try_again(Real *real)
                 continue;
             effect->pending[i] = false;
             effect->done++;
-            real_tell(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
+            real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
         }
 }

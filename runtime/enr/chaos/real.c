@@ -1,7 +1,7 @@
-/* enr chaos --real: runs a scenario on real processes. Each node is a process with a network
-   namespace of its own, so that it can be cut off. The same judge as in the simulator sees what the
-   nodes report of themselves, and what is known from outside: which processes live, who can reach
-   whom, and which payments were made. */
+/* enr chaos --real: runs a scenario on real processes, each in its own network namespace. The
+   checker is the same as in the simulator. It receives the status that each node reports, and the
+   ground truth: which processes are alive, which can reach each other, and which payments
+   succeeded. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/real.h"
 
@@ -16,20 +16,21 @@
 #include <unistd.h>
 
 enum {
-    BEGIN = 32,       /* s for finding a leader, and for two reviews of who should lead */
-    PAY_EVERY = 2000, /* ms, on average, between the purchases of a node */
-    MAX_CREDITS = 20, /* greatest amount of a purchase */
-    IN_TIME = 1500,   /* ms; a buyer who is refused so soon counts as served */
-    DISK = 128        /* MiB of a node's disk, which is a tmpfs */
+    STARTUP_TIMEOUT_S = 32, /* one election and two leadership reviews */
+    PAY_INTERVAL_MS = 2000, /* mean interval between a node's purchases */
+    MAX_CREDITS = 20,       /* per purchase */
+    FAST_REFUSAL_MS = 1500, /* a refusal within this time counts as service */
+    DISK_MIB = 128          /* size of each node's tmpfs */
 };
 
-/* The highest multiple of a base price that a thrifty node pays. */
-static const char THRIFTY[] = "1.01";
+/* The entropy budget of the one price-sensitive node: the highest multiple of the base price that
+   it pays. */
+static const char LOW_BUDGET[] = "1.01";
 
-typedef struct Customer {
+typedef struct Buyer {
     Real *real;
     real_Machine *machine;
-} Customer;
+} Buyer;
 
 uint64_t real_now(const Real *real)
 {
@@ -39,7 +40,7 @@ uint64_t real_now(const Real *real)
                       (now.tv_nsec - real->start.tv_nsec) / 1000000);
 }
 
-void real_tell(const Real *real, const char *format, ...)
+void real_trace(const Real *real, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
@@ -62,7 +63,7 @@ bool real_run(const char *format, ...)
 
 bool real_enter(const Real *real, const real_Machine *machine)
 {
-    return setns(machine ? machine->space : real->home, CLONE_NEWNET) == 0;
+    return setns(machine ? machine->netns : real->home, CLONE_NEWNET) == 0;
 }
 
 /* ---- processes ---- */
@@ -72,22 +73,22 @@ static bool start_nodes(Real *real)
     for (uint32_t i = 0; i < real->up.count; i++) {
         real_Machine *machine = &real->machines[i];
         machine->node = &real->up.nodes[i];
-        bool good = real_enter(real, machine) && real_start(real, machine);
-        if (!real_enter(real, NULL) || !good)
-            return enr_error("a node cannot start: %s", strerror(errno)) == ENR_EXIT_OK;
+        bool ok = real_enter(real, machine) && real_start(real, machine);
+        if (!real_enter(real, NULL) || !ok)
+            return enr_error("cannot start a node: %s", strerror(errno)) == ENR_EXIT_OK;
         machine->alive = true;
     }
     return true;
 }
 
-/* Starts nodes again that have ended by themselves, as the service manager of a machine does. */
-static void revive(Real *real)
+/* Restarts nodes that have exited on their own, as a service manager would. */
+static void restart_exited(Real *real)
 {
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
         if (!machine->alive || waitpid(machine->node->pid, NULL, WNOHANG) != machine->node->pid)
             continue;
-        real_tell(real, "%.8s has ended by itself, and starts again", machine->node->name);
+        real_trace(real, "%.8s exited unexpectedly and is restarted", machine->node->name);
         if (real_enter(real, machine))
             up_start(machine->node);
         real_enter(real, NULL);
@@ -101,8 +102,8 @@ static bool reaches(const real_Machine *a, const real_Machine *b)
     return b->alive && !b->paused && atomic_load(&a->side) == atomic_load(&b->side);
 }
 
-/* Whether a machine has had no fault since `began`. */
-static bool was_sound(const real_Machine *machine, uint64_t began)
+/* Whether a machine has been free of faults since `began`. */
+static bool was_healthy(const real_Machine *machine, uint64_t began)
 {
     return !atomic_load(&machine->hindered) && atomic_load(&machine->healed) < began;
 }
@@ -115,36 +116,36 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
     if (end == UP_PAID) {
         atomic_store(&buyer->served, now);
         atomic_store(&seller->served, now);
-    } else if (!was_sound(buyer, began) || !was_sound(seller, began)) {
-        return; /* the fault may be the reason */
+    } else if (!was_healthy(buyer, began) || !was_healthy(seller, began)) {
+        return; /* the failure may be due to the injected fault */
     }
     if (!reaches(buyer, seller)) {
         bool known = side != atomic_load(&seller->side) &&
-                     began > atomic_load(&real->whole_at) + mesh_membership_FAILURE_TIMEOUT;
+                     began > atomic_load(&real->unpartitioned_at) + mesh_membership_FAILURE_TIMEOUT;
         atomic_fetch_add(&real->outside_refused[side], end != UP_PAID);
         atomic_fetch_add(&real->outside_broken[side],
-                         known && (end == UP_PAID || now - began > IN_TIME));
+                         known && (end == UP_PAID || now - began > FAST_REFUSAL_MS));
     } else if (end == UP_PAID)
         atomic_fetch_add(&real->done[side], 1);
     else if (!atomic_load(&real->writes[side]) || atomic_load(&real->writes_since[side]) > began) {
         atomic_fetch_add(&real->without_replica[side], 1);
-        if (now - began <= IN_TIME)
-            atomic_store(&buyer->served, now); /* a quick refusal is the best possible service */
+        if (now - began <= FAST_REFUSAL_MS)
+            atomic_store(&buyer->served, now); /* without a quorum, failing fast is correct */
     } else
         atomic_fetch_add(&real->failed[side], 1);
 }
 
-/* Buys from other nodes until the run is over. Runs in a thread of its own for each node. */
+/* Thread body, one per node: buys from random other nodes until the run ends. */
 static void buy(void *data)
 {
-    const Customer *customer = data;
+    const Buyer *customer = data;
     Real *real = customer->real;
     real_Machine *buyer = customer->machine;
     uint32_t count = (uint32_t)real->up.count;
     if (!real_enter(real, buyer))
         return;
     while (!atomic_load(&real->over)) {
-        usleep((PAY_EVERY / 2 + randombytes_uniform(PAY_EVERY)) * 1000);
+        usleep((PAY_INTERVAL_MS / 2 + randombytes_uniform(PAY_INTERVAL_MS)) * 1000);
         if (!buyer->alive || buyer->paused || atomic_load(&real->over))
             continue;
         uint32_t next = (uint32_t)(buyer - real->machines) + 1;
@@ -158,41 +159,41 @@ static void buy(void *data)
     }
 }
 
-/* ---- what the judge sees ---- */
+/* ---- observing the nodes ---- */
 
-typedef struct Look {
+typedef struct Observation {
     Real *real;
-    client_Response statuses[UP_NODES]; /* zeroed for nodes that did not respond */
+    client_Response statuses[UP_MAX_NODES]; /* zeroed for nodes that did not respond */
     chaos_runner_GroundTruth truth;
-    dol_List_chaos_runner_FaultInjection strikes;
-} Look;
+    dol_List_chaos_runner_FaultInjection injections;
+} Observation;
 
-/* Asks all nodes that run. Their namespaces are entered one after the other. */
-static void ask_nodes(Real *real, Look *look)
+/* Fetches the status of every running node, from inside that node's namespace. */
+static void fetch_statuses(Real *real, Observation *observation)
 {
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
-        look->statuses[i] = up_status(machine->node);
+        observation->statuses[i] = up_status(machine->node);
     }
     if (!real_enter(real, NULL))
-        enr_error("the network namespace cannot be left: %s", strerror(errno));
+        enr_error("cannot leave the network namespace: %s", strerror(errno));
 }
 
-/* Two nodes whose books end with the same entry must have the same accounts. `answers` has the
-   latest accounts for an entry, at its index modulo its length. */
+/* Checks that replicas with the same applied index have the same accounts hash. `hashes` caches the
+   last hash seen for each index, modulo its length. */
 static void compare_replicas(Real *real, const JsonValue *status, uint64_t applied)
 {
     char hash[20];
     snprintf(hash, sizeof hash, "%.16s", client_string(status, "accounts"));
     if (!*hash || !applied)
         return;
-    size_t place = applied % DOL_COUNT(real->answers);
-    if (real->answers[place].applied == applied && strcmp(real->answers[place].accounts, hash) != 0)
+    size_t slot = applied % DOL_COUNT(real->hashes);
+    if (real->hashes[slot].applied == applied && strcmp(real->hashes[slot].accounts, hash) != 0)
         real->contradictions++;
-    real->answers[place].applied = applied;
-    memcpy(real->answers[place].accounts, hash, sizeof hash);
+    real->hashes[slot].applied = applied;
+    memcpy(real->hashes[slot].accounts, hash, sizeof hash);
 }
 
 /* Returns the JSON source of a top-level member of a response, or an empty string. The parser
@@ -219,40 +220,41 @@ static bool read_status(dol_Context *ctx, const client_Response *response,
     return json.len > 0;
 }
 
-/* Finds out whether most of the voters on a side can write, according to the newest picture. */
-static bool side_writes(const Real *real, const node_status_NodeStatus *newest, uint32_t side)
+/* Whether a majority of the voters in the `newest` status is healthy and on the given side of the
+   partition. */
+static bool side_has_quorum(const Real *real, const node_status_NodeStatus *newest, uint32_t side)
 {
-    uint32_t there = 0;
+    uint32_t healthy = 0;
     for (uint32_t i = 0; newest && i < newest->voters.len; i++)
         for (uint32_t k = 0; k < real->up.count; k++) {
             const real_Machine *machine = &real->machines[k];
-            there += !memcmp(machine->node->name, newest->voters.data[i].value.data, NODE_NAME) &&
-                     machine->alive && !machine->paused && !atomic_load(&machine->hindered) &&
-                     atomic_load(&machine->side) == side;
+            healthy += !memcmp(machine->node->name, newest->voters.data[i].value.data, NODE_NAME) &&
+                       machine->alive && !machine->paused && !atomic_load(&machine->hindered) &&
+                       atomic_load(&machine->side) == side;
         }
-    return newest && there * 2 > newest->voters.len;
+    return newest && healthy * 2 > newest->voters.len;
 }
 
-static void look_at(dol_Context *ctx, void *data)
+static void observe(dol_Context *ctx, void *data)
 {
-    Look *look = data;
-    Real *real = look->real;
-    node_status_NodeStatus statuses[UP_NODES];
-    chaos_runner_Life lives[UP_NODES];
+    Observation *observation = data;
+    Real *real = observation->real;
+    node_status_NodeStatus statuses[UP_MAX_NODES];
+    chaos_runner_Life lives[UP_MAX_NODES];
     chaos_observation_Traffic traffic[2] = {{0}};
     const node_status_NodeStatus *newest = NULL;
     uint32_t seen = 0;
     bool cut_off = false;
     for (uint32_t i = 0; i < real->up.count; i++) {
-        if (!read_status(ctx, &look->statuses[i], &statuses[seen]))
+        if (!read_status(ctx, &observation->statuses[i], &statuses[seen]))
             continue;
-        compare_replicas(real, look->statuses[i].json, statuses[seen].applied);
+        compare_replicas(real, observation->statuses[i].json, statuses[seen].applied);
         if (!newest || statuses[seen].term > newest->term)
             newest = &statuses[seen];
         seen++;
     }
     for (uint32_t side = 0; side < 2; side++) {
-        bool writes = side_writes(real, newest, side);
+        bool writes = side_has_quorum(real, newest, side);
         if (writes && !atomic_exchange(&real->writes[side], writes))
             atomic_store(&real->writes_since[side], real_now(real));
         atomic_store(&real->writes[side], writes);
@@ -275,34 +277,35 @@ static void look_at(dol_Context *ctx, void *data)
                                        .served = {atomic_load(&machine->served)}};
     }
     if (!cut_off)
-        atomic_store(&real->whole_at, real_now(real));
-    look->truth.lives = (dol_List_chaos_runner_Life){lives, (uint32_t)real->up.count, 0};
-    look->truth.traffic = (dol_List_chaos_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
-    look->truth.contradictions = real->contradictions;
-    look->strikes = real->judge->step(ctx, dol_state(ctx), &look->truth,
-                                      (dol_List_node_status_NodeStatus){statuses, seen, 0});
+        atomic_store(&real->unpartitioned_at, real_now(real));
+    observation->truth.lives = (dol_List_chaos_runner_Life){lives, (uint32_t)real->up.count, 0};
+    observation->truth.traffic = (dol_List_chaos_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
+    observation->truth.contradictions = real->contradictions;
+    observation->injections =
+        real->checker->step(ctx, dol_state(ctx), &observation->truth,
+                            (dol_List_node_status_NodeStatus){statuses, seen, 0});
 }
 
 static bool step(Real *real)
 {
-    Look look = {.real = real};
-    revive(real);
-    real_try_again(real);
-    ask_nodes(real, &look);
-    look.truth.at.ms = real_now(real);
-    look.truth.epoch.ms = real->epoch;
-    look.truth.supply.amount = real->up.balance * (real->up.count + 1);
-    bool good = dol_call(real->ctx, real->system, look_at, &look);
-    if (good) {
-        for (uint32_t i = 0; i < look.strikes.len; i++)
-            real_inject_fault(real, &look.strikes.data[i]);
+    Observation observation = {.real = real};
+    restart_exited(real);
+    real_retry_pending(real);
+    fetch_statuses(real, &observation);
+    observation.truth.at.ms = real_now(real);
+    observation.truth.epoch.ms = real->epoch;
+    observation.truth.supply.amount = real->up.balance * (real->up.count + 1);
+    bool ok = dol_call(real->ctx, real->system, observe, &observation);
+    if (ok) {
+        for (uint32_t i = 0; i < observation.injections.len; i++)
+            real_inject_fault(real, &observation.injections.data[i]);
     } else {
         dol_String why = dol_error_json(real->ctx);
-        enr_error("the judge has a fault: %.*s", (int)why.len, why.data);
+        enr_error("internal error in the checker: %.*s", (int)why.len, why.data);
     }
     for (uint32_t i = 0; i < real->up.count; i++)
-        client_response_free(&look.statuses[i]);
-    return good;
+        client_response_free(&observation.statuses[i]);
+    return ok;
 }
 
 /* ---- the run ---- */
@@ -310,28 +313,28 @@ static bool step(Real *real)
 /* Finds the nexus that all nodes follow. Returns false if they do not agree on one. */
 static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
 {
-    Look look = {.real = real};
+    Observation observation = {.real = real};
     bool agreed = true;
-    ask_nodes(real, &look);
+    fetch_statuses(real, &observation);
     for (uint32_t i = 0; i < real->up.count; i++) {
-        const JsonValue *section = client_member(look.statuses[i].json, "picture");
+        const JsonValue *section = client_member(observation.statuses[i].json, "picture");
         const char *name = client_string(section, "nexus");
         if (i == 0)
             snprintf(nexus, NODE_NAME + 1, "%s", name);
         agreed = agreed && *name && !strcmp(nexus, name);
-        client_response_free(&look.statuses[i]);
+        client_response_free(&observation.statuses[i]);
     }
     return agreed;
 }
 
-/* Waits until all nodes follow a nexus that stays. Any voter may win the first election. At its
-   first review, it hands the office to the node that the election rule prefers, and a fault that is
-   meant for the nexus would then be with a leaf. */
+/* Waits for a stable nexus. Any voter may win the first election, but at its first leadership
+   review it transfers leadership to the node that the election rule prefers. A fault aimed at the
+   nexus before then would end up on a leaf. */
 static bool await_nexus(Real *real)
 {
     char nexus[NODE_NAME + 1] = "", before[NODE_NAME + 1] = "";
-    uint64_t seconds = 0; /* for which it has been the same */
-    for (int second = 0; second < BEGIN; second++) {
+    uint64_t seconds = 0; /* for which the nexus has not changed */
+    for (int second = 0; second < STARTUP_TIMEOUT_S; second++) {
         if (up_interrupted)
             return false;
         sleep(1);
@@ -342,13 +345,13 @@ static bool await_nexus(Real *real)
         if (seconds * 1000 > ledger_batcher_MAINTENANCE_INTERVAL_MS)
             return true;
     }
-    return enr_error("the nodes found no lasting leader in time") == ENR_EXIT_OK;
+    return enr_error("timed out waiting for a stable leader") == ENR_EXIT_OK;
 }
 
 /* Prints how much memory the nodes use. */
-static void tell_memory(const Real *real)
+static void trace_memory(const Real *real)
 {
-    uint64_t sum = 0, most = 0, count = 0;
+    uint64_t sum = 0, max = 0, count = 0;
     for (uint32_t i = 0; i < real->up.count; i++) {
         char path[40];
         unsigned long long pages = 0;
@@ -357,41 +360,42 @@ static void tell_memory(const Real *real)
         if (file && fscanf(file, "%*u %llu", &pages) == 1) {
             uint64_t kib = pages * (uint64_t)sysconf(_SC_PAGESIZE) / 1024;
             sum += kib;
-            most = kib > most ? kib : most;
+            max = kib > max ? kib : max;
             count++;
         }
         if (file)
             fclose(file);
     }
     if (count)
-        real_tell(real, "a node uses %" PRIu64 " KiB of memory on average, and at most %" PRIu64,
-                  sum / count, most);
+        real_trace(real, "memory per node: %" PRIu64 " KiB on average, %" PRIu64 " KiB maximum",
+                   sum / count, max);
 }
 
-static void watch(Real *real, uint64_t seconds)
+static void run_steps(Real *real, uint64_t seconds)
 {
-    Customer customers[UP_NODES];
-    uv_thread_t slowing;
-    uv_thread_create(&slowing, real_slow_down, real);
+    Buyer buyers[UP_MAX_NODES];
+    uv_thread_t throttler;
+    uv_thread_create(&throttler, real_slow_down, real);
     for (uint32_t i = 0; i < real->up.count; i++) {
-        customers[i] = (Customer){real, &real->machines[i]};
-        uv_thread_create(&real->machines[i].customer, buy, &customers[i]);
+        buyers[i] = (Buyer){real, &real->machines[i]};
+        uv_thread_create(&real->machines[i].customer, buy, &buyers[i]);
     }
-    bool good = true, told = false;
-    while (good && !up_interrupted && real_now(real) < seconds * 1000) {
-        good = step(real);
-        if (!told && real_now(real) >= seconds * 1000 / 3) {
-            tell_memory(real);
-            told = true;
+    bool ok = true, traced = false;
+    while (ok && !up_interrupted && real_now(real) < seconds * 1000) {
+        ok = step(real);
+        if (!traced && real_now(real) >= seconds * 1000 / 3) {
+            trace_memory(real);
+            traced = true;
         }
         usleep((useconds_t)(1000 - real_now(real) % 1000) * 1000);
     }
-    tell_memory(real);
+    trace_memory(real);
     atomic_store(&real->over, true);
     for (uint32_t i = 0; i < real->up.count; i++)
         uv_thread_join(&real->machines[i].customer);
-    uv_thread_join(&slowing);
-    for (uint32_t i = 0; i < real->action_count; i++) /* counts the effects of endless faults */
+    uv_thread_join(&throttler);
+    for (uint32_t i = 0; i < real->action_count;
+         i++) /* also counts the effects of open-ended faults */
         if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode)
             real_heal(real, &real->effects[i]);
 }
@@ -409,34 +413,34 @@ static bool has_action(const Real *real, chaos_scenarios_ChaosAction_action_type
     return false;
 }
 
-/* Prepares the nodes for the actions of the scenario. If it raises prices, one node waits for low
-   ones. */
+/* Configures the nodes for the scenario's actions. If the scenario adds latency, which raises
+   prices, the last node gets a low budget so that it defers purchases. */
 static bool prepare_nodes(Real *real)
 {
     if (has_action(real, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
         !real_fake_clocks(real))
         return false;
     return !has_action(real, chaos_scenarios_ChaosAction_action_type_AddLatency) ||
-           real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", THRIFTY,
+           real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", LOW_BUDGET,
                     real->up.nodes[real->up.count - 1].config);
 }
 
-static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
+static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
 {
     struct timespec now;
-    real->judge = scenario->judge;
+    real->checker = scenario->checker;
     real->ctx = dol_context_new(NULL);
-    real->system = real->ctx ? trial_watch(real->ctx, scenario, seed, NULL, NULL) : NULL;
+    real->system = real->ctx ? scenario_new_system(real->ctx, scenario, seed, NULL, NULL) : NULL;
     if (!real->system)
-        return enr_error("the trial could not begin") == ENR_EXIT_OK;
+        return enr_error("cannot start the scenario") == ENR_EXIT_OK;
     const chaos_runner_ScenarioRun *state = dol_system_state(real->system);
     real->action_count = state->scenario.chaos_actions.len;
     if (!real_build_machines(real))
         return false;
-    for (uint32_t i = 0; i < real->up.count; i++) /* its disk */
+    for (uint32_t i = 0; i < real->up.count; i++) /* one small disk per node */
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
-                      real->up.directory, i + 1, DISK, real->up.directory, i + 1))
-            return enr_error("a small disk cannot be mounted") == ENR_EXIT_OK;
+                      real->up.directory, i + 1, DISK_MIB, real->up.directory, i + 1))
+            return enr_error("cannot mount a tmpfs for a node") == ENR_EXIT_OK;
     if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
         !await_nexus(real))
         return false;
@@ -446,56 +450,55 @@ static bool begin(Real *real, const trial_Scenario *scenario, uint64_t seed)
     return true;
 }
 
-bool trial_run_real(const trial_Scenario *scenario, uint64_t seed, uint32_t nodes,
-                    trial_Result *result)
+bool scenario_run_real(const scenario_Info *scenario, uint64_t seed, uint32_t nodes,
+                       scenario_Result *result)
 {
     Real *real = node_alloc(1, sizeof *real);
-    uint64_t effects[TRIAL_ACTIONS];
-    bool made = false;
-    *result = (trial_Result){.seed = seed};
+    uint64_t effects[SCENARIO_MAX_ACTIONS];
+    bool ok = false;
+    *result = (scenario_Result){.seed = seed};
     real->up.count = nodes;
     real->up.regions = 1;
     real->up.balance = 100000;
-    real->up.apart = true;
-    real_Lies *lies =
-        mmap(NULL, nodes * sizeof *lies, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    real->up.use_netns = true;
+    real_Byzantine *byzantine = mmap(NULL, nodes * sizeof *byzantine, PROT_READ | PROT_WRITE,
+                                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     real->home = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     uv_mutex_init(&real->signals);
     for (uint32_t i = 0; i < nodes; i++) {
-        real->machines[i].space = -1;
-        real->machines[i].lies = &lies[i];
+        real->machines[i].netns = -1;
+        real->machines[i].byzantine = &byzantine[i];
     }
     up_catch_interrupts();
-    if (lies != MAP_FAILED && up_make_directory(&real->up)) {
-        made = begin(real, scenario, seed);
-        if (made)
-            watch(real, scenario->seconds);
+    if (byzantine != MAP_FAILED && up_make_directory(&real->up)) {
+        ok = begin(real, scenario, seed);
+        if (ok)
+            run_steps(real, scenario->seconds);
         if (up_interrupted)
-            made = enr_error("the run was interrupted") == ENR_EXIT_OK;
-        up_end_nodes(&real->up);
+            ok = enr_error("the run was interrupted") == ENR_EXIT_OK;
+        up_stop_nodes(&real->up);
         real_remove_machines(real);
     }
     for (uint32_t i = 0; i < real->action_count; i++)
         effects[i] = real->effects[i].done;
-    made = made &&
-           trial_verdict(real->ctx, real->system, real->judge, effects, real->action_count, result);
+    ok = ok && scenario_verdict(real->ctx, real->system, real->checker, effects, real->action_count,
+                                result);
     for (uint32_t side = 0; side < 2; side++)
-        if (made && atomic_load(&real->done[side]))
-            real_tell(real,
-                      "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
-                      " refused because the books were out of reach",
-                      side ? "the part that was cut off" : "the others",
-                      atomic_load(&real->done[side]), atomic_load(&real->failed[side]),
-                      atomic_load(&real->without_replica[side]));
+        if (ok && atomic_load(&real->done[side]))
+            real_trace(real,
+                       "%s: %" PRIu64 " purchases paid, %" PRIu64 " failed, %" PRIu64
+                       " refused without a reachable ledger",
+                       side ? "partitioned side" : "main side", atomic_load(&real->done[side]),
+                       atomic_load(&real->failed[side]), atomic_load(&real->without_replica[side]));
     up_remove_directory(&real->up);
     if (real->system)
         dol_system_free(real->system);
     if (real->ctx)
         dol_context_free(real->ctx);
-    if (lies != MAP_FAILED)
-        munmap(lies, nodes * sizeof *lies);
+    if (byzantine != MAP_FAILED)
+        munmap(byzantine, nodes * sizeof *byzantine);
     uv_mutex_destroy(&real->signals);
     close(real->home);
     free(real);
-    return made;
+    return ok;
 }

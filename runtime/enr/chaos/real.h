@@ -1,5 +1,5 @@
-/* Declarations that the files of enr chaos --real share: real.c runs and watches the processes,
-   wires.c connects them, and harm.c does to them what a scenario wants. */
+/* Internals of enr chaos --real. real.c runs and observes the node processes, netns.c connects
+   them, and inject.c injects the faults. */
 #ifndef ENR_CHAOS_REAL_H
 #define ENR_CHAOS_REAL_H
 
@@ -10,94 +10,98 @@
 #include <time.h>
 #include <uv.h>
 
-/* The lies that a node tells. The record is in memory that the node shares with its tester. */
-typedef struct real_Lies {
-    atomic_bool inverts; /* as a nexus, it publishes the opposite of what was reported */
-    atomic_uint victim;  /* the number of a machine that it calls silent, or 0 */
-    atomic_uint_least64_t claims, rumours; /* how many false ones it has sent */
-} real_Lies;
+/* Controls a node's Byzantine behaviour. It lives in memory shared between the node and the
+   runner. */
+typedef struct real_Byzantine {
+    atomic_bool inverts; /* as nexus, publish inverted gradient aggregates */
+    atomic_uint victim;  /* 1-based index of the machine to falsely suspect, or 0 */
+    atomic_uint_least64_t false_aggregates, false_updates; /* counts of the false messages sent */
+} real_Byzantine;
 
 typedef struct real_Machine {
     up_Process *node;
-    int space; /* its network namespace */
-    real_Lies *lies;
+    int netns; /* file descriptor of its network namespace */
+    real_Byzantine *byzantine;
     atomic_bool alive, paused;
-    atomic_uint held; /* for how many ms of each REAL_PERIOD the process is stopped */
+    atomic_uint stopped_ms; /* time per REAL_PERIOD_MS for which the process is stopped */
     atomic_uint side;
-    atomic_uint hindered; /* the number of faults because of which purchases may fail */
-    atomic_uint_least64_t served, healed; /* ms since the start: its latest purchase, and the end of
-                                             its latest fault */
+    atomic_uint hindered; /* number of active faults that may make purchases fail */
+    atomic_uint_least64_t served, healed;
     uv_thread_t customer;
 } real_Machine;
 
-enum { REAL_PERIOD = 200 /* ms */ };
+enum { REAL_PERIOD_MS = 200 /* ms */ };
 
-/* The nodes that an action of the scenario has hit, and how often it had an effect. */
+/* The state of one scenario action: the nodes that it targets, and how often it had an effect. */
 typedef struct real_Effect {
     chaos_scenarios_ChaosAction_action_type kind;
-    uint32_t nodes[UP_NODES], count;
-    bool pending[UP_NODES]; /* for each of `nodes`: see real_try_again */
+    uint32_t nodes[UP_MAX_NODES], count;
+    bool pending[UP_MAX_NODES]; /* parallel to `nodes`; see real_retry_pending */
     uint64_t strength, variance;
     uint64_t done;
 } real_Effect;
 
 typedef struct Real {
     up_Network up;
-    real_Machine machines[UP_NODES];
-    int home;           /* the namespace of this process */
+    real_Machine machines[UP_MAX_NODES];
+    int home;           /* file descriptor of the runner's own namespace */
     char faketime[200]; /* see up_Process */
-    const trial_Judge *judge;
+    const scenario_Checker *checker;
     dol_Context *ctx;
     dol_System *system;
     struct timespec start;
     uint64_t epoch;
-    real_Effect effects[TRIAL_ACTIONS];
+    real_Effect effects[SCENARIO_MAX_ACTIONS];
     uint32_t action_count;
-    uv_mutex_t signals; /* held while a process gets SIGSTOP or SIGCONT */
+    uv_mutex_t signals; /* held while signalling a node process */
     atomic_bool over;
     atomic_uint_least64_t done[2], failed[2], without_replica[2], outside_refused[2];
     atomic_uint_least64_t outside_broken[2];
-    atomic_uint_least64_t whole_at;        /* ms since the start when no machine was cut off last */
-    atomic_bool writes[2];                 /* whether each side has a majority of the voters */
+    atomic_uint_least64_t
+        unpartitioned_at;  /* last time without a partition, in ms since the start */
+    atomic_bool writes[2]; /* whether each side has a majority of the voters */
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
     struct {
         uint64_t applied;
         char accounts[20];
-    } answers[4096]; /* see compare_books */
+    } hashes[4096]; /* see compare_replicas */
 } Real;
 
 uint64_t real_now(const Real *real); /* ms since the start */
-__attribute__((format(printf, 2, 3))) void real_tell(const Real *real, const char *format, ...);
-/* Runs a shell command. Its words are numbers and names that this program has made. */
+__attribute__((format(printf, 2, 3))) void real_trace(const Real *real, const char *format, ...);
+/* Runs a shell command and returns whether it succeeded. The arguments are not quoted, so they must
+   not contain untrusted input. */
 __attribute__((format(printf, 1, 2))) bool real_run(const char *format, ...);
-/* Enters the namespace of a machine, or leaves it if the machine is NULL. */
+/* Moves the calling thread into a machine's network namespace, or back into the runner's if
+   `machine` is NULL. */
 bool real_enter(const Real *real, const real_Machine *machine);
 
-/* ---- wires.c ---- */
+/* ---- netns.c ---- */
 
-/* Makes a network namespace for each node, and a network between them. Returns false after
-   reporting an error. */
+/* Creates a network namespace for each node and connects them. Returns false after reporting an
+   error. */
 bool real_build_machines(Real *real);
 void real_remove_machines(const Real *real);
-/* Changes the line of a machine by a command of wirefilter(1). Returns whether that was done. */
+/* Sends a wirefilter(1) command to the link of a machine. Returns whether the command succeeded. */
 __attribute__((format(printf, 3, 4))) bool real_set_link(const Real *real, uint32_t node,
                                                          const char *format, ...);
 
-/* ---- harm.c ---- */
+/* ---- inject.c ---- */
 
-/* Gives all nodes clocks that can jump, before they start. Such nodes cannot be told to lie.
-   Returns false after reporting an error. */
+/* Makes all nodes run under libfaketime, so that their clocks can jump. Call it before they start.
+   Such nodes cannot be made Byzantine. Returns false after reporting an error. */
 bool real_fake_clocks(Real *real);
-/* Starts a node as a child of this process that can be told to lie. No thread may run yet. */
+/* Starts a node in a forked child that can be made Byzantine. Call it before starting any
+   thread. */
 bool real_start(Real *real, real_Machine *machine);
-/* Carries out what the judge wants now. */
+/* Starts or ends a fault, as requested by the checker. */
 void real_inject_fault(Real *real, const chaos_runner_FaultInjection *what);
-/* Repeats the faults that need the network's help and have not got it yet. For example, no wallet
-   can be emptied during an election. */
-void real_try_again(Real *real);
+/* Retries the one-shot faults that have not succeeded yet. For example, a wallet cannot be emptied
+   during an election. */
+void real_retry_pending(Real *real);
 void real_heal(Real *real, real_Effect *effect);
-/* Stops and continues the processes of slow machines. Runs in a thread until the run is over. */
+/* Thread body: throttles slow machines with SIGSTOP and SIGCONT until the run ends. */
 void real_slow_down(void *real);
 
 #endif

@@ -1,5 +1,4 @@
-/* Writes the results of enr chaos for other programs: as JSON, and as JUnit XML for build
-   servers. */
+/* Writes the results of enr chaos as JSON and as JUnit XML. */
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/chaos/runner.h"
@@ -27,7 +26,7 @@ static void put_findings(jw_Writer *w, const char *lines)
     jw_end_array(w);
 }
 
-static void put_run(jw_Writer *w, const trial_Scenario *scenario, const trial_Result *result)
+static void put_run(jw_Writer *w, const scenario_Info *scenario, const scenario_Result *result)
 {
     char hash[17];
     snprintf(hash, sizeof hash, "%016" PRIx64, result->hash);
@@ -35,27 +34,27 @@ static void put_run(jw_Writer *w, const trial_Scenario *scenario, const trial_Re
     jw_u64(w, "seed", result->seed);
     jw_string(w, "state", hash);
     jw_begin_array(w, "seen_after_ms");
-    for (uint32_t i = 0; i < scenario->sight_count; i++) {
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         if (result->taken[i] < 0)
             jw_null(w, NULL);
         else
             jw_u64(w, NULL, (uint64_t)result->taken[i]);
     }
     jw_end_array(w);
-    jw_bool(w, "lost_majority", result->stuck);
+    jw_bool(w, "lost_majority", result->lost_quorum);
     put_findings(w, result->text);
     jw_end_object(w);
 }
 
-static void put_scenario(jw_Writer *w, const trial_Scenario *scenario, const trial_Result *results,
-                         uint64_t seeds)
+static void put_scenario(jw_Writer *w, const scenario_Info *scenario,
+                         const scenario_Result *results, uint64_t seeds)
 {
     jw_begin_object(w, NULL);
     jw_string(w, "name", scenario->name);
     jw_begin_array(w, "behaviours");
-    for (uint32_t i = 0; i < scenario->sight_count; i++) {
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         jw_begin_object(w, NULL);
-        jw_string(w, "description", scenario->sights[i]);
+        jw_string(w, "description", scenario->expectations[i]);
         jw_u64(w, "limit_ms", scenario->within[i]);
         jw_end_object(w);
     }
@@ -67,8 +66,8 @@ static void put_scenario(jw_Writer *w, const trial_Scenario *scenario, const tri
     jw_end_object(w);
 }
 
-void report_json(FILE *out, const trial_Scenario *scenarios, uint32_t count,
-                 const trial_Result *results, uint64_t seeds)
+void report_json(FILE *out, const scenario_Info *scenarios, uint32_t count,
+                 const scenario_Result *results, uint64_t seeds)
 {
     jw_Writer w = {.out = out};
     jw_begin_object(&w, NULL);
@@ -79,8 +78,8 @@ void report_json(FILE *out, const trial_Scenario *scenarios, uint32_t count,
     jw_end_object(&w);
 }
 
-void report_junit(FILE *out, const trial_Scenario *scenarios, uint32_t count,
-                  const trial_Result *results, uint64_t seeds)
+void report_junit(FILE *out, const scenario_Info *scenarios, uint32_t count,
+                  const scenario_Result *results, uint64_t seeds)
 {
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n", out);
     for (uint32_t i = 0; i < count; i++) {
@@ -91,7 +90,7 @@ void report_junit(FILE *out, const trial_Scenario *scenarios, uint32_t count,
         put_xml(out, scenarios[i].name);
         fprintf(out, "\" tests=\"%" PRIu64 "\" failures=\"%" PRIu64 "\">\n", seeds, failures);
         for (uint64_t k = 0; k < seeds; k++) {
-            const trial_Result *result = &results[i * seeds + k];
+            const scenario_Result *result = &results[i * seeds + k];
             fputs("    <testcase classname=\"", out);
             put_xml(out, scenarios[i].name);
             fprintf(out, "\" name=\"seed %" PRIu64 "\"", result->seed);

@@ -1,5 +1,5 @@
-/* Writes the results of enr chaos as one HTML page that needs no other files. For each expected
-   behaviour it has a line from 0 to its limit, with a dot for every run. */
+/* Writes the results of enr chaos as a self-contained HTML page. Each expected behaviour gets a
+   time axis from 0 to its limit, with one dot per run. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/runner.h"
 
@@ -33,57 +33,57 @@ static void put_text(FILE *out, const char *text)
         }
 }
 
-/* Draws a dot for each run, further to the right the later it showed the behaviour. Dots that
-   coincide are darker. */
-static void put_plot(FILE *out, const trial_Result *results, uint64_t seeds, uint32_t sight,
-                     uint64_t limit)
+/* Draws one dot per run, at the time when the expectation was met. The dots are translucent, so
+   overlapping dots look darker. */
+static void put_plot(FILE *out, const scenario_Result *results, uint64_t seeds,
+                     uint32_t expectation, uint64_t limit)
 {
     fprintf(out,
             "<svg width=\"%d\" height=\"%d\" role=\"img\"><line x1=\"0\" x2=\"%d\" y1=\"%d\" "
             "y2=\"%d\"/><line x1=\"%d\" x2=\"%d\" y1=\"4\" y2=\"%d\"/>",
             WIDTH, HEIGHT, WIDTH, HEIGHT / 2, HEIGHT / 2, WIDTH, WIDTH, HEIGHT - 4);
     for (uint64_t i = 0; i < seeds; i++)
-        if (results[i].taken[sight] >= 0)
+        if (results[i].taken[expectation] >= 0)
             fprintf(out,
                     "<circle cx=\"%.1f\" cy=\"%d\" r=\"%d\"><title>seed %" PRIu64
                     ": %.0f s</title></circle>",
-                    (double)results[i].taken[sight] * WIDTH / (double)limit, HEIGHT / 2, DOT,
-                    results[i].seed, (double)results[i].taken[sight] / 1000);
+                    (double)results[i].taken[expectation] * WIDTH / (double)limit, HEIGHT / 2, DOT,
+                    results[i].seed, (double)results[i].taken[expectation] / 1000);
     fputs("</svg>", out);
 }
 
-static void put_behaviour(FILE *out, const trial_Scenario *scenario, uint32_t sight,
-                          const trial_Result *results, uint64_t seeds)
+static void put_behaviour(FILE *out, const scenario_Info *scenario, uint32_t expectation,
+                          const scenario_Result *results, uint64_t seeds)
 {
     uint64_t seen = 0;
     for (uint64_t i = 0; i < seeds; i++)
-        seen += results[i].taken[sight] >= 0;
+        seen += results[i].taken[expectation] >= 0;
     fputs("<tr><td>", out);
-    put_text(out, scenario->sights[sight]);
+    put_text(out, scenario->expectations[expectation]);
     fputs("</td><td>", out);
-    put_plot(out, results, seeds, sight, scenario->within[sight]);
-    fprintf(out,
-            "</td><td class=\"n\">%.0f s</td><td class=\"n %s\">%" PRIu64 " of %" PRIu64
-            "</td></tr>\n",
-            (double)scenario->within[sight] / 1000, seen == seeds ? "good" : "bad", seen, seeds);
+    put_plot(out, results, seeds, expectation, scenario->within[expectation]);
+    fprintf(
+        out,
+        "</td><td class=\"n\">%.0f s</td><td class=\"n %s\">%" PRIu64 " of %" PRIu64 "</td></tr>\n",
+        (double)scenario->within[expectation] / 1000, seen == seeds ? "good" : "bad", seen, seeds);
 }
 
-void report_html(FILE *out, const trial_Scenario *scenarios, uint32_t count,
-                 const trial_Result *results, uint64_t seeds)
+void report_html(FILE *out, const scenario_Info *scenarios, uint32_t count,
+                 const scenario_Result *results, uint64_t seeds)
 {
     fputs(head, out);
     for (uint32_t i = 0; i < count; i++, results += seeds) {
-        uint64_t good = 0;
+        uint64_t ok = 0;
         for (uint64_t k = 0; k < seeds; k++)
-            good += !results[k].findings;
+            ok += !results[k].findings;
         fputs("<h2>", out);
         put_text(out, scenarios[i].name);
         fprintf(out,
                 "</h2>\n<p class=\"%s\">%" PRIu64 " of %" PRIu64 " runs passed</p>\n<table>\n"
                 "<tr><th>expected</th><th>seen after</th><th class=\"n\">limit</th>"
                 "<th class=\"n\">runs</th></tr>\n",
-                good == seeds ? "good" : "bad", good, seeds);
-        for (uint32_t k = 0; k < scenarios[i].sight_count; k++)
+                ok == seeds ? "good" : "bad", ok, seeds);
+        for (uint32_t k = 0; k < scenarios[i].expectation_count; k++)
             put_behaviour(out, &scenarios[i], k, results, seeds);
         fputs("</table>\n", out);
         for (uint64_t k = 0; k < seeds; k++) {

@@ -1,4 +1,4 @@
-/* enr: the program that runs the network in the simulator. */
+/* Declarations shared by all commands of enr. */
 #ifndef ENR_CLI_CLI_H
 #define ENR_CLI_CLI_H
 
@@ -7,12 +7,12 @@
 
 enum {
     ENR_EXIT_OK = 0,
-    ENR_EXIT_VIOLATION = 1, /* the network violated one of its rules */
-    ENR_EXIT_ERROR = 2,     /* the command line is wrong, or the system has reported an error */
-    ENR_EXIT_UNKNOWN = 3    /* it may have been paid */
+    ENR_EXIT_VIOLATION = 1, /* a check failed, or a request was refused */
+    ENR_EXIT_ERROR = 2,     /* a usage error or a system error */
+    ENR_EXIT_UNKNOWN = 3    /* a request timed out and may have taken effect */
 };
 
-/* Prints "enr: …" on standard error and returns ENR_EXIT_ERROR. */
+/* Prints "enr: MESSAGE" to standard error and returns ENR_EXIT_ERROR. */
 __attribute__((format(printf, 1, 2))) int enr_error(const char *format, ...);
 
 /* Entry points of the commands. argv[0] is the command name. Each returns the exit status. */
@@ -22,23 +22,23 @@ __attribute__((format(printf, 1, 2))) int enr_error(const char *format, ...);
 #undef COMMAND
 #undef SECTION
 
-/* Reads a whole number up to `most`. Returns false if the text is not such a number. */
-bool enr_read_number(const char *text, uint64_t most, uint64_t *number);
+/* Parses an unsigned decimal integer. Returns false if `text` is not one, or exceeds `max`. */
+bool enr_read_number(const char *text, uint64_t max, uint64_t *number);
 
-/* ---- DOL files of a user ---- */
+/* ---- user-supplied DOL modules ---- */
 
-typedef struct enr_Wanted {
-    const char *specification; /* with which the file is compiled, below specs/ */
-    const char *name;          /* which the file must declare; `expressions_e1` gives its value */
-    const char *declaration;   /* how: for the error message */
-} enr_Wanted;
+typedef struct enr_ModuleSpec {
+    const char *specification; /* module compiled with the file, relative to specs/ */
+    const char *name;          /* required declaration, exported as `expressions_e1` */
+    const char *declaration;   /* its signature, for the error message */
+} enr_ModuleSpec;
 
-/* Compiles a file and loads it as a library, which is never unloaded. Returns NULL after reporting
-   an error. */
-void *enr_load(const char *path, const enr_Wanted *wanted);
+/* Compiles a DOL file and loads it as a shared library, which is never unloaded. Returns the dlopen
+   handle, or NULL after reporting an error. */
+void *enr_load(const char *path, const enr_ModuleSpec *wanted);
 bool enr_load_rule(const char *path, gateway_Rule *rule);
 
-/* ---- faults on the command line: kill nexus@30, pause n07@60+10, part 50%@30+270 ---- */
+/* ---- fault options: --kill nexus@30, --pause n07@60+10, --partition 50%@30+270 ---- */
 
 typedef enum enr_FaultKind {
     ENR_KILL,
@@ -51,19 +51,21 @@ typedef enum enr_FaultKind {
 
 typedef struct enr_Fault {
     enr_FaultKind kind;
-    char who[16];       /* a node's name, nexus, leaf, poteau-mitan, a number of nodes, or N% */
+    char target[16];    /* a node name, a role, a node count or N% */
     sim_Time at, until; /* `until` is SIM_NEVER if the fault does not end */
-    uint32_t number; /* the number that sim_inject_fault has returned, once the fault has begun */
+    uint32_t number;    /* id from sim_inject_fault; 0 until the fault starts */
 } enr_Fault;
 
-/* Reads a fault. If the text is not a fault, returns false and stores an explanation of the syntax
-   in *help. */
+/* Parses TARGET@START[+DURATION]. Returns false on a syntax error, with a description of the
+   expected syntax in *help. */
 bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, const char **help);
 
-/* Whether `who` of a fault can mean nodes of this network, which has not run yet. */
-bool enr_can_hit(sim_World *world, const enr_Fault *fault);
+/* Whether the fault's target can match nodes of a network that has not started yet. */
+bool enr_fault_has_targets(sim_World *world, const enr_Fault *fault);
 
-/* Chooses the nodes that a fault affects, stores their indexes and returns their number. */
-uint32_t enr_hit(sim_World *world, const enr_Fault *fault, sim_Random *random, uint32_t *nodes);
+/* Picks the live nodes that the fault affects, stores their indexes in `nodes` and returns their
+   count. `nodes` must have space for every node of the network. */
+uint32_t enr_pick_fault_targets(sim_World *world, const enr_Fault *fault, sim_Random *random,
+                                uint32_t *nodes);
 
 #endif

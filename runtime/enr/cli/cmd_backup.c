@@ -1,4 +1,4 @@
-/* enr backup and enr restore: copy the folder of a node, even while the node runs. */
+/* enr backup and enr restore: copy a node's data directory, and restore its ledger from a copy. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/storage/wal.h"
@@ -11,40 +11,41 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define MAX_BYTES ((size_t)4 << 30)
+#define MAX_FILE_BYTES ((size_t)4 << 30)
 
 static const char backup_usage[] =
-    "usage: enr backup FOLDER [--config FILE]\n"
+    "usage: enr backup DIR [--config FILE]\n"
     "\n"
-    "Copies all that a node needs into a new folder, also while it runs: its key, the\n"
-    "addresses of other nodes, and the books. Keep the copy as safe as the node.\n";
+    "Copies the node's key, its peer addresses and its ledger to the new directory DIR. The node\n"
+    "may be running. The backup contains the private key, so protect it like the node itself.\n";
 
 static const char restore_usage[] =
-    "usage: enr restore FOLDER [--config FILE]\n"
+    "usage: enr restore DIR [--config FILE]\n"
     "\n"
-    "Restores the books of the only node of a network from a backup. In a larger\n"
-    "network nothing has to be restored: the other nodes have newer books.\n";
+    "Restores the ledger of a single-node network from the backup in DIR. A node in a larger\n"
+    "network needs no restore: it fetches the current ledger from its peers.\n";
 
-static bool copy_file(const char *from, const char *to, const char *name, bool needed)
+static bool copy_file(const char *from, const char *to, const char *name, bool required)
 {
     char path[NODE_PATH];
     node_Bytes bytes;
     snprintf(path, sizeof path, "%s/%s", from, name);
-    if (!node_read_file(path, MAX_BYTES, &bytes)) {
-        if (errno == ENOENT && !needed)
+    if (!node_read_file(path, MAX_FILE_BYTES, &bytes)) {
+        if (errno == ENOENT && !required)
             return true;
         enr_error("%s: %s", path, strerror(errno));
         return false;
     }
     snprintf(path, sizeof path, "%s/%s", to, name);
-    bool good = node_write_file(path, bytes.data, bytes.len, 0600);
-    if (!good)
+    bool ok = node_write_file(path, bytes.data, bytes.len, 0600);
+    if (!ok)
         enr_error("%s: %s", path, strerror(errno));
     node_bytes_free(&bytes);
-    return good;
+    return ok;
 }
 
-/* Copies the mark before the log, because the log may be ahead of the mark but never behind it. */
+/* Copies the durable index before the log, because the log may be ahead of the index but must never
+   be behind it. */
 static bool copy_replica(const char *from, const char *to, node_LogReport *report)
 {
     if (!copy_file(from, to, "ledger.durable", true) || !copy_file(from, to, "ledger.wal", true))
@@ -52,26 +53,27 @@ static bool copy_replica(const char *from, const char *to, node_LogReport *repor
     node_log_check(to, report, NULL);
     if (report->state == NODE_LOG_GOOD || report->state == NODE_LOG_TORN)
         return true;
-    enr_error("the books in %s cannot be used: %s", from,
-              report->why ? report->why : "nothing was confirmed yet");
+    enr_error("the ledger in %s is unusable: %s", from,
+              report->why ? report->why : "it has no committed records");
     return false;
 }
 
-/* Reads the only argument of the command line, and the configuration. If it returns false, *code is
-   the exit status. */
-static bool read_words(int argc, char **argv, const char *usage, node_Config *config,
-                       const char **word, int *code)
+/* Parses the single directory argument and reads the configuration. Returns false if the command
+   must exit at once, with the exit status in *code. */
+static bool parse_arguments(int argc, char **argv, const char *usage, node_Config *config,
+                            const char **directory, int *code)
 {
     char path[NODE_PATH];
-    int words = enr_read_config_option(argc, argv, usage, path, NULL);
-    *code = words == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    if (words != 1) {
-        if (words != -1)
-            enr_error("'enr %s' wants one folder; one that begins with '-' is written ./-name",
-                      argv[0]);
+    int arg_count = enr_read_config_option(argc, argv, usage, path, NULL);
+    *code = arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    if (arg_count != 1) {
+        if (arg_count != -1)
+            enr_error(
+                "'enr %s' expects one directory; write a name that starts with '-' as ./-name",
+                argv[0]);
         return false;
     }
-    *word = argv[optind];
+    *directory = argv[optind];
     return sodium_init() >= 0 && node_read_config(path, config);
 }
 
@@ -83,21 +85,22 @@ int cmd_backup(int argc, char **argv)
     node_LogReport report;
     const char *to;
     int code;
-    if (!read_words(argc, argv, backup_usage, &config, &to, &code))
+    if (!parse_arguments(argc, argv, backup_usage, &config, &to, &code))
         return code;
     if (mkdir(to, 0700) != 0)
         return enr_error("%s: %s", to, strerror(errno));
-    bool good = copy_file(config.directory, to, "node.key", true) &&
-                copy_file(config.directory, to, "network", true);
-    for (size_t i = 0; good && i < DOL_COUNT(files); i++)
-        good = copy_file(config.directory, to, files[i], false);
-    if (!good || !copy_replica(config.directory, to, &report))
+    bool ok = copy_file(config.directory, to, "node.key", true) &&
+              copy_file(config.directory, to, "network", true);
+    for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
+        ok = copy_file(config.directory, to, files[i], false);
+    if (!ok || !copy_replica(config.directory, to, &report))
         return ENR_EXIT_ERROR;
-    printf("%s has the node, and its books up to record %" PRIu64 ".\n", to, report.last);
+    printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
+           report.last);
     return ENR_EXIT_OK;
 }
 
-/* Whether no other node can have a copy of the books. */
+/* Whether this is the network's only node, so that no other replica of the ledger can exist. */
 static bool is_alone(const node_Config *config)
 {
     char path[NODE_PATH];
@@ -105,21 +108,21 @@ static bool is_alone(const node_Config *config)
     node_Network network;
     unsigned line;
     node_data_path(config, "network", path);
-    if (!node_read_file(path, MAX_BYTES, &text))
+    if (!node_read_file(path, MAX_FILE_BYTES, &text))
         return false;
     bool alone = node_read_network((char *)text.data, &network, &line) && network.count == 1;
     free(network.founders);
     node_bytes_free(&text);
     node_data_path(config, "peers", path);
-    if (node_read_file(path, MAX_BYTES, &text))
+    if (node_read_file(path, MAX_FILE_BYTES, &text))
         alone &= text.len <= NODE_RECORD;
     node_bytes_free(&text);
     return alone;
 }
 
-/* Removes the file for queries, because it has orders that the restored books do not contain. The
-   node writes another one. */
-static bool forget_orders(const node_Config *config)
+/* Removes the SQLite export, which may contain requests that the restored ledger lacks. The node
+   recreates it. */
+static bool remove_sql_export(const node_Config *config)
 {
     static const char *const files[] = {"ledger.sqlite", "ledger.sqlite-wal", "ledger.sqlite-shm"};
     char path[NODE_PATH];
@@ -139,24 +142,23 @@ int cmd_restore(int argc, char **argv)
     node_LogReport report;
     const char *from;
     int code;
-    if (!read_words(argc, argv, restore_usage, &config, &from, &code))
+    if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
         return code;
     if (!is_alone(&config))
-        return enr_error("this node is not alone: start it, and it gets the books from the others");
+        return enr_error("this node has peers: start it, and it fetches the ledger from them");
     node_log_check(config.directory, &report, NULL);
     if (report.state == NODE_LOG_GOOD || report.state == NODE_LOG_TORN)
-        return enr_error("the books of this node are good; nothing was changed");
+        return enr_error("this node's ledger is intact; nothing was changed");
     if (report.state == NODE_LOG_FOREIGN)
-        return enr_error("another version of enr has written the books of this node: start it with "
-                         "that one. Nothing was changed");
+        return enr_error("this node's ledger was written by another version of enr; run the node "
+                         "with that version. Nothing was changed");
     node_log_check(from, &report, NULL);
     if (report.state != NODE_LOG_GOOD && report.state != NODE_LOG_TORN)
-        return enr_error("%s has no good books", from);
+        return enr_error("%s does not contain a usable ledger", from);
     if (!node_log_quarantine(config.directory))
-        return enr_error("the damaged books cannot be renamed: %s", strerror(errno));
-    if (!copy_replica(from, config.directory, &report) || !forget_orders(&config))
+        return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
+    if (!copy_replica(from, config.directory, &report) || !remove_sql_export(&config))
         return ENR_EXIT_ERROR;
-    printf("The books are back, up to record %" PRIu64 ". What was paid later is lost.\n",
-           report.last);
+    printf("Restored the ledger up to record %" PRIu64 ". Later payments are lost.\n", report.last);
     return ENR_EXIT_OK;
 }

@@ -1,5 +1,4 @@
-/* enr chaos: runs every scenario with many seeds on all processors, and prints a table of the
-   results. */
+/* enr chaos: runs scenarios with many seeds in parallel and prints a table of the results. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/runner.h"
 
@@ -14,75 +13,74 @@
 static const char usage[] =
     "usage: enr chaos [OPTION]... [SCENARIO]...\n"
     "\n"
-    "Runs scenarios of specs/chaos/scenarios.dol in the simulator, each with many seeds, and\n"
-    "checks the results. Name a scenario by its number or by a part of its name, or give a\n"
-    ".dol file with your own 'const SCENARIOS'. By default all scenarios are run.\n"
+    "Runs the scenarios of specs/chaos/scenarios.dol in the simulator with many seeds, and checks\n"
+    "the results. SCENARIO is a number, part of a name, or a .dol file that defines\n"
+    "'const SCENARIOS'. By default all built-in scenarios run.\n"
     "\n"
     "options:\n"
-    "  -a, --all               all scenarios, which is the default\n"
-    "  -s, --seeds N           how many runs of each scenario (10)\n"
-    "      --seed N            only this seed, with a trace of what happens\n"
-    "      --shrink            with --seed: find the few faults that make the run fail\n"
-    "      --first N           the first seed (1)\n"
-    "  -j, --jobs N            how many runs at a time (as many as there are processors)\n"
+    "  -a, --all               run all built-in scenarios (the default)\n"
+    "  -s, --seeds N           runs per scenario (default: 10)\n"
+    "      --seed N            run only this seed, and print a trace\n"
+    "      --shrink            with --seed: reduce a failing run to the faults that it needs\n"
+    "      --first N           first seed (default: 1)\n"
+    "  -j, --jobs N            parallel runs (default: the number of processors)\n"
     "      --real              run each scenario once, with real processes in network\n"
     "                          namespaces; needs root, ip, nft, vde_switch and wirefilter\n"
-    "      --nodes N           with --real: how many nodes (7)\n"
-    "      --no-consensus        one writer for each region in place of a consensus group\n"
-    "      --json FILE         write all results as JSON\n"
-    "      --junit FILE        write them as JUnit XML\n"
-    "      --html FILE         write a page with plots, for a browser\n"
-    "  -l, --list              print the scenarios and what they expect\n"
-    "  -h, --help              print this\n"
+    "      --nodes N           with --real: number of nodes (default: 7)\n"
+    "      --no-consensus      use a single writer per region instead of a Raft group\n"
+    "      --json FILE         write the results as JSON\n"
+    "      --junit FILE        write the results as JUnit XML\n"
+    "      --html FILE         write the results as an HTML page with plots\n"
+    "  -l, --list              list the scenarios and their expectations\n"
+    "  -h, --help              show this help\n"
     "\n"
-    "Exit status: 0 when every run did what its scenario expects, 1 when one did not, 2 for\n"
-    "a wrong command line.\n";
+    "Exit status: 0 if every run passed, 1 if a run failed, 2 on a usage error.\n";
 
-enum { MAX_JOBS = 64, SHOWN_FAILURES = 3 };
+enum { MAX_JOBS = 64, MAX_SHOWN_FAILURES = 3 };
 
 typedef struct Options {
     uint64_t seeds, first, jobs, nodes;
-    bool single, shrink, real, one_writer, list, help;
-    const char *json, *junit, *html; /* names of files, or NULL */
+    bool single, shrink, real, no_consensus, list, help;
+    const char *json, *junit, *html; /* output paths, or NULL */
 } Options;
 
-/* The scenarios of a user's file refer to its judge. */
+/* A checker loaded from a user's file. It must outlive the scenarios that point to it. */
 typedef struct Loaded {
     struct Loaded *next;
-    trial_Judge judge;
+    scenario_Checker checker;
 } Loaded;
 
 typedef struct Chaos {
     Options options;
     Loaded *loaded;
-    trial_Scenario *scenarios; /* the standard ones */
+    scenario_Info *scenarios; /* the built-in scenarios */
     uint32_t scenario_count;
-    trial_Scenario *chosen;
+    scenario_Info *chosen;
     uint32_t chosen_count;
-    trial_Result *results; /* ordered by scenario as chosen, then by seed */
+    scenario_Result *results; /* ordered by scenario as chosen, then by seed */
 } Chaos;
 
 /* ---- the command line ---- */
 
-/* Reads the argument of an option. Returns false after an error message. */
-static bool read_range(const char *option, uint64_t least, uint64_t most, uint64_t *number)
+/* Parses optarg as an integer in [min, max]. Returns false after reporting an error. */
+static bool read_range(const char *option, uint64_t min, uint64_t max, uint64_t *number)
 {
-    if (enr_read_number(optarg, most, number) && *number >= least)
+    if (enr_read_number(optarg, max, number) && *number >= min)
         return true;
-    enr_error("--%s is a whole number from %" PRIu64 " to %" PRIu64 ", not '%s'", option, least,
-              most, optarg);
+    enr_error("--%s must be an integer from %" PRIu64 " to %" PRIu64 ", not '%s'", option, min, max,
+              optarg);
     return false;
 }
 
 static int read_options(int argc, char **argv, Options *o)
 {
-    enum { SEED = 256, FIRST, ONE_WRITER, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
+    enum { SEED = 256, FIRST, NO_CONSENSUS, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
     static const struct option names[] = {{"all", no_argument, NULL, 'a'},
                                           {"seeds", required_argument, NULL, 's'},
                                           {"seed", required_argument, NULL, SEED},
                                           {"first", required_argument, NULL, FIRST},
                                           {"jobs", required_argument, NULL, 'j'},
-                                          {"no-consensus", no_argument, NULL, ONE_WRITER},
+                                          {"no-consensus", no_argument, NULL, NO_CONSENSUS},
                                           {"list", no_argument, NULL, 'l'},
                                           {"real", no_argument, NULL, REAL},
                                           {"nodes", required_argument, NULL, NODES},
@@ -97,20 +95,20 @@ static int read_options(int argc, char **argv, Options *o)
     *o = (Options){
         .seeds = 10, .first = 1, .jobs = processors > 0 ? (uint64_t)processors : 1, .nodes = 7};
     while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
-        bool good = true;
+        bool ok = true;
         switch (c) {
         case 'a': break; /* all scenarios are the default */
-        case 's': good = read_range("seeds", 1, 1000000, &o->seeds); break;
+        case 's': ok = read_range("seeds", 1, 1000000, &o->seeds); break;
         case SEED:
-            good = read_range("seed", 0, UINT64_MAX, &o->first);
+            ok = read_range("seed", 0, UINT64_MAX, &o->first);
             o->single = true;
             break;
-        case FIRST: good = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
-        case 'j': good = read_range("jobs", 1, MAX_JOBS, &o->jobs); break;
-        case ONE_WRITER: o->one_writer = true; break;
+        case FIRST: ok = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
+        case 'j': ok = read_range("jobs", 1, MAX_JOBS, &o->jobs); break;
+        case NO_CONSENSUS: o->no_consensus = true; break;
         case SHRINK: o->shrink = true; break;
         case REAL: o->real = true; break;
-        case NODES: good = read_range("nodes", 3, 50, &o->nodes); break;
+        case NODES: ok = read_range("nodes", 3, 50, &o->nodes); break;
         case JSON: o->json = optarg; break;
         case JUNIT: o->junit = optarg; break;
         case HTML: o->html = optarg; break;
@@ -118,11 +116,11 @@ static int read_options(int argc, char **argv, Options *o)
         case 'h': o->help = true; break;
         default: return ENR_EXIT_ERROR; /* getopt has reported the error */
         }
-        if (!good)
+        if (!ok)
             return ENR_EXIT_ERROR;
     }
     if (o->shrink && !o->single)
-        return enr_error("--shrink needs the --seed of a run that fails");
+        return enr_error("--shrink requires the --seed of a failing run");
     if (o->single)
         o->seeds = 1;
     return ENR_EXIT_OK;
@@ -140,14 +138,14 @@ static bool contains(const char *text, const char *part)
     return false;
 }
 
-static bool add(Chaos *chaos, const trial_Scenario *scenarios, uint32_t count)
+static bool add(Chaos *chaos, const scenario_Info *scenarios, uint32_t count)
 {
-    uint32_t had = chaos->chosen_count;
-    trial_Scenario *chosen = realloc(chaos->chosen, (had + count) * sizeof *chosen);
+    uint32_t old_count = chaos->chosen_count;
+    scenario_Info *chosen = realloc(chaos->chosen, (old_count + count) * sizeof *chosen);
     if (!chosen)
         return false;
     chaos->chosen = chosen;
-    memcpy(chosen + had, scenarios, count * sizeof *chosen);
+    memcpy(chosen + old_count, scenarios, count * sizeof *chosen);
     chaos->chosen_count += count;
     return true;
 }
@@ -161,28 +159,28 @@ static int load(Chaos *chaos, const char *path)
         return enr_error("out of memory");
     loaded->next = chaos->loaded;
     chaos->loaded = loaded;
-    if (!trial_load(path, &loaded->judge))
+    if (!scenario_load(path, &loaded->checker))
         return ENR_EXIT_ERROR;
-    trial_Scenario *scenarios = trial_scenarios(&loaded->judge, &count);
+    scenario_Info *scenarios = scenario_list(&loaded->checker, &count);
     bool fits = true;
     for (uint32_t i = 0; i < count; i++) {
         snprintf(scenarios[i].argument, sizeof scenarios[i].argument, "%s", path);
-        fits &=
-            scenarios[i].action_count <= TRIAL_ACTIONS && scenarios[i].sight_count <= TRIAL_SIGHTS;
+        fits &= scenarios[i].action_count <= SCENARIO_MAX_ACTIONS &&
+                scenarios[i].expectation_count <= SCENARIO_MAX_EXPECTATIONS;
     }
-    bool good = scenarios && fits && add(chaos, scenarios, count);
+    bool ok = scenarios && fits && add(chaos, scenarios, count);
     free(scenarios);
     if (!fits)
-        return enr_error("%s: a scenario has at most %d actions and %d expected behaviours", path,
-                         TRIAL_ACTIONS, TRIAL_SIGHTS);
-    return good ? ENR_EXIT_OK : enr_error("out of memory");
+        return enr_error("%s: a scenario may have at most %d actions and %d expected behaviours",
+                         path, SCENARIO_MAX_ACTIONS, SCENARIO_MAX_EXPECTATIONS);
+    return ok ? ENR_EXIT_OK : enr_error("out of memory");
 }
 
-/* Adds the scenarios of a .dol file, or the one with this number or with this text in its name. */
+/* Adds the scenarios that an argument selects: a .dol file, a number or part of a name. */
 static int choose(Chaos *chaos, const char *text)
 {
     uint64_t number;
-    uint32_t found = 0, which = 0;
+    uint32_t found = 0, index = 0;
     size_t len = strlen(text);
     if (len > 4 && !strcmp(text + len - 4, ".dol"))
         return load(chaos, text);
@@ -191,37 +189,38 @@ static int choose(Chaos *chaos, const char *text)
                                                             : enr_error("out of memory");
     for (uint32_t i = 0; i < chaos->scenario_count; i++)
         if (contains(chaos->scenarios[i].name, text)) {
-            which = i;
+            index = i;
             found++;
         }
     if (found != 1)
-        return enr_error("'%s' is the name of %s scenario; 'enr chaos --list' shows them", text,
+        return enr_error("'%s' matches %s scenario; see 'enr chaos --list'", text,
                          found ? "more than one" : "no");
-    return add(chaos, &chaos->scenarios[which], 1) ? ENR_EXIT_OK : enr_error("out of memory");
+    return add(chaos, &chaos->scenarios[index], 1) ? ENR_EXIT_OK : enr_error("out of memory");
 }
 
 static void list(const Chaos *chaos)
 {
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
-        const trial_Scenario *s = &chaos->chosen[i];
+        const scenario_Info *s = &chaos->chosen[i];
         printf("%s  %s (%" PRIu64 " s)\n", s->argument, s->name, s->seconds);
-        for (uint32_t k = 0; k < s->sight_count; k++)
-            printf("     %s, within %" PRIu64 " s\n", s->sights[k], s->within[k] / 1000);
+        for (uint32_t k = 0; k < s->expectation_count; k++)
+            printf("     %s, within %" PRIu64 " s\n", s->expectations[k], s->within[k] / 1000);
     }
 }
 
 /* ---- many runs ---- */
 
-/* Each worker takes every n-th run and writes its results to its pipe. */
-static void work(const Chaos *chaos, uint64_t worker, uint64_t workers, int pipe)
+/* The body of a worker process: executes runs `worker`, `worker + workers`, and so on, and writes
+   each result to `pipe`. Does not return. */
+static void run_worker(const Chaos *chaos, uint64_t worker, uint64_t workers, int pipe)
 {
     const Options *o = &chaos->options;
-    const trial_Options options = {.one_writer = o->one_writer};
+    const scenario_Options options = {.no_consensus = o->no_consensus};
     uint64_t runs = o->seeds * chaos->chosen_count;
     for (uint64_t run = worker; run < runs; run += workers) {
-        trial_Result result;
-        if (!trial_run(&chaos->chosen[run / o->seeds], o->first + run % o->seeds, &options,
-                       &result))
+        scenario_Result result;
+        if (!scenario_run(&chaos->chosen[run / o->seeds], o->first + run % o->seeds, &options,
+                          &result))
             _exit(1);
         const char *bytes = (const char *)&result;
         for (size_t written = 0; written < sizeof result;) {
@@ -234,7 +233,7 @@ static void work(const Chaos *chaos, uint64_t worker, uint64_t workers, int pipe
     _exit(0);
 }
 
-static bool read_result(int pipe, trial_Result *result)
+static bool read_result(int pipe, scenario_Result *result)
 {
     char *bytes = (char *)result;
     for (size_t got = 0; got < sizeof *result;) {
@@ -264,22 +263,22 @@ static int run_all(Chaos *chaos)
     for (uint64_t i = 0; i < workers; i++) {
         int ends[2];
         if (pipe(ends) != 0)
-            return enr_error("cannot begin another process: %s", strerror(errno));
+            return enr_error("cannot start a worker process: %s", strerror(errno));
         pid_t child = fork();
         if (child < 0)
-            return enr_error("cannot begin another process: %s", strerror(errno));
+            return enr_error("cannot start a worker process: %s", strerror(errno));
         if (!child) {
             close(ends[0]);
-            work(chaos, i, workers, ends[1]);
+            run_worker(chaos, i, workers, ends[1]);
         }
         close(ends[1]);
         pipes[i] = ends[0];
     }
-    /* Results are read in the order of the runs, so that the output does not depend on their
-       speed. */
+    /* Reading the results in run order keeps the output independent of the workers' speed. */
     for (uint64_t run = 0; run < runs && !code; run++) {
         if (!read_result(pipes[run % workers], &chaos->results[run]))
-            code = enr_error("'enr chaos %s --seed %" PRIu64 "' ended early",
+            code = enr_error("the worker for 'enr chaos %s --seed %" PRIu64
+                             "' exited without a result",
                              chaos->chosen[run / chaos->options.seeds].argument,
                              chaos->options.first + run % chaos->options.seeds);
         show_progress(run + 1, runs);
@@ -293,23 +292,24 @@ static int run_all(Chaos *chaos)
 
 /* ---- the table ---- */
 
-static int by_size(const void *a, const void *b)
+static int compare_int64(const void *a, const void *b)
 {
     int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
     return (x > y) - (x < y);
 }
 
-static void print_sight(const Chaos *chaos, uint32_t which, uint32_t sight, int64_t *taken)
+static void print_expectation(const Chaos *chaos, uint32_t index, uint32_t expectation,
+                              int64_t *taken)
 {
-    const trial_Scenario *s = &chaos->chosen[which];
+    const scenario_Info *s = &chaos->chosen[index];
     uint64_t seeds = chaos->options.seeds, seen = 0;
     for (uint64_t i = 0; i < seeds; i++) {
-        int64_t t = chaos->results[which * seeds + i].taken[sight];
+        int64_t t = chaos->results[index * seeds + i].taken[expectation];
         if (t >= 0)
             taken[seen++] = t;
     }
-    qsort(taken, seen, sizeof *taken, by_size);
-    printf("  %-58s %6.0f", s->sights[sight], (double)s->within[sight] / 1000);
+    qsort(taken, seen, sizeof *taken, compare_int64);
+    printf("  %-58s %6.0f", s->expectations[expectation], (double)s->within[expectation] / 1000);
     if (seen)
         printf(" %7.0f %7.0f", (double)taken[seen / 2] / 1000, (double)taken[seen - 1] / 1000);
     else
@@ -317,17 +317,17 @@ static void print_sight(const Chaos *chaos, uint32_t which, uint32_t sight, int6
     printf("  %" PRIu64 "/%" PRIu64 "\n", seen, seeds);
 }
 
-static void print_failures(const Chaos *chaos, uint32_t which)
+static void print_failures(const Chaos *chaos, uint32_t index)
 {
     uint64_t seeds = chaos->options.seeds;
     uint32_t shown = 0;
-    for (uint64_t i = 0; i < seeds && shown < SHOWN_FAILURES; i++) {
-        const trial_Result *result = &chaos->results[which * seeds + i];
+    for (uint64_t i = 0; i < seeds && shown < MAX_SHOWN_FAILURES; i++) {
+        const scenario_Result *result = &chaos->results[index * seeds + i];
         if (!result->findings)
             continue;
         shown++;
-        printf("  enr chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[which].argument, result->seed,
-               chaos->options.one_writer ? " --no-consensus" : "");
+        printf("  enr chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[index].argument, result->seed,
+               chaos->options.no_consensus ? " --no-consensus" : "");
         for (const char *line = result->text; *line;) {
             size_t len = strcspn(line, "\n");
             printf("      %.*s\n", (int)len, line);
@@ -344,56 +344,55 @@ static bool print_table(const Chaos *chaos)
     if (!taken)
         return enr_error("out of memory") == ENR_EXIT_OK;
     printf("%-60s %6s %7s %7s  %s\n", "seconds", "limit", "median", "worst", "seen");
-    for (uint32_t which = 0; which < chaos->chosen_count; which++) {
-        const trial_Scenario *s = &chaos->chosen[which];
-        uint64_t good = 0, stuck = 0;
+    for (uint32_t index = 0; index < chaos->chosen_count; index++) {
+        const scenario_Info *s = &chaos->chosen[index];
+        uint64_t ok = 0, lost_quorum = 0;
         for (uint64_t i = 0; i < seeds; i++) {
-            good += chaos->results[which * seeds + i].findings == 0;
-            stuck += chaos->results[which * seeds + i].stuck;
+            ok += chaos->results[index * seeds + i].findings == 0;
+            lost_quorum += chaos->results[index * seeds + i].lost_quorum;
         }
-        passed += good == seeds;
-        printf("%s: %" PRIu64 " of %" PRIu64 " runs passed\n", s->name, good, seeds);
-        if (stuck)
-            printf("  in %" PRIu64 " runs a ledger had lost most of its voters for a while\n",
-                   stuck);
-        for (uint32_t i = 0; i < s->sight_count; i++)
-            print_sight(chaos, which, i, taken);
-        print_failures(chaos, which);
+        passed += ok == seeds;
+        printf("%s: %" PRIu64 " of %" PRIu64 " runs passed\n", s->name, ok, seeds);
+        if (lost_quorum)
+            printf("  in %" PRIu64 " runs a ledger temporarily lost its quorum\n", lost_quorum);
+        for (uint32_t i = 0; i < s->expectation_count; i++)
+            print_expectation(chaos, index, i, taken);
+        print_failures(chaos, index);
     }
     printf("%u of %u scenarios passed\n", passed, chaos->chosen_count);
     free(taken);
     return passed == chaos->chosen_count;
 }
 
-static int write_report(const Chaos *chaos, const char *path, trial_Report *report)
+static int write_report(const Chaos *chaos, const char *path, scenario_Report *report)
 {
     FILE *out = path ? fopen(path, "w") : NULL;
     if (!path)
         return ENR_EXIT_OK;
     if (out)
         report(out, chaos->chosen, chaos->chosen_count, chaos->results, chaos->options.seeds);
-    bool good = out && !ferror(out);
+    bool ok = out && !ferror(out);
     if (out && fclose(out) != 0)
-        good = false;
-    return good ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
+        ok = false;
+    return ok ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
 }
 
-/* Finds the faults that are needed for the run to fail, by leaving out one after the other. */
-static int shrink(const trial_Scenario *scenario, uint64_t seed, trial_Options options)
+/* Shrinks a failing run: drops each fault in turn, and restores it if the run then passes. */
+static int shrink(const scenario_Info *scenario, uint64_t seed, scenario_Options options)
 {
-    trial_Result result;
+    scenario_Result result;
     uint32_t left = scenario->action_count;
     options.trace = false;
     for (uint32_t i = 0; i < scenario->action_count; i++) {
         options.without[i] = true;
-        if (!trial_run(scenario, seed, &options, &result))
+        if (!scenario_run(scenario, seed, &options, &result))
             return ENR_EXIT_ERROR;
         if (result.findings)
             left--;
         else
             options.without[i] = false;
     }
-    printf("%u of %u faults are enough:\n", left, scenario->action_count);
+    printf("%u of %u faults reproduce the failure:\n", left, scenario->action_count);
     for (uint32_t i = 0; i < scenario->action_count; i++)
         if (!options.without[i])
             printf("  %s\n", scenario->actions[i]);
@@ -404,12 +403,12 @@ static int shrink(const trial_Scenario *scenario, uint64_t seed, trial_Options o
 static int run_single(const Chaos *chaos)
 {
     const Options *o = &chaos->options;
-    const trial_Options options = {.one_writer = o->one_writer, .trace = true};
+    const scenario_Options options = {.no_consensus = o->no_consensus, .trace = true};
     int code = ENR_EXIT_OK;
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
-        trial_Result result;
+        scenario_Result result;
         printf("%s, seed %" PRIu64 "\n", chaos->chosen[i].name, o->first);
-        if (!trial_run(&chaos->chosen[i], o->first, &options, &result))
+        if (!scenario_run(&chaos->chosen[i], o->first, &options, &result))
             return ENR_EXIT_ERROR;
         fputs(result.text, stdout);
         printf("%s, state %016" PRIx64 "\n", result.findings ? "failed" : "passed", result.hash);
@@ -426,16 +425,16 @@ static int run_real(const Chaos *chaos)
     int code = ENR_EXIT_OK;
 #ifdef ENR_NODE
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
-        const trial_Scenario *s = &chaos->chosen[i];
-        trial_Result result;
+        const scenario_Info *s = &chaos->chosen[i];
+        scenario_Result result;
         printf("%s, with %" PRIu64 " processes, %" PRIu64 " s\n", s->name, chaos->options.nodes,
                s->seconds);
         fflush(stdout);
-        if (!trial_run_real(s, chaos->options.first, (uint32_t)chaos->options.nodes, &result))
+        if (!scenario_run_real(s, chaos->options.first, (uint32_t)chaos->options.nodes, &result))
             return ENR_EXIT_ERROR;
-        for (uint32_t k = 0; k < s->sight_count; k++)
+        for (uint32_t k = 0; k < s->expectation_count; k++)
             if (result.taken[k] >= 0)
-                printf("  %s: after %.0f s, within %.0f s\n", s->sights[k],
+                printf("  %s: after %.0f s, within %.0f s\n", s->expectations[k],
                        (double)result.taken[k] / 1000, (double)s->within[k] / 1000);
         fputs(result.text, stdout);
         puts(result.findings ? "failed" : "passed");
@@ -443,7 +442,7 @@ static int run_real(const Chaos *chaos)
     }
 #else
     (void)chaos;
-    code = enr_error("this build has no real nodes: configure says what they need");
+    code = enr_error("--real is not in this build; configure lists the missing libraries");
 #endif
     return code;
 }
@@ -457,7 +456,7 @@ int cmd_chaos(int argc, char **argv)
             fputs(usage, stdout);
         return code;
     }
-    chaos.scenarios = trial_scenarios(&trial_standard, &chaos.scenario_count);
+    chaos.scenarios = scenario_list(&scenario_builtin_checker, &chaos.scenario_count);
     if (!chaos.scenarios)
         return enr_error("out of memory");
     for (int i = optind; i < argc && !code; i++)

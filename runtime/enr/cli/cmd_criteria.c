@@ -1,5 +1,5 @@
-/* enr criteria: the 18 criteria by which the architecture document judges ENR. Those with a bound
-   are measured in the simulator, for the others a test or a document is named. */
+/* enr criteria: checks the 18 success criteria of the ENR architecture document. Criteria with a
+   numeric bound are measured in the simulator; the others refer to a test or a document. */
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/chaos/runner.h"
@@ -13,19 +13,19 @@
 static const char usage[] =
     "usage: enr criteria [OPTION]...\n"
     "\n"
-    "Checks the 18 criteria of success of the architecture document. For those that have a\n"
-    "limit, it measures a simulated network; for the others it names a test or a document.\n"
+    "Checks the 18 success criteria of the architecture document. Criteria with a numeric bound\n"
+    "are measured on a simulated network; the others refer to a test or a document.\n"
     "\n"
     "options:\n"
-    "  -s, --seed N            chooses among runs (1)\n"
+    "  -s, --seed N            random seed (default: 1)\n"
     "  -j, --json              print the results as JSON\n"
-    "  -h, --help              print this\n"
+    "  -h, --help              show this help\n"
     "\n"
-    "Exit status: 0; 1 if a measured value misses its limit; 2 for a wrong command line.\n";
+    "Exit status: 0 on success, 1 if a measurement misses its bound, 2 on a usage error.\n";
 
 enum { NODES = 24, DRAWS = 1000, CALLS = 100000 };
 
-/* The criteria that can be measured. The numbers of all others are left out. */
+/* Indexes into the array of measurements. NOTHING marks a criterion that is not measured. */
 typedef enum Measure {
     NOTHING,
     ACCURACY,
@@ -46,12 +46,11 @@ typedef enum Measure {
 typedef struct Criterion {
     const char *group, *text;
     Measure measure;
-    bool least; /* the bound is a lower one */
+    bool is_minimum; /* `bound` is a minimum rather than a maximum */
     double bound;
     const char *unit;
-    const char *shown; /* a test or document that demonstrates the criterion, if the measurement
-                          does not suffice */
-    const char *lacks; /* what is not implemented yet */
+    const char *evidence; /* a test or document that demonstrates the criterion, or NULL */
+    const char *lacks;    /* what is not implemented yet, or NULL */
 } Criterion;
 
 static const Criterion criteria[] = {
@@ -90,7 +89,8 @@ typedef struct Formula {
     double worst, ms;
 } Formula;
 
-/* Compares the compiled formula with that of the document, which is written here a second time. */
+/* Compares the compiled entropy formula with an independent C version of the document's formula,
+   then times the compiled formula. */
 static void try_formula(dol_Context *ctx, void *data)
 {
     Formula *formula = data;
@@ -121,20 +121,20 @@ static bool measure_formula(uint64_t seed, double *measured)
 {
     Formula formula = {.seed = seed};
     dol_Context *ctx = dol_context_new(NULL);
-    bool good = ctx && dol_call(ctx, NULL, try_formula, &formula);
+    bool ok = ctx && dol_call(ctx, NULL, try_formula, &formula);
     if (ctx)
         dol_context_free(ctx);
     measured[ACCURACY] = formula.worst;
     measured[CALCULATION] = formula.ms;
-    return good;
+    return ok;
 }
 
-/* ---- a network without other faults ---- */
+/* ---- measurements on a healthy network ---- */
 
-static sim_World *begin(uint64_t seed, sim_Time pay_every, uint64_t balance,
-                        const sim_Listener *listener)
+static sim_World *new_world(uint64_t seed, sim_Time pay_every, uint64_t balance,
+                            const sim_Listener *listener)
 {
-    sim_Config plan = {
+    sim_Config config = {
         .leaves = NODES - 4,
         .nexuses = 3,
         .poteau_mitans = 1,
@@ -146,16 +146,16 @@ static sim_World *begin(uint64_t seed, sim_Time pay_every, uint64_t balance,
         .skew = 200,
         .drift = 50};
     char *why;
-    sim_World *world = sim_new(&plan, listener, &why);
+    sim_World *world = sim_new(&config, listener, &why);
     if (!world)
-        enr_error("the network could not begin: %s", why ? why : "out of memory");
+        enr_error("cannot create the network: %s", why ? why : "out of memory");
     if (!world)
         free(why);
     return world;
 }
 
-/* Returns the time of the newest report in the latest claim of a region that a node has received.
-   It is 0 if there is none. */
+/* Returns the timestamp of the newest report in the last gradient aggregate that `node` received
+   for `region`, or 0 if it has received none. */
 static uint64_t newest_source(const sim_Node *node, uint32_t region)
 {
     const economy_gradients_Gradients *gradients = &core_state(node->mesh)->gradients;
@@ -165,8 +165,8 @@ static uint64_t newest_source(const sim_Node *node, uint32_t region)
     return 0;
 }
 
-/* Watches region 0 for a minute. Measures how long its nexus takes from one aggregate to the next,
-   by its own clock, and how long an aggregate takes to reach its receivers. */
+/* Observes region 0 for a minute. Measures the longest interval between two aggregates, on the
+   nexus's clock, and the longest time that an aggregate takes to reach a receiver. */
 static void watch_gradients(sim_World *world, double *measured)
 {
     const sim_Node *nexus = sim_leader(world, 0);
@@ -191,7 +191,7 @@ static void watch_gradients(sim_World *world, double *measured)
             known[i] = newest;
         }
     }
-    /* If the nexus has stopped, this is the longest time. */
+    /* Include the time since the last aggregate, in case the nexus has stopped publishing. */
     measured[AGGREGATION] =
         fmax(measured[AGGREGATION], (double)(sim_now(world) - published) / SIM_SECOND);
 }
@@ -208,24 +208,24 @@ static bool was_subsidised(sim_World *world, const sim_Node *node)
     return false;
 }
 
-/* Empties the wallet of a leaf and waits until the pool has paid it something. */
+/* Empties a leaf's wallet and measures the time until the revival pool subsidises it. */
 static void watch_subsidy(sim_World *world, double *measured)
 {
     uint32_t leaf = NODES - 1;
     while (leaf && (sim_leader(world, sim_node(world, leaf)->region) == sim_node(world, leaf) ||
                     was_subsidised(world, sim_node(world, leaf))))
         leaf--;
-    sim_Time begin = sim_now(world), most = begin + 3600 * (sim_Time)SIM_SECOND;
+    sim_Time begin = sim_now(world), deadline = begin + 3600 * (sim_Time)SIM_SECOND;
     sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_DrainCredits, &leaf, 1, 0, 0,
                      SIM_NEVER);
-    while (!was_subsidised(world, sim_node(world, leaf)) && sim_now(world) <= most)
+    while (!was_subsidised(world, sim_node(world, leaf)) && sim_now(world) <= deadline)
         sim_run(world, sim_now(world) + SIM_SECOND);
     measured[REDISTRIBUTION] = (double)(sim_now(world) - begin) / SIM_SECOND;
 }
 
-/* Returns when the pool of region 0 was last shared out, in ms on the clock of its log. Before the
-   first round, this is the time of the first entry. */
-static uint64_t latest_round(sim_World *world)
+/* Returns the ledger time, in ms, of the last redistribution in region 0. Before the first
+   redistribution, this is the time of the first log entry. */
+static uint64_t last_redistribution_ms(sim_World *world)
 {
     const sim_Node *nexus = sim_leader(world, 0);
     const node_node_Node *state = nexus ? core_state(nexus->mesh) : NULL;
@@ -233,16 +233,17 @@ static uint64_t latest_round(sim_World *world)
                                         : 0;
 }
 
-/* Waits for the hourly round. It counts if it takes longer than the relief for an empty wallet. */
-static bool measure_round(uint64_t seed, double *measured)
+/* Measures the interval of the hourly redistribution, and records it if it exceeds the subsidy
+   delay measured by watch_subsidy. */
+static bool measure_redistribution(uint64_t seed, double *measured)
 {
-    sim_World *world = begin(seed, 60 * SIM_SECOND, 1000, NULL);
+    sim_World *world = new_world(seed, 60 * SIM_SECOND, 1000, NULL);
     if (!world)
         return false;
     sim_run(world, 60 * SIM_SECOND);
-    uint64_t first = latest_round(world);
+    uint64_t first = last_redistribution_ms(world);
     sim_run(world, 3700 * (sim_Time)SIM_SECOND);
-    uint64_t next = latest_round(world);
+    uint64_t next = last_redistribution_ms(world);
     double waited = first && next > first ? (double)(next - first) / 1000 : INFINITY;
     measured[REDISTRIBUTION] = fmax(measured[REDISTRIBUTION], waited);
     sim_free(world);
@@ -267,7 +268,7 @@ static bool measure_network(uint64_t seed, double *measured)
 {
     Election election = {.region = UINT32_MAX};
     sim_Listener listener = {&election, on_leader, NULL};
-    sim_World *world = begin(seed, 5 * SIM_SECOND, 1000, &listener);
+    sim_World *world = new_world(seed, 5 * SIM_SECOND, 1000, &listener);
     if (!world)
         return false;
     sim_run(world, 30 * SIM_SECOND);
@@ -289,23 +290,22 @@ static bool measure_network(uint64_t seed, double *measured)
     return nexus != NULL;
 }
 
-/* Each node buys something every 10 ms. The first seconds do not count: nothing can be paid until
-   the regions have a nexus, and then it works through the waiting orders. Virtual time does not
-   include the work of processors. Therefore payments are counted for each second of virtual time
-   and for each second of processor time, and the smaller number is the result. */
+/* Measures payments per second while each node buys every 10 ms. The warm-up, which covers the
+   election and the backlog after it, is excluded. Virtual time ignores CPU cost, so the rate is
+   computed over virtual time or CPU time, whichever is longer. */
 static bool measure_throughput(uint64_t seed, double *measured)
 {
-    enum { BEFORE = 5, SECONDS = 2 };
-    sim_World *world = begin(seed, 10 * SIM_MS, 1000000, NULL);
+    enum { WARM_UP_S = 5, MEASURE_S = 2 };
+    sim_World *world = new_world(seed, 10 * SIM_MS, 1000000, NULL);
     if (!world)
         return false;
     const uint64_t *paid = &sim_counts(world)->ended[mesh_wire_PaymentResult_Paid];
-    sim_run(world, BEFORE * SIM_SECOND);
+    sim_run(world, WARM_UP_S * SIM_SECOND);
     uint64_t before = *paid;
     clock_t begin = clock();
-    sim_run(world, sim_now(world) + SECONDS * SIM_SECOND);
+    sim_run(world, sim_now(world) + MEASURE_S * SIM_SECOND);
     double used = (double)(clock() - begin) / CLOCKS_PER_SEC;
-    measured[THROUGHPUT] = (double)(*paid - before) / fmax(SECONDS, used);
+    measured[THROUGHPUT] = (double)(*paid - before) / fmax(MEASURE_S, used);
     sim_free(world);
     return true;
 }
@@ -314,16 +314,16 @@ static bool measure_throughput(uint64_t seed, double *measured)
 
 static bool measure_scenarios(uint64_t seed, double *measured)
 {
-    /* The order is that of specs/chaos/scenarios.dol. The document has six scenarios, without these
-       two. */
+    /* Indexes into the list in specs/chaos/scenarios.dol. The document's six scenarios exclude
+       MASS_AT and SLOW_AT. */
     enum { PARTITION_AT = 1, CASCADE_AT = 3, MASS_AT = 4, SLOW_AT = 7 };
     uint32_t count = 0;
-    trial_Scenario *scenarios = trial_scenarios(&trial_standard, &count);
-    bool good = scenarios && count > SLOW_AT;
+    scenario_Info *scenarios = scenario_list(&scenario_builtin_checker, &count);
+    bool ok = scenarios && count > SLOW_AT;
     measured[SCENARIOS] = 0;
-    for (uint32_t i = 0; good && i < SLOW_AT; i++) {
-        trial_Result result;
-        good = trial_run(&scenarios[i], seed, &(trial_Options){0}, &result);
+    for (uint32_t i = 0; ok && i < SLOW_AT; i++) {
+        scenario_Result result;
+        ok = scenario_run(&scenarios[i], seed, &(scenario_Options){0}, &result);
         measured[SCENARIOS] += i != MASS_AT && !result.findings;
         if (i == 0)
             measured[ISOLATION] = result.taken[0] < 0 ? INFINITY : (double)result.taken[0] / 1000;
@@ -335,7 +335,7 @@ static bool measure_scenarios(uint64_t seed, double *measured)
             measured[MASS_FAILURE] = result.findings;
     }
     free(scenarios);
-    return good;
+    return ok;
 }
 
 /* ---- output ---- */
@@ -343,7 +343,7 @@ static bool measure_scenarios(uint64_t seed, double *measured)
 static bool is_missed(const Criterion *c, const double *measured)
 {
     double value = measured[c->measure];
-    return c->measure && !(c->least ? value >= c->bound : value <= c->bound);
+    return c->measure && !(c->is_minimum ? value >= c->bound : value <= c->bound);
 }
 
 static const char *verdict(const Criterion *c, const double *measured)
@@ -365,11 +365,11 @@ static void print_table(const double *measured)
         group = c->group;
         printf("  %-9s  %s", verdict(c, measured), c->text);
         if (c->measure)
-            printf(": at %s %g %s, measured %.4g", c->least ? "least" : "most", c->bound, c->unit,
-                   measured[c->measure]);
+            printf(": at %s %g %s, measured %.4g", c->is_minimum ? "least" : "most", c->bound,
+                   c->unit, measured[c->measure]);
         putchar('\n');
-        if (c->shown)
-            printf("             see %s\n", c->shown);
+        if (c->evidence)
+            printf("             see %s\n", c->evidence);
         if (c->lacks)
             printf("             %s\n", c->lacks);
     }
@@ -382,12 +382,12 @@ static void put_criterion(jw_Writer *w, const Criterion *c, const double *measur
     jw_string(w, "criterion", c->text);
     jw_string(w, "verdict", verdict(c, measured));
     if (c->measure) {
-        jw_f64(w, c->least ? "at_least" : "at_most", c->bound);
+        jw_f64(w, c->is_minimum ? "at_least" : "at_most", c->bound);
         jw_f64(w, "measured", measured[c->measure]);
         jw_string(w, "unit", c->unit);
     }
-    if (c->shown)
-        jw_string(w, "see", c->shown);
+    if (c->evidence)
+        jw_string(w, "see", c->evidence);
     if (c->lacks)
         jw_string(w, "lacks", c->lacks);
     jw_end_object(w);
@@ -416,7 +416,7 @@ int cmd_criteria(int argc, char **argv)
     int c, code = ENR_EXIT_OK;
     while ((c = getopt_long(argc, argv, "s:jh", names, NULL)) != -1) {
         if (c == 's' && !enr_read_number(optarg, UINT64_MAX, &seed))
-            return enr_error("--seed is a whole number, not '%s'", optarg);
+            return enr_error("--seed must be an integer, not '%s'", optarg);
         if (c == 'h') {
             fputs(usage, stdout);
             return ENR_EXIT_OK;
@@ -426,12 +426,12 @@ int cmd_criteria(int argc, char **argv)
         json = json || c == 'j';
     }
     if (optind < argc)
-        return enr_error("'%s' is no option; 'enr criteria --help' lists them", argv[optind]);
+        return enr_error("unexpected argument '%s'; see 'enr criteria --help'", argv[optind]);
     double measured[MEASURES];
     for (int i = 0; i < MEASURES; i++)
         measured[i] = NAN; /* NaN is outside every bound */
     if (!measure_formula(seed, measured) || !measure_network(seed, measured) ||
-        !measure_round(seed, measured) || !measure_throughput(seed, measured) ||
+        !measure_redistribution(seed, measured) || !measure_throughput(seed, measured) ||
         !measure_scenarios(seed, measured))
         return enr_error("the criteria could not be measured");
     if (json)

@@ -1,4 +1,4 @@
-/* enr gateway */
+/* enr gateway: runs the model gateway without a node. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/gateway/gateway.h"
@@ -8,20 +8,19 @@
 static const char usage[] =
     "usage: enr gateway [--config FILE]\n"
     "\n"
-    "Answers the requests of OpenAI's clients with the language models of many machines, until\n"
-    "it gets SIGTERM or SIGINT. The part [gateway] of the configuration names the machines.\n"
+    "Serves an OpenAI-compatible API, backed by the language models of many machines, until it\n"
+    "receives SIGTERM or SIGINT. The [gateway] section of the configuration lists the providers.\n"
     "\n"
     "options:\n"
-    "  -c, --config FILE   enr.toml ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
-    "  -h, --help          print this\n"
-    "\n"
-    "The manual is docs/enr/how-to/gateway.md.\n";
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -h, --help          show this help\n";
 
 int cmd_gateway(int argc, char **argv)
 {
     char path[NODE_PATH];
-    int words = enr_read_config_option(argc, argv, usage, path, NULL);
-    if (words > 0)
-        return enr_error("'%s' is no option; 'enr gateway --help' lists them", argv[optind]);
-    return words ? (words == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR) : gateway_run(path, enr_load_rule);
+    int arg_count = enr_read_config_option(argc, argv, usage, path, NULL);
+    if (arg_count > 0)
+        return enr_error("unexpected argument '%s'; see 'enr gateway --help'", argv[optind]);
+    return arg_count ? (arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR)
+                     : gateway_run(path, enr_load_rule);
 }

@@ -1,4 +1,4 @@
-/* The commands that set up a node and run it: init, invite, join, node, log and replay. */
+/* Commands that set up, run and check a node: init, invite, join, node, log and replay. */
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
@@ -16,13 +16,13 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { TOKEN_TTL = 3600 };
+enum { TOKEN_TTL_S = 3600 };
 
 void enr_default_config(char path[NODE_PATH])
 {
-    const char *named = getenv("ENR_CONFIG"), *home = getenv("HOME");
-    if (named && *named)
-        snprintf(path, NODE_PATH, "%s", named);
+    const char *from_env = getenv("ENR_CONFIG"), *home = getenv("HOME");
+    if (from_env && *from_env)
+        snprintf(path, NODE_PATH, "%s", from_env);
     else
         snprintf(path, NODE_PATH, "%s/.enr/enr.toml", home ? home : ".");
 }
@@ -32,16 +32,16 @@ void enr_default_config(char path[NODE_PATH])
 static const char node_usage[] =
     "usage: enr node [OPTION]...\n"
     "\n"
-    "Runs a node until it gets SIGTERM or SIGINT, with its gateway if the configuration has the\n"
-    "part [gateway]. 'enr init' and 'enr join' write the configuration.\n"
+    "Runs a node until it receives SIGTERM or SIGINT. If the configuration has a [gateway]\n"
+    "section, the gateway runs too. 'enr init' and 'enr join' write the configuration.\n"
     "\n"
     "options:\n"
-    "  -c, --config FILE   enr.toml ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "      --log-format F  text (default) or json\n"
     "      --log-level L   debug, info (default), warn or error\n"
-    "  -h, --help          print this\n"
+    "  -h, --help          show this help\n"
     "\n"
-    "If ENR_RECORD names a file, the node records its input there; 'enr replay' repeats the run.\n";
+    "If ENR_RECORD names a file, the node records its input there for 'enr replay'.\n";
 
 int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
                            bool *json)
@@ -105,8 +105,8 @@ int enr_run_node(const char *path, const char *record, const log_Logger *logger)
     gateway_Gateway *gateway;
     if (!gateway_start(path, enr_load_rule, &gateway))
         return ENR_EXIT_ERROR;
-    const node_Plugin companion = {.show = gateway_show, .user = gateway};
-    int code = node_run(path, record, gateway ? &companion : NULL, logger);
+    const node_Plugin plugin = {.show = gateway_show, .user = gateway};
+    int code = node_run(path, record, gateway ? &plugin : NULL, logger);
     gateway_stop(gateway);
     return code;
 }
@@ -117,8 +117,8 @@ int enr_run_node(const char *path, const char *record, const log_Logger *logger)
     if (!node_read_config(path, &config))
         return ENR_EXIT_ERROR;
     if (config.gateway.sin6_family)
-        return enr_error("%s has a part [gateway], and this build has no gateway: configure says "
-                         "what it needs",
+        return enr_error("%s has a [gateway] section, but the gateway is not in this build; "
+                         "configure lists the missing libraries",
                          path);
     return node_run(path, record, NULL, logger);
 }
@@ -129,91 +129,96 @@ int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 static const char init_usage[] =
     "usage: enr init [OPTION]...\n"
     "\n"
-    "Founds a network: writes enr.toml and a key for its first node, and prints the command\n"
-    "with which another machine joins.\n"
+    "Creates a network: writes enr.toml and a key for its first node, and prints the command\n"
+    "that joins another machine to it.\n"
     "\n"
     "options:\n"
-    "  -d, --data-dir DIR        where the node keeps everything (~/.enr)\n"
-    "  -a, --address HOST:PORT where other nodes reach it (this machine's, port 7946)\n"
-    "      --http HOST:PORT    its page, for this machine only (127.0.0.1:7947)\n"
-    "      --region N          the region that it founds (0)\n"
-    "      --balance N         credits of the first node (1000000)\n"
-    "  -h, --help              print this\n";
+    "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"
+    "  -a, --address HOST:PORT address for peers (default: this machine, port 7946)\n"
+    "      --http HOST:PORT    local HTTP API and status page (default: 127.0.0.1:7947)\n"
+    "      --region N          id of the first region (default: 0)\n"
+    "      --balance N         initial credits of the first node (default: 1000000)\n"
+    "  -h, --help              show this help\n";
 
 static const char join_usage[] =
     "usage: enr join ADDRESS TOKEN [OPTION]...\n"
     "\n"
-    "Makes this machine a node of the network, and runs it. 'enr invite' on a node that\n"
-    "belongs to the network prints this command with a token.\n"
+    "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
+    "get the address and a token.\n"
     "\n"
     "options:\n"
-    "  -d, --data-dir DIR        where the node keeps everything (~/.enr)\n"
-    "  -a, --address HOST:PORT where other nodes reach it (this machine's, port 7946)\n"
-    "      --http HOST:PORT    its page, for this machine only (127.0.0.1:7947)\n"
-    "      --region N          the region to which it belongs (0)\n"
-    "      --new-region             it opens the books of that region, which must be new\n"
-    "      --no-start          only write the folder\n"
-    "  -h, --help              print this\n";
+    "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"
+    "  -a, --address HOST:PORT address for peers (default: this machine, port 7946)\n"
+    "      --http HOST:PORT    local HTTP API and status page (default: 127.0.0.1:7947)\n"
+    "      --region N          region to join (default: 0)\n"
+    "      --new-region        create that region and its ledger; it must not exist yet\n"
+    "      --no-start          write the data directory, but do not run the node\n"
+    "  -h, --help              show this help\n";
 
-typedef struct Place {
+typedef struct SetupOptions {
     char directory[NODE_PATH - 100], address[100], http[100];
     uint64_t balance, region;
-    bool no_start, found;
-} Place;
+    bool no_start, new_region;
+} SetupOptions;
 
-static int read_place(int argc, char **argv, const char *usage, bool joins, Place *place)
+static int parse_setup_options(int argc, char **argv, const char *usage, bool joins,
+                               SetupOptions *setup)
 {
-    enum { HTTP = 256, BALANCE, NO_START, REGION, FOUND };
+    enum { HTTP = 256, BALANCE, NO_START, REGION, NEW_REGION };
     static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
                                           {"address", required_argument, NULL, 'a'},
                                           {"http", required_argument, NULL, HTTP},
                                           {"balance", required_argument, NULL, BALANCE},
                                           {"no-start", no_argument, NULL, NO_START},
                                           {"region", required_argument, NULL, REGION},
-                                          {"new-region", no_argument, NULL, FOUND},
+                                          {"new-region", no_argument, NULL, NEW_REGION},
                                           {"help", no_argument, NULL, 'h'},
                                           {NULL, 0, NULL, 0}};
     const char *home = getenv("HOME");
     char host[80];
     int c;
-    *place = (Place){.http = "127.0.0.1:7947", .balance = 1000000};
+    *setup = (SetupOptions){.http = "127.0.0.1:7947", .balance = 1000000};
     node_own_host(host);
-    snprintf(place->address, sizeof place->address, "%s:7946", host);
-    snprintf(place->directory, sizeof place->directory, "%s/.enr", home ? home : ".");
+    snprintf(setup->address, sizeof setup->address, "%s:7946", host);
+    snprintf(setup->directory, sizeof setup->directory, "%s/.enr", home ? home : ".");
     while ((c = getopt_long(argc, argv, "d:a:h", names, NULL)) != -1) {
         switch (c) {
-        case 'd': snprintf(place->directory, sizeof place->directory, "%s", optarg); break;
-        case 'a': snprintf(place->address, sizeof place->address, "%s", optarg); break;
-        case HTTP: snprintf(place->http, sizeof place->http, "%s", optarg); break;
+        case 'd': snprintf(setup->directory, sizeof setup->directory, "%s", optarg); break;
+        case 'a': snprintf(setup->address, sizeof setup->address, "%s", optarg); break;
+        case HTTP: snprintf(setup->http, sizeof setup->http, "%s", optarg); break;
         case BALANCE:
-            if (joins || !enr_read_number(optarg, UINT64_C(1) << 53, &place->balance))
-                return enr_error("'--balance %s' is no whole number for 'enr init'", optarg);
+            if (joins || !enr_read_number(optarg, UINT64_C(1) << 53, &setup->balance))
+                return enr_error("invalid --balance '%s': expected an integer up to 2^53, and only "
+                                 "with 'enr init'",
+                                 optarg);
             break;
         case REGION:
-            if (!enr_read_number(optarg, UINT32_MAX, &place->region))
-                return enr_error("'--region %s' is not the number of a region", optarg);
+            if (!enr_read_number(optarg, UINT32_MAX, &setup->region))
+                return enr_error("invalid --region '%s': expected a region number", optarg);
             break;
-        case FOUND: place->found = joins; break;
-        case NO_START: place->no_start = joins; break;
+        case NEW_REGION: setup->new_region = joins; break;
+        case NO_START: setup->no_start = joins; break;
         case 'h': fputs(usage, stdout); return -1;
         default: return ENR_EXIT_ERROR;
         }
     }
     struct sockaddr_in6 address;
-    if (!node_read_address(place->address, &address))
-        return enr_error("'%s' is not an address; one is written 10.0.0.1:7946", place->address);
-    if (!node_read_address(place->http, &address))
-        return enr_error("'%s' is not an address; one is written 127.0.0.1:7947", place->http);
+    if (!node_read_address(setup->address, &address))
+        return enr_error("invalid --address '%s': expected an address such as 10.0.0.1:7946",
+                         setup->address);
+    if (!node_read_address(setup->http, &address))
+        return enr_error("invalid --http '%s': expected an address such as 127.0.0.1:7947",
+                         setup->http);
     return ENR_EXIT_OK;
 }
 
 static int print_invitation(const char *directory, const node_Identity *me, const char *address)
 {
-    char *token = node_invite(directory, me, TOKEN_TTL);
+    char *token = node_invite(directory, me, TOKEN_TTL_S);
     if (!token)
         return enr_error("%s/invitations: %s", directory, strerror(errno));
-    printf("Another machine joins with this command. It works once, within an hour:\n\n"
-           "    enr join %s %s\n\n",
+    printf("To add a machine, run this command on it. The token is single-use and "
+           "expires in an hour:\n\n    enr join %s %s\n\n",
            address, token);
     free(token);
     return ENR_EXIT_OK;
@@ -221,43 +226,44 @@ static int print_invitation(const char *directory, const node_Identity *me, cons
 
 int cmd_init(int argc, char **argv)
 {
-    Place place;
+    SetupOptions setup;
     node_Identity me;
     node_Founder founder;
-    int code = read_place(argc, argv, init_usage, false, &place);
+    int code = parse_setup_options(argc, argv, init_usage, false, &setup);
     if (code)
         return code == -1 ? ENR_EXIT_OK : code;
     if (optind < argc)
-        return enr_error("'%s' is no option; 'enr init --help' lists them", argv[optind]);
+        return enr_error("unexpected argument '%s'; see 'enr init --help'", argv[optind]);
     if (sodium_init() < 0 ||
-        !node_write_directory(place.directory, place.address, place.http, place.region, &me))
+        !node_write_directory(setup.directory, setup.address, setup.http, setup.region, &me))
         return ENR_EXIT_ERROR;
-    founder.region = place.region;
+    founder.region = setup.region;
     memcpy(founder.key, me.key, NODE_KEY);
-    node_read_address(place.address, &founder.address);
+    node_read_address(setup.address, &founder.address);
     node_Network network = {
-        .balance = place.balance, .reserve = place.balance, .founders = &founder, .count = 1};
-    if (!node_write_founding(place.directory, &network, true))
+        .balance = setup.balance, .reserve = setup.balance, .founders = &founder, .count = 1};
+    if (!node_write_founding(setup.directory, &network, true))
         return ENR_EXIT_ERROR;
-    printf("The node %s is ready. Run it:\n\n    enr node --config %s/enr.toml\n\n", me.name,
-           place.directory);
-    return print_invitation(place.directory, &me, place.address);
+    printf("Created node %s. Start it with:\n\n    enr node --config %s/enr.toml\n\n", me.name,
+           setup.directory);
+    return print_invitation(setup.directory, &me, setup.address);
 }
 
 static const char invite_usage[] =
     "usage: enr invite [--config FILE]\n"
     "\n"
-    "Prints the command with which another machine joins. Its token works once, within an\n"
-    "hour.\n";
+    "Prints the command that joins another machine to the network. Its token is single-use and\n"
+    "expires after an hour.\n";
 
 int cmd_invite(int argc, char **argv)
 {
     char path[NODE_PATH], address[80];
     node_Config config;
     node_Identity me;
-    int words = enr_read_config_option(argc, argv, invite_usage, path, NULL);
-    if (words)
-        return words == -1 ? ENR_EXIT_OK : enr_error("'enr invite --help' tells how it is used");
+    int arg_count = enr_read_config_option(argc, argv, invite_usage, path, NULL);
+    if (arg_count)
+        return arg_count == -1 ? ENR_EXIT_OK
+                               : enr_error("invalid arguments; see 'enr invite --help'");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_EXIT_ERROR;
     if (!node_own_key(&config, &me))
@@ -268,22 +274,23 @@ int cmd_invite(int argc, char **argv)
 
 int cmd_join(int argc, char **argv)
 {
-    Place place;
+    SetupOptions setup;
     node_Identity me;
     char path[NODE_PATH];
-    int code = read_place(argc, argv, join_usage, true, &place);
+    int code = parse_setup_options(argc, argv, join_usage, true, &setup);
     if (code)
         return code == -1 ? ENR_EXIT_OK : code;
     if (argc - optind != 2)
-        return enr_error("'enr join' needs an address and a token, as 'enr invite' prints them");
+        return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'");
     if (sodium_init() < 0 ||
-        !node_write_directory(place.directory, place.address, place.http, place.region, &me) ||
-        !node_join(place.directory, &me, argv[optind], argv[optind + 1], place.found, place.region))
+        !node_write_directory(setup.directory, setup.address, setup.http, setup.region, &me) ||
+        !node_join(setup.directory, &me, argv[optind], argv[optind + 1], setup.new_region,
+                   setup.region))
         return ENR_EXIT_ERROR;
-    snprintf(path, sizeof path, "%s/enr.toml", place.directory);
-    if (!place.no_start)
+    snprintf(path, sizeof path, "%s/enr.toml", setup.directory);
+    if (!setup.no_start)
         return enr_run_node(path, getenv("ENR_RECORD"), &(log_Logger){0});
-    printf("The node %s belongs to the network. Run it:\n\n    enr node --config %s\n", me.name,
+    printf("Node %s has joined the network. Start it with:\n\n    enr node --config %s\n", me.name,
            path);
     return ENR_EXIT_OK;
 }
@@ -293,10 +300,10 @@ int cmd_join(int argc, char **argv)
 static const char replay_usage[] =
     "usage: enr replay FILE\n"
     "\n"
-    "Repeats a run of a node from the input that it has recorded (see ENR_RECORD), and\n"
-    "compares the state at the end.\n"
+    "Replays the input that a node recorded (see ENR_RECORD in 'enr node --help'), and compares\n"
+    "the final state with the recorded state.\n"
     "\n"
-    "Exit status: 0; 1: the state differs; 2: the file is not such a recording.\n";
+    "Exit status: 0 if the states match, 1 if they differ, 2 if FILE is not a recording.\n";
 
 int cmd_replay(int argc, char **argv)
 {
@@ -304,7 +311,7 @@ int cmd_replay(int argc, char **argv)
         fputs(replay_usage, stdout);
         return ENR_EXIT_OK;
     }
-    return argc == 2 ? node_replay(argv[1]) : enr_error("'enr replay' wants one file");
+    return argc == 2 ? node_replay(argv[1]) : enr_error("'enr replay' expects one file");
 }
 
 /* ---- enr log verify ---- */
@@ -312,11 +319,11 @@ int cmd_replay(int argc, char **argv)
 static const char log_usage[] =
     "usage: enr log verify [--config FILE] [--json]\n"
     "\n"
-    "Reads the books of a node, whether it runs or not, and checks every record: its length,\n"
-    "its checksum, and that it follows the one before.\n"
+    "Verifies the length, checksum and sequence of every record in the node's write-ahead log.\n"
+    "The node may be running.\n"
     "\n"
-    "Exit status: 0; 1: the log is damaged; 2: it cannot be read, or\n"
-    "another version of enr has written it.\n";
+    "Exit status: 0 on success, 1 if the log is damaged, 2 if it is unreadable or was written by\n"
+    "another version of enr.\n";
 
 static void print_log_json(const node_LogReport *report)
 {
@@ -339,28 +346,28 @@ int cmd_log(int argc, char **argv)
     node_Config config;
     node_LogReport report;
     bool json = false;
-    int rest = enr_read_config_option(argc, argv, log_usage, path, &json);
-    if (rest == -1)
+    int arg_count = enr_read_config_option(argc, argv, log_usage, path, &json);
+    if (arg_count == -1)
         return ENR_EXIT_OK;
-    if (rest != 1 || strcmp(argv[optind], "verify") != 0)
-        return enr_error("'enr log' knows 'verify'; 'enr log --help' tells more");
+    if (arg_count != 1 || strcmp(argv[optind], "verify") != 0)
+        return enr_error("expected 'enr log verify'; see 'enr log --help'");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_EXIT_ERROR;
     node_log_check(config.directory, &report, NULL);
     if (json)
         print_log_json(&report);
     else if (report.state == NODE_LOG_NEW)
-        puts("Nothing has been confirmed yet.");
+        puts("The log has no committed records yet.");
     else if (report.state == NODE_LOG_UNREADABLE)
         return enr_error("%s/ledger.wal: %s", config.directory, strerror(errno));
     else
-        printf("%" PRIu64 " records are good (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
+        printf("%" PRIu64 " records are valid (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
                report.records, report.first, report.last, report.bytes);
     if (!json && report.why && report.state != NODE_LOG_NEW)
         printf("%s at byte %" PRIu64 ": %s. Records up to %" PRIu64 " were confirmed.\n",
-               report.state == NODE_LOG_TORN      ? "A torn end, as a crash leaves it,"
-               : report.state == NODE_LOG_FOREIGN ? "It cannot be used"
-                                                  : "It is damaged",
+               report.state == NODE_LOG_TORN      ? "The log has a torn write, as left by a crash,"
+               : report.state == NODE_LOG_FOREIGN ? "The log cannot be used"
+                                                  : "The log is damaged",
                report.bytes, report.why, report.promised);
     return report.state == NODE_LOG_DAMAGED      ? ENR_EXIT_VIOLATION
            : report.state == NODE_LOG_UNREADABLE ? ENR_EXIT_ERROR

@@ -1,4 +1,4 @@
-/* enr pay, reserve, price, drain, rekey and revoke: what the node of this machine is to do. */
+/* enr pay, reserve, price, drain, rekey and revoke: clients of the local node's HTTP API. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { TIMEOUT = 60 /* s that a node may take to give its duties to others */ };
+enum { DRAIN_TIMEOUT_S = 60 };
 
 static bool is_name(const char *text)
 {
@@ -22,39 +22,40 @@ static const char pay_usage[] =
     "       enr reserve NODE AMOUNT [--config FILE] [--json]\n"
     "       enr pay RESERVATION [--config FILE] [--json]\n"
     "\n"
-    "Pays another node for work, or sets the credits aside at the present price. They are\n"
-    "free again after five minutes, unless 'enr pay' was given the number of the reservation.\n"
-    "NODE is a name or its beginning.\n"
+    "'enr pay' pays another node for work. 'enr reserve' reserves the credits at the current\n"
+    "price; the reservation expires after five minutes unless it is spent with 'enr pay'.\n"
+    "NODE is a node name or a prefix of at least four characters.\n"
     "\n"
     "options:\n"
-    "  -c, --config FILE   enr.toml of the node ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the answer as JSON\n"
-    "  -h, --help          print this\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json          print the node's response as JSON\n"
+    "  -h, --help          show this help\n"
     "\n"
-    "Exit status: 0; 1: it was not paid or reserved; 2: the node does not run, or the command\n"
-    "line is wrong; 3: nobody answered in time, so it may have been paid.\n";
+    "Exit status: 0 on success, 1 if the request was refused or expired, 2 on a usage error or\n"
+    "if the node is not running, 3 on a timeout (the payment may have been made).\n";
 
-static int print_end(const enr_Request *request)
+static int print_result(const enr_Request *request)
 {
-    const char *end = client_string(request->response.json, "end"),
+    const char *outcome = client_string(request->response.json, "end"),
                *price = client_string(request->response.json, "price");
-    bool good = !strcmp(end, "paid") || !strcmp(end, "held");
+    bool ok = !strcmp(outcome, "paid") || !strcmp(outcome, "held");
     if (request->json)
         fputs(request->response.body, stdout);
-    else if (!strcmp(end, "paid"))
-        printf("Paid, for %s credits.\n", price);
-    else if (good)
-        printf("%s credits are set aside for five minutes. This pays with them:\n\n"
-               "    enr pay %s\n",
-               price, client_string(request->response.json, "reservation"));
-    else if (!strcmp(end, "refused"))
-        puts("Refused: the credits do not suffice, or the node is silent, isolated or drained.");
-    else if (!strcmp(end, "unavailable"))
-        puts("The books did not answer in time. It may have been paid nevertheless: 'enr balance' "
-             "tells.");
+    else if (!strcmp(outcome, "paid"))
+        printf("Paid %s credits.\n", price);
+    else if (ok)
+        printf("Reserved %s credits for five minutes. To spend them:\n\n    enr pay %s\n", price,
+               client_string(request->response.json, "reservation"));
+    else if (!strcmp(outcome, "refused"))
+        puts("Refused: insufficient credits, or the payee is unreachable, isolated or draining.");
+    else if (!strcmp(outcome, "unavailable"))
+        puts("The ledger did not respond in time. The amount may have been paid; "
+             "check 'enr balance'.");
     else
-        puts("Not done in time: the credits are free again.");
-    return good ? ENR_EXIT_OK : !strcmp(end, "unavailable") ? ENR_EXIT_UNKNOWN : ENR_EXIT_VIOLATION;
+        puts("The request expired, and the credits were released.");
+    return ok                                ? ENR_EXIT_OK
+           : !strcmp(outcome, "unavailable") ? ENR_EXIT_UNKNOWN
+                                             : ENR_EXIT_VIOLATION;
 }
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
@@ -66,18 +67,17 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     if (!enr_begin(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
         return code;
     char **args = argv + optind;
-    bool good = enr_read_number(args[request.arg_count - 1], UINT64_MAX, &number);
+    bool ok = enr_read_number(args[request.arg_count - 1], UINT64_MAX, &number);
     if (request.arg_count == 1)
         snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, number);
     else
         snprintf(path, sizeof path, "/v1/%s?to=%.40s&amount=%" PRIu64, argv[0], args[0], number);
-    if (!good || (request.arg_count == 2 && !is_name(args[0])))
-        code =
-            enr_error("'enr %s' needs the name of a node and a whole number of credits", argv[0]);
+    if (!ok || (request.arg_count == 2 && !is_name(args[0])))
+        code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
         code = enr_request(&request, "POST", path);
     if (!code)
-        code = print_end(&request);
+        code = print_result(&request);
     client_response_free(&request.response);
     return code;
 }
@@ -97,11 +97,11 @@ int cmd_reserve(int argc, char **argv)
 static const char price_usage[] =
     "usage: enr price BUYER SELLER [AMOUNT] [--config FILE] [--json]\n"
     "\n"
-    "Tells what the buyer would pay now for work of the seller that is worth AMOUNT (100)\n"
-    "credits. The surcharge follows the entropy that the buyer measures around it.\n"
+    "Quotes what BUYER would currently pay SELLER for work worth AMOUNT credits (default: 100).\n"
+    "The surcharge depends on the network entropy that the buyer measures.\n"
     "\n"
-    "Exit status: 0; 1: the buyer does not buy from this seller now; 2: the node did not\n"
-    "answer, or the command line is wrong.\n";
+    "Exit status: 0 on success, 1 if the buyer does not currently buy from the seller, 2 on a\n"
+    "usage error or if the node does not respond.\n";
 
 int cmd_price(int argc, char **argv)
 {
@@ -116,7 +116,8 @@ int cmd_price(int argc, char **argv)
              request.arg_count == 3 ? args[2] : "100");
     if (!is_name(args[0]) || !is_name(args[1]) ||
         (request.arg_count == 3 && !enr_read_number(args[2], UINT64_MAX / 100, &amount)))
-        code = enr_error("'enr price' needs the names of two nodes, and a whole number of credits");
+        code = enr_error(
+            "'enr price' expects two node names and, optionally, an integer number of credits");
     else
         code = enr_request(&request, "GET", path);
     if (!code) {
@@ -127,7 +128,7 @@ int cmd_price(int argc, char **argv)
         if (request.json)
             fputs(request.response.body, stdout);
         else if (code)
-            puts("The buyer does not buy from this node now: it is silent, isolated or drained.");
+            puts("No quote: the seller is unreachable, isolated or draining.");
         else
             printf("%" PRIu64 " credits: %" PRIu64 " for the seller, %" PRIu64
                    " surcharge, %" PRIu64 " tax.\n",
@@ -142,44 +143,44 @@ int cmd_price(int argc, char **argv)
 static const char drain_usage[] =
     "usage: enr drain [off] [--config FILE] [--json]\n"
     "\n"
-    "Gives the duties of this machine's node to others before maintenance, and waits until it\n"
-    "can be stopped: another node leads and votes in its place, and it gets no more work.\n"
-    "When it starts again, or with 'off', it takes part as before.\n"
+    "Prepares the local node for maintenance and waits until it is safe to stop: other nodes take\n"
+    "over as leader and voter, and the node accepts no new work. 'enr drain off' or a restart\n"
+    "returns the node to service.\n"
     "\n"
-    "Exit status: 0; 1: it still has duties after a minute; 2: the node did not answer, or the\n"
-    "command line is wrong.\n";
+    "Exit status: 0 on success, 1 if the node has not drained after a minute, 2 on a usage error\n"
+    "or if the node does not respond.\n";
 
-/* Returns what the node still has to do, or NULL. */
-static const char *duty_of(const JsonValue *status)
+/* Returns the reason why the node cannot be stopped yet, or NULL once it has drained. */
+static const char *drain_blocker(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "picture");
     if (client_is_true(status, "leads"))
-        return "leads its region";
+        return "is still the leader of its region";
     if (client_is_true(status, "votes"))
-        return "keeps the books";
-    return strcmp(client_string(node_status, "busy"), "0") ? "has orders under way" : NULL;
+        return "is still a voter";
+    return strcmp(client_string(node_status, "busy"), "0") ? "still has pending requests" : NULL;
 }
 
-static int wait_until_free(enr_Request *request)
+static int wait_until_drained(enr_Request *request)
 {
-    const char *duty = "has duties";
-    for (int i = 0; duty && i < 2 * TIMEOUT; i++) {
+    const char *blocker = "has not drained";
+    for (int i = 0; blocker && i < 2 * DRAIN_TIMEOUT_S; i++) {
         if (i)
             usleep(500000);
         int code = enr_request(request, "GET", "/v1/status");
         if (code)
             return code;
-        duty = duty_of(request->response.json);
+        blocker = drain_blocker(request->response.json);
     }
     if (request->json)
         fputs(request->response.body, stdout);
-    else if (duty)
-        printf("It still %s, because no other node can do that now. Stop it only if the others can "
-               "wait.\n",
-               duty);
+    else if (blocker)
+        printf("The node %s, and no other node can take over now. Stopping it may "
+               "interrupt service.\n",
+               blocker);
     else
-        puts("It has no duties any more and can be stopped.");
-    return duty ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+        puts("The node has drained and can be stopped.");
+    return blocker ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }
 
 int cmd_drain(int argc, char **argv)
@@ -190,11 +191,11 @@ int cmd_drain(int argc, char **argv)
         return code;
     bool off = request.arg_count == 1 && !strcmp(argv[optind], "off");
     if (request.arg_count == 1 && !off)
-        code = enr_error("'enr drain' knows only 'off'");
+        code = enr_error("the only argument of 'enr drain' is 'off'");
     else
         code = enr_request(&request, "POST", off ? "/v1/drain?on=false" : "/v1/drain");
     if (!code && !off)
-        code = wait_until_free(&request);
+        code = wait_until_drained(&request);
     client_response_free(&request.response);
     return code;
 }
@@ -204,26 +205,25 @@ int cmd_drain(int argc, char **argv)
 static const char rekey_usage[] =
     "usage: enr rekey [CREDITS] [--config FILE]\n"
     "\n"
-    "Replaces the key of this machine's node, because the old one leaked: the node gets a new\n"
-    "name, takes its credits along, and ends; then start it again. No other node deals with\n"
-    "the old key any more. CREDITS is how many to take along, if this node keeps no books.\n"
+    "Replaces the local node's key after a leak. The node gets a new name, transfers its credits\n"
+    "to that name, revokes the old key and exits; restart it afterwards. CREDITS is the amount to\n"
+    "transfer, and is required if the node has no ledger replica.\n"
     "\n"
-    "If it is unknown whether the new key has got the credits, try again. CREDITS is 0 if it\n"
-    "has them already.\n"
+    "If the result of the transfer is unknown, run the command again. Pass 0 for CREDITS if the\n"
+    "new key has already received them.\n"
     "\n"
-    "Exit status: 0; 1: the credits could not be paid to the new key, and nothing has changed;\n"
-    "2: the node does not run, or the command line is wrong; 3: nobody answered in time, so\n"
-    "the new key may have the credits.\n";
+    "Exit status: 0 on success, 1 if the transfer failed and nothing has changed, 2 on a usage\n"
+    "error or if the node is not running, 3 on a timeout (the transfer may have been made).\n";
 
-/* Finds out how many credits the node can pay, so that the tax is left. Returns false if it does
-   not know, because it keeps no books. */
-static bool own_credits(const JsonValue *status, uint64_t *credits)
+/* Computes the largest amount that the node can transfer while still covering the 2% tax. Returns
+   false if the node has no ledger replica and so does not know its balance. */
+static bool transferable_credits(const JsonValue *status, uint64_t *credits)
 {
-    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
-    const JsonValue *mine = client_member(owned, client_string(status, "name"));
-    uint64_t all = mine ? client_u64(mine, "amount") : 0;
-    *credits = all ? (all - 1) / 51 * 50 + (all - 1) % 51 * 50 / 51 : 0;
-    return owned && owned->len;
+    const JsonValue *balances = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *account = client_member(balances, client_string(status, "name"));
+    uint64_t balance = account ? client_u64(account, "amount") : 0;
+    *credits = balance ? (balance - 1) / 51 * 50 + (balance - 1) % 51 * 50 / 51 : 0;
+    return balances && balances->len;
 }
 
 int cmd_rekey(int argc, char **argv)
@@ -240,17 +240,18 @@ int cmd_rekey(int argc, char **argv)
         code = ENR_EXIT_OK;
     } else {
         code = enr_request(&request, "GET", "/v1/status");
-        if (!code && !own_credits(request.response.json, &credits))
-            code = enr_error("this node does not know its credits: 'enr balance' on another one "
-                             "does; then use 'enr rekey CREDITS'");
+        if (!code && !transferable_credits(request.response.json, &credits))
+            code =
+                enr_error("this node does not know its balance; look it up with 'enr balance' on "
+                          "a voter, then run 'enr rekey CREDITS'");
     }
     snprintf(path, sizeof path, "/v1/rekey?credits=%" PRIu64, credits);
     if (!code)
         code = enr_request(&request, "POST", path);
     if (!code && !strcmp(client_string(request.response.json, "end"), "paid"))
-        puts("The node has a new key, and takes its credits along. It ends now; start it again.");
+        puts("The node has a new key and has transferred its credits. It now exits; restart it.");
     else if (!code)
-        code = print_end(&request);
+        code = print_result(&request);
     client_response_free(&request.response);
     return code;
 }
@@ -260,8 +261,8 @@ int cmd_rekey(int argc, char **argv)
 static const char revoke_usage[] =
     "usage: enr revoke NODE [--config FILE]\n"
     "\n"
-    "Excludes a node whose key leaked, for ever: no node deals with it any more. Only the node\n"
-    "itself can do that, and the one that has admitted it.\n";
+    "Permanently revokes the key of NODE, so that no node accepts it any more. Run the command on\n"
+    "NODE itself or on the node that admitted it.\n";
 
 int cmd_revoke(int argc, char **argv)
 {
@@ -272,11 +273,12 @@ int cmd_revoke(int argc, char **argv)
         return code;
     snprintf(path, sizeof path, "/v1/revoke?node=%.40s", argv[optind]);
     if (!is_name(argv[optind]))
-        code = enr_error("'enr revoke' needs the name of a node");
+        code = enr_error("'enr revoke' expects a node name");
     else
         code = enr_request(&request, "POST", path);
     if (!code)
-        puts("The key is revoked. All nodes that run learn it now, the others later.");
+        puts("The key is revoked. Running nodes are notified now, and stopped nodes "
+             "when they return.");
     client_response_free(&request.response);
     return code;
 }

@@ -1,5 +1,4 @@
-/* enr route: repeats recorded decisions of a gateway, with its own rules or with those of a user.
- */
+/* enr route: replays a gateway's decision log with the built-in or a user-supplied routing rule. */
 #include "enr/cli/cli.h"
 #include "enr/gateway/rule.h"
 #ifdef ENR_NODE
@@ -15,31 +14,30 @@
 static const char usage[] =
     "usage: enr route --replay FILE [--with RULE.dol]\n"
     "\n"
-    "Decides again what a gateway has recorded (gateway.record_file), and tells what is\n"
-    "different. Without a rule of your own, every decision must be the same. Signatures of\n"
-    "nodes are checked.\n"
+    "Replays the decision log of a gateway (gateway.decision_log), verifies its signatures and\n"
+    "reports the decisions that differ. Without --with, every decision must be reproduced.\n"
     "\n"
     "options:\n"
-    "  -r, --replay FILE    the record\n"
-    "  -w, --with RULE.dol  a file with 'fun rule(question: Question) -> Decision'\n"
-    "  -h, --help           print this\n"
+    "  -r, --replay FILE    the decision log\n"
+    "  -w, --with RULE.dol  a file that defines 'fun rule(input: RoutingInput) -> Decision'\n"
+    "  -h, --help           show this help\n"
     "\n"
-    "Exit status: 0; 1: a signature is wrong, or without --with, a decision was different; 2: a\n"
-    "file cannot be read, or the command line is wrong.\n";
+    "Exit status: 0 on success, 1 if a signature is invalid or, without --with, a decision\n"
+    "differs, 2 on a usage error or if a file cannot be read.\n";
 
-enum { SHOWN = 10 }; /* number of differences that are explained */
+enum { MAX_SHOWN = 10 }; /* differences that are printed in detail */
 
 bool enr_load_rule(const char *path, gateway_Rule *rule)
 {
-    static const enr_Wanted wanted = {"gateway/balancer.dol", "rule",
-                                      "fun rule(question: Question) -> Decision"};
+    static const enr_ModuleSpec spec = {"gateway/balancer.dol", "rule",
+                                        "fun rule(input: RoutingInput) -> Decision"};
     dol_Fun (*value)(dol_Context *);
-    void *library = enr_load(path, &wanted),
+    void *library = enr_load(path, &spec),
          *symbol = library ? dlsym(library, "expressions_e1") : NULL;
     if (!symbol)
         return false;
     memcpy(&value, &symbol, sizeof value);
-    *rule = value(NULL); /* the value is the name of a function, which needs no context */
+    *rule = value(NULL); /* a plain function value needs no context */
     return true;
 }
 
@@ -60,7 +58,7 @@ typedef struct Replay {
 static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
                        const gateway_balancer_Decision *decision)
 {
-    char name[64] = "nobody";
+    char name[64] = "(none)";
     if (decision->provider.some && decision->provider.value < record->question.providers.len) {
         dol_String text = record->question.providers.data[decision->provider.value].name;
         snprintf(name, sizeof name, "%.*s", (int)text.len, text.data);
@@ -77,8 +75,8 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
     return count;
 }
 
-/* Counts the record as signed or forged, if it has a signature. */
-static void check_seal(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
+/* Counts the record's signature as valid or invalid. Unsigned records are not counted. */
+static void check_signature(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
 {
 #ifdef ENR_NODE
     char name[NODE_NAME + 1];
@@ -86,27 +84,26 @@ static void check_seal(dol_Context *ctx, Replay *replay, const gateway_balancer_
     case SEAL_MISSING: break;
     case SEAL_GOOD: replay->sealed++; break;
     case SEAL_WRONG:
-        if (replay->forged++ < SHOWN)
-            printf("line %" PRIu64 ": the signature does not belong to this decision\n",
-                   replay->line);
+        if (replay->forged++ < MAX_SHOWN)
+            printf("line %" PRIu64 ": the signature does not match this decision\n", replay->line);
     }
 #else
     (void)ctx, (void)replay, (void)record;
 #endif
 }
 
-static void decide_again(dol_Context *ctx, void *data)
+static void replay_decision(dol_Context *ctx, void *data)
 {
     Replay *replay = data;
     gateway_balancer_Record record;
     dol_json_read(ctx, &gateway_balancer_Record_type, replay->text, &record);
-    check_seal(ctx, replay, &record);
+    check_signature(ctx, replay, &record);
     gateway_balancer_Decision now = gateway_decide(ctx, replay->rule, &record.question);
     count_of(replay, &record, &record.decision)->before++;
     count_of(replay, &record, &now)->now++;
     if (dol_equal(&gateway_balancer_Decision_type, &record.decision, &now))
         return;
-    if (replay->different++ < SHOWN) {
+    if (replay->different++ < MAX_SHOWN) {
         dol_String before = gateway_balancer_in_words(ctx, &record.question, &record.decision);
         dol_String after = gateway_balancer_in_words(ctx, &record.question, &now);
         printf("line %" PRIu64 ": %.*s\n  now: %.*s\n", replay->line, (int)before.len, before.data,
@@ -119,24 +116,24 @@ static int replay_file(Replay *replay)
     FILE *file = fopen(replay->path, "r");
     dol_Context *ctx = dol_context_new(NULL);
     char *line = NULL;
-    size_t room = 0;
+    size_t size = 0;
     ssize_t len;
     int code = ENR_EXIT_OK;
     if (!file || !ctx)
         code = enr_error("%s: %s", replay->path, strerror(errno));
-    while (!code && (len = getline(&line, &room, file)) > 0) {
+    while (!code && (len = getline(&line, &size, file)) > 0) {
         replay->line++;
         replay->text = (dol_String){line, (size_t)len};
         dol_context_reset(ctx);
-        if (!dol_call(ctx, NULL, decide_again, replay)) {
-            /* libdol has read a single line, so its line number is always 1. */
+        if (!dol_call(ctx, NULL, replay_decision, replay)) {
+            /* libdol parses one line at a time and so always reports line 1; drop that prefix. */
             static const char first[] = "line 1, ";
-            dol_String why = dol_error(ctx)->message;
-            size_t skip = why.len > strlen(first) && !memcmp(why.data, first, strlen(first))
+            dol_String message = dol_error(ctx)->message;
+            size_t skip = message.len > strlen(first) && !memcmp(message.data, first, strlen(first))
                               ? strlen(first)
                               : 0;
             code = enr_error("%s:%" PRIu64 ": %.*s", replay->path, replay->line,
-                             (int)(why.len - skip), why.data + skip);
+                             (int)(message.len - skip), message.data + skip);
         }
     }
     free(line);
@@ -148,15 +145,15 @@ static int replay_file(Replay *replay)
 
 static void print_counts(const Replay *replay)
 {
-    printf("%-30s%12s%12s\n", "who answers", "recorded", "now");
+    printf("%-30s%12s%12s\n", "provider", "recorded", "now");
     for (size_t i = 0; i < replay->count; i++)
         printf("%-30s%12" PRIu64 "%12" PRIu64 "\n", replay->counts[i].name,
                replay->counts[i].before, replay->counts[i].now);
     printf("%" PRIu64 " of %" PRIu64 " decisions are different.\n", replay->different,
            replay->line);
     if (replay->sealed || replay->forged)
-        printf("%" PRIu64 " decisions have a good signature, %" PRIu64 " a wrong one.\n",
-               replay->sealed, replay->forged);
+        printf("%" PRIu64 " signatures are valid, %" PRIu64 " invalid.\n", replay->sealed,
+               replay->forged);
 }
 
 int cmd_route(int argc, char **argv)
@@ -177,7 +174,7 @@ int cmd_route(int argc, char **argv)
         }
     }
     if (optind < argc || !replay.path)
-        return enr_error("'enr route' wants --replay FILE; 'enr route --help' tells more");
+        return enr_error("'enr route' expects --replay FILE; see 'enr route --help'");
     if (with && !enr_load_rule(with, &replay.rule))
         return ENR_EXIT_ERROR;
     int code = replay_file(&replay);

@@ -1,4 +1,4 @@
-/* enr sim: runs a network for some time and prints what happens to it. */
+/* enr sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/cli/cli.h"
 
 #include <errno.h>
@@ -15,33 +15,36 @@
 static const char usage[] =
     "usage: enr sim [OPTION]...\n"
     "\n"
-    "Runs a network with virtual time and prints what happens to it. The same options\n"
-    "give the same run.\n"
+    "Simulates a network in virtual time and prints its events. The simulation is deterministic:\n"
+    "the same options produce the same run.\n"
     "\n"
     "options:\n"
-    "  -n, --nodes N           how many nodes (24)\n"
-    "  -r, --regions N         how many regions, each with a nexus (by the number of nodes)\n"
-    "  -t, --seconds N         how long, in virtual time (60)\n"
-    "  -s, --seed N            chooses among runs (1)\n"
-    "      --loss PERCENT      frames that the network loses (1)\n"
-    "      --trade N           each node gives an order to its market every N seconds (never)\n"
-    "      --kill WHO@T[+D]    kill a node at second T, and start it D seconds later\n"
-    "      --corrupt-log WHO@T+D    the same, and a bit flips in the log on its disk\n"
-    "      --pause WHO@T+D     stop a node at second T for D seconds\n"
-    "      --partition WHO@T+D      cut nodes off from the others\n"
-    "      --partition-in WHO@T+D      the same, but the others still hear them\n"
-    "      --partition-out WHO@T+D      the same, but they still hear the others\n"
-    "      --no-consensus        one writer for each region in place of a consensus group\n"
-    "      --cost              tell on standard error what the run has cost\n"
-    "  -q, --quiet             only the end\n"
-    "  -h, --help              print this\n"
+    "  -n, --nodes N           number of nodes (default: 24)\n"
+    "  -r, --regions N         number of regions (default: derived from the number of nodes)\n"
+    "  -t, --seconds N         duration in virtual seconds (default: 60)\n"
+    "  -s, --seed N            random seed (default: 1)\n"
+    "      --loss PERCENT      frame loss rate (default: 1)\n"
+    "      --trade N           each node places a market order about every N seconds\n"
+    "      --no-consensus      use a single writer per region instead of a Raft group\n"
+    "      --cost              print the CPU time and memory used to standard error\n"
+    "  -q, --quiet             print only the summary\n"
+    "  -h, --help              show this help\n"
     "\n"
-    "WHO is a node such as n07, nexus, leaf, poteau-mitan, a number of nodes or a percentage.\n"
+    "faults, each written TARGET@START+DURATION, in seconds:\n"
+    "      --kill F            kill the nodes, then restart them (never, without +DURATION)\n"
+    "      --corrupt-log F     like --kill, and also flip a bit in the write-ahead log\n"
+    "      --pause F           suspend the nodes\n"
+    "      --partition F       partition the nodes from the rest of the network\n"
+    "      --partition-in F    drop only the traffic to the nodes\n"
+    "      --partition-out F   drop only the traffic from the nodes\n"
     "\n"
-    "Exit status: 0, 1 if credits were made or lost or a node had a fault, 2 for a wrong\n"
-    "command line.\n";
+    "TARGET is a node name such as n07, a role (nexus, leaf or poteau-mitan), a number of nodes\n"
+    "or a percentage.\n"
+    "\n"
+    "Exit status: 0 on success, 1 if credits were created or lost or a node had an internal\n"
+    "error, 2 on a usage error.\n";
 
-enum { MAX_FAULTS = 64, LOOK = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
+enum { MAX_FAULTS = 64, STEP_US = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
 
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
@@ -49,39 +52,39 @@ static const struct {
     const char *option;
     sim_FaultKind kind;
     uint64_t strength;
-    const char *state; /* of the nodes that a partition affects */
+    const char *state; /* describes the affected nodes; NULL unless the fault is a partition */
 } kinds[] = {[ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
              [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
              [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
              [ENR_PARTITION] = {"partition", KIND(PartitionNetwork), SIM_BOTH_WAYS,
-                                "cut off from the others"},
+                                "partitioned from the others"},
              [ENR_PARTITION_IN] = {"partition-in", KIND(PartitionNetwork), SIM_INCOMING,
-                                   "unable to hear the others"},
+                                   "unable to receive from the others"},
              [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
-                                    "not heard by the others"}};
+                                    "unable to send to the others"}};
 
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade;
-    bool quiet, help, one_writer, cost;
+    bool quiet, help, no_consensus, cost;
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
 } Options;
 
-/* The death of a node, and how the others have reacted to it. */
-typedef struct Death {
+/* Tracks how long the network takes to detect a killed node and, for a leader, to replace it. */
+typedef struct Failure {
     uint32_t node, region;
     sim_Time at;
-    bool led;
-    bool noticed, followed;
-} Death;
+    bool was_leader;
+    bool detected, replaced;
+} Failure;
 
-typedef struct Show {
+typedef struct Simulation {
     Options options;
     sim_World *world;
-    Death *deaths;
-    uint32_t death_count;
+    Failure *failures;
+    uint32_t failure_count;
     uint64_t faults;
-} Show;
+} Simulation;
 
 /* ---- the command line ---- */
 
@@ -89,15 +92,26 @@ static int add_fault(Options *o, enr_FaultKind kind, const char *text)
 {
     const char *help;
     if (o->fault_count == MAX_FAULTS)
-        return enr_error("at most %d faults can be given", MAX_FAULTS);
+        return enr_error("at most %d faults are supported", MAX_FAULTS);
     if (!enr_read_fault(kind, text, &o->faults[o->fault_count++], &help))
-        return enr_error("'--%s %s' is no fault; it is written %s", kinds[kind].option, text, help);
+        return enr_error("invalid fault '--%s %s': expected %s", kinds[kind].option, text, help);
     return ENR_EXIT_OK;
 }
 
 static int read_options(int argc, char **argv, Options *o)
 {
-    enum { LOSS = 256, KILL, DAMAGE, PAUSE, PART, DEAF, MUTE, ONE_WRITER, COST, TRADE };
+    enum {
+        LOSS = 256,
+        KILL,
+        CORRUPT_LOG,
+        PAUSE,
+        PARTITION,
+        PARTITION_IN,
+        PARTITION_OUT,
+        NO_CONSENSUS,
+        COST,
+        TRADE
+    };
     static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
                                           {"regions", required_argument, NULL, 'r'},
                                           {"seconds", required_argument, NULL, 't'},
@@ -105,12 +119,12 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"loss", required_argument, NULL, LOSS},
                                           {"trade", required_argument, NULL, TRADE},
                                           {"kill", required_argument, NULL, KILL},
-                                          {"corrupt-log", required_argument, NULL, DAMAGE},
-                                          {"partition-in", required_argument, NULL, DEAF},
-                                          {"partition-out", required_argument, NULL, MUTE},
+                                          {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
+                                          {"partition-in", required_argument, NULL, PARTITION_IN},
+                                          {"partition-out", required_argument, NULL, PARTITION_OUT},
                                           {"pause", required_argument, NULL, PAUSE},
-                                          {"partition", required_argument, NULL, PART},
-                                          {"no-consensus", no_argument, NULL, ONE_WRITER},
+                                          {"partition", required_argument, NULL, PARTITION},
+                                          {"no-consensus", no_argument, NULL, NO_CONSENSUS},
                                           {"cost", no_argument, NULL, COST},
                                           {"quiet", no_argument, NULL, 'q'},
                                           {"help", no_argument, NULL, 'h'},
@@ -120,58 +134,58 @@ static int read_options(int argc, char **argv, Options *o)
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
         struct {
             uint64_t *to;
-            uint64_t most;
-            const char *what;
+            uint64_t max;
+            const char *option;
         } number = {NULL, 0, NULL};
         switch (c) {
         case 'n':
             number.to = &o->nodes;
-            number.most = 10000;
-            number.what = "nodes";
+            number.max = 10000;
+            number.option = "nodes";
             break;
         case 'r':
             number.to = &o->regions;
-            number.most = 1000;
-            number.what = "regions";
+            number.max = 1000;
+            number.option = "regions";
             break;
         case 't':
             number.to = &o->seconds;
-            number.most = 100000000;
-            number.what = "seconds";
+            number.max = 100000000;
+            number.option = "seconds";
             break;
         case 's':
             number.to = &o->seed;
-            number.most = UINT64_MAX;
-            number.what = "seed";
+            number.max = UINT64_MAX;
+            number.option = "seed";
             break;
         case LOSS:
             number.to = &o->loss;
-            number.most = 100;
-            number.what = "loss";
+            number.max = 100;
+            number.option = "loss";
             break;
         case TRADE:
             number.to = &o->trade;
-            number.most = 1000000;
-            number.what = "trade";
+            number.max = 1000000;
+            number.option = "trade";
             break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
-        case DAMAGE: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
+        case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
-        case PART: code = add_fault(o, ENR_PARTITION, optarg); break;
-        case DEAF: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
-        case MUTE: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
-        case ONE_WRITER: o->one_writer = true; break;
+        case PARTITION: code = add_fault(o, ENR_PARTITION, optarg); break;
+        case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
+        case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
+        case NO_CONSENSUS: o->no_consensus = true; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
         case 'h': o->help = true; break;
         default: return ENR_EXIT_ERROR; /* getopt has reported the error */
         }
-        if (number.to && !enr_read_number(optarg, number.most, number.to))
-            code = enr_error("--%s is a whole number up to %" PRIu64 ", not '%s'", number.what,
-                             number.most, optarg);
+        if (number.to && !enr_read_number(optarg, number.max, number.to))
+            code = enr_error("--%s must be an integer up to %" PRIu64 ", not '%s'", number.option,
+                             number.max, optarg);
     }
     if (!code && optind < argc)
-        code = enr_error("'%s' is no option; 'enr sim --help' lists them", argv[optind]);
+        code = enr_error("unexpected argument '%s'; see 'enr sim --help'", argv[optind]);
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
@@ -183,13 +197,14 @@ static int read_options(int argc, char **argv, Options *o)
 
 /* ---- output ---- */
 
-__attribute__((format(printf, 2, 3))) static void tell(const Show *show, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void trace(const Simulation *run, const char *format,
+                                                        ...)
 {
-    if (show->options.quiet)
+    if (run->options.quiet)
         return;
     va_list args;
     va_start(args, format);
-    printf("%9.3f  ", (double)sim_now(show->world) / SIM_SECOND);
+    printf("%9.3f  ", (double)sim_now(run->world) / SIM_SECOND);
     vprintf(format, args);
     putchar('\n');
     va_end(args);
@@ -197,19 +212,20 @@ __attribute__((format(printf, 2, 3))) static void tell(const Show *show, const c
 
 static void on_leader(void *user, sim_World *world, uint32_t region, uint32_t node, uint64_t term)
 {
-    Show *show = user;
-    if (!show->world)
-        return; /* the network is still being made */
-    tell(show, "region %u: %s is its nexus now (term %" PRIu64 ")", region,
-         sim_node(world, node)->name, term);
+    Simulation *run = user;
+    if (!run->world)
+        return; /* called from within sim_new */
+    trace(run, "region %u: %s is elected nexus (term %" PRIu64 ")", region,
+          sim_node(world, node)->name, term);
 }
 
 static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why)
 {
-    Show *show = user;
-    if (show->faults++ < 5)
-        fprintf(stderr, "enr: %9.3f  %s has a fault: %.*s\n", (double)sim_now(world) / SIM_SECOND,
-                sim_node(world, node)->name, (int)why.len, why.data);
+    Simulation *run = user;
+    if (run->faults++ < 5)
+        fprintf(stderr, "enr: %9.3f  internal error in %s: %.*s\n",
+                (double)sim_now(world) / SIM_SECOND, sim_node(world, node)->name, (int)why.len,
+                why.data);
 }
 
 /* ---- faults ---- */
@@ -217,66 +233,66 @@ static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why
 static int check_faults(sim_World *world, const Options *o)
 {
     for (const enr_Fault *fault = o->faults; fault < o->faults + o->fault_count; fault++)
-        if (!enr_can_hit(world, fault))
-            return enr_error("--%s: '%s' means no nodes of this network; give a name from %s to "
-                             "%s, nexus, leaf, %sa number from 1 to %u or a percentage",
-                             kinds[fault->kind].option, fault->who, sim_node(world, 0)->name,
+        if (!enr_fault_has_targets(world, fault))
+            return enr_error("--%s: '%s' matches no nodes; expected a name from %s to %s, nexus, "
+                             "leaf, %sa number from 1 to %u or a percentage",
+                             kinds[fault->kind].option, fault->target, sim_node(world, 0)->name,
                              sim_node(world, sim_count(world) - 1)->name,
                              sim_config(world)->poteau_mitans ? "poteau-mitan, " : "",
                              sim_count(world));
     return ENR_EXIT_OK;
 }
 
-static void strike(Show *show, enr_Fault *fault, sim_Random *random, uint32_t *nodes)
+static void inject(Simulation *run, enr_Fault *fault, sim_Random *random, uint32_t *nodes)
 {
     const char *state = kinds[fault->kind].state;
-    sim_World *world = show->world;
-    uint32_t count = enr_hit(world, fault, random, nodes);
+    sim_World *world = run->world;
+    uint32_t count = enr_pick_fault_targets(world, fault, random, nodes);
     if (!count)
-        tell(show, "nobody is '%s' now: the fault hits nothing", fault->who);
+        trace(run, "no live node matches '%s'; the fault has no effect", fault->target);
     for (uint32_t i = 0; i < count && !state; i++) {
         const sim_Node *node = sim_node(world, nodes[i]);
         bool leads = sim_leader(world, node->region) == node;
         if (fault->kind == ENR_PAUSE) {
-            tell(show, "%s stops for %.3f s", node->name,
-                 (double)(fault->until - fault->at) / SIM_SECOND);
+            trace(run, "%s is paused for %.3f s", node->name,
+                  (double)(fault->until - fault->at) / SIM_SECOND);
             continue;
         }
-        tell(show, "%s is killed%s", node->name, leads ? ", the nexus of its region" : "");
-        show->deaths[show->death_count++] =
-            (Death){.node = nodes[i], .region = node->region, .at = sim_now(world), .led = leads};
+        trace(run, "%s is killed%s", node->name, leads ? " (the nexus of its region)" : "");
+        run->failures[run->failure_count++] = (Failure){
+            .node = nodes[i], .region = node->region, .at = sim_now(world), .was_leader = leads};
     }
     if (state && count == 1)
-        tell(show, "%s is %s", sim_node(world, *nodes)->name, state);
+        trace(run, "%s is %s", sim_node(world, *nodes)->name, state);
     else if (state && count)
-        tell(show, "%u nodes are %s", count, state);
+        trace(run, "%u nodes are %s", count, state);
     fault->number = sim_inject_fault(world, kinds[fault->kind].kind, nodes, count,
                                      kinds[fault->kind].strength, 0, fault->until);
     if (fault->kind == ENR_CORRUPT_LOG && count)
-        tell(show, "logs that are damaged: %" PRIu64 " (only voters have one)",
-             sim_effects(world, fault->number));
+        trace(run, "logs corrupted: %" PRIu64 " (only voters have a log)",
+              sim_effects(world, fault->number));
 }
 
-static void heal(Show *show, const enr_Fault *fault)
+static void heal(Simulation *run, const enr_Fault *fault)
 {
-    for (uint32_t i = 0; i < sim_count(show->world); i++)
-        if (sim_node(show->world, i)->faults[KIND(KillNode)] == fault->number)
-            tell(show, "%s starts again", sim_node(show->world, i)->name);
-    sim_heal(show->world, fault->number);
+    for (uint32_t i = 0; i < sim_count(run->world); i++)
+        if (sim_node(run->world, i)->faults[KIND(KillNode)] == fault->number)
+            trace(run, "%s restarts", sim_node(run->world, i)->name);
+    sim_heal(run->world, fault->number);
     if (kinds[fault->kind].state)
-        tell(show, "all nodes reach each other again");
+        trace(run, "the partition heals");
 }
 
-/* ---- reactions to a death ---- */
+/* ---- failure detection and failover ---- */
 
-static void look_at(Show *show, Death *death)
+static void check_recovery(Simulation *run, Failure *failure)
 {
-    sim_World *world = show->world;
-    const sim_Node *dead = sim_node(world, death->node);
-    const sim_Node *leader = sim_leader(world, death->region);
-    uint32_t noticed = 0, living = 0, members = 0, followers = 0;
+    sim_World *world = run->world;
+    const sim_Node *dead = sim_node(world, failure->node);
+    const sim_Node *leader = sim_leader(world, failure->region);
+    uint32_t detected = 0, living = 0, members = 0, followers = 0;
     if (sim_is_alive(dead)) {
-        death->noticed = death->followed = true;
+        failure->detected = failure->replaced = true;
         return;
     }
     for (uint32_t i = 0; i < sim_count(world); i++) {
@@ -286,49 +302,50 @@ static void look_at(Show *show, Death *death)
         if (!sim_is_alive(node))
             continue;
         living++;
-        noticed += core_member_state(node->mesh, dol_str(dead->name), &member_state) &&
-                   member_state != mesh_wire_MemberState_Alive;
-        if (node->region != death->region || !core_status(node->mesh, &node_status))
+        detected += core_member_state(node->mesh, dol_str(dead->name), &member_state) &&
+                    member_state != mesh_wire_MemberState_Alive;
+        if (node->region != failure->region || !core_status(node->mesh, &node_status))
             continue;
         members++;
         followers +=
             node_status.nexus.some && sim_find(world, node_status.nexus.value.value) == leader;
     }
-    double passed = (double)(sim_now(world) - death->at) / SIM_SECOND;
-    if (!death->noticed && noticed == living) {
-        death->noticed = true;
-        tell(show, "%s is missed by all %u others, %.1f s after its death", dead->name, living,
-             passed);
+    double elapsed_s = (double)(sim_now(world) - failure->at) / SIM_SECOND;
+    if (!failure->detected && detected == living) {
+        failure->detected = true;
+        trace(run, "%s is suspected by all %u other nodes, %.1f s after it died", dead->name,
+              living, elapsed_s);
     }
-    if (death->led && !death->followed && leader && sim_is_alive(leader) && followers == members) {
-        death->followed = true;
-        tell(show, "region %u: all %u nodes follow %s, %.1f s after %s died", death->region,
-             members, leader->name, passed, dead->name);
+    if (failure->was_leader && !failure->replaced && leader && sim_is_alive(leader) &&
+        followers == members) {
+        failure->replaced = true;
+        trace(run, "region %u: all %u nodes follow %s, %.1f s after %s died", failure->region,
+              members, leader->name, elapsed_s, dead->name);
     }
 }
 
-/* ---- the end ---- */
+/* ---- summary ---- */
 
-/* Returns how often living nodes had to contradict that they are silent. */
-static uint64_t false_alarms(sim_World *world)
+/* Returns the number of suspicions that the live nodes have refuted. */
+static uint64_t count_refutations(sim_World *world)
 {
-    uint64_t alarms = 0;
+    uint64_t count = 0;
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        alarms += sim_is_alive(node) ? core_state(node->mesh)->members.refutations : 0;
+        count += sim_is_alive(node) ? core_state(node->mesh)->members.refutations : 0;
     }
-    return alarms;
+    return count;
 }
 
-static bool report(Show *show)
+static bool report(Simulation *run)
 {
-    sim_World *world = show->world;
+    sim_World *world = run->world;
     const sim_Counts *counts = sim_counts(world);
-    uint64_t made = sim_supply(world), found = sim_circulating(world);
-    bool good = made == found && !sim_contradictions(world);
+    uint64_t issued = sim_supply(world), found = sim_circulating(world);
+    bool ok = issued == found && !sim_contradictions(world);
     const uint64_t *ended = counts->ended;
-    printf("payments  %" PRIu64 " asked, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
-           " without an answer in time, %" PRIu64 " not delivered\n",
+    printf("payments  %" PRIu64 " requested, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
+           " timed out, %" PRIu64 " expired\n",
            counts->asked, ended[mesh_wire_PaymentResult_Paid],
            ended[mesh_wire_PaymentResult_Refused], ended[mesh_wire_PaymentResult_Unavailable],
            ended[mesh_wire_PaymentResult_Expired]);
@@ -336,50 +353,55 @@ static bool report(Show *show)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",
                counts->offers, counts->fills, counts->traded, counts->fees);
-    printf("credits   %" PRIu64 " made, %" PRIu64 " in the books%s\n", made, found,
-           good ? "" : ": NOT THE SAME");
-    printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, the largest of %" PRIu64 " bytes\n",
+    printf("credits   %" PRIu64 " issued, %" PRIu64 " in the ledger%s\n", issued, found,
+           ok ? "" : ": MISMATCH");
+    printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
            counts->frames, counts->lost, counts->largest);
-    printf("suspected %" PRIu64 " times a node that was alive\n", false_alarms(world));
+    printf("refuted   %" PRIu64 " false suspicions\n", count_refutations(world));
     if (counts->faults)
-        printf("faults    %" PRIu64 "\n", counts->faults);
+        printf("errors    %" PRIu64 "\n", counts->faults);
     printf("state     %016" PRIx64 "\n", sim_hash(world));
-    return good && !counts->faults;
+    return ok && !counts->faults;
 }
 
-static void live(Show *show, uint32_t *nodes)
+static void simulate(Simulation *run, uint32_t *nodes)
 {
-    Options *o = &show->options;
+    Options *o = &run->options;
     sim_Random random = {o->seed ^ UINT64_C(0x6661756c7473)};
     for (sim_Time now = 0, end = o->seconds * SIM_SECOND; now < end;) {
-        now += LOOK;
-        sim_run(show->world, now < end ? now : end);
+        now += STEP_US;
+        sim_run(run->world, now < end ? now : end);
         for (uint32_t i = 0; i < o->fault_count; i++) {
             enr_Fault *fault = &o->faults[i];
             if (!fault->number && fault->at <= now)
-                strike(show, fault, &random, nodes);
-            if (fault->until > now - LOOK && fault->until <= now)
-                heal(show, fault);
+                inject(run, fault, &random, nodes);
+            if (fault->until > now - STEP_US && fault->until <= now)
+                heal(run, fault);
         }
-        for (uint32_t i = 0; i < show->death_count; i++)
-            if (!show->deaths[i].noticed || (show->deaths[i].led && !show->deaths[i].followed))
-                look_at(show, &show->deaths[i]);
+        for (uint32_t i = 0; i < run->failure_count; i++)
+            if (!run->failures[i].detected ||
+                (run->failures[i].was_leader && !run->failures[i].replaced))
+                check_recovery(run, &run->failures[i]);
     }
 }
 
-/* A network touches another node's memory with each event, and spends up to a tenth of its time on
-   translating addresses. Huge pages avoid that. malloc does not ask for them, so this does it for a
-   block that malloc then uses again. If any step fails, the run is only slower. */
+/* Consecutive events touch the memory of different nodes, so TLB misses cost up to a tenth of the
+   run time. Huge pages avoid them, but malloc does not request any. This function advises a large
+   block and frees it for malloc to reuse. If a step fails, the run is merely slower. */
 static void prefer_huge_pages(uint64_t nodes)
 {
 #if defined __GLIBC__ && defined MADV_HUGEPAGE
-    enum { NODE_BYTES = 256 << 10, HUGE_PAGE = 2 << 20, FEWEST = 2 * HUGE_PAGE / NODE_BYTES };
-    if (nodes < FEWEST || nodes > SIZE_MAX / NODE_BYTES)
+    enum {
+        NODE_BYTES = 256 << 10,
+        HUGE_PAGE_BYTES = 2 << 20,
+        MIN_NODES = 2 * HUGE_PAGE_BYTES / NODE_BYTES
+    };
+    if (nodes < MIN_NODES || nodes > SIZE_MAX / NODE_BYTES)
         return;
     size_t size = (size_t)nodes * NODE_BYTES;
     void *block;
     if (mallopt(M_MMAP_MAX, 0) && mallopt(M_TRIM_THRESHOLD, -1) &&
-        posix_memalign(&block, HUGE_PAGE, size) == 0) {
+        posix_memalign(&block, HUGE_PAGE_BYTES, size) == 0) {
         (void)madvise(block, size, MADV_HUGEPAGE);
         free(block);
     }
@@ -388,23 +410,23 @@ static void prefer_huge_pages(uint64_t nodes)
 #endif
 }
 
-/* `before` is what the program had used before there was a network. */
-static void tell_cost(const Show *show, const struct rusage *before)
+/* `before` is the process's resource usage before the network was created. */
+static void print_cost(const Simulation *run, const struct rusage *before)
 {
-    const Options *o = &show->options;
+    const Options *o = &run->options;
     struct rusage used;
     if (getrusage(RUSAGE_SELF, &used) != 0)
         return;
     double seconds = (double)used.ru_utime.tv_sec + (double)used.ru_utime.tv_usec * 1e-6;
     double memory = (double)(used.ru_maxrss - before->ru_maxrss);
-    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB a node\n",
+    fprintf(stderr, "%.0f times real time (%.2f s), %.0f KiB per node\n",
             (double)o->seconds / seconds, seconds, memory / (double)o->nodes);
 }
 
 int cmd_sim(int argc, char **argv)
 {
-    Show show = {0};
-    Options *o = &show.options;
+    Simulation run = {0};
+    Options *o = &run.options;
     int code = read_options(argc, argv, o);
     if (code)
         return code;
@@ -412,34 +434,34 @@ int cmd_sim(int argc, char **argv)
         fputs(usage, stdout);
         return ENR_EXIT_OK;
     }
-    sim_Config plan = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
-    plan.seed = o->seed;
-    plan.trade_every = o->trade * SIM_SECOND;
-    plan.link.loss = (uint32_t)o->loss * PERCENT;
-    plan.one_writer = o->one_writer;
-    sim_Listener listener = {&show, on_leader, on_fault};
+    sim_Config config = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
+    config.seed = o->seed;
+    config.trade_every = o->trade * SIM_SECOND;
+    config.link.loss = (uint32_t)o->loss * PERCENT;
+    config.one_writer = o->no_consensus;
+    sim_Listener listener = {&run, on_leader, on_fault};
     struct rusage before = {0};
     char *why;
     (void)getrusage(RUSAGE_SELF, &before);
     prefer_huge_pages(o->nodes);
-    sim_World *world = sim_new(&plan, &listener, &why);
+    sim_World *world = sim_new(&config, &listener, &why);
     uint32_t *nodes = calloc(o->nodes, sizeof *nodes);
-    show.deaths = calloc(o->nodes * o->fault_count + 1, sizeof *show.deaths);
-    if (!world || !nodes || !show.deaths) {
-        code = enr_error("the network could not begin: %s", why ? why : "out of memory");
+    run.failures = calloc(o->nodes * o->fault_count + 1, sizeof *run.failures);
+    if (!world || !nodes || !run.failures) {
+        code = enr_error("cannot create the network: %s", why ? why : "out of memory");
     } else if ((code = check_faults(world, o)) == ENR_EXIT_OK) {
-        show.world = world;
+        run.world = world;
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
                    o->regions, sim_consensus_mode(world), o->seed);
-        live(&show, nodes);
+        simulate(&run, nodes);
         if (o->cost)
-            tell_cost(&show, &before);
-        code = report(&show) ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
+            print_cost(&run, &before);
+        code = report(&run) ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
     }
     free(why);
     free(nodes);
-    free(show.deaths);
+    free(run.failures);
     sim_free(world);
     return code;
 }

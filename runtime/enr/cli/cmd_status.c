@@ -1,7 +1,8 @@
-/* enr status, members, balance, gates and top: questions to the node of this machine. */
+/* enr status, members, balance, gates and top, and the request helpers of all client commands. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
@@ -11,19 +12,19 @@
 static const char usage[] =
     "usage: enr status|members|balance|gates|top [--config FILE] [--json]\n"
     "\n"
-    "Asks the node of this machine, which must run.\n"
+    "Queries the running node on this machine.\n"
     "\n"
     "options:\n"
-    "  -c, --config FILE   enr.toml of the node ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the answer as JSON\n"
-    "  -h, --help          print this\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json          print the node's response as JSON (ignored by top)\n"
+    "  -h, --help          show this help\n"
     "\n"
-    "Exit status: 0; 2: the node did not answer, or the command line is wrong.\n";
+    "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n";
 
 enum { REQUEST_TIMEOUT_S = 60 };
 
-/* Returns the credits of a node according to the books of the node that was asked, or NULL if that
-   node keeps no books. */
+/* Returns the balance of node `name` in the queried node's ledger replica, or NULL if the queried
+   node has no replica or no such account. */
 static const char *credits_of(const JsonValue *status, const char *name)
 {
     const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
@@ -31,7 +32,7 @@ static const char *credits_of(const JsonValue *status, const char *name)
     return credits ? client_string(credits, "amount") : NULL;
 }
 
-/* What the machines behind the gateway are doing, and who waits for them. */
+/* Prints the gateway's providers and queued requests, if the node runs a gateway. */
 static void print_gateway(const JsonValue *status)
 {
     const JsonValue *gateway = client_member(status, "gateway");
@@ -44,7 +45,7 @@ static void print_gateway(const JsonValue *status)
         printf("  %-20s%s\n", client_string(&providers->items[i], "name"),
                client_string(&providers->items[i], "presence"));
     for (uint32_t i = 0; waiting && i < waiting->len; i++)
-        printf("  A request for %s waits. %s\n", client_string(&waiting->items[i], "model"),
+        printf("  A request for %s is queued. %s\n", client_string(&waiting->items[i], "model"),
                client_string(&waiting->items[i], "why"));
 }
 
@@ -57,18 +58,18 @@ static int print_status(const JsonValue *status)
     const char *name = client_string(status, "name"), *credits = credits_of(status, name);
     printf("%s\n", name);
     if (client_is_true(node_status, "leaving"))
-        puts("  It gives its duties to others ('enr drain').");
-    printf("  It %s.\n", client_is_true(status, "leads")   ? "leads its region and keeps the books"
-                         : client_is_true(status, "votes") ? "keeps the books with others"
-                                                           : "follows, and keeps no books");
+        puts("  It is draining ('enr drain').");
+    printf("  It %s.\n", client_is_true(status, "leads")   ? "leads its region and is a voter"
+                         : client_is_true(status, "votes") ? "is a voter"
+                                                           : "is not a voter");
     if (nexus && nexus->kind == JSON_STRING)
-        printf("  The region is led by %.8s, in term %s.\n", nexus->text,
+        printf("  The region's leader is %.8s, in term %s.\n", nexus->text,
                client_string(node_status, "term"));
     else
-        puts("  Nobody leads the region now.");
+        puts("  The region has no leader.");
     if (credits)
         printf("  It has %s credits.\n", credits);
-    printf("  Its log has %s records in %s bytes; %s entries are in the books.\n",
+    printf("  Its log has %s records (%s bytes); %s entries are applied to the ledger.\n",
            client_string(log, "records"), client_string(log, "bytes"),
            client_string(log, "applied"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
@@ -79,22 +80,23 @@ static int print_status(const JsonValue *status)
 
 static bool is_narrow_terminal(void)
 {
-    enum { WIDE = 88 }; /* columns that the table of members needs */
+    enum { MIN_WIDE_COLUMNS = 88 }; /* columns needed for the full member table */
     struct winsize size;
-    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col && size.ws_col < WIDE;
+    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col &&
+           size.ws_col < MIN_WIDE_COLUMNS;
 }
 
-/* A `narrow` table has short names, as the events do, and no addresses. */
+/* A `narrow` table abbreviates names to 8 characters and omits addresses. */
 static void print_member_table(const JsonValue *status, bool narrow)
 {
     const JsonValue *peers = client_array(status, "peers");
-    int letters = narrow ? 8 : 32, address = narrow ? 0 : 24;
-    printf("%-*s  %-10s%-*s%-8s%s\n", letters, "NAME", "STATE", address, narrow ? "" : "ADDRESS",
+    int name_width = narrow ? 8 : 32, address = narrow ? 0 : 24;
+    printf("%-*s  %-10s%-*s%-8s%s\n", name_width, "NAME", "STATE", address, narrow ? "" : "ADDRESS",
            "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *name = client_string(peer, "name"), *credits = credits_of(status, name);
-        printf("%.*s  %-10s%-*s%-8s%s\n", letters, name,
+        printf("%.*s  %-10s%-*s%-8s%s\n", name_width, name,
                client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "standing"),
                address, narrow ? "" : client_string(peer, "address"),
                client_member(peer, "region") ? client_string(peer, "region") : "-",
@@ -112,7 +114,8 @@ static int print_balance(const JsonValue *status)
 {
     const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
     if (!owned || !owned->len)
-        return enr_error("this node keeps no books; ask one that does ('enr status' tells)");
+        return enr_error(
+            "this node has no ledger replica; run the command on a voter (see 'enr status')");
     for (uint32_t i = 0; i < owned->len; i++)
         printf("%-34s%s\n", owned->items[2 * i].text,
                client_string(&owned->items[2 * i + 1], "amount"));
@@ -122,20 +125,21 @@ static int print_balance(const JsonValue *status)
 static int print_gates(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "picture");
-    const JsonValue *shut = client_array(node_status, "shut"),
+    const JsonValue *closed = client_array(node_status, "shut"),
                     *isolated = client_array(node_status, "isolated");
-    for (uint32_t i = 0; i < shut->len; i++)
-        printf("%-34sthis node does not deal with it\n", shut->items[i].text);
+    for (uint32_t i = 0; i < closed->len; i++)
+        printf("%-34sgate closed: this node does not trade with it\n", closed->items[i].text);
     for (uint32_t i = 0; i < isolated->len; i++)
-        printf("%-34sits credits wait in escrow\n", isolated->items[i].text);
-    if (!shut->len && !isolated->len)
+        printf("%-34sisolated: its credits are in escrow\n", isolated->items[i].text);
+    if (!closed->len && !isolated->len)
         puts("All gates are open.");
     return ENR_EXIT_OK;
 }
 
 /* ---- requests ---- */
 
-/* Returns an argument that is a negative number, or NULL. getopt would take it for an option. */
+/* Returns the first argument that is a negative number, or NULL. getopt would misreport such an
+   argument as an unknown option. */
 static const char *find_negative(int argc, char **argv)
 {
     for (int i = 1; i < argc; i++)
@@ -148,6 +152,7 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
                enr_Request *request, int *code)
 {
     char path[NODE_PATH];
+    assert(0 <= min_args && min_args <= max_args);
     const char *negative = max_args ? find_negative(argc, argv) : NULL;
     *request = (enr_Request){0};
     *code = ENR_EXIT_ERROR;
@@ -161,7 +166,7 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
     if (request->arg_count < 0)
         return false;
     if (request->arg_count < min_args || request->arg_count > max_args) {
-        enr_error("'enr %s --help' tells how it is used", argv[0]);
+        enr_error("wrong number of arguments; see 'enr %s --help'", argv[0]);
         return false;
     }
     return node_read_config(path, &request->config);

@@ -1,4 +1,4 @@
-/* enr bid, ask, cancel and market: the market of the region. */
+/* enr bid, ask, cancel and market: trading in the region's resource market. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
@@ -12,80 +12,83 @@ static const char trade_usage[] =
     "usage: enr bid RESOURCE UNITS PRICE [SECONDS] [--config FILE] [--json]\n"
     "       enr ask RESOURCE UNITS PRICE [SECONDS] [--config FILE] [--json]\n"
     "\n"
-    "Buys or sells units of cpu, memory, gpu, storage or bandwidth in the market of the\n"
-    "region, for at most, or at least, PRICE credits each. What does not trade at once waits\n"
-    "for SECONDS (3600, at most 86400). A bid sets its price aside, and costs nothing else.\n"
-    "The seller pays the tax, and a fee of 0.5 to 2.5 % to the nexus.\n"
+    "Places a limit order to buy (bid) or sell (ask) units of cpu, memory, gpu, storage or\n"
+    "bandwidth at PRICE credits per unit or better. Unfilled units stay in the order book for\n"
+    "SECONDS (default: 3600, maximum: 86400). A bid reserves its full price and has no fee. The\n"
+    "seller pays the tax, and a fee of 0.5% to 2.5% to the nexus.\n"
     "\n"
-    "The seller gets the credits at once. The books do not know whether he delivers, so bid\n"
-    "only where you trust everybody who may sell.\n"
+    "The seller is paid immediately, and the ledger does not verify delivery. Bid only if you\n"
+    "trust every possible seller.\n"
     "\n"
     "options:\n"
-    "  -c, --config FILE   enr.toml of the node ($ENR_CONFIG, or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the answer as JSON\n"
-    "  -h, --help          print this\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json          print the node's response as JSON\n"
+    "  -h, --help          show this help\n"
     "\n"
-    "Exit status: 0; 1: the order was refused; 2: the node does not run, or the command line\n"
-    "is wrong; 3: nobody answered in time, so the order may be in the market.\n";
+    "Exit status: 0 on success, 1 if the order was refused, 2 on a usage error or if the node is\n"
+    "not running, 3 on a timeout (the order may have been placed).\n";
 
 static const char *unit_of(const char *count)
 {
     return strcmp(count, "1") ? "units" : "unit";
 }
 
-/* `units` is how many the order was for. */
-static void print_trades(const JsonValue *answer, bool buys, uint64_t units)
+/* Prints the fills of an order for `units` units, and what happened to the unfilled units. */
+static void print_trades(const JsonValue *response, bool buys, uint64_t units)
 {
-    const JsonValue *trades = client_array(answer, "trades");
-    const char *waiting = client_string(answer, "waiting"), *order = client_string(answer, "order");
-    uint64_t further = client_u64(answer, "further_units");
-    uint64_t rest = units - further - client_u64(answer, "waiting");
+    const JsonValue *trades = client_array(response, "trades");
+    const char *open_units = client_string(response, "waiting"),
+               *order = client_string(response, "order");
+    uint64_t unlisted = client_u64(response, "further_units");
+    uint64_t dropped = units - unlisted - client_u64(response, "waiting");
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
         const char *count = client_string(trade, "units");
         printf("%s %.8s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
                client_string(trade, "with"), count, unit_of(count), client_string(trade, "price"));
-        rest -= client_u64(trade, "units");
+        dropped -= client_u64(trade, "units");
     }
-    if (further)
-        printf("%s others: %" PRIu64 " more for %s credits in all.\n",
-               buys ? "Bought from" : "Sold to", further, client_string(answer, "further_price"));
-    if (rest)
-        printf("%" PRIu64 " did not trade, and do not wait: 100 better orders do.\n", rest);
-    if (strcmp(waiting, "0") != 0)
-        printf("%s %s in the market. This withdraws the order:\n\n    enr cancel %s\n", waiting,
-               strcmp(waiting, "1") ? "units wait" : "unit waits", order);
+    if (unlisted)
+        printf("%s others: %" PRIu64 " more for %s credits in total.\n",
+               buys ? "Bought from" : "Sold to", unlisted,
+               client_string(response, "further_price"));
+    if (dropped)
+        printf("%" PRIu64
+               " unfilled units were dropped: the order book already has 100 better orders.\n",
+               dropped);
+    if (strcmp(open_units, "0") != 0)
+        printf("%s %s open in the market. To cancel the order:\n\n    enr cancel %s\n", open_units,
+               strcmp(open_units, "1") ? "units are" : "unit is", order);
 }
 
-/* Reports an order that was not carried out, unless JSON is wanted. Returns the exit status. */
-static int end_failed(const enr_Request *request, const char *end)
+/* Explains why an order failed, unless --json was given. Returns the exit status. */
+static int report_failure(const enr_Request *request, const char *outcome)
 {
-    bool refused = !strcmp(end, "refused");
-    const JsonValue *why = client_member(request->response.json, "why");
+    bool refused = !strcmp(outcome, "refused");
+    const JsonValue *reason = client_member(request->response.json, "why");
     if (!request->json && refused)
         printf("Refused: %s.\n",
-               why ? client_string(request->response.json, "why") : "nobody leads the region");
+               reason ? client_string(request->response.json, "why") : "the region has no leader");
     else if (!request->json)
-        puts("The books did not answer in time. 'enr market' on a node that keeps them tells "
-             "whether they have the order.");
+        puts("The ledger did not respond in time. Run 'enr market' on a voter to check the order.");
     return refused ? ENR_EXIT_VIOLATION : ENR_EXIT_UNKNOWN;
 }
 
-/* Prints the answer as JSON if that is wanted, and why an order was not carried out. Returns
-   whether the caller has to describe the result. *code is the exit status. */
-static bool is_done(const enr_Request *request, int *code)
+/* Handles --json output and failed orders, and updates the exit status in *code. Returns true if
+   the order succeeded and the caller must print the result as text. */
+static bool handle_result(const enr_Request *request, int *code)
 {
-    const char *end = *code ? "" : client_string(request->response.json, "end");
-    bool traded = !strcmp(end, "traded");
+    const char *outcome = *code ? "" : client_string(request->response.json, "end");
+    bool traded = !strcmp(outcome, "traded");
     if (!*code && request->json)
         fputs(request->response.body, stdout);
     if (!*code && !traded)
-        *code = end_failed(request, end);
+        *code = report_failure(request, outcome);
     return traded && !request->json;
 }
 
-/* Whether a word can stand in a URL as it is. The node knows which resources there are. */
-static bool is_word(const char *text)
+/* Whether `text` needs no escaping in a URL. The node validates the resource name itself. */
+static bool is_lowercase(const char *text)
 {
     return text[strspn(text, "abcdefghijklmnopqrstuvwxyz")] == 0;
 }
@@ -99,19 +102,19 @@ static int place_order(int argc, char **argv, bool buys)
     if (!enr_begin(argc, argv, trade_usage, 3, 4, &request, &code))
         return code;
     char **args = argv + optind;
-    bool good = is_word(args[0]) && enr_read_number(args[1], UINT64_MAX, &units) &&
-                enr_read_number(args[2], UINT64_MAX, &price) &&
-                (request.arg_count == 3 || enr_read_number(args[3], UINT64_MAX, &seconds));
+    bool ok = is_lowercase(args[0]) && enr_read_number(args[1], UINT64_MAX, &units) &&
+              enr_read_number(args[2], UINT64_MAX, &price) &&
+              (request.arg_count == 3 || enr_read_number(args[3], UINT64_MAX, &seconds));
     snprintf(path, sizeof path,
              "/v1/%s?resource=%.20s&units=%" PRIu64 "&price=%" PRIu64 "&seconds=%" PRIu64, argv[0],
-             args[0], good ? units : 0, good ? price : 0, seconds);
-    if (good)
+             args[0], ok ? units : 0, ok ? price : 0, seconds);
+    if (ok)
         code = enr_request(&request, "POST", path);
     else
-        code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, and whole numbers "
-                         "of units and credits",
+        code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, followed by "
+                         "integers for the units and the price",
                          argv[0]);
-    if (is_done(&request, &code))
+    if (handle_result(&request, &code))
         print_trades(request.response.json, buys, units);
     client_response_free(&request.response);
     return code;
@@ -132,10 +135,10 @@ int cmd_ask(int argc, char **argv)
 static const char cancel_usage[] =
     "usage: enr cancel ORDER [--config FILE] [--json]\n"
     "\n"
-    "Withdraws an order from the market, and frees the credits that it has set aside.\n"
+    "Cancels a market order and releases the credits reserved for it.\n"
     "\n"
-    "Exit status: 0; 1: there is no such order; 2: the node does not run, or the command line\n"
-    "is wrong; 3: nobody answered in time.\n";
+    "Exit status: 0 on success, 1 if there is no such order, 2 on a usage error or if the node is\n"
+    "not running, 3 on a timeout (the order may have been cancelled).\n";
 
 int cmd_cancel(int argc, char **argv)
 {
@@ -149,10 +152,11 @@ int cmd_cancel(int argc, char **argv)
         snprintf(path, sizeof path, "/v1/recall?order=%" PRIu64, order);
         code = enr_request(&request, "POST", path);
     } else {
-        code = enr_error("'enr cancel' needs the number of an order, which 'enr bid' has printed");
+        code =
+            enr_error("'enr cancel' expects an order number, as printed by 'enr bid' or 'enr ask'");
     }
-    if (is_done(&request, &code))
-        puts("The order is withdrawn.");
+    if (handle_result(&request, &code))
+        puts("The order is cancelled.");
     client_response_free(&request.response);
     return code;
 }
@@ -162,11 +166,11 @@ int cmd_cancel(int argc, char **argv)
 static const char market_usage[] =
     "usage: enr market [--config FILE] [--json]\n"
     "\n"
-    "Shows the market of the region: the orders that wait, the best ones first, and the price\n"
-    "of the latest trade. The node must keep books.\n"
+    "Shows the region's order books, best orders first, and the latest price in each.\n"
+    "The local node must have a ledger replica.\n"
     "\n"
-    "Exit status: 0; 2: the node does not answer or keeps no books, or the command line is\n"
-    "wrong.\n";
+    "Exit status: 0 on success, 2 on a usage error or if the node does not respond or has no\n"
+    "replica.\n";
 
 static const char *amount_of(const JsonValue *order)
 {
@@ -197,7 +201,8 @@ static void print_market(const JsonValue *markets)
         print_orders("ask", client_array(market, "asks"));
     }
     if (!markets->len)
-        puts("Nobody has traded in this region yet. 'enr bid' and 'enr ask' do.");
+        puts(
+            "This region has no orders or trades yet. Place an order with 'enr bid' or 'enr ask'.");
 }
 
 int cmd_market(int argc, char **argv)
@@ -210,7 +215,8 @@ int cmd_market(int argc, char **argv)
     const JsonValue *node_status = code ? NULL : client_member(request.response.json, "picture");
     const JsonValue *credits = client_member(node_status, "credits");
     if (!code && (!credits || credits->kind == JSON_NULL))
-        code = enr_error("this node keeps no books; ask one that does ('enr status' tells)");
+        code = enr_error(
+            "this node has no ledger replica; run the command on a voter (see 'enr status')");
     else if (!code && request.json)
         fputs(request.response.body, stdout);
     else if (!code)

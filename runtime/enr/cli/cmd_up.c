@@ -1,9 +1,10 @@
-/* enr up: runs a small network on this machine, for demonstration. Its nodes are ordinary
-   processes. Their data is in a temporary folder, which is removed at the end. */
+/* enr up: runs a demo cluster on this machine. Each node is an ordinary process, with its data in a
+   temporary directory that is removed on exit. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/identity/setup.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <ftw.h>
 #include <getopt.h>
@@ -17,26 +18,25 @@
 static const char usage[] =
     "usage: enr up [OPTION]...\n"
     "\n"
-    "Starts a small network on this machine, lets its nodes pay each other, and tells what\n"
-    "happens. It ends with Ctrl-C, and leaves nothing behind.\n"
+    "Starts a small cluster on this machine, runs random payments between its nodes and prints\n"
+    "the events. Ctrl-C stops the cluster and removes its data.\n"
     "\n"
     "options:\n"
-    "  -n, --nodes N     how many nodes (5)\n"
-    "  -r, --regions N   how many regions share them; each keeps its own books (1)\n"
-    "  -t, --seconds N   how long (until Ctrl-C)\n"
-    "  -p, --port N      the first port; each node takes two (7950)\n"
-    "      --kill N      kill nodes N times at random moments, and check that no payment that\n"
-    "                    was confirmed is lost\n"
-    "      --balance N   credits of each node at the beginning (100000)\n"
-    "      --idle        let them pay nothing\n"
-    "      --keep        keep the folders of the nodes\n"
-    "  -q, --quiet       only the addresses and the end\n"
-    "  -h, --help        print this\n"
+    "  -n, --nodes N     number of nodes (default: 5)\n"
+    "  -r, --regions N   number of regions, each with its own ledger (default: 1)\n"
+    "  -t, --seconds N   stop after N seconds (default: run until Ctrl-C)\n"
+    "  -p, --port N      first port; each node uses two (default: 7950)\n"
+    "      --kill N      kill a random node N times, then check that no confirmed payment is lost\n"
+    "      --balance N   initial credits of each node (default: 100000)\n"
+    "      --idle        make no payments\n"
+    "      --keep        keep the data directories\n"
+    "  -q, --quiet       print only the addresses and the summary\n"
+    "  -h, --help        show this help\n"
     "\n"
-    "Exit status: 0; 1: --kill found a payment that was lost or made twice; 2: the network\n"
-    "could not start, or the command line is wrong.\n";
+    "Exit status: 0 on success, 1 if --kill found a lost or duplicated payment, 2 on a usage\n"
+    "error or if the cluster cannot start.\n";
 
-enum { PAUSE_MS = 100, START_SECONDS = 10, END_SECONDS = 20 };
+enum { PAUSE_MS = 100, START_TIMEOUT_S = 10, STOP_TIMEOUT_S = 20 };
 
 volatile sig_atomic_t up_interrupted;
 
@@ -60,7 +60,7 @@ static double seconds_since(const struct timespec *start)
     return (double)(now.tv_sec - start->tv_sec) + (double)(now.tv_nsec - start->tv_nsec) / 1e9;
 }
 
-static void pause_for(unsigned ms)
+static void sleep_ms(unsigned ms)
 {
     nanosleep(&(struct timespec){ms / 1000, (long)(ms % 1000) * 1000000}, NULL);
 }
@@ -69,14 +69,15 @@ static void pause_for(unsigned ms)
 
 bool up_write_nodes(up_Network *up)
 {
-    node_Founder founders[UP_NODES];
+    assert(up->count <= UP_MAX_NODES && up->regions >= 1 && up->regions <= up->count);
+    node_Founder founders[UP_MAX_NODES];
     node_Network network = {
         .balance = up->balance, .reserve = up->balance, .founders = founders, .count = up->count};
     for (uint64_t i = 0; i < up->count; i++) {
         up_Process *node = &up->nodes[i];
         node_Identity me;
         char address[40], http[40];
-        if (up->apart) {
+        if (up->use_netns) {
             snprintf(address, sizeof address, "10.77.0.%" PRIu64 ":7946", i + 1);
             snprintf(http, sizeof http, "127.0.0.1:7947");
         } else {
@@ -113,7 +114,7 @@ bool up_fork(up_Process *node)
     if (getppid() != parent || !freopen(journal, "a", stderr))
         _exit(2);
     setvbuf(stderr, NULL, _IOLBF, 0);
-    signal(SIGINT, SIG_IGN); /* Ctrl-C reaches all processes, but the parent ends them */
+    signal(SIGINT, SIG_IGN); /* Ctrl-C signals the whole group; the parent stops the nodes */
     return true;
 }
 
@@ -137,31 +138,31 @@ bool up_start(up_Process *node)
     _exit(2);
 }
 
-void up_end_nodes(up_Network *up)
+void up_stop_nodes(up_Network *up)
 {
     for (uint64_t i = 0; i < up->count; i++)
         if (up->nodes[i].pid > 0) {
             kill(up->nodes[i].pid, SIGTERM);
-            kill(up->nodes[i].pid, SIGCONT); /* it may have been stopped */
+            kill(up->nodes[i].pid, SIGCONT); /* in case it is paused */
         }
     struct timespec start;
     clock_gettime(CLOCK_MONOTONIC, &start);
     for (uint64_t i = 0; i < up->count; i++) {
         pid_t pid = up->nodes[i].pid;
         while (pid > 0 && waitpid(pid, NULL, WNOHANG) == 0) {
-            if (seconds_since(&start) > END_SECONDS)
+            if (seconds_since(&start) > STOP_TIMEOUT_S)
                 kill(pid, SIGKILL);
-            pause_for(10);
+            sleep_ms(10);
         }
     }
 }
 
-static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *place)
+static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *position)
 {
     (void)info;
     (void)kind;
-    (void)place;
-    /* Processes that end now may remove their own files. */
+    (void)position;
+    /* An exiting node may remove its own files concurrently. */
     return remove(path) == 0 || errno == ENOENT ? 0 : -1;
 }
 
@@ -189,7 +190,7 @@ client_Response up_status(const up_Process *node)
     return response;
 }
 
-/* Finds a node that reports itself as leader. Returns NULL if there is not one in each region. */
+/* Returns one of the leaders, or NULL until there are as many leaders as regions. */
 static const up_Process *find_leader(const up_Network *up)
 {
     const up_Process *leader = NULL;
@@ -209,9 +210,9 @@ static void print_events(up_Network *up)
     const JsonValue *events = client_array(status.json, "events");
     for (uint32_t i = 0; i < events->len; i++) {
         uint64_t at = client_u64(&events->items[i], "at");
-        if (at > up->told) {
+        if (at > up->last_event_ms) {
             printf("  %s\n", client_string(&events->items[i], "text"));
-            up->told = at;
+            up->last_event_ms = at;
         }
     }
     fflush(stdout);
@@ -265,14 +266,14 @@ up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, u
     return post_payment(payer, path, "", seconds);
 }
 
-up_Payment up_give(up_Process *payer, const up_Process *payee, uint64_t amount)
+up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount)
 {
     char line[100];
     snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
     return post_payment(payer, "/v1/payments", line, UP_TIMEOUT_S);
 }
 
-static void pay_somebody(up_Network *up)
+static void pay_random_node(up_Network *up)
 {
     uint32_t count = (uint32_t)up->count, payer = randombytes_uniform(count);
     uint32_t payee = (payer + 1 + randombytes_uniform(count - 1)) % count;
@@ -283,18 +284,18 @@ static void pay_somebody(up_Network *up)
         up->unpaid++;
 }
 
-static void live(up_Network *up, const struct timespec *start)
+static void run_workload(up_Network *up, const struct timespec *start)
 {
     double next = 0;
     while (!up_interrupted && (!up->seconds || seconds_since(start) < (double)up->seconds)) {
         if (!up->idle)
-            pay_somebody(up);
-        pause_for(PAUSE_MS);
+            pay_random_node(up);
+        sleep_ms(PAUSE_MS);
         if (up->quiet || seconds_since(start) < next)
             continue;
         next = seconds_since(start) + 5;
         print_events(up);
-        printf("  %" PRIu64 " payments were made.\n", up->paid);
+        printf("  %" PRIu64 " payments so far.\n", up->paid);
         fflush(stdout);
     }
 }
@@ -309,26 +310,26 @@ static int run(up_Network *up)
         return ENR_EXIT_ERROR;
     for (uint64_t i = 0; i < up->count; i++)
         if (!up_start(&up->nodes[i]))
-            return enr_error("a node cannot start: %s", strerror(errno));
-    while (!up_interrupted && !leader && seconds_since(&start) < START_SECONDS) {
-        pause_for(PAUSE_MS);
+            return enr_error("cannot start a node: %s", strerror(errno));
+    while (!up_interrupted && !leader && seconds_since(&start) < START_TIMEOUT_S) {
+        sleep_ms(PAUSE_MS);
         leader = find_leader(up);
     }
     if (up_interrupted)
         return ENR_EXIT_OK;
     if (!leader)
-        return enr_error("no node leads after %d seconds; the journals in their folders tell "
-                         "more",
-                         START_SECONDS);
+        return enr_error("no leader was elected within %d seconds; see the file 'journal' in "
+                         "each node's data directory",
+                         START_TIMEOUT_S);
     node_show_address(&leader->http, http, sizeof http);
     if (up->kills)
         return up_crash_test(up);
-    printf("%" PRIu64 " nodes run, %.1f s after the start. The network's page: http://%s/\n"
-           "Ctrl-C ends it. What they keep is in %s\n",
+    printf("%" PRIu64 " nodes running after %.1f s. Status page: http://%s/\nPress Ctrl-C to "
+           "stop. Data directory: %s\n",
            up->count, seconds_since(&start), http, up->directory);
     fflush(stdout);
-    live(up, &start);
-    printf("%" PRIu64 " payments were made, %" PRIu64 " were not.\n", up->paid, up->unpaid);
+    run_workload(up, &start);
+    printf("%" PRIu64 " payments succeeded, %" PRIu64 " failed.\n", up->paid, up->unpaid);
     return ENR_EXIT_OK;
 }
 
@@ -350,29 +351,29 @@ static int read_options(int argc, char **argv, up_Network *up, bool *keep)
                                           {NULL, 0, NULL, 0}};
     int c;
     while ((c = getopt_long(argc, argv, "n:r:t:p:qh", names, NULL)) != -1) {
-        bool good = true;
+        bool ok = true;
         switch (c) {
-        case 'n': good = enr_read_number(optarg, UP_NODES, &up->count) && up->count > 1; break;
-        case 'r': good = enr_read_number(optarg, UP_NODES, &up->regions) && up->regions; break;
-        case 't': good = enr_read_number(optarg, UINT32_MAX, &up->seconds); break;
-        case 'p': good = enr_read_number(optarg, 65000, &up->port) && up->port; break;
+        case 'n': ok = enr_read_number(optarg, UP_MAX_NODES, &up->count) && up->count > 1; break;
+        case 'r': ok = enr_read_number(optarg, UP_MAX_NODES, &up->regions) && up->regions; break;
+        case 't': ok = enr_read_number(optarg, UINT32_MAX, &up->seconds); break;
+        case 'p': ok = enr_read_number(optarg, 65000, &up->port) && up->port; break;
         case 'q': up->quiet = true; break;
-        case KILL: good = enr_read_number(optarg, 1000000, &up->kills); break;
+        case KILL: ok = enr_read_number(optarg, 1000000, &up->kills); break;
         case KEEP: *keep = true; break;
-        case BALANCE: good = enr_read_number(optarg, UINT64_C(1) << 40, &up->balance); break;
+        case BALANCE: ok = enr_read_number(optarg, UINT64_C(1) << 40, &up->balance); break;
         case IDLE: up->idle = true; break;
         case 'h': fputs(usage, stdout); return -1;
         default: return ENR_EXIT_ERROR;
         }
-        if (!good)
-            return enr_error("'%s' is no whole number, or out of range; 'enr up --help' tells more",
+        if (!ok)
+            return enr_error("'%s' is not an integer in the allowed range; see 'enr up --help'",
                              optarg);
     }
     if (up->regions > up->count)
         return enr_error("there cannot be more regions than nodes");
     if (up->kills && up->regions > 1)
-        return enr_error("--kill compares the books of a single region");
-    return optind < argc ? enr_error("'%s' is no option; 'enr up --help' lists them", argv[optind])
+        return enr_error("--kill supports only one region");
+    return optind < argc ? enr_error("unexpected argument '%s'; see 'enr up --help'", argv[optind])
                          : ENR_EXIT_OK;
 }
 
@@ -394,9 +395,9 @@ int cmd_up(int argc, char **argv)
         code = ENR_EXIT_ERROR;
     } else {
         code = run(up);
-        up_end_nodes(up);
-        if (keep || code != ENR_EXIT_OK) /* the journals tell what went wrong */
-            printf("Their folders stay in %s\n", up->directory);
+        up_stop_nodes(up);
+        if (keep || code != ENR_EXIT_OK) /* keep the logs for diagnosis */
+            printf("Data directories kept in %s\n", up->directory);
         else
             up_remove_directory(up);
     }

@@ -1,4 +1,4 @@
-/* The commands for real nodes. */
+/* Helpers for the commands that run or query a real node. */
 #ifndef ENR_CLI_NODE_COMMANDS_H
 #define ENR_CLI_NODE_COMMANDS_H
 
@@ -22,11 +22,12 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
    response. Otherwise reports the error and returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 
-/* Runs a node, and its gateway if the configuration has one. Returns the exit status. */
+/* Runs a node, and its gateway if one is configured. `record` is the file to record the node's
+   input to, or NULL. Returns the exit status. */
 int enr_run_node(const char *path, const char *record, const log_Logger *logger);
 void enr_default_config(char path[NODE_PATH]);
-/* Reads --config, --help and, unless json is NULL, --json. Returns the number of arguments that
-   follow, -1 if the help was printed, or -2 if an option is wrong, which getopt has reported. */
+/* Parses --config, --help and, unless `json` is NULL, --json. Returns the number of positional
+   arguments, -1 after printing the help, or -2 for an invalid option. */
 int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
                            bool *json);
 

@@ -1,6 +1,6 @@
-/* DOL files of a user. Such a file is compiled together with a specification and loaded as a
-   library: dolc makes it if it has LLVM, otherwise the C compiler does. Its types are the same as
-   in enr, because both are generated from the same specifications. */
+/* Loads user-supplied DOL files. A file is compiled together with one of enr's specifications into
+   a shared library, by dolc if it has LLVM and otherwise by the C compiler. The library's types
+   match those in enr because both are generated from the same specifications. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/runner.h"
 
@@ -10,16 +10,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { PATH_ROOM = 4096 };
+enum { MAX_PATH_BYTES = 4096 };
 
-static const char *setting(const char *name, const char *standard)
+static const char *env_or(const char *name, const char *fallback)
 {
     const char *value = getenv(name);
-    return value && *value ? value : standard;
+    return value && *value ? value : fallback;
 }
 
-/* Runs a shell command. Its arguments are in environment variables, so that they need no
-   quoting. */
+/* Runs a shell command. Arguments are passed in environment variables to avoid quoting. */
 static bool run(const char *command)
 {
     fflush(stdout);
@@ -27,53 +26,53 @@ static bool run(const char *command)
     return status == 0;
 }
 
-static bool compile(const char *path, const char *directory, const enr_Wanted *wanted)
+static bool compile(const char *path, const char *directory, const enr_ModuleSpec *spec)
 {
     if (access(path, R_OK) != 0) {
         enr_error("cannot read %s: %s", path, strerror(errno));
         return false;
     }
     if (setenv("ENR_FILE", path, 1) || setenv("ENR_OUT", directory, 1) ||
-        setenv("ENR_BESIDE", wanted->specification, 1) || setenv("ENR_NAME", wanted->name, 1) ||
-        setenv("ENR_SPECS", setting("ENR_SPECS", ENR_DATADIR "/specs"), 1) ||
-        setenv("ENR_INCLUDE", setting("ENR_INCLUDE", ENR_INCLUDEDIR), 1))
+        setenv("ENR_BESIDE", spec->specification, 1) || setenv("ENR_NAME", spec->name, 1) ||
+        setenv("ENR_SPECS", env_or("ENR_SPECS", ENR_DATADIR "/specs"), 1) ||
+        setenv("ENR_INCLUDE", env_or("ENR_INCLUDE", ENR_INCLUDEDIR), 1))
         return enr_error("out of memory") == ENR_EXIT_OK;
-    /* If this fails, nothing is printed: the C compiler may succeed, or the next call of dolc tells
-       the reason. */
+    /* Errors of the native build are suppressed: either the fallback through C succeeds, or it
+       reports the same errors. */
     if (run("dolc compile \"$ENR_SPECS/$ENR_BESIDE\" \"$ENR_FILE\" -I \"$ENR_SPECS\" -O1 "
             "--target native --single-file -e \"$ENR_NAME\" -o \"$ENR_OUT/user.so\" "
-            "2>\"$ENR_OUT/said\" && cat \"$ENR_OUT/said\" >&2"))
+            "2>\"$ENR_OUT/stderr\" && cat \"$ENR_OUT/stderr\" >&2"))
         return true;
     if (!run("dolc compile \"$ENR_SPECS/$ENR_BESIDE\" \"$ENR_FILE\" -I \"$ENR_SPECS\" "
              "--target c --single-file -e \"$ENR_NAME\" -o \"$ENR_OUT\"")) {
-        enr_error("%s does not contain '%s'", path, wanted->declaration);
+        enr_error("%s does not contain '%s'", path, spec->declaration);
         return false;
     }
-    /* The name of the generated file is that of one of the modules, so it is searched for. */
+    /* The generated C file is named after one of the modules, so locate it with find. */
     if (!run("find \"$ENR_OUT\" -name '*.c' -exec ${CC:-cc} -std=c11 -O1 -w -fPIC -shared "
              "-ffp-contract=off -I\"$ENR_OUT\" -I\"$ENR_INCLUDE\" "
              "-o \"$ENR_OUT/user.so\" {} +")) {
-        enr_error("the C compiler could not compile %s; without LLVM, a file of your own "
-                  "needs one",
-                  path);
+        enr_error(
+            "cannot compile %s: a working C compiler is required when dolc is built without LLVM",
+            path);
         return false;
     }
     return true;
 }
 
-/* Finds the functions and types of the library. Returns false if one is missing. */
-static bool find(void *library, trial_Judge *judge)
+/* Resolves the checker's functions and types in the library. Returns false if any is missing. */
+static bool resolve_symbols(void *library, scenario_Checker *checker)
 {
     struct {
         const char *name;
         void *to;
-    } symbols[] = {{"chaos_runner_ScenarioRun_type", &judge->type},
-                   {"chaos_checker_Finding_type", &judge->finding},
-                   {"chaos_runner_ScenarioRun_with", &judge->with},
-                   {"chaos_runner_ScenarioRun_step", &judge->step},
-                   {"chaos_runner_ScenarioRun_sights", &judge->sights},
-                   {"chaos_runner_ScenarioRun_findings", &judge->findings},
-                   {"expressions_e1", &judge->scenarios}};
+    } symbols[] = {{"chaos_runner_ScenarioRun_type", &checker->type},
+                   {"chaos_checker_Finding_type", &checker->finding},
+                   {"chaos_runner_ScenarioRun_with", &checker->with},
+                   {"chaos_runner_ScenarioRun_step", &checker->step},
+                   {"chaos_runner_ScenarioRun_sights", &checker->expectations},
+                   {"chaos_runner_ScenarioRun_findings", &checker->findings},
+                   {"expressions_e1", &checker->scenarios}};
     for (size_t i = 0; i < DOL_COUNT(symbols); i++) {
         void *symbol = dlsym(library, symbols[i].name);
         if (!symbol)
@@ -83,32 +82,32 @@ static bool find(void *library, trial_Judge *judge)
     return true;
 }
 
-void *enr_load(const char *path, const enr_Wanted *wanted)
+void *enr_load(const char *path, const enr_ModuleSpec *spec)
 {
-    char directory[PATH_ROOM], file[PATH_ROOM + 20];
+    char directory[MAX_PATH_BYTES], file[MAX_PATH_BYTES + 20];
     void *library = NULL;
-    snprintf(directory, sizeof directory, "%s/enr-XXXXXX", setting("TMPDIR", "/tmp"));
+    snprintf(directory, sizeof directory, "%s/enr-XXXXXX", env_or("TMPDIR", "/tmp"));
     if (!mkdtemp(directory)) {
-        enr_error("cannot make %s: %s", directory, strerror(errno));
+        enr_error("cannot create %s: %s", directory, strerror(errno));
         return NULL;
     }
-    if (compile(path, directory, wanted)) {
+    if (compile(path, directory, spec)) {
         snprintf(file, sizeof file, "%s/user.so", directory);
         library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
         if (!library)
-            enr_error("cannot load what %s was compiled to: %s", path, dlerror());
+            enr_error("cannot load the library compiled from %s: %s", path, dlerror());
     }
     run("rm -rf \"$ENR_OUT\"");
     return library;
 }
 
-bool trial_load(const char *path, trial_Judge *judge)
+bool scenario_load(const char *path, scenario_Checker *checker)
 {
-    static const enr_Wanted wanted = {"chaos/runner.dol", "SCENARIOS",
-                                      "const SCENARIOS: List<ChaosScenario>"};
-    void *library = enr_load(path, &wanted);
-    bool good = library && find(library, judge);
-    if (library && !good)
-        enr_error("the scenarios of %s are not complete: %s", path, dlerror());
-    return good;
+    static const enr_ModuleSpec spec = {"chaos/runner.dol", "SCENARIOS",
+                                        "const SCENARIOS: List<ChaosScenario>"};
+    void *library = enr_load(path, &spec);
+    bool ok = library && resolve_symbols(library, checker);
+    if (library && !ok)
+        enr_error("the library compiled from %s lacks a symbol: %s", path, dlerror());
+    return ok;
 }

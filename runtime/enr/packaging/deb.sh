@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes a Debian package of enr: the program, its manual, a service for systemd, and the files for
-# Prometheus and Grafana. Needs dpkg-dev. Prints the name of the package.
+# Builds a Debian package with enr, its manual page, a systemd unit, Prometheus alerts and a Grafana
+# dashboard. Requires dpkg-dev. Prints the path of the package.
 # usage: deb.sh BUILDDIR SRCDIR VERSION
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd) version=$3
@@ -20,7 +20,7 @@ install -D -m 644 "$src/LICENSE-MIT" "$doc/copyright"
 install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/how-to/operations.md" \
     "$src/docs/operations/alerts.yml" "$src/docs/operations/dashboard.json" "$doc"
 
-# dpkg-shlibdeps finds the packages of the libraries. It needs a debian/control file.
+# dpkg-shlibdeps derives the dependencies from the linked libraries. It requires a debian/control file.
 mkdir "$work/debian" "$root/DEBIAN"
 printf 'Source: enr\n\nPackage: enr\nArchitecture: any\n' >"$work/debian/control"
 depends=$(cd "$work" && dpkg-shlibdeps -O root/usr/bin/enr 2>/dev/null |
@@ -34,10 +34,10 @@ Depends: $depends, adduser
 Section: net
 Priority: optional
 Installed-Size: $(du -ks "$root/usr" | cut -f 1)
-Description: network whose nodes keep common books and pay each other for work
- Each node is a process. Some of them keep the books together: a payment is
- confirmed when most of these have written it to their disks. 'enr up' starts a
- small network on this machine.
+Description: cluster daemon with a replicated credit ledger
+ Nodes of an ENR network pay each other for work in credits. A payment commits
+ when a majority of voters has written it to disk. 'enr up' starts a demo
+ cluster on the local machine.
 END
 cat >"$root/DEBIAN/postinst" <<'END'
 #!/bin/sh
@@ -47,7 +47,7 @@ if [ "$1" = configure ]; then
     chmod 700 /var/lib/enr
     if [ -d /run/systemd/system ]; then
         systemctl daemon-reload
-        # A node that runs continues with the new version.
+        # Restart a running node so that it uses the new version.
         systemctl try-restart enr.service
     fi
 fi

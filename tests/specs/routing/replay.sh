@@ -30,5 +30,5 @@ enr route --replay "$scratch/broken" >"$scratch/out" 2>&1
 verdict "a broken record is refused with its line" $?
 echo 'module other' >"$scratch/other.dol"
 enr route --replay "$record" --with "$scratch/other.dol" >"$scratch/out" 2>&1
-[ $? = 2 ] && grep -q "does not contain 'fun rule(question: Question) -> Decision'" "$scratch/out"
+[ $? = 2 ] && grep -q "does not contain 'fun rule(input: RoutingInput) -> Decision'" "$scratch/out"
 verdict "a file without a rule is refused" $?

@@ -13,13 +13,13 @@ else
     cat "$scratch/table"
     echo "not ok every scenario passes with one writer for each region"
 fi
-# This scenario has the most kinds of faults. Its second run must not depend on the first.
+# Scenario 8 has the widest range of faults. A run must not depend on earlier runs in its process.
 state=$(enr chaos 8 --seed 2 | sed -n '$s/.*state //p')
 enr chaos 8 --seeds 2 --jobs 1 --json "$scratch/both" >/dev/null
 if [ -n "$state" ] && grep -q "\"$state\"" "$scratch/both"; then
-    echo "ok a run is repeated from its seed"
+    echo "ok a run is reproducible from its seed"
 else
-    echo "not ok a run is repeated from its seed"
+    echo "not ok a run is reproducible from its seed"
 fi
 command -v python3 >/dev/null || exit 0
 if python3 - "$scratch/json" "$scratch/xml" <<'END'

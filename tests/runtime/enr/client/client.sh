@@ -1,14 +1,14 @@
 # RUN
 # WAITS
-# The client for programs in C, with the leader of a small network.
+# Tests libenr against the leader of a three-node cluster.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
-(cd "$builddir" && ./libtool --silent --tag=CC --mode=link ${CC:-cc} -std=c11 -Wall -Wextra -Werror \
-    -I"$srcdir/runtime/enr/client" "$srcdir/tests/runtime/enr/client/client.c" libenr.la \
-    -o "$scratch/client") || exit 1
+(cd "$builddir" && ./libtool --silent --tag=CC --mode=link ${CC:-cc} \
+    -std=c11 -Wall -Wextra -Werror -I"$srcdir/runtime/enr/client" \
+    "$srcdir/tests/runtime/enr/client/client.c" libenr.la -o "$scratch/client") || exit 1
 if [ -f "$builddir/.libs/libenr.so" ]; then
     if nm -D --defined-only "$builddir/.libs/libenr.so" | grep -v ' enr_'; then
         echo "not ok libenr exports only enr_* symbols"
@@ -20,20 +20,21 @@ enr up --nodes 3 --port $port --seconds 60 --idle --quiet >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT
 for _ in $(seq 100); do
-    grep -q 'What they keep' "$scratch/out" && break
+    grep -q 'Data directory:' "$scratch/out" && break
     sleep 0.1
 done
 leader=$(sed -n 's|.*http://127.0.0.1:\([0-9]*\)/.*|\1|p' "$scratch/out" | head -n 1)
-folder=$(sed -n 's/.*What they keep is in //p' "$scratch/out")
+data=$(sed -n 's/.*Data directory: //p' "$scratch/out")
 # All nodes must know each other before one can buy from another.
 for _ in $(seq 50); do
-    [ "$(enr members --config "$folder/node1/enr.toml" | grep -c Alive)" = 3 ] && break
+    [ "$(enr members --config "$data/node1/enr.toml" | grep -c Alive)" = 3 ] && break
     sleep 0.1
 done
-"$scratch/client" "$leader" "$folder/node$(((leader - port - 1) / 2 + 1))/api.token"
-heard=0
+"$scratch/client" "$leader" "$data/node$(((leader - port - 1) / 2 + 1))/api.token"
+received=0
 for i in 1 2 3; do
-    enr status --json --config "$folder/node$i/enr.toml" | grep -q '"data": "6100622263"' &&
-        heard=$((heard + 1))
+    enr status --json --config "$data/node$i/enr.toml" | grep -q '"data": "6100622263"' &&
+        received=$((received + 1))
 done
-if [ $heard = 3 ]; then echo "ok all nodes have the news"; else echo "not ok all nodes have the news"; fi
+[ $received = 3 ] || printf 'not '
+echo "ok all nodes received the broadcast"

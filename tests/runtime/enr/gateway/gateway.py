@@ -318,11 +318,11 @@ def decisions_are_recorded_and_signed(gateway, _):
     assert record["decision"]["provider"] == 0 and record["question"]["request"]["model"] == "m"
     route = ["enr", "route", "--replay", path]
     good = subprocess.run(route, capture_output=True, text=True, check=True)
-    assert good.stdout.endswith("1 decisions have a good signature, 0 a wrong one.\n")
+    assert good.stdout.endswith("1 signatures are valid, 0 invalid.\n")
     with open(path, "w", encoding="utf-8") as file:
         file.write(line.replace('"tokens":', '"tokens":1'))
     forged = subprocess.run(route, capture_output=True, text=True, check=False)
-    assert forged.returncode == 1 and "line 1: the signature does not belong" in forged.stdout
+    assert forged.returncode == 1 and "line 1: the signature does not match" in forged.stdout
 
 
 @setting(("slow", stub.slow(20), {}), ("fine", stub.fine, {"toml": ["rank = 1"]}),

@@ -32,7 +32,7 @@ pays() { # payer, payee: within 20 s
 }
 
 enr up --nodes 4 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 echo +0 >"$scratch/offset"
 for i in 1 2 3; do
     LD_PRELOAD=$library FAKETIME_TIMESTAMP_FILE=$scratch/offset FAKETIME_NO_CACHE=1 \

@@ -9,7 +9,7 @@ TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 2 --port $port --balance 1000000000 --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 nodes=
 for i in 1 2; do
     sed -i 's/^history_mb = .*/history_mb = 10/' "$folder/node$i/enr.toml"

@@ -10,7 +10,7 @@ port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
 enr up --nodes 2 --port $port --seconds 2 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 sed -i "s/\"127.0.0.1:$port\"/\"127.0.0.1:$((port + 4))\"/" "$folder/node1/enr.toml"
 sed -i "s/\"127.0.0.1:$((port + 2))\"/\"127.0.0.1:$((port + 5))\"/" "$folder/node2/enr.toml"
 run() { # node

@@ -28,7 +28,7 @@ until_says() { # folder, words: the status of the node has them within 40 s
 
 # Nodes with keys, but without books.
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 rm -f "$folder"/node*/ledger.* "$folder"/node*/journal
 for i in 1 2 3; do : >"$folder/node$i/founding"; done
 mv "$folder" "$scratch/direct"

@@ -33,13 +33,13 @@ until_says() { # folder, words: the status of the node has them within 40 s
 # KILLS=1000 runs a longer test.
 enr up --nodes 3 --port $port --kill "${KILLS:-4}" >"$scratch/out" 2>&1
 verdict "nodes are killed, and no confirmed payment is lost" $?
-grep -q 'Nothing that was confirmed is lost' "$scratch/out" ||
+grep -q 'No confirmed payment was lost' "$scratch/out" ||
     tail -n 20 "$scratch/out" "$scratch"/enr-up-*/node*/journal
 
 # --- damage
 enr up --nodes 3 --port $port --seconds 4 --quiet --keep >"$scratch/out" 2>&1
 verdict "a small network runs" $?
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 flip() { # file: one bit in its middle
     python3 -c 'import sys
 with open(sys.argv[1], "r+b") as file:
@@ -106,7 +106,7 @@ done
 follower=$((leader % 3 + 1))
 third=$((follower % 3 + 1))
 enr bid gpu 4 10 --config "$folder/node$follower/enr.toml" >"$scratch/out"
-grep -q '^4 units wait in the market' "$scratch/out"
+grep -q '^4 units are open in the market' "$scratch/out"
 verdict "a bid waits in the market" $?
 old=$(enr status --config "$folder/node$leader/enr.toml" | head -n 1)
 # shellcheck disable=SC2086
@@ -262,7 +262,7 @@ enr backup "$scratch/backup" --config "$first/enr.toml" >"$scratch/out"
 [ $? = 0 ] && enr log verify --config "$scratch/backup/enr.toml" >/dev/null
 verdict "a running node is copied" $?
 enr restore "$scratch/backup" --config "$first/enr.toml" >"$scratch/out" 2>&1
-[ $? = 2 ] && grep -q 'not alone' "$scratch/out"
+[ $? = 2 ] && grep -q 'this node has peers' "$scratch/out"
 verdict "a node with others gets its books from them" $?
 stop
 enr replay "$second/record" >"$scratch/out"

@@ -146,7 +146,7 @@ sed -i 's/10.0.0.2/10.0.0.4/' "$scratch/thief/enr.toml"
 on 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
 sleep 3
 on 4 "enr pay $BUYER 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1
-[ $? != 0 ] && on 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'Nobody leads'
+[ $? != 0 ] && on 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'has no leader'
 verdict "nobody can pay with the old key" $?
 halt 4
 NODE=$(on 3 'enr status' | head -n 1)
@@ -166,7 +166,7 @@ rm -r "$scratch/home4/.enr"
 on 4 'enr init' >/dev/null
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
 until_says 4 '"leads": true'
-check 4 'enr backup FOLDER' 'has the node'
+check 4 'enr backup FOLDER' 'Backed up the node'
 halt 4
 check 4 'enr replay FILE' 'as it was'
 printf x | dd of="$scratch/home4/.enr/ledger.wal" bs=1 seek=60 conv=notrunc 2>/dev/null

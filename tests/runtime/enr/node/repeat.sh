@@ -9,7 +9,7 @@ TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Their folders stay in //p' "$scratch/out")
+folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 python3 - "$folder" $port <<'P'
 import http.client, json, os, random, signal, subprocess, sys, threading, time
 folder, port = sys.argv[1], int(sys.argv[2])

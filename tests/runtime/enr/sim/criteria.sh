@@ -1,5 +1,5 @@
 # RUN
-# Tests the 18 criteria of success, except those that depend on the speed of this machine.
+# Tests the 18 success criteria, except those that depend on the speed of this machine.
 set -u
 enr criteria --json >"$scratch/json"
 code=$?
@@ -15,14 +15,14 @@ def verdict(name, good):
     print("ok" if good else "not ok", name)
 
 verdict("there are 18 criteria", len(found) == 18)
-verdict("a bound that is missed is told by the exit status", int(sys.argv[2]) == bool(missed))
+verdict("the exit status reports a missed bound", int(sys.argv[2]) == bool(missed))
 verdict("host functions are not built yet",
         [c["verdict"] for c in found if "WebAssembly" in c["criterion"]] == ["not built"])
 for c in found:
     if "at_most" in c or "at_least" in c:
         value = c["measured"]
         good = value is not None and c.get("at_least", 0) <= value <= c.get("at_most", value)
-        verdict("the verdict fits the value: " + c["criterion"], good == (c["verdict"] != "missed"))
+        verdict("the verdict matches the value: " + c["criterion"], good == (c["verdict"] != "missed"))
         if c["unit"] not in ("ms", "/s"):
             verdict(c["criterion"], good)
 END

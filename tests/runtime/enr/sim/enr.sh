@@ -1,9 +1,9 @@
 # RUN
 # LONG
-# Tests the command line of enr. A run must be the same in every process, with every optimisation
-# level of the node.
+# Tests the command line of enr, and that a simulation is identical across processes and
+# optimisation levels.
 set -u
-verdict() { # name, whether it is so
+verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
 
@@ -11,16 +11,18 @@ run() {
     "$1" sim --seconds 60 --kill nexus@20 --partition 50%@30+10 --seed 7 2>"$scratch/faults"
 }
 run enr >"$scratch/first"
-verdict "a network lives and keeps its credits" $?
+verdict "a simulation conserves credits" $?
 tail -n 1 "$scratch/first" | grep -q '^state     [0-9a-f]\{16\}$'
 verdict "the run ends with its state" $?
 grep -q 'follow' "$scratch/first"
 verdict "a nexus is replaced" $?
 run enr | cmp -s - "$scratch/first"
-verdict "a fresh process gives the same run" $?
-enr sim --seconds 20 --kill n03@0+4 --corrupt-log nexus@8+2 --partition-in n05@12+3 >"$scratch/more" &&
-    [ "$(grep -cE 'is killed|starts again|are damaged|n05 is unable to hear' "$scratch/more")" = 6 ]
-verdict "faults at second 0, restarts, damaged logs and one-way cuts" $?
+verdict "a fresh process produces the same run" $?
+enr sim --seconds 20 --kill n03@0+4 --corrupt-log nexus@8+2 --partition-in n05@12+3 \
+    >"$scratch/more" &&
+    [ "$(grep -cE 'is killed|restarts|logs corrupted|n05 is unable to receive' \
+        "$scratch/more")" = 6 ]
+verdict "faults at second 0, restarts, damaged logs and one-way partitions" $?
 
 # The same node, compiled with another optimisation level.
 flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"
@@ -41,37 +43,37 @@ for level in $levels; do
     ${CC:-cc} $flags $level -o "$scratch/enr$level" "$builddir/enr.gen/node/node.c" $others \
         $engine $libs "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
         run "$scratch/enr$level" | cmp -s - "$scratch/first"
-    verdict "the node compiled with $level gives the same run" $?
+    verdict "the node compiled with $level produces the same run" $?
 done
 
 # Expects an error message and exit status 2 for a wrong command line.
-refused() { # words of the message, arguments...
-    words=$1
+refused() { # expected message, arguments...
+    pattern=$1
     label=$(basename "$(eval "printf '%s' \"\${$#}\"")")
     shift
     enr "$@" >"$scratch/out" 2>"$scratch/err"
     code=$?
-    [ "$code" = 2 ] && [ ! -s "$scratch/out" ] && grep -q "$words" "$scratch/err"
-    verdict "refused: $words ($label)" $?
+    [ "$code" = 2 ] && [ ! -s "$scratch/out" ] && grep -q "$pattern" "$scratch/err"
+    verdict "refused: $pattern ($label)" $?
 }
 refused 'usage: enr'
 refused "unknown command 'simulate'" simulate
 refused "use 'enr cancel'" recall
 refused "use '--partition'" sim --part 50%@5+1
-refused 'whole number' sim --nodes many
+refused 'must be an integer' sim --nodes many
 refused 'too few for 9 regions' sim --nodes 10 --regions 9
-refused "'--kill nexus' is no fault" sim --kill nexus
+refused "invalid fault '--kill nexus'" sim --kill nexus
 refused 'such as n07@60+10' sim --pause n07@60
-refused "'n99' means no nodes of this network; give a name from n00 to n23" sim --kill n99@5
-refused "'3x' means no nodes" sim --pause 3x@5+1
-refused "'101%' means no nodes" sim --partition 101%@5+1
-refused "'1%' means no nodes" sim --kill 1%@5
-refused "'25' means no nodes" sim --kill 25@5
-refused "the name of no scenario" chaos nothing
+refused "'n99' matches no nodes; expected a name from n00 to n23" sim --kill n99@5
+refused "'3x' matches no nodes" sim --pause 3x@5+1
+refused "'101%' matches no nodes" sim --partition 101%@5+1
+refused "'1%' matches no nodes" sim --kill 1%@5
+refused "'25' matches no nodes" sim --kill 25@5
+refused "matches no scenario" chaos nothing
 refused "more than one scenario" chaos failure
-refused 'seeds is a whole number from 1 to 1000000' chaos --seeds 0
+refused 'seeds must be an integer from 1 to 1000000' chaos --seeds 0
 
-# Scenarios that a user has written.
+# User-defined scenarios.
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 enr chaos --seeds 2 "$srcdir/docs/examples/chaos/deaths.dol" >"$scratch/own" 2>&1 &&
     grep -q '^Two Deaths: 2 of 2 runs passed$' "$scratch/own"
@@ -79,7 +81,7 @@ verdict "scenarios of a file" $?
 if [ -n "$engine" ]; then # without consensus groups, nodes have no logs
     enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
         grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
-    verdict "a scenario with a damaged log and one-way cuts" $?
+    verdict "a scenario with a damaged log and one-way partitions" $?
 fi
 sed 's/"out"/"sideways"/' "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/returns.dol"
 refused 'parameters_are_valid' chaos "$scratch/returns.dol"
@@ -91,7 +93,8 @@ refused 'does not contain .const SCENARIOS' chaos "$scratch/empty.dol"
 plain=$(sed 's/\\-/-/g' "$srcdir/docs/man/enr.1")
 for command in sim chaos criteria; do
     missing=
-    for option in $(enr "$command" --help | grep -oE '^  .*' | cut -c1-24 | grep -oE -- '--[a-z-]+'); do
+    for option in $(enr "$command" --help | grep -oE '^  .*' | cut -c1-24 |
+        grep -oE -- '--[a-z-]+'); do
         printf '%s\n' "$plain" | grep -qE -- "^\.B.*$option( |\"|$)" || missing="$missing $option"
     done
     [ -z "$missing" ] || echo "missing:$missing"
@@ -102,4 +105,4 @@ done
 enr chaos --list | grep -q '^1  Nexus Node Failure (600 s)$'
 verdict "the scenarios are listed" $?
 enr sim --seconds 1 >/dev/full 2>"$scratch/err"
-verdict "a full disk is told" $(($? != 2))
+verdict "a full disk is reported" $(($? != 2))

@@ -28,10 +28,10 @@ kill_nexus() { # nodes, second of the death, seeds, limit for suspicion in s
         enr sim --nodes "$1" --seconds $(($2 + 12)) --kill "nexus@$2" --seed "$seed" \
             >>"$scratch/runs" || echo "a run failed" >>"$scratch/runs"
     done
-    missed=$(slowest 'is missed by all' "$scratch/runs")
+    missed=$(slowest 'is suspected by all' "$scratch/runs")
     followed=$(slowest 'nodes follow' "$scratch/runs")
     echo "# $1 nodes: suspected after $missed s, replaced after $followed s ($3 runs)"
-    [ "$(grep -c 'is missed by all' "$scratch/runs")" = "$3" ] &&
+    [ "$(grep -c 'is suspected by all' "$scratch/runs")" = "$3" ] &&
         [ "$(grep -c 'nodes follow' "$scratch/runs")" = "$3" ] &&
         awk "BEGIN { exit !($missed <= $4 && $followed <= 8) }"
     verdict "a silent nexus among $1 nodes is noticed in time" $?
