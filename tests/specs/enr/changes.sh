@@ -1,5 +1,5 @@
 # RUN
-# Mutation test: the DOL tests in this directory, together with the rows of its tables, must kill at
+# Mutation test: the DOL tests and tables of this directory, and ../ledger/exchange.dol, must kill at
 # least 95% of 500 mutants, which are sampled with a fixed seed.
 set -u
 . "$srcdir/tests/harness/enr.inc"
@@ -29,7 +29,8 @@ open(sys.argv[1], 'w').write('\n'.join(lines))
 PY
 
 dolc test --written --host tests/specs/enr/hosted.json --mutate 500 $(printf -- '--change %s ' $files) \
-    -I specs $files tests/specs/enr/*.dol "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
+    -I specs $files tests/specs/enr/*.dol tests/specs/ledger/exchange.dol "$scratch/table.dol" \
+    >"$scratch/out" 2>"$scratch/err"
 [ $? -eq 0 ] && echo "ok all tests pass" || echo "not ok a test fails"
 
 python3 - "$scratch/out" "$scratch/err" <<'PY'
