@@ -1,6 +1,6 @@
-/* A running node, with input from a program on its machine and from another member of its network.
-   Even first byte: an HTTP request, whose path the second byte chooses and whose body is the rest.
-   Odd: a message on the stream of a dishonest member, such as those of services.c. */
+/* Fuzzes a running node. If the first byte is even, the input is an HTTP request from a local
+   client: the second byte selects the path, and the rest is the body. If it is odd, the input is a
+   stream message from a Byzantine member. */
 #include "fuzz.h"
 
 #include "enr/node/node.h"
@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 enum {
-    TIMEOUT = 30,             /* s */
-    WHOLE = 200,              /* a path from here on: the whole request is made of the input */
-    QUESTION = 16 + NODE_NAME /* see buy.c */
+    TIMEOUT_S = 30,    /* s */
+    RAW_REQUEST = 200, /* selectors from here on send the input as the raw request */
+    PRICE_REQUEST_BYTES = 16 + NODE_NAME /* size of a price request */
 };
 
 typedef struct Live {
@@ -25,7 +25,7 @@ typedef struct Live {
     node_Identity host, guest;
     uint8_t record[1 + NODE_RECORD]; /* the message that introduces the guest */
     uv_loop_t loop;
-    uv_timer_t timer; /* ends the program if the node does not answer */
+    uv_timer_t timer; /* aborts if the node does not respond */
     node_Listener listener;
     node_Stream *stream; /* to the node, or NULL */
     uint64_t asked, answered;
@@ -77,7 +77,7 @@ static void found_network(Live *live)
     expect(pthread_create(&thread, NULL, run_node, live->config) == 0, "a thread");
 }
 
-/* Admits the guest as an invited machine, and makes its record. */
+/* Admits the guest as if it had been invited, and signs its record. */
 static void invite_guest(Live *live)
 {
     char path[100];
@@ -104,12 +104,12 @@ static void invite_guest(Live *live)
     node_bytes_free(&text);
 }
 
-/* ---- a program ---- */
+/* ---- a local client ---- */
 
 static int call(const Live *live)
 {
     int node = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    struct timeval wait = {TIMEOUT, 0};
+    struct timeval wait = {TIMEOUT_S, 0};
     setsockopt(node, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
     if (connect(node, (const struct sockaddr *)&live->http, sizeof live->http) == 0)
         return node;
@@ -134,12 +134,12 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
                        "Content-Length: %zu\r\n\r\n",
                        paths[path % DOL_COUNT(paths)], live->port + 1, live->token, size);
     ssize_t n = 0;
-    /* Sometimes the head is made of the input, too. Then there may be no answer. */
-    if (path < WHOLE)
+    /* A raw request may be incomplete, in which case there is no response. */
+    if (path < RAW_REQUEST)
         expect(send(node, head, (size_t)len, MSG_NOSIGNAL) == len, "a request");
     (void)!send(node, body, size, MSG_NOSIGNAL);
-    /* The timer of libFuzzer interrupts a call that waits. */
-    while (path < WHOLE && (n = TEMP_FAILURE_RETRY(recv(node, answer, sizeof answer, 0))) > 0)
+    /* libFuzzer's timer signal interrupts blocking calls. */
+    while (path < RAW_REQUEST && (n = TEMP_FAILURE_RETRY(recv(node, answer, sizeof answer, 0))) > 0)
         ;
     expect(n == 0 || errno == ECONNRESET, "the node does not answer a program");
     close(node);
@@ -175,11 +175,11 @@ static void on_silence(uv_timer_t *timer)
     expect(false, "the node does not answer a member");
 }
 
-/* Messages are answered in their order, so the answer to a question shows that the node has
-   processed the message before it. */
-static void tell(Live *live, const uint8_t *data, size_t size)
+/* Sends a message followed by a price request. Messages are processed in order, so the price
+   response proves that the message was processed. */
+static void send_message(Live *live, const uint8_t *data, size_t size)
 {
-    uint8_t question[1 + QUESTION] = {NODE_PRICE};
+    uint8_t question[1 + PRICE_REQUEST_BYTES] = {NODE_PRICE};
     if (!live->stream) {
         live->stream = node_stream_connect(&live->listener, &live->address);
         expect(live->stream && node_stream_send(live->stream, live->record, sizeof live->record),
@@ -189,7 +189,7 @@ static void tell(Live *live, const uint8_t *data, size_t size)
     node_stream_send(live->stream, data, size);
     node_stream_send(live->stream, question, sizeof question);
     uv_update_time(&live->loop);
-    uv_timer_start(&live->timer, on_silence, TIMEOUT * 1000, 0);
+    uv_timer_start(&live->timer, on_silence, TIMEOUT_S * 1000, 0);
     while (live->stream && live->answered != live->asked)
         uv_run(&live->loop, UV_RUN_ONCE);
     uv_timer_stop(&live->timer);
@@ -204,7 +204,7 @@ static void begin(Live *live)
     live->port = 27000 + (unsigned)getpid() % 2500 * 2;
     atexit(remove_directory);
     found_network(live);
-    for (int i = 0; node < 0 && i < TIMEOUT * 10; i++) {
+    for (int i = 0; node < 0 && i < TIMEOUT_S * 10; i++) {
         usleep(100000);
         node = call(live);
     }
@@ -226,7 +226,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!live.port)
         begin(&live);
     if (size > 1 && data[0] % 2)
-        tell(&live, data + 1, size - 1);
+        send_message(&live, data + 1, size - 1);
     else if (size > 1)
         ask(&live, data[1], data + 2, size - 2);
     return 0;

@@ -1,6 +1,6 @@
-/* Input that a node receives from others: datagrams, records of nodes, revocations, the text of a
-   network, frames of a dishonest member, messages of its consensus group, and the bytes of a
-   stream. The first byte selects one of them. */
+/* Fuzzes the parsers of untrusted input: datagrams, peer records, revocations, the file `network`,
+   frames from a Byzantine member, Raft messages and stream data. The first byte selects the
+   parser. */
 #include "fuzz.h"
 
 #include "enr/consensus/consensus.h"
@@ -102,7 +102,7 @@ static void take_message(const uint8_t *data, size_t size)
     consensus_free(member);
 }
 
-/* ---- streams, through a carrier that throws everything away ---- */
+/* ---- streams, over a transport that discards its output ---- */
 
 static void ignore_bytes(void *user, const char *to, uint64_t call, bool called, const void *data,
                          size_t len)
@@ -116,7 +116,7 @@ static void ignore_end(void *user, const char *to, uint64_t call)
 static bool on_ready(void *user, node_Stream *stream)
 {
     (void)user, (void)stream;
-    abort(); /* no input can contain the proof of a key for this stream */
+    abort(); /* no input can complete the handshake */
 }
 static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
 {
@@ -128,7 +128,7 @@ static void on_closed(void *user, node_Stream *stream)
     (void)user, (void)stream;
 }
 
-/* The caller's first bytes are right. What follows comes in two parts. */
+/* Sends a valid hello, and then the input in two parts. */
 static void take_stream(const uint8_t *data, size_t size)
 {
     static const char other[] = "00000000000000000000000000000000";
@@ -143,7 +143,7 @@ static void take_stream(const uint8_t *data, size_t size)
     node_transport_received(&listener, other, 1, true,
                             (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
     if (!listener.streams)
-        abort(); /* the greeting is out of date, so the input would reach no parser */
+        abort(); /* the hello was rejected, so the input would reach no parser */
     node_transport_received(&listener, other, 1, true, data, part);
     node_transport_received(&listener, other, 1, true, data + part, size - part);
     node_stream_close_all(&listener);

@@ -1,11 +1,11 @@
-/* The consensus engine under faults, while members come and go.
+/* The consensus engine under faults, and membership changes.
 
      consensus                      the quick tests of `make check`
-     consensus runs=N [NAME=N]...   N random runs; prints each that broke a promise
-     consensus bench                how fast it is
+     consensus runs=N [NAME=N]...   N random runs; prints those that violate an invariant
+     consensus bench                a benchmark
 
-   A run is a minute of virtual time with a client, faults, hand-overs and changes of members, and a
-   calm end, after which all members must agree. */
+   A run is a minute of virtual time with a client, faults, leadership transfers and membership
+   changes. A fault-free period follows, after which all members must agree. */
 #include "world.h"
 
 #include <stdio.h>
@@ -16,8 +16,7 @@ typedef struct Settings {
     uint64_t runs, seed, seconds, loss, voters, idle, garble, every_tick, verbose;
 } Settings;
 
-/* The operator of a group, who decides which members it has, and switches their machines on and
-   off. */
+/* A simulated operator, which chooses the group's members and starts and stops their machines. */
 typedef struct Operator {
     uint64_t voters[PLACES], learners[PLACES];
     size_t voter_count, learner_count;
@@ -64,9 +63,8 @@ static void choose(World *w, Operator *o)
     }
 }
 
-/* Must be called once a second. It asks the leader to continue the change of members. When the
-   change is complete, it switches off most of the machines that have left; some are left running by
-   mistake. */
+/* Continues the membership change on the leader; call it once a second. When the change is
+   complete, stops the removed machines, but leaves some running as a careless operator would. */
 static void operate(World *w, Operator *o)
 {
     unsigned leader = world_leader(w);
@@ -100,7 +98,7 @@ static void fault(World *w)
         break;
     case 2: m->paused_until = w->now + 50 + world_random(w, 3000); break;
     case 3:
-        for (unsigned i = 1; i <= PLACES; i++) /* divides the machines: one part is isolated */
+        for (unsigned i = 1; i <= PLACES; i++) /* partitions the machines in two */
             w->machines[i].deaf = w->machines[i].mute = world_random(w, 2);
         break;
     default: m->deaf = world_random(w, 2); m->mute = !m->deaf || world_random(w, 2);
@@ -162,8 +160,8 @@ static void live(World *w, Operator *o, const Settings *s)
     }
 }
 
-/* The calm end: all machines run, no message is lost, and the last change of members is
-   completed. */
+/* The final, fault-free period: all machines run, no message is lost, and the last membership
+   change completes. */
 static void calm_down(World *w, Operator *o)
 {
     w->loss = w->twice = w->late = 0;
@@ -188,7 +186,7 @@ static void print_ids(const char *name, const uint64_t *ids, size_t count)
         printf("%s%llu", i ? "," : name, (unsigned long long)ids[i]);
 }
 
-/* Prints the state at the end of a run that has broken a promise. */
+/* Prints the final state of a run that violated an invariant. */
 static void describe(const World *w, const Operator *o)
 {
     print_ids("  wanted: voters ", o->voters, o->voter_count);
@@ -257,8 +255,8 @@ static uint64_t random_runs(const Settings *s)
     return bad;
 }
 
-/* Whether a run gives the same trace when it is repeated, and when members get every single tick
-   instead of only those that are due. */
+/* Whether a run is deterministic: its trace must be the same when it is repeated, and when ticks
+   are delivered one by one instead of in batches. */
 static bool same_traces(const Settings *s)
 {
     World *w = malloc(sizeof *w);

@@ -1,6 +1,5 @@
-/* Tests the promises of consensus.h one by one. The expected times follow from the options that
-   world_begin sets: ticks of 100 ms, a heartbeat every 3 ticks, and elections after 10 to 20
-   ticks. */
+/* Tests each guarantee of consensus.h. The expected times follow from the options that world_begin
+   sets: ticks of 100 ms, a heartbeat every 3 ticks, and an election timeout of 10 to 20 ticks. */
 #include "world.h"
 
 #include <assert.h>
@@ -107,7 +106,7 @@ static void busy_hand_over(World *w)
     world_end(w);
 }
 
-/* If two of three voters fail, the leader resigns within three seconds. */
+/* If two of three voters fail, the leader steps down within three seconds. */
 static void silence(World *w)
 {
     world_begin(w, 3);
@@ -123,7 +122,7 @@ static void silence(World *w)
     world_end(w);
 }
 
-/* Begins a group of three, waits until it sleeps, and returns its leader. */
+/* Starts a group of three, waits until it is idle, and returns its leader. */
 static unsigned begin_asleep(World *w)
 {
     world_begin(w, 4);
@@ -140,7 +139,8 @@ static void sleep_and_wake(World *w)
     uint64_t messages = w->messages;
     world_run(w, w->now + 3600 * 1000);
     /* Two followers each get a heartbeat and answer it every 30 seconds. */
-    check(w->messages - messages <= 2 * 2 * 120, "an idle group says 480 words an hour");
+    check(w->messages - messages <= 2 * 2 * 120,
+          "an idle group sends at most 480 messages an hour");
     world_command(w, leader);
     world_run(w, w->now + 400);
     check(w->machines[other].state.count == 1, "a sleeping group writes a command at once");
@@ -156,8 +156,8 @@ static void sleep_and_wake(World *w)
     world_end(w);
 }
 
-/* A few commands cost no more than their own messages and one heartbeat without an answer. If
-   commands keep coming, the followers wake, so that they notice soon when the leader dies. */
+/* In an idle group, a few commands cost only their own messages and one unacknowledged heartbeat.
+   If commands keep arriving, the followers wake, so that they detect a leader failure quickly. */
 static void commands_in_sleep(World *w)
 {
     unsigned leader = begin_asleep(w), other = leader % 3 + 1;
@@ -181,8 +181,8 @@ static void commands_in_sleep(World *w)
     world_end(w);
 }
 
-/* Asks for a change once a second, as a driver does. Returns the number of calls before it was
-   complete, or 99 if it was not. */
+/* Requests a membership change once a second, as a driver does. Returns the number of calls until
+   it was complete, or 99 if it never was. */
 static unsigned change(World *w, const uint64_t *voters, size_t voter_count,
                        const uint64_t *learners, size_t learner_count)
 {
@@ -280,7 +280,7 @@ static void independence(World *w)
     check(alone == 30, "two of three new voters go on when all others have left");
 }
 
-/* A driver that calls only once a minute finds the group asleep each time. */
+/* A driver that calls only once a minute finds the group idle each time. */
 static void change_asleep(World *w)
 {
     world_begin(w, 7);
@@ -299,8 +299,8 @@ static void change_asleep(World *w)
         world_run(w, w->now + 60000);
         leader = world_leader(w);
     }
-    /* There are four steps: join, vote, hand over, leave. Each may need another call to wake the
-       group. */
+    /* The four steps are: add a learner, promote it, transfer leadership, remove the old leader.
+       Each may need an extra call to wake the group. */
     check(calls <= 8, "the members of a sleeping group change");
     world_end(w);
 }
@@ -313,14 +313,14 @@ static bool is_fine(void *user, ConsensusBytes command, uint64_t ticks)
     return !strict;
 }
 
-/* Objects to the second and the third command for a minute. */
+/* Rejects the second and third commands for a minute. */
 static bool is_fine_at_last(void *user, ConsensusBytes command, uint64_t ticks)
 {
     (void)user;
     return (command.data[0] != 2 && command.data[0] != 3) || ticks >= 600;
 }
 
-/* Starts a world with three voters. Only the third one asks `accepts` about commands. */
+/* Starts three voters, of which only the third validates commands with `accepts`. */
 static void found_with_objector(World *w, bool (*accepts)(void *, ConsensusBytes, uint64_t))
 {
     static const uint64_t voters[3] = {1, 2, 3};
@@ -330,7 +330,7 @@ static void found_with_objector(World *w, bool (*accepts)(void *, ConsensusBytes
     world_found(w, 3, voters, 3);
 }
 
-/* The third voter objects to every command. */
+/* The third voter rejects every command. */
 static void objections(World *w)
 {
     found_with_objector(w, is_fine);
@@ -350,8 +350,8 @@ static void objections(World *w)
     world_end(w);
 }
 
-/* The leader of a sleeping group hears nobody, and is suspected at any moment between its
-   heartbeats. */
+/* The leader of an idle group stops receiving messages, and is suspected at each possible time
+   between two heartbeats. */
 static void deaf_leader(World *w)
 {
     bool good = true;
@@ -375,7 +375,8 @@ static void deaf_leader(World *w)
     check(good, "the heartbeats of a suspected leader that sleeps do not prevent an election");
 }
 
-/* A voter returns when the leader needs it for a command to which it objects. */
+/* A partition heals when the leader needs the returning voter for a command that this voter
+   rejects. */
 static void objection_after_a_cut(World *w)
 {
     found_with_objector(w, is_fine_at_last);
@@ -392,7 +393,7 @@ static void objection_after_a_cut(World *w)
     world_end(w);
 }
 
-/* Three of five voters object to a command. The leader dies, and another voter has the command. */
+/* Three of five voters reject a command. The leader dies, and another voter has the command. */
 static void objectors_elect(World *w)
 {
     static const uint64_t voters[5] = {1, 2, 3, 4, 5};
@@ -416,8 +417,8 @@ static void objectors_elect(World *w)
     check(good, "voters that object to a command elect a leader that does not have it");
 }
 
-/* One of three voters is dead, and another one objects to what the leader has written. The leader
-   cannot take that back, and nobody else can lead. */
+/* One of three voters is dead, and another rejects the leader's command. The leader cannot withdraw
+   the command, and no other voter can be elected. */
 static void objection_ends(World *w)
 {
     found_with_objector(w, is_fine_at_last);

@@ -1,4 +1,3 @@
-/* See world.h. */
 #include "world.h"
 
 #include <assert.h>
@@ -65,7 +64,7 @@ static unsigned place_of(uint64_t id)
     return (unsigned)(id % LIVES);
 }
 
-/* --- events: a heap by time, then by the order in which they were made */
+/* --- events: a heap ordered by time, then by creation */
 
 static bool earlier(const Event *a, const Event *b)
 {
@@ -150,8 +149,8 @@ static uint64_t finish_write(Machine *m)
     return number;
 }
 
-/* Simulates a crash. Some unconfirmed writes may be on the disk, and one may be incomplete. One bit
-   of the other data may be wrong; more wrong bits could not be corrected. */
+/* Simulates a crash: some unconfirmed writes may reach the disk, and one may be torn. At most one
+   bit of the earlier data is flipped, because the journal can correct only one. */
 static void tear(World *w, Machine *m)
 {
     while (m->write_count && world_random(w, 2))
@@ -226,8 +225,8 @@ static void apply(World *w, Machine *m, const ConsensusCommand *command)
         }
 }
 
-/* Forgets the commands whose fate is now known. The fate of those that a snapshot has skipped
-   remains unknown. */
+/* Removes the proposals whose outcome is now known. The outcome of a proposal that a snapshot
+   skipped remains unknown. */
 static void settle_asked(World *w, Machine *m, bool restored)
 {
     size_t left = 0;
@@ -242,7 +241,7 @@ static void settle_asked(World *w, Machine *m, bool restored)
 
 /* --- machines */
 
-/* Compacts the log with a copy of the books, which takes the time of five commands. */
+/* Compacts the log from a copy of the state. The snapshot is delayed by five commands. */
 static void compact(World *w, Machine *m)
 {
     if (m->copied && m->applied >= m->copied + 5) {
@@ -522,7 +521,7 @@ const char *world_verdict(const World *w, const uint64_t *voters, size_t count)
         if (!m->member)
             return "a voter is switched off";
         if (w->newest && (m->state.count != end->state.count || m->state.hash != end->state.hash))
-            return "the books of a voter are not the truth";
+            return "a voter's state differs from the committed commands";
     }
     return NULL;
 }

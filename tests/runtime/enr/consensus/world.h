@@ -1,6 +1,5 @@
-/* A simulated world for members of the consensus engine. It has one clock, one random sequence, a
-   network and disks with faults, and a record of the committed commands that members cannot
-   change. */
+/* A deterministic simulation for members of the consensus engine. It has one clock, one random
+   sequence, a faulty network, faulty disks, and an independent record of the committed commands. */
 #ifndef WORLD_H
 #define WORLD_H
 
@@ -17,7 +16,7 @@ typedef struct Buffer {
     size_t size, room;
 } Buffer;
 
-/* The state that commands change: their number, and a hash of all commands in their order. */
+/* The replicated state machine: the number of applied commands and a hash of their sequence. */
 typedef struct AppliedState {
     uint64_t count, hash;
 } AppliedState;
@@ -36,7 +35,7 @@ typedef struct Machine {
     size_t founder_count;
     AppliedState state;
     uint64_t applied, compacted;
-    AppliedState copy; /* the books as they were at the index `copied`; unused while that is 0 */
+    AppliedState copy; /* the state at index `copied`; unused if that is 0 */
     uint64_t copied;
     Buffer disk;
     Write writes[1024]; /* writes that are not complete yet, oldest first */
@@ -45,7 +44,7 @@ typedef struct Machine {
     size_t asked_count;
     size_t whole;    /* bytes on the disk before an incomplete write at the end */
     bool flipped;    /* whether one bit of them is wrong */
-    bool deaf, mute; /* cut off from the others, in one direction or both */
+    bool deaf, mute; /* partitioned for incoming or outgoing messages */
 } Machine;
 
 /* The command that was committed at an index of the log. */
@@ -60,7 +59,7 @@ typedef struct World {
     /* --- settings of the test */
     ConsensusOptions options;             /* group, ticks, idle factor */
     unsigned loss, twice, late, write_ms; /* probabilities in percent; duration of a write */
-    bool garble;     /* messages are damaged, and members only have to survive */
+    bool garble;                          /* messages are corrupted; members must only not crash */
     bool every_tick; /* members get every tick separately, even if they have nothing to do */
     uint64_t keep, compact_after;
 
@@ -74,10 +73,10 @@ typedef struct World {
     uint64_t newest; /* the last index with a command */
     uint8_t fate[MAX_COMMAND_IDS];
     uint64_t commands, confirmed;
-    const char *broken; /* the first promise that was broken */
+    const char *broken; /* the first invariant that was violated */
 } World;
 
-/* The fate of a command, as flags. */
+/* The outcome of a command, as flags. */
 enum { WRITTEN = 1, CONFIRMED = 2, DECLARED_DEAD = 4 };
 
 void world_begin(World *w, uint64_t seed);
@@ -102,15 +101,14 @@ void world_serve(World *w, unsigned place);
 ConsensusResult world_command(World *w, unsigned place);
 unsigned world_leader(const World *w); /* the number of its machine, or 0 if nobody leads */
 
-/* Returns the first promise that is broken at the end of a run, or NULL. Voters must have the same
-   books as the record, and the fate of each command must be the one that its author was told. */
+/* Returns the first invariant that is violated at the end of a run, or NULL. Every voter's state
+   must match the record, and each command's outcome must match what its proposer observed. */
 const char *world_verdict(const World *w, const uint64_t *voters, size_t count);
 
 /* Prints the result of a test. */
 void check(bool good, const char *promise);
 
-/* Tests the promises of consensus.h one by one. Returns how many tests of the program have failed
-   so far. */
+/* Tests each guarantee of consensus.h. Returns the number of failed tests so far. */
 unsigned stories(void);
 
 /* Measures the engine and prints the results. */

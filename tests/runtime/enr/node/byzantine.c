@@ -1,9 +1,8 @@
-/* A network of three nodes whose leader lies, whichever it is. In the first test, it puts orders in
-   the name of another node into each entry of the log: one with a signature of its own, a genuine
-   one that it has changed, and a genuine one that has been carried out already. Only what the other
-   node has ordered may count. In the other tests, the first entry that a node wants to write is
-   dated a month ahead, freezes the credits of a node that answers, or brings credits from another
-   region that nobody has sent. The others must not let it write that. The program is linked with
+/* Runs three nodes, of which the current leader is Byzantine. In the first test, the leader adds
+   three requests in a victim's name to every log entry: one signed with its own key, one tampered
+   with, and one replayed. Only the victim's genuine requests may take effect. In the other tests,
+   the leader's first entry is dated a month ahead, isolates a live node, or credits a transfer that
+   no region sent; the followers must reject it. The program is linked with
    --wrap=consensus_propose. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -26,7 +25,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, TIMEOUT = 40 /* s */ };
+enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, TIMEOUT_S = 40 /* s */ };
 enum { VICTIM, PAYEE, THIEF };
 #define MONTH (UINT64_C(30) * 24 * 3600 * 1000) /* ms */
 
@@ -42,7 +41,7 @@ typedef struct Member {
 static Member members[NODES];
 static node_Network network;
 
-/* ---- the lies ---- */
+/* ---- Byzantine behaviour ---- */
 
 ConsensusResult __real_consensus_propose(Consensus *member, const void *bytes, size_t size,
                                          ConsensusPlace *place);
@@ -51,7 +50,7 @@ ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, s
 
 typedef struct Lie {
     dol_String entry;
-    node_Bytes genuine; /* an order of the victim, packed */
+    node_Bytes genuine; /* a packed request of the victim */
 } Lie;
 
 static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
@@ -111,7 +110,7 @@ static void abuse_leadership(dol_Context *ctx, void *data)
                                      .command = {.tag = enr_commands_LedgerCommand_Isolate}};
     abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
     dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
-    if (habit == INVENT) { /* it is its own witness */
+    if (habit == INVENT) { /* the leader attests the transfer itself */
         static uint8_t proof[CORE_PROOF_BYTES];
         static mesh_wire_Attestation attestation = {.proof = {proof, CORE_PROOF_BYTES, 0}};
         attestation.by = abuse.by;
@@ -167,7 +166,8 @@ static void write_members(const char *directory)
     unsigned line;
     node_write_network(&network, &text);
     node_bytes_append(&text, "", 1);
-    assert_true(node_read_network((char *)text.data, &network, &line)); /* computes its name */
+    /* computes the network id */
+    assert_true(node_read_network((char *)text.data, &network, &line));
     node_bytes_free(&text);
     for (unsigned i = 0; i < NODES; i++)
         assert_true(node_write_founding(members[i].directory, &network, true));
@@ -184,7 +184,7 @@ static void start(Member *member)
     _exit(node_run(member->config, NULL, NULL, NULL));
 }
 
-/* Sends a request to a node. Returns whether the answer contains a text. */
+/* Sends an HTTP request to a node. Returns whether the response contains the expected string. */
 static bool answers(const Member *member, const char *method, const char *path, const char *body,
                     const char *text)
 {
@@ -211,11 +211,11 @@ static bool answers(const Member *member, const char *method, const char *path, 
     return strstr(answer, text) != NULL;
 }
 
-/* Asks again and again, for some seconds. */
+/* Retries the request until the response matches or the timeout expires. */
 static bool will_answer(const Member *member, const char *method, const char *path,
                         const char *body, const char *text)
 {
-    for (int i = 0; i < TIMEOUT * 5; i++) {
+    for (int i = 0; i < TIMEOUT_S * 5; i++) {
         if (answers(member, method, path, body, text))
             return true;
         usleep(200000);
@@ -270,7 +270,7 @@ static void test_forged_orders(void **state)
     end(directory);
 }
 
-/* Counts the lies in the books of a node, and stores the number of all orders. */
+/* Counts the forged requests in a node's SQL export, and stores the total number of requests. */
 static int count_lies(const Member *member, int *orders)
 {
     char path[90], question[200];
@@ -302,7 +302,7 @@ static void expect_objection(void)
     for (int i = 0; i < NODES; i++)
         noticed |= answers(&members[i], "GET", "/v1/status", "", "Rejected an invalid entry");
     assert_true(noticed);
-    for (int i = 0; i < 50 && !orders; i++, usleep(200000)) /* the file follows within a second */
+    for (int i = 0; i < 50 && !orders; i++, usleep(200000)) /* the export lags by up to 1 s */
         assert_int_equal(count_lies(&members[VICTIM], &orders), 0);
     assert_true(orders > 0);
     end(directory);

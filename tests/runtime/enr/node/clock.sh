@@ -1,7 +1,7 @@
 # RUN
 # WAITS
-# Nodes with wrong clocks, by libfaketime. A node whose clock is a year ahead must not lead, because
-# the books have the time of the leader. A clock that jumps while a node runs has no effect.
+# Tests clock skew with libfaketime. A node whose clock is a year ahead must not lead, because the
+# leader's clock timestamps the ledger. A clock jump while a node runs has no effect.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 library=$(ls /usr/lib/*/faketime/libfaketime.so.1 2>/dev/null | head -n 1)
@@ -12,17 +12,17 @@ export TMPDIR
 port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; tail -n 5 "$folder"/node*/journal; fi
 }
-until_says() { # node, words: its status has them within 40 s
+until_says() { # NODE PATTERN: waits up to 40 s for the node's status to match
     for _ in $(seq 200); do
         enr status --json --config "$folder/node$1/enr.toml" 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
     done
     return 1
 }
-pays() { # payer, payee: within 20 s
+pays() { # PAYER PAYEE: retries for up to 20 s
     payee=$(enr status --config "$folder/node$2/enr.toml" | head -n 1)
     for _ in $(seq 100); do
         enr pay "$payee" 5 --config "$folder/node$1/enr.toml" >/dev/null 2>&1 && return 0
@@ -45,13 +45,13 @@ LD_PRELOAD=$library FAKETIME=+365d FAKETIME_DONT_FAKE_MONOTONIC=1 \
     enr node --config "$folder/node4/enr.toml" 2>>"$folder/node4/journal" &
 pids="$pids $!"
 until_says 4 '"leaving":true'
-verdict "a node with a wrong clock gives up its duties" $?
+verdict "a node with a wrong clock drains itself" $?
 grep -q ' clock.skewed: ' "$folder/node4/journal"
-verdict "it says why" $?
+verdict "it logs the reason" $?
 enr drain off --config "$folder/node4/enr.toml"
 sleep 1
 until_says 4 '"leaving":true'
-verdict "'enr drain off' gives them back only when the clock is right" $?
+verdict "'enr drain off' has no effect while the clock is wrong" $?
 pays 1 2 && pays 4 1
 verdict "payments go on" $?
 ! grep -q ' clock\.' "$folder"/node[123]/journal
@@ -62,10 +62,10 @@ for offset in +3600 -86400; do
     pays 2 3 && pays 3 1
     verdict "payments go on after the clocks have jumped by $offset s" $?
 done
-sleep 2 # the copy of the books follows within a second
+sleep 2 # the SQL export lags by up to 1 s
 python3 - "$folder"/node[123]/ledger.sqlite <<'P'
 import sqlite3, sys, time
 times = [at for path in sys.argv[1:] for at, in sqlite3.connect(path).execute("SELECT at FROM requests")]
 sys.exit(not times or max(times) > (time.time() + 60) * 1000)
 P
-verdict "the books have the right time" $?
+verdict "the ledger's timestamps are correct" $?

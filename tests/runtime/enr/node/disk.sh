@@ -1,8 +1,7 @@
 # RUN
 # WAITS
 # NEEDS: python3 sqlite3
-# A node does not fill its disk, however many payments it writes: neither with its log nor with the
-# file for queries.
+# The write-ahead log and the SQL export stay bounded, however many payments a node writes.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -58,7 +57,7 @@ for i in range(BATCHES):
     written += len(body)
     largest = max(largest, size("ledger.wal"))
 expect("the log stays small", largest < written * 2 // 3)
-time.sleep(2)  # the file for queries follows within a second
+time.sleep(2)  # the SQL export lags by up to 1 s
 expect("the file for queries stays small", size("ledger.sqlite") <= 10_000_000)
 P
 orders=$(sqlite3 "$folder/node1/ledger.sqlite" 'SELECT count(*) FROM requests')

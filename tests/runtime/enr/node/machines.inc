@@ -1,8 +1,8 @@
-# Machines for tests, which are network namespaces with a switch between them. They are removed when
-# the test ends. Without the right to make them, the test is skipped.
+# Simulates machines as network namespaces on one bridge, and removes them when the test ends. The
+# test is skipped without the privilege to create namespaces.
 
-# Makes machines with the addresses NETWORK.NUMBER. The namespace of machine N is $id-N, and its home
-# folder is $scratch/homeN.
+# Creates machines with the addresses NETWORK.NUMBER. Machine N has the namespace $id-N and the home
+# directory $scratch/homeN.
 make_machines() { # id, network, numbers...
     id=$1 network=$2
     shift 2

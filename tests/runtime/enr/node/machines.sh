@@ -1,13 +1,13 @@
 # RUN
 # WAITS
 # NEEDS: ip
-# Tests three machines, which are network namespaces. They join with one command, and one is cut off
-# and returns.
+# Tests three machines in network namespaces. Each joins with one command; then the leader is
+# partitioned from the others and reconnected.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 . node/machines.inc
 make_machines e$$ 10.77.0 1 2 3
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
 on() { # machine, command...
@@ -15,7 +15,7 @@ on() { # machine, command...
     shift
     HOME=$scratch/home$machine ip netns exec "$id-$machine" "$@"
 }
-until_says() { # machine, words: its node says them within 60 s
+until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to match
     for _ in $(seq 300); do
         on "$1" enr status --json 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
@@ -36,9 +36,9 @@ for i in 2 3; do
 done
 for i in 1 2 3; do until_says $i '"votes": true'; done
 until_says 1 '"voters":\["[0-9a-f]*","[0-9a-f]*","[0-9a-f]*"\]'
-verdict "all three keep the books" $?
+verdict "all three are voters" $?
 
-pays() { # machine, to which, credits: within 20 s
+pays() { # PAYER PAYEE CREDITS: retries for up to 20 s
     payee=$(on "$2" enr status | head -n 1)
     for _ in $(seq 100); do
         on "$1" enr pay "$payee" "$3" >"$scratch/out" 2>&1 && return 0
@@ -49,7 +49,7 @@ pays() { # machine, to which, credits: within 20 s
 pays 1 2 100 && pays 1 3 100
 verdict "the first machine pays the others" $?
 
-# --- the leader is cut off
+# --- the leader is partitioned
 leader=0
 for i in 1 2 3; do on $i enr status --json | grep -q '"leads": true' && leader=$i; done
 old=$(on $leader enr status | head -n 1)
@@ -67,8 +67,8 @@ verdict "the others go on paying" $?
 payee=$(on $other enr status | head -n 1)
 on $leader enr pay "$payee" 5 >"$scratch/out"
 code=$?
-[ $code = 1 ] || [ $code = 3 ] # 3: this machine cannot know whether the others will accept it
-verdict "the machine that is cut off does not confirm a payment" $?
+[ $code = 1 ] || [ $code = 3 ] # status 3: the outcome is unknown
+verdict "the partitioned machine does not confirm a payment" $?
 ip netns exec "$id-b" ip link set "$id$leader" up
 until_says $leader '"leads": false'
 paid=$(on $third enr status | sed -n 's/.*It has \([0-9]*\) credits.*/\1/p')
@@ -79,6 +79,6 @@ for _ in $(seq 200); do
         cmp -s "$scratch/balance1" "$scratch/balance3" && same=0 && break
     sleep 0.2
 done
-verdict "it comes back, and all have the same books" $same
+verdict "after the partition heals, all replicas agree" $same
 [ "$(grep -c " $paid\$" "$scratch/balance$leader")" -ge 1 ]
 verdict "it has the payments that it missed" $?

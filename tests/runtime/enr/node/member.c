@@ -1,5 +1,4 @@
-/* Tests how a node protects itself from other members of its network, and its credits while it gets
-   a new key. */
+/* Tests a node's defences against other members, and the crash safety of key rotation. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -21,7 +20,7 @@
 
 /* ---- prices ---- */
 
-/* An answer has the number of a question, and then 17 bytes: see buy.c. */
+/* Delivers a price response, which is a request number followed by 17 bytes. */
 static void answer(node_Node *node, const node_Peer *from, uint64_t number)
 {
     uint8_t data[25] = {0};
@@ -37,7 +36,8 @@ static bool waits(const node_Node *node, uint64_t request)
     return payment != NULL;
 }
 
-/* Only the node that was asked for a price can answer, and nobody can answer a payment. */
+/* A price response counts only if it comes from the node that was queried, and never completes a
+   payment. */
 static void test_price_answers(void **state)
 {
     node_Node *node = node_alloc(1, sizeof *node);
@@ -68,7 +68,7 @@ typedef struct Place {
     node_Config config;
 } Place;
 
-/* Makes the folder of the node `us`. The other founder has no folder. */
+/* Creates the data directory of the node `us`. The other founder has none. */
 static void make_place(Place *place, unsigned port)
 {
     char address[40], http[40];
@@ -124,7 +124,7 @@ static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
     node_on_payment_result(user, request, end);
 }
 
-/* A call that fails changes nothing, so the core will never say how the payment has ended. */
+/* A failed call leaves the core unchanged, so the core will never report the payment's result. */
 static void test_failed_payment(void **state)
 {
     static const core_Effects effects = {
@@ -140,12 +140,12 @@ static void test_failed_payment(void **state)
                                            .balance = {5},
                                            .gates = {true, place.config.gates}};
     node->me = place.us;
-    node->settling = true; /* nothing else is to happen */
+    node->settling = true; /* suppresses pending work */
     node->core = core_context_new(&effects, NULL);
     assert_non_null(node->core);
     node->mesh = core_node_new(node->core, &genesis, 1, node);
     assert_non_null(node->mesh);
-    node_pay(node, dol_str("\xff"), 5, false, NULL); /* no text, so the core refuses it */
+    node_pay(node, dol_str("\xff"), 5, false, NULL); /* invalid UTF-8 fails in the core */
     assert_int_equal(node->counts.faults, 1);
     assert_int_equal(node->counts.unpaid, 1);
     assert_null(node->payments);
@@ -159,7 +159,7 @@ static void test_failed_payment(void **state)
 
 enum { STREAMS = 2, MAX_SECONDS = 20 };
 
-/* The other founder, who has opened two streams before its key is revoked. */
+/* The other founder, which opens two streams before its key is revoked. */
 typedef struct Intruder {
     const Place *place;
     uv_loop_t loop;
@@ -258,25 +258,25 @@ static void test_new_key(void **state)
     snprintf(change, sizeof change, "%s/node.key.change", place.directory);
     assert_false(node_find_new_key(&place.config, &new));
     assert_true(node_make_new_key(&place.config, &new));
-    assert_true(node_make_new_key(&place.config, &found)); /* an attempt is repeated */
+    assert_true(node_make_new_key(&place.config, &found)); /* a retry reuses the key */
     assert_string_equal(found.name, new.name);
-    /* The new key may have no credits yet. */
+    /* The rotation is not committed yet, so the old key is still in use. */
     assert_true(node_own_key(&place.config, &found));
     assert_string_equal(found.name, place.us.name);
     assert_true(node_decide_change(&place.config, &place.network, &place.us, new.key));
     assert_true(node_read_file(change, 1000, &kept));
-    /* A crash after the first half of the change. */
+    /* Simulate a crash after the old key was renamed. */
     assert_int_equal(rename(name, old), 0);
     assert_true(node_own_key(&place.config, &found));
     assert_string_equal(found.name, new.name);
     assert_int_not_equal(access(change, F_OK), 0);
-    /* A crash before the last step. The change is not repeated. */
+    /* Simulate a crash before KEY.change was removed. The rotation must not run again. */
     assert_true(node_write_file(change, kept.data, kept.len, 0600));
     assert_true(node_own_key(&place.config, &found));
     assert_string_equal(found.name, new.name);
     assert_true(node_read_key(old, &found));
     assert_string_equal(found.name, place.us.name);
-    /* Others accept the new key, and not the old one. */
+    /* Peers accept the new key and reject the old key. */
     node_Peers peers;
     struct sockaddr_in6 address = place.founders[0].address;
     node_peers_begin(&peers, &place.network, &new);

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
-# Two nodes whose addresses have both changed while they did not run: each knows only the old address
-# of the other. With the new address in seed_addresses, they find each other.
+# Both nodes change their addresses while stopped, so each knows only the other's old address. They
+# must reconnect once seed_addresses contains a new address.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch

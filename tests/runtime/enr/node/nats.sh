@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: nats-server python3
-# Three nodes carry out the same payments twice: once with direct connections, once over a NATS
-# server. Both must end with the same accounts. The server is restarted in between.
+# Three nodes run the same payments twice: over direct connections, and over a NATS server that is
+# restarted midway. Both runs must end with the same balances.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -10,7 +10,7 @@ export TMPDIR
 port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
 serve() {
@@ -18,7 +18,7 @@ serve() {
     server=$!
     pids="$pids $server"
 }
-until_says() { # folder, words: the status of the node has them within 40 s
+until_says() { # DIRECTORY PATTERN: waits up to 40 s for the node's status to match
     for _ in $(seq 200); do
         enr status --json --config "$1/enr.toml" 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
@@ -26,7 +26,7 @@ until_says() { # folder, words: the status of the node has them within 40 s
     return 1
 }
 
-# Nodes with keys, but without books.
+# Create nodes that have keys but no ledger.
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
 folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 rm -f "$folder"/node*/ledger.* "$folder"/node*/journal
@@ -37,7 +37,7 @@ for i in 1 2 3; do
     echo "bus = \"nats://127.0.0.1:$((port + 9))\"" >>"$scratch/bus/node$i/enr.toml"
 done
 
-pay() { # folder of the payer, line of a payment: until it is paid
+pay() { # PAYER_DIRECTORY PAYMENT: retries until the payment succeeds
     python3 - "$1" "$2" <<'P'
 import http.client, json, re, sys, time
 folder, line = sys.argv[1:]
@@ -49,12 +49,12 @@ for _ in range(100):
     end = json.load(connection.getresponse()).get("end")
     if end == "paid":
         sys.exit(0)
-    # Nothing was paid while nobody leads: the order has never reached the books.
+    # Retrying is safe: without a leader, the request never reached the ledger.
     time.sleep(0.2)
 sys.exit(1)
 P
 }
-run() { # folder of the network: leaves its accounts in $accounts
+run() { # NETWORK_DIRECTORY: stores the final balances in $accounts
     nodes=
     for i in 1 2 3; do
         enr node --config "$1/node$i/enr.toml" 2>>"$1/node$i/journal" &
@@ -98,12 +98,12 @@ run "$scratch/bus"
 verdict "payments over a NATS server" $?
 [ "$(echo "$direct" | wc -w)" = 1 ] && [ "$direct" = "$accounts" ]
 verdict "both end with the same accounts" $?
-# Closed ports show that the nodes of the bus do not call each other.
+# No node may have logged an error.
 grep -qi 'cannot\|Z error ' "$scratch"/bus/node*/journal
 [ $? = 1 ]
 verdict "no node reports a problem" $?
 
-# Somebody on the bus whose name contains a command of NATS.
+# A sender on the bus tries to inject a NATS command through its name.
 enr node --config "$scratch/bus/node1/enr.toml" 2>>"$scratch/bus/node1/journal" &
 node=$!
 pids="$pids $node"
@@ -115,7 +115,7 @@ lines = connection.makefile("rb")
 def until(word):
     return next(line for line in lines if word in line)
 connection.sendall(b'CONNECT {"verbose": false}\r\nSUB enr.> 1\r\nSUB stolen 2\r\n')
-network = until(b"MSG enr.").split(b".")[1] # the node calls the others
+network = until(b"MSG enr.").split(b".")[1] # from the node's connection attempts
 name = b"x 0\r\n\r\nPUB stolen 2\r\nhi\r\nPUB zzz"
 assert len(name) == 32
 for load in 2, 3:
@@ -124,13 +124,13 @@ for load in 2, 3:
                        (network, sys.argv[2].encode(), len(message), message))
 connection.settimeout(3)
 try:
-    for _ in range(20): # the node goes on calling the others
+    for _ in range(20): # the node keeps trying to connect
         if b"MSG stolen" in until(b"MSG"):
             sys.exit(1)
 except TimeoutError:
     pass
 P
-verdict "a name is no command for the bus" $?
+verdict "a sender's name cannot inject a NATS command" $?
 kill $node
 wait $node
 kill $server

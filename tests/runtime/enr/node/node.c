@@ -1,8 +1,8 @@
-/* Tests how a real node protects itself: it detects damage to its log, and refuses datagrams from
-   strangers.
+/* Tests the write-ahead log's detection of corruption, the inbox, and the verification of datagrams
+   and peer records.
 
-   tests/runtime/enr/node/node 1000000 sends this many hostile datagrams, and prints how fast they
-   are refused. */
+   With a count as its argument, the program verifies that many hostile datagrams and prints the
+   rate. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -29,7 +29,7 @@ enum { RECORDS = 6 };
 
 typedef struct Place {
     char directory[100], log[120], mark[120];
-    node_Bytes truth;          /* the payloads of all records */
+    node_Bytes payloads;       /* the payloads of all records */
     size_t ends[RECORDS + 1];  /* where each record ends in the file */
     size_t parts[RECORDS + 1]; /* where each payload ends in `truth` */
     node_Bytes file, first_marks, last_marks;
@@ -41,14 +41,13 @@ static void write_records(node_Log *log, Place *place, int from, int to)
         char payload[40];
         int len = snprintf(payload, sizeof payload, "record %d pays %d", i, i * 1000);
         assert_true(node_log_write(log, false, payload, (size_t)len, 1000 + (uint64_t)i));
-        node_bytes_append(&place->truth, payload, (size_t)len);
+        node_bytes_append(&place->payloads, payload, (size_t)len);
         place->ends[i + 1] = log->size;
-        place->parts[i + 1] = place->truth.len;
+        place->parts[i + 1] = place->payloads.len;
     }
 }
 
-/* Makes a log of six records. Keeps the marks that it had after the fourth record and after the
-   last. */
+/* Writes a log of six records, and saves the durable index after the fourth and the last record. */
 static void make_log(Place *place)
 {
     node_LogReport report;
@@ -73,7 +72,7 @@ static void remove_log(Place *place)
     unlink(place->log);
     unlink(place->mark);
     assert_int_equal(rmdir(place->directory), 0);
-    node_bytes_free(&place->truth);
+    node_bytes_free(&place->payloads);
     node_bytes_free(&place->file);
     node_bytes_free(&place->first_marks);
     node_bytes_free(&place->last_marks);
@@ -98,7 +97,7 @@ static void expect(const Place *place, node_LogState state, int good)
     assert_int_equal(report.bytes, place->ends[good]);
     assert_int_equal(payload.len, place->parts[good]);
     if (payload.len)
-        assert_memory_equal(payload.data, place->truth.data, payload.len);
+        assert_memory_equal(payload.data, place->payloads.data, payload.len);
     node_bytes_free(&payload);
 }
 
@@ -130,7 +129,7 @@ static void test_flipped_bits(void **state)
     remove_log(&place);
 }
 
-/* A crash leaves the zeros at the end of the file, into which records are written. */
+/* After a crash, the file still ends with its preallocated zeros. */
 static void test_zeros(void **state)
 {
     static const uint8_t zeros[3000];
@@ -200,7 +199,7 @@ static void test_truncated(void **state)
     remove_log(&place);
 }
 
-/* A snapshot replaces all records. A crash may happen before its mark is written. */
+/* A snapshot replaces all records, and a crash may happen before the durable index is updated. */
 static void test_replaced(void **state)
 {
     Place place;
@@ -211,14 +210,14 @@ static void test_replaced(void **state)
     make_log(&place);
     node_log_check(place.directory, &report, NULL);
     assert_true(node_log_open(&log, place.directory, &report, 7));
-    assert_true(node_log_write(&log, true, "books", 5, 2000));
+    assert_true(node_log_write(&log, true, "state", 5, 2000));
     put_file(place.mark, &place.last_marks, place.last_marks.len);
     node_log_close(&log);
     node_log_check(place.directory, &report, &payload);
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.first, RECORDS + 1);
     assert_int_equal(payload.len, 5);
-    /* Once a new file has been confirmed, finding the old one in its place means damage. */
+    /* Once the new file has been acknowledged, finding the old file in its place is corruption. */
     assert_true(node_log_open(&log, place.directory, &report, 7));
     assert_true(node_log_write(&log, false, "more", 4, 2001));
     node_log_close(&log);
@@ -228,7 +227,7 @@ static void test_replaced(void **state)
     remove_log(&place);
 }
 
-/* A crash may leave one mark incomplete. The previous mark is still valid. */
+/* A crash may tear one slot of the durable index. The other slot is still valid. */
 static void test_torn_mark(void **state)
 {
     Place place;
@@ -246,7 +245,7 @@ static void test_torn_mark(void **state)
 /* ---- messages from the network ---- */
 
 typedef struct Pair {
-    node_Identity us, them, stranger;
+    node_Identity us, them, outsider;
     node_Founder founders[2];
     node_Network network;
     node_Peers peers;
@@ -264,7 +263,7 @@ static void make_pair(Pair *pair)
     unsigned line;
     draw(&pair->us);
     draw(&pair->them);
-    draw(&pair->stranger);
+    draw(&pair->outsider);
     memcpy(pair->founders[0].key, pair->us.key, NODE_KEY);
     memcpy(pair->founders[1].key, pair->them.key, NODE_KEY);
     node_read_address("10.0.0.1:7946", &pair->founders[0].address);
@@ -283,7 +282,7 @@ static void end_pair(Pair *pair)
     free(pair->network.founders);
 }
 
-/* Makes a frame with the usual beginning, and returns its length. */
+/* Writes a frame with a valid header, and returns its length. */
 static size_t frame_between(const char *from, const char *to, char frame[200])
 {
     return (size_t)snprintf(frame, 200, "%c%s%c%s, and then the message", NODE_NAME, from,
@@ -300,9 +299,9 @@ static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, s
 
 /* ---- more datagrams than the node can process ---- */
 
-enum { TTL = 5000 /* ms that a critical one waits; the others 2 and 3 times as long */ };
+enum { TTL_MS = 5000 /* of the critical class; the other classes get 2x and 3x */ };
 
-/* A datagram with a message of this kind, as the core packs it. */
+/* Writes a datagram with a message of this type, packed as the core packs it. */
 static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
 {
     static const core_Effects none;
@@ -325,7 +324,7 @@ static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
     uint8_t datagram[NODE_DATAGRAM];
     for (int i = 0; i < NODE_PRIORITIES; i++) {
         size_t len = write_message(kinds[i], datagram);
-        inbox->classes[i].ttl = (uint64_t)(i + 1) * TTL;
+        inbox->classes[i].ttl = (uint64_t)(i + 1) * TTL_MS;
         for (int k = 0; k < count; k++)
             node_inbox_push(inbox, now, datagram, len);
     }
@@ -335,19 +334,19 @@ static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 static void test_no_class_starves(void **state)
 {
     node_Inbox *inbox = calloc(1, sizeof *inbox);
-    node_Datagram letter;
+    node_Datagram queued;
     int taken[NODE_PRIORITIES] = {0}, waited = 0;
     (void)state;
     assert_non_null(inbox);
     for (uint64_t now = 1; now <= 100; now++) {
         fill_inbox(inbox, now, 23);
         for (int i = 0; i < 7; i++) {
-            assert_true(node_inbox_pop(inbox, now, &letter));
-            node_Priority class = node_priority(letter.data, letter.len);
+            assert_true(node_inbox_pop(inbox, now, &queued));
+            node_Priority class = node_priority(queued.data, queued.len);
             taken[class]++;
             waited = class == NODE_BACKGROUND ? 0 : waited + 1;
             assert_true(waited < 7);
-            free(letter.data);
+            free(queued.data);
         }
     }
     assert_int_equal(taken[NODE_CRITICAL], 400);
@@ -359,23 +358,23 @@ static void test_no_class_starves(void **state)
     free(inbox);
 }
 
-/* Each class is dropped when its own time is over. */
+/* Each class has its own TTL. */
 static void test_stale_datagrams(void **state)
 {
     node_Inbox *inbox = calloc(1, sizeof *inbox);
-    node_Datagram letter;
+    node_Datagram queued;
     (void)state;
     assert_non_null(inbox);
     fill_inbox(inbox, 1000, 2);
-    assert_true(node_inbox_pop(inbox, 1000 + TTL, &letter)); /* still in time */
-    assert_int_equal(node_priority(letter.data, letter.len), NODE_CRITICAL);
-    free(letter.data);
+    assert_true(node_inbox_pop(inbox, 1000 + TTL_MS, &queued)); /* still in time */
+    assert_int_equal(node_priority(queued.data, queued.len), NODE_CRITICAL);
+    free(queued.data);
     for (int i = 0; i < 2; i++) {
-        assert_true(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
-        assert_int_equal(node_priority(letter.data, letter.len), NODE_BACKGROUND);
-        free(letter.data);
+        assert_true(node_inbox_pop(inbox, 1001 + 2 * TTL_MS, &queued));
+        assert_int_equal(node_priority(queued.data, queued.len), NODE_BACKGROUND);
+        free(queued.data);
     }
-    assert_false(node_inbox_pop(inbox, 1001 + 2 * TTL, &letter));
+    assert_false(node_inbox_pop(inbox, 1001 + 2 * TTL_MS, &queued));
     assert_int_equal(inbox->stale, 3);
     free(inbox);
 }
@@ -419,17 +418,17 @@ static void test_forged_datagrams(void **state)
     (void)state;
     make_pair(&pair);
     /* The signer does not belong to the network. */
-    size_t frame_len = frame_between(pair.stranger.name, pair.us.name, frame);
-    size_t len = node_datagram_sign(&pair.stranger, &pair.network, 1, frame, frame_len, datagram);
+    size_t frame_len = frame_between(pair.outsider.name, pair.us.name, frame);
+    size_t len = node_datagram_sign(&pair.outsider, &pair.network, 1, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The frame names another sender and another receiver. */
     frame_len = frame_between(pair.us.name, pair.us.name, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 1, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
-    frame_len = frame_between(pair.them.name, pair.stranger.name, frame);
+    frame_len = frame_between(pair.them.name, pair.outsider.name, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 2, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
-    /* Another version has sent it. */
+    /* The datagram has another wire format. */
     frame_len = frame_between(pair.them.name, pair.us.name, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 3, frame, frame_len, datagram);
     datagram[3]--;
@@ -443,7 +442,7 @@ static void test_forged_datagrams(void **state)
     end_pair(&pair);
 }
 
-/* Datagrams may arrive in another order, and each counts only once. */
+/* Datagrams may be reordered, but duplicates are rejected. */
 static void test_numbers(void **state)
 {
     static const struct {
@@ -468,15 +467,15 @@ static void test_records(void **state)
     (void)state;
     make_pair(&pair);
     node_read_address("10.0.0.9:7000", &address);
-    /* The stranger is not a founder, so admitting itself has no effect. */
-    node_peers_begin(&theirs, &pair.network, &pair.stranger);
-    node_admit(&pair.stranger, &pair.network, pair.stranger.key, admission);
-    node_sign_own_record(&theirs, pair.stranger.key, admission, &address, 3, 50);
-    assert_null(node_peer_with(&theirs, pair.stranger.key));
+    /* The outsider is not a founder, so admitting itself has no effect. */
+    node_peers_begin(&theirs, &pair.network, &pair.outsider);
+    node_admit(&pair.outsider, &pair.network, pair.outsider.key, admission);
+    node_sign_own_record(&theirs, pair.outsider.key, admission, &address, 3, 50);
+    assert_null(node_peer_with(&theirs, pair.outsider.key));
     /* A member admits it. */
-    node_admit(&pair.them, &pair.network, pair.stranger.key, admission);
+    node_admit(&pair.them, &pair.network, pair.outsider.key, admission);
     node_sign_own_record(&theirs, pair.them.key, admission, &address, 3, 50);
-    const node_Peer *peer = node_peer_with(&theirs, pair.stranger.key);
+    const node_Peer *peer = node_peer_with(&theirs, pair.outsider.key);
     assert_non_null(peer);
     memcpy(record, peer->record, sizeof record);
     for (size_t byte = 0; byte < sizeof record; byte++) {
@@ -490,7 +489,7 @@ static void test_records(void **state)
     end_pair(&pair);
 }
 
-/* Lets a node introduce itself to all that know its admission, and returns what they say. */
+/* Signs the record of `who`, admitted by `by`, and returns the result of storing that record. */
 static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
                                       uint64_t now)
 {
@@ -518,14 +517,14 @@ static void test_revocations(void **state)
     draw(&new);
     draw(&other);
     const node_Peer *them = node_peer_with(&pair.peers, pair.them.key);
-    /* The stranger is admitted by `them`, so `us` cannot revoke it. */
-    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 50), NODE_UPDATED);
-    node_sign_revocation(&pair.us, &pair.network, pair.stranger.key, NULL, revocation);
+    /* The outsider was admitted by `them`, so `us` cannot revoke it. */
+    assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 50), NODE_UPDATED);
+    node_sign_revocation(&pair.us, &pair.network, pair.outsider.key, NULL, revocation);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_FORGED);
-    node_sign_revocation(&pair.them, &pair.network, pair.stranger.key, NULL, revocation);
+    node_sign_revocation(&pair.them, &pair.network, pair.outsider.key, NULL, revocation);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_OLD);
-    assert_int_equal(introduce_to(&pair, &pair.stranger, &pair.them, 60), NODE_OLD);
+    assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 60), NODE_OLD);
     /* A founder revokes itself, and names its new key. */
     node_sign_revocation(&pair.them, &pair.network, pair.them.key, new.key, revocation);
     for (size_t byte = 0; byte < sizeof revocation; byte++) {

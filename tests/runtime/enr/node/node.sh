@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: python3
-# Tests nodes as processes: crashes, damaged files, joining, invalid configurations, and requests
-# that a node must refuse.
+# Tests nodes as processes: crashes, corrupt files, joining, invalid configurations, and requests
+# that a node must reject.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -10,10 +10,10 @@ export TMPDIR
 port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done' EXIT
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
-run() { # folder
+run() { # DIRECTORY
     enr node --config "$1/enr.toml" 2>>"$1/journal" &
     pids="$pids $!"
 }
@@ -22,7 +22,7 @@ stop() {
     wait
     pids=
 }
-until_says() { # folder, words: the status of the node has them within 40 s
+until_says() { # DIRECTORY PATTERN: waits up to 40 s for the node's status to match
     for _ in $(seq 200); do
         enr status --json --config "$1/enr.toml" 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
@@ -36,11 +36,11 @@ verdict "nodes are killed, and no confirmed payment is lost" $?
 grep -q 'No confirmed payment was lost' "$scratch/out" ||
     tail -n 20 "$scratch/out" "$scratch"/enr-up-*/node*/journal
 
-# --- damage
+# --- corruption
 enr up --nodes 3 --port $port --seconds 4 --quiet --keep >"$scratch/out" 2>&1
 verdict "a small network runs" $?
 folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-flip() { # file: one bit in its middle
+flip() { # FILE: flips one bit in the middle
     python3 -c 'import sys
 with open(sys.argv[1], "r+b") as file:
     data = bytearray(file.read())
@@ -54,7 +54,7 @@ flip "$folder/node2/ledger.wal"
 enr log verify --config "$folder/node2/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q 'damaged at byte [0-9]*: .*Records up to [0-9]* were confirmed' "$scratch/out"
 verdict "damage is reported with its place" $?
-# The first record as the first version wrote it, with a valid checksum.
+# Rewrite the first record in format 1, with a valid checksum.
 cp -r "$folder/node1" "$scratch/older"
 python3 - "$scratch/older/ledger.wal" <<'P'
 import hashlib, sys
@@ -73,7 +73,7 @@ verdict "the log of another version is not called damaged" $?
 timeout 20 enr node --config "$scratch/older/enr.toml" 2>"$scratch/out"
 [ $? = 2 ] && grep -q 'in format 1; this version reads format [0-9]' "$scratch/out" &&
     cksum "$scratch/older/ledger.wal" | cmp -s - "$scratch/before"
-verdict "a node does not start with the books of another version, and keeps them" $?
+verdict "a node refuses to start with a log of another version, and leaves it unchanged" $?
 cp -r "$folder/node1" "$scratch/renamed"
 mv "$scratch/renamed/ledger.wal" "$scratch/renamed/books.log"
 mv "$scratch/renamed/ledger.durable" "$scratch/renamed/books.mark"
@@ -85,7 +85,7 @@ assert "to ledger.wal" in line["message"]' "$scratch/out"
 verdict "a log under its obsolete name stops the node, and the error is valid JSON" $?
 for i in 1 2 3; do run "$folder/node$i"; done
 until_says "$folder/node2" '"votes": true'
-verdict "a damaged node gets its books from the others" $?
+verdict "a node with a corrupt log recovers the ledger from its peers" $?
 grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/ledger.wal.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
 until_says "$folder/node1" '"nexus":"'
@@ -96,7 +96,7 @@ for _ in $(seq 50); do
     sleep 0.2
 done
 [ -s "$scratch/first" ] && cmp -s "$scratch/first" "$scratch/second"
-verdict "both have the same books" $?
+verdict "both replicas have the same balances" $?
 
 # If the leader is killed, another must replace it within 8 s, and all nodes must follow that one.
 leader=0
@@ -126,8 +126,8 @@ for _ in $(seq 40); do
 done
 verdict "the bid is filled under the new leader" $sold
 until_says "$folder/node$follower" 'has sold 4 units for 10 credits each'
-verdict "its owner is told" $?
-shown=1 # a node that does not lead learns it with the next heartbeat
+verdict "the bid's owner is notified" $?
+shown=1 # a follower learns the price with the next heartbeat
 for _ in $(seq 40); do
     enr market --config "$folder/node$third/enr.toml" | grep -qx 'Gpu: the latest price was 10' && shown=0 && break
     sleep 0.2
@@ -138,7 +138,7 @@ enr cancel 12 --config "$folder/node$third/enr.toml" >"$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
 enr cancel 12 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"why": "the order was filled' "$scratch/out"
-verdict "so says the exit status with --json" $?
+verdict "the exit status is the same with --json" $?
 enr bid gpu 1 99999999999 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"why": "it needs [0-9]* credits, and [0-9]* are free"' "$scratch/out"
 verdict "a refused bid tells why" $?
@@ -157,8 +157,8 @@ enr init --data-dir "$first" >"$scratch/out" 2>&1
 verdict "enr init overwrites nothing" $?
 run "$first"
 until_says "$first" '"leads": true'
-verdict "a node that is alone leads itself" $?
-join() { # folder, more options
+verdict "a single node becomes the leader" $?
+join() { # DIRECTORY [OPTION]...
     target=$1
     shift
     enr join 127.0.0.1:$port "$token" --data-dir "$target" --address 127.0.0.1:$((port + 2)) \
@@ -183,7 +183,7 @@ done
 verdict "the new node is paid" $paid
 
 # --- requests
-ask() { # method, path, header, expected status
+ask() { # METHOD PATH HEADER EXPECTED_STATUS
     python3 - "$@" $((port + 1)) <<'P'
 import http.client, sys
 method, path, header, expected, port = sys.argv[1:]
@@ -223,8 +223,8 @@ verdict "all gates are open" $?
 timeout 3 enr top --config "$first/enr.toml" | grep -q "^$name  *Alive"
 verdict "enr top shows who is there" $?
 
-# --- a full disk, and datagrams from strangers
-limit() { # bytes that a file of the first node may have
+# --- a full disk, and traffic from unknown peers
+limit() { # PID BYTES: sets the process's maximum file size
     python3 -c 'import resource, sys
 resource.prlimit(int(sys.argv[1]), resource.RLIMIT_FSIZE, (int(sys.argv[2]), -1))' "$1" "$2"
 }
@@ -233,10 +233,10 @@ server=${server%% *}
 limit "$server" 100
 enr pay "$name" 25 --config "$first/enr.toml" >"$scratch/out" 2>&1
 [ $? = 3 ] && grep -q 'may have been paid' "$scratch/out" && until_says "$first" 'acknowledges no entries'
-verdict "nothing is confirmed that the disk does not take" $?
+verdict "nothing is acknowledged while the disk is full" $?
 limit "$server" -1
 until_says "$first" 'writable again'
-verdict "a disk with room again is written" $?
+verdict "writes resume when the disk has space again" $?
 python3 - $port <<'P'
 import os, socket, sys, time
 address = ("127.0.0.1", int(sys.argv[1]))
@@ -256,20 +256,20 @@ for _ in $(seq 50); do
     enr pay "$name" 25 --config "$first/enr.toml" >"$scratch/out" 2>&1 && paid=0 && break
     sleep 0.2
 done
-verdict "strangers do not keep a node from its work" $paid
+verdict "payments succeed despite hostile traffic" $paid
 
 enr backup "$scratch/backup" --config "$first/enr.toml" >"$scratch/out"
 [ $? = 0 ] && enr log verify --config "$scratch/backup/enr.toml" >/dev/null
 verdict "a running node is copied" $?
 enr restore "$scratch/backup" --config "$first/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'this node has peers' "$scratch/out"
-verdict "a node with others gets its books from them" $?
+verdict "a backup is not restored on a node that has peers" $?
 stop
 enr replay "$second/record" >"$scratch/out"
 [ $? = 0 ] && grep -q ', as it was$' "$scratch/out"
-verdict "what the node was told leads to the same state again" $?
+verdict "replaying the recorded inputs reproduces the state" $?
 
-# --- a node that is alone has nobody to ask
+# --- a single node has no replica to recover from
 rm -rf "$first/peers"
 flip "$first/ledger.wal"
 enr node --config "$first/enr.toml" >"$scratch/out" 2>&1
@@ -277,11 +277,11 @@ enr node --config "$first/enr.toml" >"$scratch/out" 2>&1
 verdict "a damaged node that is alone does not start" $?
 enr restore "$scratch/backup" --config "$first/enr.toml" >/dev/null && run "$first"
 until_says "$first" '"credits":{"amount":2000000}'
-verdict "a node that is alone gets its books from a backup" $?
+verdict "a single node recovers from a backup" $?
 stop
 
 # --- invalid configuration files
-refused() { # line and key, what is replaced, by what
+refused() { # EXPECTED_ERROR PATTERN REPLACEMENT
     sed "s/$2/$3/" "$second/enr.toml" >"$second/wrong.toml"
     enr node --config "$second/wrong.toml" >"$scratch/out" 2>&1
     [ $? = 2 ] && grep -q "wrong.toml:$1" "$scratch/out"

@@ -1,17 +1,17 @@
 # RUN
 # WAITS
 # NEEDS: ip sqlite3
-# Runs every command of docs/enr/how-to/operations.md, as it stands there, on machines that are network
-# namespaces. Words such as NODE are replaced by what they stand for.
+# Runs every command of docs/enr/how-to/operations.md verbatim, on machines that are network
+# namespaces. Placeholders such as NODE are replaced with real values.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 . node/machines.inc
 make_machines o$$ 10.0.0 1 2 3 4
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
 
-# All commands of the document: the lines of its blocks, without comments.
+# Extract the commands from the document's code blocks, without their comments.
 awk '/^```/ { fence = !fence; inside = fence && $0 == "```"; next } inside { sub(/  *#.*/, ""); print }' \
     ../docs/enr/how-to/operations.md | sort -u >"$scratch/commands"
 : >"$scratch/done"
@@ -26,11 +26,11 @@ run() { # machine, command of the document
         s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bFOLDER\b|$FOLDER|; s|\bFILE\b|$FILE|")
     on "$1" "$command"
 }
-check() { # machine, command, what its output has
+check() { # MACHINE COMMAND EXPECTED_OUTPUT
     run "$1" "$2" >"$scratch/out" 2>&1 && grep -q "$3" "$scratch/out"
     verdict "$2" $?
 }
-until_says() { # machine, words: its node says them within 60 s
+until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to match
     for _ in $(seq 300); do
         on "$1" 'enr status --json' 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
@@ -40,7 +40,7 @@ until_says() { # machine, words: its node says them within 60 s
 start() { # machine
     run "$1" 'enr node' 2>>"$scratch/journal$1" &
 }
-ends() { # machine: its node ends within 10 s
+ends() { # MACHINE: waits up to 10 s for the node to exit
     for _ in $(seq 100); do
         [ -z "$(ip netns pids "$id-$1")" ] && return 0
         sleep 0.1
@@ -84,14 +84,14 @@ check 1 'enr reserve NODE 25' '25 credits are set aside'
 RESERVATION=$(sed -n 's/^ *enr pay //p' "$scratch/out")
 check 1 'enr pay RESERVATION' 'Paid, for 25 credits'
 check 1 'enr ask cpu 5 12' '5 units wait'
-check 1 'enr bid cpu 5 12' '5 units wait' # nobody buys from himself, so the ask is withdrawn
-sleep 1 # if another node leads, the order comes with its next heartbeat
+check 1 'enr bid cpu 5 12' '5 units wait' # a self-trade cancels the ask
+sleep 1 # a follower learns of the order with the next heartbeat
 check 1 'enr market' 'bid  *5 units for  *12 credits'
 check 1 'enr log verify' 'records are good'
 echo 'enr top' >>"$scratch/done"
 on 1 'timeout 3 enr top' | grep -q "^$NODE  *Alive"
 verdict 'enr top' $?
-sleep 2 # the copy of the books follows within a second
+sleep 2 # the SQL export lags by up to 1 s
 check 1 "$(grep '^sqlite3' "$scratch/commands")" "^$NODE|50$"
 
 # --- maintenance
@@ -115,7 +115,7 @@ verdict "it takes part again when it starts" $?
 
 # --- a key leaked
 before=$(on 2 'enr balance' | sed -n "s/^$NODE  *//p")
-# The new key gets the credits, but the change cannot be written. It must not pay a second time.
+# The credits reach the new key, but KEY.change cannot be written. A retry must not pay again.
 on 2 'enr rekey 999999999' >"$scratch/out" 2>&1
 [ $? = 1 ] && ! on 2 'enr rekey 0' >"$scratch/out" 2>&1 && grep -q 'has no credits yet' "$scratch/out"
 verdict "no key is replaced before its credits have moved" $?
@@ -124,7 +124,7 @@ on 2 'enr rekey' >"$scratch/out" 2>&1
 [ $? = 3 ] && on 2 'enr status' | grep -q "^$NODE"
 verdict "a node keeps its key while the new one cannot be written" $?
 rmdir "$scratch/home2/.enr/node.key.change.new"
-for _ in $(seq 50); do # its own books follow those of the leader
+for _ in $(seq 50); do # its replica lags behind the leader's
     on 2 'enr balance' | grep -q "^$NODE  *$before$" || break
     sleep 0.2
 done
@@ -137,7 +137,7 @@ renewed=$(on 2 'enr status' | head -n 1)
 after=$(on 1 'enr balance' | sed -n "s/^$renewed  *//p")
 [ "$renewed" != "$NODE" ] && [ $((after * 100 / before)) -ge 96 ]
 verdict "it has its credits, without the tax" $?
-# The old key is in the hands of somebody else, who runs a node with it.
+# An attacker runs a node with the old key.
 cp -r "$scratch/home2/.enr" "$scratch/thief"
 mv "$scratch/thief/node.key.revoked" "$scratch/thief/node.key"
 rm -f "$scratch/thief/revoked" "$scratch/thief"/ledger.* "$scratch/thief/admission"
@@ -162,7 +162,7 @@ verdict "a node founds a region" $?
 halt 4
 rm -r "$scratch/home4/.enr"
 
-# --- a node that is alone
+# --- a single node
 on 4 'enr init' >/dev/null
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
 until_says 4 '"leads": true'

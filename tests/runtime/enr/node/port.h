@@ -4,8 +4,8 @@
 
 #include <stdlib.h>
 
-/* Returns the first of 100 ports. tests/harness/run-one.sh chooses them; without it, they are
- * fixed. */
+/* Returns the first of 100 ports, which tests/harness/run-one.sh assigns. Outside the harness, the
+   ports are fixed. */
 static inline unsigned first_port(void)
 {
     const char *given = getenv("DOLC_TEST_PORT");

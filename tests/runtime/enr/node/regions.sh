@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: python3
-# Two regions with three nodes each, as processes. Payments cross the border, and one region works
-# while the other is gone. Then another node founds a third region.
+# Runs two regions of three nodes each. Payments cross between the regions, and one region keeps
+# working while the other is down. Then another node creates a third region.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -23,7 +23,7 @@ def start(i):
 
 
 def ask(i, method, path):
-    """Returns the answer as JSON, or {} if there is none."""
+    """Returns the response as JSON, or {} if there is none."""
     connection = http.client.HTTPConnection("127.0.0.1", port + 2 * i + 1, timeout=20)
     try:
         token = open(f"{folder}/node{i + 1}/api.token").read()
@@ -35,7 +35,7 @@ def ask(i, method, path):
         connection.close()
 
 
-def books(region):
+def ledger(region):
     """Returns the accounts of a region as its leader has them."""
     for i in region:
         status = ask(i, "GET", "/v1/status")
@@ -45,8 +45,8 @@ def books(region):
 
 
 def credits_of(i):
-    """Returns what a node has in both regions, or None while credits are on their way."""
-    copies = [books(NORTH), books(SOUTH)]
+    """Returns what a node has in both regions, or None while credits are in transit."""
+    copies = [ledger(NORTH), ledger(SOUTH)]
     if not all(copies) or any(copy["in_flight"] for copy in copies):
         return None
     return sum(copy["owned"].get(names[i], {}).get("amount", 0) for copy in copies)
@@ -67,12 +67,12 @@ def expect(name, true, seconds=60):
 
 nodes = [start(i) for i in range(NODES)]
 try:
-    expect("each region has a leader", lambda: books(NORTH) and books(SOUTH))
+    expect("each region has a leader", lambda: ledger(NORTH) and ledger(SOUTH))
     names = [ask(i, "GET", "/v1/status")["name"] for i in range(NODES)]
-    expect("each region has its own books",
-           lambda: books(NORTH)["region"] == 0 and books(SOUTH)["region"] == 1)
+    expect("each region has its own ledger",
+           lambda: ledger(NORTH)["region"] == 0 and ledger(SOUTH)["region"] == 1)
     paid = sum(pay(0, 4) == "paid" for _ in range(PAYMENTS))
-    expect("payments cross the border", lambda: paid == PAYMENTS)
+    expect("payments cross between the regions", lambda: paid == PAYMENTS)
     spent = PAYMENTS * PRICE
     expect("the payee has the credits", lambda: credits_of(4) == BALANCE + spent)
     expect("the payer has paid them and the tax", lambda: credits_of(0) == BALANCE - spent * (100 + TAX) // 100)
@@ -94,7 +94,7 @@ try:
     expect("payments that were under way have arrived", lambda: least <= (credits_of(4) or 0) - BALANCE <= most)
     supply = BALANCE * (NODES + 2)  # each region has a pool with the same amount
     expect("no credit was lost or made", lambda: credits_of(4) and sum(
-        copy["credits"]["amount"] for copy in (books(NORTH), books(SOUTH))) == supply)
+        copy["credits"]["amount"] for copy in (ledger(NORTH), ledger(SOUTH))) == supply)
 
     invitation = subprocess.run(["enr", "invite", "--config", f"{folder}/node1/enr.toml"], capture_output=True, text=True)
     command = next(line.split() for line in invitation.stdout.splitlines() if "enr join" in line)
@@ -107,11 +107,11 @@ try:
                             capture_output=True, text=True)
     expect("nobody founds the same region", lambda: second.returncode and "has founded this region" in second.stderr)
     nodes.append(start(6))
-    expect("a new region has a leader", lambda: books(EAST) and books(EAST)["region"] == 2)
-    expect("it begins without credits", lambda: books(EAST)["credits"]["amount"] == 0)
+    expect("a new region has a leader", lambda: ledger(EAST) and ledger(EAST)["region"] == 2)
+    expect("it begins without credits", lambda: ledger(EAST)["credits"]["amount"] == 0)
     names.append(ask(6, "GET", "/v1/status")["name"])
     expect("its node can be paid by others", lambda: pay(0, 6) == "paid")
-    expect("it has the credits", lambda: books(EAST)["owned"].get(names[6], {}).get("amount", 0) >= PRICE)
+    expect("it has the credits", lambda: ledger(EAST)["owned"].get(names[6], {}).get("amount", 0) >= PRICE)
     expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("end") == "paid")
     expect("nobody there can send more than has come", lambda: ask(
         6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("end") == "refused")

@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: python3
-# Payments with a number of their own are repeated until their end is known, while the leader and the
-# payer are killed. Each must be made exactly once.
+# Payments with an idempotency id are retried until their result is known, while the leader and the
+# payer are killed. Each payment must be applied exactly once.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -22,7 +22,7 @@ def start(i):
 
 
 def ask(i, method, path, body=None):
-    """Returns the answer as JSON, or {} if there is none."""
+    """Returns the response as JSON, or {} if there is none."""
     token = open(f"{folder}/node{i + 1}/api.token").read()
     connection = http.client.HTTPConnection("127.0.0.1", port + 2 * i + 1, timeout=20)
     try:
@@ -64,7 +64,7 @@ try:
         payee = 3 - chief - payer
         victim = chief if number % 2 else payer
         path, body = f"/v1/payments?id={number}", f"{names[payee]} {PRICE}\n"
-        # The last one dies before it is asked, so that at least one payment is repeated.
+        # The last victim is killed before the request, so that at least one payment is retried.
         killer = threading.Timer(random.random() / 50, nodes[victim].send_signal, [signal.SIGKILL])
         killer.start()
         if number == ROUNDS:
@@ -77,7 +77,7 @@ try:
             doubtful += 1
             time.sleep(0.2)
             end = ask(payer, "POST", path, body).get("end")
-        # Once more, although its end is known.
+        # Retry once more, although the result is known.
         until(lambda: ask(payer, "POST", path, body).get("end") == "paid" or None)
         expected[payee] += PRICE
         spent[payer] += PRICE
@@ -86,7 +86,7 @@ try:
     until(lambda: all(balances(i) == expected for i in range(3)) or None)
     print("ok each payment is made once")
 
-    # The payer gets a new key, and its program does not know that.
+    # The payer rotates its key without its client knowing.
     change = ["enr", "rekey", "--config", f"{folder}/node{payer + 1}/enr.toml"]
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
     nodes[payer].wait()

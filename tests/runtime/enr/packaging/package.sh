@@ -2,14 +2,14 @@
 # WAITS
 # SLOW
 # NEEDS: dpkg-shlibdeps debootstrap
-# The Debian package, in a new system that contains only what the package asks for: the base of the
-# container image. MIRROR may name another mirror of Debian.
+# Installs the Debian package in a minimal system that has only its declared dependencies, as the
+# container image does. MIRROR may select another Debian mirror.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 [ "$(id -u)" = 0 ] || { echo "debootstrap needs root"; exit 77; }
 root=$scratch/root
 trap 'umount "$root/proc" 2>/dev/null' EXIT
-verdict() { # name, whether it is so
+verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
 package=$(sh "$srcdir/runtime/enr/packaging/deb.sh" "$builddir" "$srcdir" 0.1.0 2>"$scratch/out")
@@ -23,7 +23,7 @@ fi
 verdict "the base of the container image" $code
 rm -f "$package"
 
-# What the Containerfile does.
+# Repeat the steps of the Containerfile.
 mkdir "$root"
 tar -C "$root" -xf "$scratch/image/base.tar"
 mount -t proc proc "$root/proc"

@@ -1,4 +1,4 @@
-/* The file for queries keeps the latest orders, and does not grow beyond its limit. */
+/* Tests that the SQL export retains the latest requests and stays within its size limit. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -39,7 +39,7 @@ static void open_file(File *file, uint64_t most)
     assert_non_null(file->view);
 }
 
-/* Makes an order with many payments. */
+/* Builds a log entry with one request of many payments. */
 static void make_entry(dol_Context *ctx, void *data)
 {
     static enr_accounts_Payment payments[PAYMENTS];
@@ -99,7 +99,7 @@ static void test_limit(void **state)
         write_entries(&file, AT_ONCE);
         assert_in_range(size_of(&file), 1, LIMIT);
     }
-    /* The latest entries are there without a gap, and they fill most of the room. */
+    /* The latest entries are present without gaps, and fill at least 60% of the limit. */
     assert_int_equal(ask(&file, "SELECT max(entry) FROM requests"), ENTRIES);
     assert_int_equal(ask(&file, "SELECT max(entry) - min(entry) + 1 - count(*) FROM requests"), 0);
     assert_in_range(ask(&file, "SELECT sum(length(command)) FROM requests"), LIMIT / 10 * 6, LIMIT);
@@ -118,7 +118,7 @@ static void test_limit(void **state)
     assert_int_equal(rmdir(file.directory), 0);
 }
 
-/* Earlier versions made files that could not shrink. */
+/* A database that was created without auto_vacuum must shrink too. */
 static void test_old_file(void **state)
 {
     static const char old[] =
