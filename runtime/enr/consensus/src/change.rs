@@ -1,12 +1,12 @@
-//! Changes the members of a group and hands over leadership, in safe steps.
+//! Membership changes and leadership transfers.
 use crate::codec::{change_of, MAX_MEMBERS};
-use crate::member::{Answer, Member};
+use crate::member::{Member, Outcome};
 use raft::eraftpb::ConfChangeType;
 
 /// A learner that is at most this many entries behind may become a voter.
-const CLOSE: u64 = 64;
+const MAX_LEARNER_LAG: u64 = 64;
 
-/// Returns the ids in ascending order, or None if they can't be those of members.
+/// Returns the ids in ascending order, or None if one is zero or duplicated, or there are too many.
 pub fn sorted(ids: &[u64]) -> Option<Vec<u64>> {
     let mut ids = ids.to_vec();
     ids.sort_unstable();
@@ -18,7 +18,7 @@ fn has(ids: &[u64], id: u64) -> bool {
     ids.binary_search(&id).is_ok()
 }
 
-/// Returns the ids of both lists, without those of the third.
+/// Returns the sorted union of `one` and `other`, minus `without`.
 fn join(one: &[u64], other: &[u64], without: &[u64]) -> Vec<u64> {
     let mut ids = [one, other].concat();
     ids.sort_unstable();
@@ -28,27 +28,27 @@ fn join(one: &[u64], other: &[u64], without: &[u64]) -> Vec<u64> {
 }
 
 impl Member {
-    pub fn hand_over(&mut self, voter: u64) -> Answer {
+    pub fn transfer_leader(&mut self, voter: u64) -> Outcome {
         if let Err(answer) = self.must_lead() {
             return answer;
         }
         if !has(&self.group().voters, voter) {
-            return Answer::BadArgument;
+            return Outcome::BadArgument;
         }
-        if !self.keeps_up(voter) {
-            return Answer::Busy;
+        if !self.is_up_to_date(voter) {
+            return Outcome::Busy;
         }
         self.wake();
         self.node.transfer_leader(voter);
-        Answer::Ok
+        Outcome::Ok
     }
 
-    /// Hands over to another voter that keeps up, if there is one.
+    /// Transfers leadership to another voter that is up to date, if there is one.
     pub fn resign(&mut self) {
-        let able = |id: &u64| *id != self.options.id && self.keeps_up(*id);
+        let able = |id: &u64| *id != self.options.id && self.is_up_to_date(*id);
         let others: Vec<u64> = self.group().voters.iter().copied().filter(able).collect();
         if self.must_lead().is_ok() {
-            self.hand_over_to_best(&others);
+            self.transfer_to_best(&others);
         }
     }
 
@@ -56,24 +56,24 @@ impl Member {
         self.raft().prs().get(id).map_or(0, |progress| progress.matched)
     }
 
-    /// Tells whether a voter has stored what was committed more than a heartbeat ago. Nothing can
-    /// be proposed during a handover, so none begins that would probably fail.
-    fn keeps_up(&self, id: u64) -> bool {
+    /// Whether a voter has stored everything that was committed a heartbeat ago. A transfer blocks
+    /// proposals, so it is not started towards a lagging voter.
+    fn is_up_to_date(&self, id: u64) -> bool {
         self.matched(id) >= self.beats[0]
     }
 
-    /// Does the next step towards these voters and learners. Both lists are in ascending order.
-    pub fn change_members(&mut self, voters: &[u64], learners: &[u64]) -> Answer {
+    /// Takes the next step towards this membership. Both lists must be sorted.
+    pub fn change_members(&mut self, voters: &[u64], learners: &[u64]) -> Outcome {
         let too_many = voters.len() + learners.len() > MAX_MEMBERS;
         if voters.is_empty() || too_many || learners.iter().any(|id| has(voters, *id)) {
-            return Answer::BadArgument;
+            return Outcome::BadArgument;
         }
         if let Err(answer) = self.must_lead() {
             return answer;
         }
         if self.group().changing() || self.raft().has_pending_conf() {
             self.wake();
-            return Answer::UnderWay;
+            return Outcome::InProgress;
         }
         let own = [self.options.id];
         let current = self.group().clone();
@@ -89,16 +89,16 @@ impl Member {
             return self.begin_change(&next_voters, &next_learners);
         }
         if ready && has(voters, own[0]) && self.majority_knows() {
-            return Answer::Ok;
+            return Outcome::Ok;
         }
         if ready && !has(voters, own[0]) {
-            self.hand_over_to_best(voters);
+            self.transfer_to_best(voters);
         }
-        self.wake(); // so that the next call knows which members answer
-        Answer::UnderWay
+        self.wake(); // so that the next call knows which members respond
+        Outcome::InProgress
     }
 
-    fn begin_change(&mut self, voters: &[u64], learners: &[u64]) -> Answer {
+    fn begin_change(&mut self, voters: &[u64], learners: &[u64]) -> Outcome {
         let current = self.group();
         let members = join(&current.voters, &current.learners, &[]);
         let mut changes = Vec::new();
@@ -112,14 +112,14 @@ impl Member {
             }
         }
         match self.node.propose_conf_change(Vec::new(), change_of(&changes)) {
-            Ok(()) => Answer::UnderWay,
-            Err(_) => Answer::Busy,
+            Ok(()) => Outcome::InProgress,
+            Err(_) => Outcome::Busy,
         }
     }
 
-    /// Ends a change of voters as soon as possible. If this leader is to leave, it first hands
-    /// over, and its successor ends the change.
-    pub fn go_on_changing(&mut self) {
+    /// Leaves joint consensus as soon as possible. A leader that is being removed transfers
+    /// leadership instead, and its successor completes the change.
+    pub fn continue_change(&mut self) {
         let ready = self.must_lead().is_ok() && !self.raft().has_pending_conf();
         if !ready || !self.group().changing() {
             return;
@@ -129,13 +129,13 @@ impl Member {
             let end = self.node.propose_conf_change(Vec::new(), change_of(&[]));
             debug_assert!(end.is_ok(), "entries without data are never too many");
         } else {
-            self.hand_over_to_best(&voters);
+            self.transfer_to_best(&voters);
         }
     }
 
-    /// Hands over to the voter with the longest log, if any voter answers.
-    fn hand_over_to_best(&mut self, voters: &[u64]) {
-        let candidates = voters.iter().copied().filter(|id| self.answers(*id));
+    /// Transfers leadership to the responsive voter with the longest log, if there is one.
+    fn transfer_to_best(&mut self, voters: &[u64]) {
+        let candidates = voters.iter().copied().filter(|id| self.is_responsive(*id));
         if let Some(best) = candidates.max_by_key(|id| (self.matched(*id), u64::MAX - id)) {
             self.wake();
             self.node.transfer_leader(best);
@@ -144,11 +144,11 @@ impl Member {
 
     fn has_caught_up(&self, id: u64) -> bool {
         let (committed, matched) = (self.raft().raft_log.committed, self.matched(id));
-        self.answers(id) && matched > 0 && matched + CLOSE >= committed
+        self.is_responsive(id) && matched > 0 && matched + MAX_LEARNER_LAG >= committed
     }
 
-    /// Tells whether a majority of the voters knows that the newest change is committed. Until
-    /// then, an election may need the votes of members that have left.
+    /// Whether a quorum knows that the latest membership change is committed. Until then, an
+    /// election may need the votes of removed members.
     fn majority_knows(&self) -> bool {
         let since = self.members.back().map_or(0, |(index, _)| *index);
         let knows = |id: &&u64| {

@@ -14,10 +14,10 @@ pub const MAX_MEMBERS: usize = 64; // during a change, the old members are added
 /// All terms and indexes are smaller, so that the engine's additions never overflow.
 const MAX_NUMBER: u64 = 1 << 60;
 const VERSION: u8 = 1;
-/// The engine's mark for a vote request of a member to which the leader hands over.
+/// The context with which the engine marks a vote request during a leadership transfer.
 const TRANSFER: &[u8] = b"CampaignTransfer";
 
-/// An error: no honest member writes these bytes.
+/// The input is malformed.
 #[derive(Debug)]
 pub struct Refused;
 pub type Read<T> = Result<T, Refused>;
@@ -30,7 +30,7 @@ fn require(condition: bool) -> Read<()> {
     }
 }
 
-// --- numbers and strings of bytes
+// --- integers and byte strings
 
 pub fn put_number(out: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
@@ -161,7 +161,7 @@ impl Members {
         }
     }
 
-    /// Reads members and refuses those at which the engine would panic.
+    /// Reads a membership, and rejects any that would make the engine panic.
     fn get(from: &mut Reader) -> Read<Members> {
         let mut ids = || {
             let count = from.number()?;
@@ -181,7 +181,7 @@ impl Members {
 
 // --- entries of the log
 
-/// Memory for commands. Most are short and are dropped together, so several share a block.
+/// An allocator for commands. Most are short and are dropped together, so they share blocks.
 #[derive(Default)]
 pub struct Pool(BytesMut);
 
@@ -221,8 +221,8 @@ fn get_change(from: &mut Reader) -> Read<ConfChangeV2> {
     Ok(change_of(&changes))
 }
 
-/// Returns the engine's command for these changes. With changes it begins a change of members, and
-/// without any it ends the current one.
+/// Returns the engine's configuration change. A non-empty change enters joint consensus, and an
+/// empty change leaves it.
 pub fn change_of(changes: &[(ConfChangeType, u64)]) -> ConfChangeV2 {
     let mut change = ConfChangeV2::default();
     if !changes.is_empty() {
@@ -334,7 +334,7 @@ const REJECT: u8 = 1;
 const FORCE: u8 = 2;
 const IDLE: u8 = 4;
 
-/// Writes a message. `idle` tells the receiver that the group may sleep after this message.
+/// Writes a message. `idle` signals that the group may become idle after this message.
 pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool) {
     let kind = KINDS.iter().position(|kind| *kind == message.msg_type);
     let kind = kind.expect("only messages between members are sent");

@@ -1,16 +1,16 @@
-//! The log of a member in the form in which the driver stores it: a sequence of records with
-//! checksums. The first record is an image of the whole state, and the others add entries.
+//! The stored form of a member's log: a sequence of checksummed records. The first record is an
+//! image of the whole state, and each later record adds entries.
 //!
-//! After a crash, the last write may be incomplete, which is normal. But if confirmed bytes are
-//! wrong, the log is damaged. This must never be mistaken for an incomplete write, because the
-//! member would forget what it has promised. A single wrong bit in a record is corrected.
+//! A crash may tear the last write, which is tolerated. Corruption of confirmed bytes must never be
+//! mistaken for a torn write, because the member would forget its votes and acknowledgements. A
+//! single flipped bit in a record is corrected.
 use crate::codec::*;
 use crate::store::Store;
 use raft::eraftpb::HardState;
 use std::borrow::Cow;
 
 const HEADER: usize = 8; // length and checksum, four bytes each
-const HOLE: usize = 512; // the least number of bytes that disks write at once
+const SECTOR_BYTES: usize = 512; // one sector, the smallest unit that a disk writes
 const IMAGE: u8 = 1;
 const ENTRIES: u8 = 2;
 
@@ -32,18 +32,17 @@ fn checksum(payload: &[u8]) -> u32 {
     crc.finalize()
 }
 
-/// Returns what becomes of a difference in the checksum when one more byte follows.
+/// Advances a CRC syndrome (the XOR of the expected and actual checksums) by one byte.
 fn shift(error: u32) -> u32 {
     (0..8).fold(error, |error, _| (error >> 1) ^ (0xedb8_8320 * (error & 1)))
 }
 
-/// Finds the single wrong bit that explains a difference of `error` in the checksum, and corrects
-/// it.
-fn mend(payload: &[u8], error: u32) -> Option<Cow<'_, [u8]>> {
+/// Corrects the single flipped bit that produces the CRC syndrome `error`, if there is one.
+fn repair(payload: &[u8], error: u32) -> Option<Cow<'_, [u8]>> {
     if error.count_ones() == 1 {
         return Some(payload.into()); // the wrong bit is in the checksum itself
     }
-    // At first, the effect of each bit of the last byte.
+    // The syndrome of each bit of the byte at `at`, starting with the last byte.
     let mut errors: [u32; 8] = std::array::from_fn(|bit| shift(1 << bit));
     for at in (0..payload.len()).rev() {
         if let Some(bit) = errors.iter().position(|one| *one == error) {
@@ -69,7 +68,7 @@ fn intact(bytes: &[u8], length: u32) -> Option<&[u8]> {
     (number_at(bytes, 4)? == checksum(payload)).then_some(payload)
 }
 
-fn mended(bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
+fn repaired(bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
     let length = number_at(bytes, 0)?;
     if let Some(payload) = intact(bytes, length) {
         return Some(payload.into());
@@ -78,11 +77,11 @@ fn mended(bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
         return Some(payload.into());
     }
     let payload = bytes.get(HEADER..)?.get(..length as usize)?;
-    mend(payload, number_at(bytes, 4)? ^ checksum(payload))
+    repair(payload, number_at(bytes, 4)? ^ checksum(payload))
 }
 
-/// Tells whether a crash explains the broken record at the beginning of `bytes`: its end is
-/// missing, or the disk has left a gap of zeros.
+/// Whether the invalid record at the start of `bytes` looks like a torn write: it is truncated,
+/// ends in zeros, or contains a whole sector of zeros.
 fn torn(bytes: &[u8]) -> bool {
     let length = number_at(bytes, 0).map_or(usize::MAX, |length| length as usize);
     let Some(payload) = bytes.get(HEADER..).and_then(|rest| rest.get(..length)) else {
@@ -91,12 +90,12 @@ fn torn(bytes: &[u8]) -> bool {
     let mut zeros = 0;
     let hole = payload.iter().any(|byte| {
         zeros = if *byte == 0 { zeros + 1 } else { 0 };
-        zeros == HOLE
+        zeros == SECTOR_BYTES
     });
     hole || zeros >= 4
 }
 
-/// Tells whether a later record proves that a write after `write` had been confirmed.
+/// Whether a later record proves that a write after `write` had been confirmed.
 fn confirmed_later(bytes: &[u8], write: u64) -> bool {
     (1..bytes.len()).any(|at| {
         let length = number_at(bytes, at).filter(|length| *length >= 6);
@@ -109,7 +108,7 @@ fn confirmed_later(bytes: &[u8], write: u64) -> bool {
     })
 }
 
-// --- writing: `out` is empty before
+// --- writing: `out` must be empty
 
 /// Begins a record with the number of its write and that of the last write confirmed before it.
 fn begin(out: &mut Vec<u8>, kind: u8, write: u64, confirmed: u64, hard: &HardState) {
@@ -187,12 +186,12 @@ fn add(store: &mut Store, pool: &mut Pool, payload: &[u8]) -> Result<u64, Damage
 }
 
 pub fn read(log: &[u8], group: u64, id: u64) -> Result<Store, Damaged> {
-    let first = mended(log).ok_or(Damaged)?;
+    let first = repaired(log).ok_or(Damaged)?;
     let (mut store, mut write) = get_image(&first, group, id)?;
     let mut rest = &log[HEADER + first.len()..];
     let mut pool = Pool::default();
     while !rest.is_empty() {
-        let Some(payload) = mended(rest) else {
+        let Some(payload) = repaired(rest) else {
             if torn(rest) && !confirmed_later(rest, write) {
                 break;
             }

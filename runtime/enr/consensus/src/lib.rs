@@ -1,7 +1,7 @@
-//! The C interface of consensus.h. It converts pointers to values, and panics to answers.
+//! The C interface of consensus.h. It converts pointers to Rust values, and panics to error codes.
 //!
-//! Safety: every function relies on the rules of consensus.h for callers. Pointers are valid for
-//! the sizes given, and members come from `consensus_new` or `consensus_open`.
+//! Safety: callers must follow the rules of consensus.h. Pointers must be valid for the given
+//! sizes, and members must come from `consensus_new` or `consensus_open`.
 mod change;
 mod codec;
 mod journal;
@@ -9,7 +9,7 @@ mod member;
 mod store;
 
 use bytes::Bytes;
-use member::{Answer, Member, Options, Work};
+use member::{Member, Options, Outcome, Work};
 use std::ffi::{c_char, c_void};
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::ptr::null;
@@ -103,23 +103,23 @@ pub struct Consensus {
 }
 
 const ANSWERS: [&str; 11] = [
-    "it is done\0",
-    "no member leads the group now\0",
-    "another member leads the group\0",
-    "the leader is handing over, try again soon\0",
-    "too much waits for a majority, try again soon\0",
-    "the members are changing, call again soon\0",
-    "this is too large, empty or not a member\0",
-    "these bytes are no message for this member\0",
-    "the stored log is damaged or belongs to another member\0",
-    "the consensus engine has failed, open the member again\0",
-    "this member objects to a command of the leader\0",
+    "success\0",
+    "the group has no leader\0",
+    "this member is not the leader\0",
+    "a leadership transfer is in progress; retry later\0",
+    "too many entries are waiting for a quorum; retry later\0",
+    "a membership change is in progress; call again later\0",
+    "invalid argument\0",
+    "malformed message\0",
+    "the stored log is corrupt or belongs to another member\0",
+    "internal error in the consensus engine; reopen the member\0",
+    "this member rejected a command from the leader\0",
 ];
 
 #[no_mangle]
 pub extern "C" fn consensus_strerror(answer: i32) -> *const c_char {
     let text = usize::try_from(answer).ok().and_then(|answer| ANSWERS.get(answer));
-    text.unwrap_or(&"no such answer\0").as_ptr().cast()
+    text.unwrap_or(&"unknown result\0").as_ptr().cast()
 }
 
 unsafe fn slice<'a, T>(data: *const T, count: usize) -> &'a [T] {
@@ -162,11 +162,11 @@ fn checked(options: &COptions) -> Option<Options> {
 
 unsafe fn create(
     out: *mut *mut Consensus,
-    make: impl FnOnce() -> Result<Member, Answer>,
-) -> Answer {
+    make: impl FnOnce() -> Result<Member, Outcome>,
+) -> Outcome {
     *out = std::ptr::null_mut();
     match catch_unwind(AssertUnwindSafe(make)) {
-        Err(_) => Answer::Broken,
+        Err(_) => Outcome::Broken,
         Ok(Err(answer)) => answer,
         Ok(Ok(member)) => {
             let view = CWork {
@@ -191,7 +191,7 @@ unsafe fn create(
                 committed,
                 view,
             }));
-            Answer::Ok
+            Outcome::Ok
         }
     }
 }
@@ -203,14 +203,14 @@ pub unsafe extern "C" fn consensus_new(
     count: usize,
     snapshot_data: CBytes,
     out: *mut *mut Consensus,
-) -> Answer {
+) -> Outcome {
     create(out, || {
-        let options = checked(&*options).ok_or(Answer::BadArgument)?;
+        let options = checked(&*options).ok_or(Outcome::BadArgument)?;
         let leads_first = slice(voters, count).first() == Some(&options.id);
-        let voters = change::sorted(slice(voters, count)).ok_or(Answer::BadArgument)?;
+        let voters = change::sorted(slice(voters, count)).ok_or(Outcome::BadArgument)?;
         let founder = voters.binary_search(&options.id).is_ok();
         if snapshot_data.size > codec::MAX_SNAPSHOT || founder == voters.is_empty() {
-            return Err(Answer::BadArgument);
+            return Err(Outcome::BadArgument);
         }
         let snapshot_data = Bytes::copy_from_slice(slice(snapshot_data.data, snapshot_data.size));
         let mut member = Member::begin(options, voters, snapshot_data);
@@ -226,13 +226,13 @@ pub unsafe extern "C" fn consensus_open(
     options: *const COptions,
     log: CBytes,
     out: *mut *mut Consensus,
-) -> Answer {
+) -> Outcome {
     create(out, || {
-        let options = checked(&*options).ok_or(Answer::BadArgument)?;
+        let options = checked(&*options).ok_or(Outcome::BadArgument)?;
         if log.size == 0 {
-            return Err(Answer::BadArgument);
+            return Err(Outcome::BadArgument);
         }
-        Member::open(options, slice(log.data, log.size)).map_err(|_| Answer::Damaged)
+        Member::open(options, slice(log.data, log.size)).map_err(|_| Outcome::Damaged)
     })
 }
 
@@ -280,9 +280,9 @@ pub unsafe extern "C" fn consensus_step(
     sender: u64,
     bytes: *const c_void,
     size: usize,
-) -> Answer {
+) -> Outcome {
     let bytes = slice(bytes.cast(), size);
-    (*member).call(Answer::Broken, |member| member.step(sender, bytes))
+    (*member).call(Outcome::Broken, |member| member.step(sender, bytes))
 }
 
 #[no_mangle]
@@ -291,15 +291,15 @@ pub unsafe extern "C" fn consensus_propose(
     bytes: *const c_void,
     size: usize,
     place: *mut CPlace,
-) -> Answer {
+) -> Outcome {
     let bytes = slice(bytes.cast(), size);
-    match (*member).call(Err(Answer::Broken), |member| member.propose(bytes)) {
+    match (*member).call(Err(Outcome::Broken), |member| member.propose(bytes)) {
         Err(answer) => answer,
         Ok((index, term)) => {
             if !place.is_null() {
                 *place = CPlace { index, term };
             }
-            Answer::Ok
+            Outcome::Ok
         }
     }
 }
@@ -332,7 +332,10 @@ pub unsafe extern "C" fn consensus_ready(member: *mut Consensus) -> *const CWork
         messages: this.messages.as_ptr(),
         message_count: this.messages.len(),
         restored: work.snapshot_data.is_some(),
-        snapshot_data: work.snapshot_data.as_ref().map_or(CBytes::EMPTY, |snapshot_data| CBytes::of(snapshot_data)),
+        snapshot_data: work
+            .snapshot_data
+            .as_ref()
+            .map_or(CBytes::EMPTY, |snapshot_data| CBytes::of(snapshot_data)),
         committed: this.committed.as_ptr(),
         committed_count: this.committed.len(),
         applied: this.member.applied,
@@ -354,10 +357,11 @@ pub unsafe extern "C" fn consensus_compact(
     index: u64,
     snapshot_data: CBytes,
     keep: u64,
-) -> Answer {
+) -> Outcome {
     let snapshot_data = slice(snapshot_data.data, snapshot_data.size);
-    (*member)
-        .call(Answer::Broken, |member| member.compact(index, Bytes::copy_from_slice(snapshot_data), keep))
+    (*member).call(Outcome::Broken, |member| {
+        member.compact(index, Bytes::copy_from_slice(snapshot_data), keep)
+    })
 }
 
 #[no_mangle]
@@ -367,17 +371,17 @@ pub unsafe extern "C" fn consensus_members(
     voter_count: usize,
     learners: *const u64,
     learner_count: usize,
-) -> Answer {
+) -> Outcome {
     let lists = (slice(voters, voter_count), slice(learners, learner_count));
     let (Some(voters), Some(learners)) = (change::sorted(lists.0), change::sorted(lists.1)) else {
-        return Answer::BadArgument;
+        return Outcome::BadArgument;
     };
-    (*member).call(Answer::Broken, |member| member.change_members(&voters, &learners))
+    (*member).call(Outcome::Broken, |member| member.change_members(&voters, &learners))
 }
 
 #[no_mangle]
-pub unsafe extern "C" fn consensus_transfer_leader(member: *mut Consensus, voter: u64) -> Answer {
-    (*member).call(Answer::Broken, |member| member.hand_over(voter))
+pub unsafe extern "C" fn consensus_transfer_leader(member: *mut Consensus, voter: u64) -> Outcome {
+    (*member).call(Outcome::Broken, |member| member.transfer_leader(voter))
 }
 
 #[no_mangle]

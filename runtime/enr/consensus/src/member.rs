@@ -1,4 +1,6 @@
-//! A member of a group: the engine, its clock, and the messages that wait for the disk.
+//! A Raft member: the engine (the crate `raft`), its clock, and the messages that wait for a write.
+//!
+//! An idle group "sleeps": its clock runs slower by `Options::idle_factor`.
 use crate::codec::*;
 use crate::journal;
 use crate::store::Store;
@@ -9,16 +11,16 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The reasons why something was not done. The numbers are those of ConsensusResult.
+/// The result of an operation. The discriminants match ConsensusResult in consensus.h.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
-pub enum Answer {
+pub enum Outcome {
     Ok,
     NoLeader,
     NotLeader,
-    HandingOver,
+    Transferring,
     Busy,
-    UnderWay,
+    InProgress,
     BadArgument,
     BadMessage,
     Damaged,
@@ -35,14 +37,14 @@ pub struct Options {
     pub election: u64,
     pub idle_factor: u64,
     pub message_bytes: u64,
-    /// Decides whether a command of the leader may be written.
+    /// Validates an uncommitted command from the leader; see ConsensusOptions.
     pub accepts: Option<Rc<dyn Fn(&[u8], u64) -> bool>>,
 }
 
-/// The work that the driver must do; see ConsensusReady. Each round uses the same memory again.
+/// The work for the driver; see ConsensusReady. Its buffers are reused between rounds.
 #[derive(Default)]
 pub struct Work {
-    /// The receiver of each message, and its place in `encoded`.
+    /// The receiver of each message, and its byte range in `encoded`.
     pub messages: Vec<(u64, Range<usize>)>,
     pub encoded: Vec<u8>,
     pub snapshot_data: Option<Bytes>,
@@ -54,10 +56,10 @@ pub struct Work {
 
 impl Work {
     fn clear(&mut self) {
-        const USUAL: usize = 1 << 10; // bytes. Snapshots are larger, and their memory is not kept
+        const RETAINED_BYTES: usize = 1 << 10; // bytes; larger buffers, as for snapshots, are freed
         for bytes in [&mut self.encoded, &mut self.log] {
             bytes.clear();
-            if bytes.capacity() > USUAL {
+            if bytes.capacity() > RETAINED_BYTES {
                 *bytes = Vec::new();
             }
         }
@@ -67,32 +69,32 @@ impl Work {
     }
 }
 
-/// The greatest number of bytes of commands that are not committed yet.
+/// The maximum total size of uncommitted commands, in bytes.
 pub const MAX_UNCOMMITTED: u64 = 16 << 20;
-const MAX_UNDER_WAY: usize = 64; // unanswered messages with entries to one follower
+const MAX_IN_FLIGHT: usize = 64; // maximum in-flight appends per follower
 
-/// The first command that this member has refused and that is not committed yet.
+/// The first uncommitted command that this member has rejected.
 #[derive(Clone, Copy)]
-struct Doubt {
+struct Rejection {
     term: u64,
     index: u64,
-    since: u64,  // when it was refused first
-    latest: u64, // when a command was refused last
+    since: u64,  // time of the first rejection
+    latest: u64, // time of the latest rejection
 }
 
-/// For so many election timeouts after an objection, a member votes only for those who do not have
-/// the command. That is enough for a few attempts to elect one of them.
-const BOYCOTT: u64 = 4;
+/// For this many election timeouts after a rejection, a member votes only for candidates that lack
+/// the rejected command. This allows a few attempts to elect such a candidate.
+const VETO_ELECTION_TIMEOUTS: u64 = 4;
 
 pub struct Member {
     pub options: Options,
     pub node: RawNode<Store>,
-    /// The members of the group from each index of the log on. The first are those of the snapshot,
-    /// and the last are the current ones.
+    /// The membership history, as (first index, members). The front is the snapshot's membership,
+    /// and the back is the current one.
     pub members: VecDeque<(u64, Members)>,
     /// Last index whose command the driver has received.
     pub applied: u64,
-    /// What was committed at the last two heartbeats of this leader, the earlier one first.
+    /// The commit index at this leader's last two heartbeats, oldest first.
     pub beats: [u64; 2],
     pool: Pool,
 
@@ -100,27 +102,27 @@ pub struct Member {
     pub now: u64,
     asleep: bool,
     passed: u64,        // ticks since the last tick of the engine
-    delay: u64,         // ticks by which a leader puts off the next tick of the engine
-    resting: bool,      // all members have the whole log, and messages tell them to sleep
-    sleepers: Vec<u64>, // the members that have answered that they sleep
+    delay: u64,         // ticks by which a leader delays the engine's next tick
+    resting: bool,      // all members have the whole log, and are being asked to sleep
+    sleepers: Vec<u64>, // the members that have acknowledged that they sleep
     woken: u64,
     heard: BTreeMap<u64, u64>, // when each member was last heard, in this term
-    snapshots: BTreeMap<u64, (u64, u32)>, // when each member was last sent one, and how often
+    snapshots: BTreeMap<u64, (u64, u32)>, // per member: last send time and attempts
     elections: u64,
     was: (u64, StateRole),
-    doubt: Option<Doubt>,
-    suspicion: (u64, u64), // a leader whose sleep does not prevent an election, and until when
+    rejection: Option<Rejection>,
+    suspicion: (u64, u64), // a suspected leader, and until when its idle heartbeats are ignored
 
     // --- the disk
     write: u64,                             // number of the latest write
     confirmed: u64,                         // number of the latest confirmed write
-    awaited: u64,                           // since when the next confirmation is due
-    round: u64,                             // the engine's number of its latest round of work
+    awaited: u64,                           // when the wait for the next confirmation began
+    round: u64,                             // number of the engine's latest `Ready`
     waiting: VecDeque<(u64, Vec<Message>)>, // messages to send after each write
     free: Vec<Message>,
     rewrite: bool,
     restore: bool,
-    scanned: u64, // index up to which committed changes of members are stored as committed
+    scanned: u64, // index up to which the log was scanned for committed membership changes
     change: u64,  // the write that stored the newest such change
 }
 
@@ -144,7 +146,7 @@ impl Member {
         Member::over(options, store)
     }
 
-    /// Lets this member start an election at its next tick, unless it hears a leader before.
+    /// Makes this member start an election at its next tick, unless it hears from a leader first.
     pub fn hurry(&mut self) {
         self.node.raft.election_elapsed = self.raft().randomized_election_timeout();
     }
@@ -168,7 +170,7 @@ impl Member {
             heartbeat_tick: options.heartbeat as usize,
             applied,
             max_size_per_msg: options.message_bytes,
-            max_inflight_msgs: MAX_UNDER_WAY,
+            max_inflight_msgs: MAX_IN_FLIGHT,
             max_uncommitted_size: MAX_UNCOMMITTED,
             check_quorum: true,
             pre_vote: true,
@@ -186,7 +188,7 @@ impl Member {
             applied,
             beats: [0; 2],
             pool: Pool::default(),
-            doubt: None,
+            rejection: None,
             suspicion: (0, 0),
             now: 0,
             asleep: false,
@@ -248,15 +250,15 @@ impl Member {
 
     // --- time
 
-    /// Ends the sleep of a group. A leader sends a heartbeat at once, because a follower that did
-    /// not learn that the group sleeps may be starting an election.
+    /// Wakes the group. A leader sends a heartbeat at once, because a follower that missed the
+    /// request to sleep may be about to start an election.
     pub fn wake(&mut self) {
         if self.rise() {
             self.node.raft.ping();
         }
     }
 
-    /// Ends the sleep of this member without a message to the others. Returns whether it slept.
+    /// Wakes this member without notifying the others. Returns whether it was asleep.
     fn rise(&mut self) -> bool {
         self.resting = false;
         self.sleepers.clear();
@@ -324,15 +326,16 @@ impl Member {
             self.asleep = self.resting && self.others_sleep();
             self.beats = [self.beats[1], self.raft().raft_log.committed];
             self.retry_snapshots();
-            self.go_on_changing();
+            self.continue_change();
             if self.is_disk_stuck() {
                 self.resign();
             }
         }
     }
 
-    /// Tells whether the disk has confirmed nothing for long. A leader applies only what it has
-    /// stored, so it then answers nobody, although its heartbeats prevent an election.
+    /// Whether a write has been unconfirmed for two election timeouts. A leader applies only what
+    /// it has stored, so a stuck disk stalls clients while the heartbeats still prevent an
+    /// election.
     fn is_disk_stuck(&self) -> bool {
         self.confirmed < self.write && self.now - self.awaited >= 2 * self.options.election
     }
@@ -352,8 +355,8 @@ impl Member {
         ticks * self.factor() + self.delay - self.passed
     }
 
-    /// Tells whether every member that answers has the whole log. The next heartbeat tells them
-    /// that it is committed.
+    /// Whether the group can sleep: everything is applied, no change or transfer is in progress,
+    /// and every responsive member has the whole log.
     fn all_done(&self) -> bool {
         let raft = self.raft();
         let last = raft.raft_log.last_index();
@@ -370,13 +373,13 @@ impl Member {
         })
     }
 
-    /// Tells whether a member has been silent for so long that nobody waits for it.
+    /// Whether a member has been silent for more than two election timeouts.
     fn is_gone(&self, id: u64) -> bool {
         self.now - self.last_heard(id) > 2 * self.options.election
     }
 
-    /// Returns when a member was last heard. The time that the group slept does not count, because
-    /// the member had no reason to send anything.
+    /// Returns when a member was last heard from, but no earlier than the last wake-up: a sleeping
+    /// member has no reason to send anything.
     fn last_heard(&self, id: u64) -> u64 {
         match self.heard.get(&id) {
             _ if id == self.options.id => self.now,
@@ -385,9 +388,9 @@ impl Member {
         }
     }
 
-    /// Tells whether a member was heard recently. Call this before `wake`, because after it only
-    /// the answer to a new heartbeat can show this.
-    pub fn answers(&self, id: u64) -> bool {
+    /// Whether a member was heard from within an election timeout. Call this before `wake`, which
+    /// shortens that timeout.
+    pub fn is_responsive(&self, id: u64) -> bool {
         let limit = self.options.election * self.factor();
         self.heard.get(&id).is_some_and(|when| self.now - when <= limit)
     }
@@ -403,9 +406,9 @@ impl Member {
 
     // --- messages
 
-    /// Returns false for messages at which the engine would panic, and for those that honest
-    /// members never send in this state.
-    fn believable(&self, message: &Message) -> bool {
+    /// Returns false for messages that would make the engine panic, or that no honest member sends
+    /// in this state.
+    fn is_plausible(&self, message: &Message) -> bool {
         let log = &self.raft().raft_log;
         match message.msg_type {
             MessageType::MsgHeartbeat => {
@@ -420,9 +423,9 @@ impl Member {
         }
     }
 
-    /// Removes the first command that the driver does not accept from a message, and all later
-    /// ones. Returns whether there was one. What is already committed is not up to this member.
-    fn censor(&mut self, message: &mut Message) -> bool {
+    /// Truncates a message at the first command that the driver rejects, and returns whether there
+    /// was one. Committed commands are not validated.
+    fn truncate_rejected(&mut self, message: &mut Message) -> bool {
         let Some(accepts) = &self.options.accepts else { return false };
         let log = &self.node.raft.raft_log;
         let is_new = |entry: &Entry| {
@@ -434,45 +437,46 @@ impl Member {
         if message.term < self.raft().term {
             return false;
         }
-        // The time counts for all commands until the log has gone on. If each had its own, two of
-        // them in one message would never be accepted at once.
-        self.doubt = self.doubt.filter(|doubt| doubt.index > log.committed);
-        let (now, since) = (self.now, self.doubt.map_or(self.now, |doubt| doubt.since));
+        // All commands share one rejection timer until the commit index passes the first rejected
+        // one. With a timer each, two rejected commands in one message could never be accepted
+        // together.
+        self.rejection = self.rejection.filter(|rejection| rejection.index > log.committed);
+        let (now, since) = (self.now, self.rejection.map_or(self.now, |rejection| rejection.since));
         let is_refused = |entry: &Entry| is_new(entry) && !accepts(&entry.data, now - since);
         let Some(at) = message.entries.iter().position(is_refused) else { return false };
         let Entry { term, index, .. } = message.entries[at];
-        self.doubt.get_or_insert(Doubt { term, index, since, latest: now }).latest = now;
+        self.rejection.get_or_insert(Rejection { term, index, since, latest: now }).latest = now;
         message.entries.truncate(at);
         true
     }
 
-    /// Tells whether a candidate may have a command that this member has just refused. It would
-    /// write the command again, whereas another leader replaces it.
-    fn is_boycotted(&self, request: &Message) -> bool {
-        self.doubt.is_some_and(|doubt| {
-            (request.log_term, request.index) >= (doubt.term, doubt.index)
-                && self.raft().raft_log.last_index() < doubt.index
-                && self.now - doubt.latest < BOYCOTT * self.options.election
+    /// Whether a candidate may have a command that this member recently rejected. Such a candidate
+    /// would replicate the command again, whereas any other leader would overwrite it.
+    fn is_vetoed(&self, request: &Message) -> bool {
+        self.rejection.is_some_and(|rejection| {
+            (request.log_term, request.index) >= (rejection.term, rejection.index)
+                && self.raft().raft_log.last_index() < rejection.index
+                && self.now - rejection.latest < VETO_ELECTION_TIMEOUTS * self.options.election
         })
     }
 
-    pub fn step(&mut self, from: u64, bytes: &[u8]) -> Answer {
+    pub fn step(&mut self, from: u64, bytes: &[u8]) -> Outcome {
         let Ok((mut message, idle)) =
             get_message(bytes, &mut self.pool, self.options.group, from, self.options.id)
         else {
-            return Answer::BadMessage;
+            return Outcome::BadMessage;
         };
-        if from == 0 || from == self.options.id || !self.believable(&message) {
-            return Answer::BadMessage;
+        if from == 0 || from == self.options.id || !self.is_plausible(&message) {
+            return Outcome::BadMessage;
         }
-        let objects = self.censor(&mut message);
+        let objects = self.truncate_rejected(&mut message);
         if !objects || !message.entries.is_empty() {
             self.take(message, idle);
         }
         if objects {
-            Answer::Objection
+            Outcome::Objection
         } else {
-            Answer::Ok
+            Outcome::Ok
         }
     }
 
@@ -482,7 +486,7 @@ impl Member {
         if message.msg_type == MessageType::MsgTimeoutNow
             && (self.raft().leader_id != from || self.unsaved())
         {
-            return; // too late, or the leader does not know that our disk is slow
+            return; // a stale transfer, or this member's log is not stored yet
         }
         let vote = matches!(
             message.msg_type,
@@ -491,11 +495,11 @@ impl Member {
         if vote && self.group().voters.is_empty() {
             return; // this member does not belong to the group yet, so it has no vote
         }
-        if vote && self.is_boycotted(&message) {
+        if vote && self.is_vetoed(&message) {
             return;
         }
-        // A leader that hears nobody still sends heartbeats, and while it sleeps, it takes long to
-        // notice that they are not answered. One that hears is woken by the election.
+        // A sleeping leader that can send but not receive takes long to notice, so ignore a
+        // suspected leader's idle heartbeats. If the leader can receive, the election wakes it.
         if from == self.suspicion.0 && self.now < self.suspicion.1 {
             if idle && message.msg_type == MessageType::MsgHeartbeat {
                 return;
@@ -511,10 +515,11 @@ impl Member {
         let (term, heartbeat) = (message.term, message.msg_type == MessageType::MsgHeartbeat);
         let sleeps = idle && message.msg_type == MessageType::MsgHeartbeatResponse;
         let committed = self.raft().raft_log.committed;
-        // The engine returns an error for answers of members that have left. That is normal.
+        // The engine returns an error for responses from removed members, which is harmless.
         let _ = self.node.step(message);
         if self.asleep && heartbeat && self.raft().raft_log.committed > committed {
-            // This member has slept while it stored the command, and the leader knows both.
+            // The heartbeat only advanced the commit index of a sleeping follower. The leader
+            // already knows this follower's state, so drop the response.
             self.node.raft.msgs.retain(|it| it.msg_type != MessageType::MsgHeartbeatResponse);
         }
         self.settle();
@@ -547,9 +552,9 @@ impl Member {
         }
     }
 
-    /// Sends lost snapshots again, because the engine would wait for an answer for ever. Answers to
-    /// heartbeats also show which members have received a snapshot. The delay doubles with each
-    /// attempt, since a large snapshot takes a long time.
+    /// Resends lost snapshots, because the engine would otherwise wait forever. Heartbeat responses
+    /// reveal which members have installed a snapshot. The timeout backs off exponentially, because
+    /// a large snapshot takes long to transfer.
     fn retry_snapshots(&mut self) {
         let sent: Vec<(u64, (u64, u32))> =
             self.snapshots.iter().map(|(id, it)| (*id, *it)).collect();
@@ -570,19 +575,19 @@ impl Member {
 
     // --- commands
 
-    pub fn propose(&mut self, bytes: &[u8]) -> Result<(u64, u64), Answer> {
+    pub fn propose(&mut self, bytes: &[u8]) -> Result<(u64, u64), Outcome> {
         if bytes.is_empty() || bytes.len() > MAX_COMMAND {
-            return Err(Answer::BadArgument);
+            return Err(Outcome::BadArgument);
         }
         self.must_lead()?;
         self.rise_for_command();
-        self.node.propose(Vec::new(), bytes.to_vec()).map_err(|_| Answer::Busy)?;
+        self.node.propose(Vec::new(), bytes.to_vec()).map_err(|_| Outcome::Busy)?;
         Ok((self.raft().raft_log.last_index(), self.raft().term))
     }
 
-    /// Ends the sleep of a leader. The others get the command at once, so they need no heartbeat.
-    /// If they have the whole log, the next one can even wait for a whole period. If they also
-    /// sleep, they go on sleeping, unless commands keep coming for an election timeout.
+    /// Wakes a leader for a proposal. The append message doubles as a heartbeat, so the next
+    /// heartbeat is postponed if the followers are up to date. Sleeping followers stay asleep
+    /// unless commands keep arriving for an election timeout.
     fn rise_for_command(&mut self) {
         let raft = self.raft();
         let (last, elapsed) = (raft.raft_log.last_index(), raft.heartbeat_elapsed());
@@ -599,13 +604,13 @@ impl Member {
     }
 
     /// Checks that this member leads and may change the log.
-    pub fn must_lead(&self) -> Result<(), Answer> {
+    pub fn must_lead(&self) -> Result<(), Outcome> {
         let raft = self.raft();
         match raft.state {
-            StateRole::Leader if raft.lead_transferee.is_some() => Err(Answer::HandingOver),
+            StateRole::Leader if raft.lead_transferee.is_some() => Err(Outcome::Transferring),
             StateRole::Leader => Ok(()),
-            _ if raft.leader_id == 0 => Err(Answer::NoLeader),
-            _ => Err(Answer::NotLeader),
+            _ if raft.leader_id == 0 => Err(Outcome::NoLeader),
+            _ => Err(Outcome::NotLeader),
         }
     }
 
@@ -634,7 +639,7 @@ impl Member {
     /// Adds messages to those that may be sent now.
     fn release(&mut self, mut messages: Vec<Message>) {
         if self.free.is_empty() && !messages.is_empty() {
-            self.free = messages; // they are large, so this saves much copying
+            self.free = messages; // avoids copying large messages
         } else {
             self.free.append(&mut messages);
         }
@@ -683,9 +688,9 @@ impl Member {
         self.encode(work);
     }
 
-    /// Tells whether a change of members is newly committed, which must be stored. The engine does
-    /// not need this after a crash, but the members that have left may be gone by then, and without
-    /// them the old members could not find out that the change is committed.
+    /// Whether a membership change was newly committed, in which case the commit index must be
+    /// stored. Raft does not normally require that. But the removed members may be gone after a
+    /// crash, and without them the old configuration could not learn that the change is committed.
     fn change_committed(&mut self) -> bool {
         let log = &self.raft().raft_log;
         let (committed, store) = (log.committed, self.node.store());
@@ -713,8 +718,8 @@ impl Member {
         }
     }
 
-    /// Encodes the messages that may be sent. They are in the order of their receivers, because the
-    /// engine's order is not always the same.
+    /// Encodes the messages that may be sent, sorted by receiver because the engine's order is not
+    /// deterministic.
     fn encode(&mut self, work: &mut Work) {
         let idle = self.asleep || self.resting;
         for message in &self.free {
@@ -728,7 +733,7 @@ impl Member {
         }
         work.messages.sort_by_key(|message| message.0);
         self.free.clear();
-        // The engine has given its vector away, and would allocate a new one for its next message.
+        // Give the engine the emptied vector, so that its next message needs no allocation.
         if self.node.raft.msgs.capacity() == 0 {
             self.node.raft.msgs = std::mem::take(&mut self.free);
         }
@@ -740,13 +745,14 @@ impl Member {
             if entry.entry_type == EntryType::EntryNormal {
                 continue;
             }
-            // All members refuse the same changes, since all have the same members at this index.
+            // An invalid change fails on every member alike, since all have the same configuration
+            // at this index.
             if let Ok(state) = self.node.apply_conf_change(&change_in(entry)) {
                 self.members.push_back((entry.index, Members::from_engine(&state)));
             }
             if self.leads() && !self.raft().promotable() {
-                // The engine does not expect that the leader may not be a member. So this member
-                // tells the others about the commit, and then steps down.
+                // The engine does not handle the removal of its own leader, so broadcast the commit
+                // and step down.
                 let term = self.raft().term;
                 self.node.raft.bcast_append();
                 self.node.raft.become_follower(term, 0);
@@ -754,10 +760,10 @@ impl Member {
             self.settle();
         }
         self.catch_up();
-        self.go_on_changing();
+        self.continue_change();
     }
 
-    /// Tells the engine which entries have been applied, but only as far as they are stored.
+    /// Advances the engine's applied index, but not beyond the stored entries.
     fn catch_up(&mut self) {
         let log = &self.raft().raft_log;
         let index = self.applied.min(log.persisted).min(log.committed);
@@ -766,8 +772,7 @@ impl Member {
         }
     }
 
-    /// Tells whether it is stored that the newest change is committed, so that a crash cannot lose
-    /// this.
+    /// Whether the commit of the latest membership change is durable.
     pub fn change_stored(&self) -> bool {
         self.confirmed >= self.change
     }
@@ -792,14 +797,14 @@ impl Member {
         self.settle();
     }
 
-    pub fn compact(&mut self, index: u64, snapshot_data: Bytes, keep: u64) -> Answer {
+    pub fn compact(&mut self, index: u64, snapshot_data: Bytes, keep: u64) -> Outcome {
         let newest = self.node.store().snapshot().get_metadata().index;
         if snapshot_data.len() > MAX_SNAPSHOT
             || index < newest
             || index > self.raft().raft_log.applied
             || index == 0
         {
-            return Answer::BadArgument;
+            return Outcome::BadArgument;
         }
         if index > newest {
             while self.members.get(1).is_some_and(|(since, _)| *since <= index) {
@@ -813,6 +818,6 @@ impl Member {
             self.node.mut_store().compact(snapshot, keep);
             self.rewrite = true;
         }
-        Answer::Ok
+        Outcome::Ok
     }
 }

@@ -1,4 +1,4 @@
-//! The data that the engine reads back, in memory: the newest snapshot and the entries of the log.
+//! The in-memory `Storage` of the Raft engine: the latest snapshot and the log entries.
 use crate::codec::Members;
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use raft::storage::{GetEntriesContext, RaftState, Storage};
@@ -55,7 +55,7 @@ impl Store {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
             self.entries.truncate((first.index - self.before.0 - 1) as usize);
             if self.entries.capacity() - self.entries.len() < entries.len() {
-                // Doubling the room, as `extend` would, wastes much memory.
+                // `extend` would double the capacity, which wastes memory.
                 self.entries.reserve_exact(entries.len() + self.entries.len() / 8);
             }
             self.entries.extend(entries);
@@ -68,7 +68,7 @@ impl Store {
         let first = snapshot.get_metadata().index.saturating_sub(keep);
         if first > self.before.0 {
             let term = self.term(first).expect("compaction is bounded by what is applied");
-            // The log will be as long again. More room is left over from an exceptional time.
+            // Keep enough capacity for the log to regrow, but release any excess from a burst.
             self.entries.shrink_to(self.entries.len() * 2);
             self.entries.drain(..(first - self.before.0) as usize);
             self.before = (first, term);
