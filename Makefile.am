@@ -66,6 +66,7 @@ endif
 
 libdolc_la_LINK = LD='$(LD)' NM='$(NM)' AR='$(AR)' RANLIB='$(RANLIB)' $(SHELL) \
     $(top_srcdir)/compiler/driver/link_library.sh '$(OBJCOPY)' .libs/libdolc.a \
+    '--localize-symbol=dol_*' dolc_new \
     $(LIBTOOL) $(AM_V_lt) --tag=CC $(AM_LIBTOOLFLAGS) $(LIBTOOLFLAGS) --mode=link \
     $(CCLD) $(AM_CFLAGS) $(CFLAGS) $(libdolc_la_LDFLAGS) $(LDFLAGS) -o $@
 

@@ -19,6 +19,7 @@ check() { # archive, prefix
 }
 check libdolc.a dolc_
 check libdol.a dol_
+check libenr.a enr_
 
 # The check itself must notice such a name.
 echo 'int dol_one = 1; int two = 2; static int three = 3; int *dol_four(void) { return &three; }' >"$scratch/names.c"

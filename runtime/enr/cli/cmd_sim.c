@@ -98,6 +98,13 @@ static int add_fault(Options *o, enr_FaultKind kind, const char *text)
     return ENR_EXIT_OK;
 }
 
+static int read_integer(const char *option, uint64_t max, uint64_t *value)
+{
+    if (enr_read_number(optarg, max, value))
+        return ENR_EXIT_OK;
+    return enr_error("--%s must be an integer up to %" PRIu64 ", not '%s'", option, max, optarg);
+}
+
 static int read_options(int argc, char **argv, Options *o)
 {
     enum {
@@ -132,42 +139,13 @@ static int read_options(int argc, char **argv, Options *o)
     int c, code = ENR_EXIT_OK;
     *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .loss = 1};
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
-        struct {
-            uint64_t *to;
-            uint64_t max;
-            const char *option;
-        } number = {NULL, 0, NULL};
         switch (c) {
-        case 'n':
-            number.to = &o->nodes;
-            number.max = 10000;
-            number.option = "nodes";
-            break;
-        case 'r':
-            number.to = &o->regions;
-            number.max = 1000;
-            number.option = "regions";
-            break;
-        case 't':
-            number.to = &o->seconds;
-            number.max = 100000000;
-            number.option = "seconds";
-            break;
-        case 's':
-            number.to = &o->seed;
-            number.max = UINT64_MAX;
-            number.option = "seed";
-            break;
-        case LOSS:
-            number.to = &o->loss;
-            number.max = 100;
-            number.option = "loss";
-            break;
-        case TRADE:
-            number.to = &o->trade;
-            number.max = 1000000;
-            number.option = "trade";
-            break;
+        case 'n': code = read_integer("nodes", 10000, &o->nodes); break;
+        case 'r': code = read_integer("regions", 1000, &o->regions); break;
+        case 't': code = read_integer("seconds", 100000000, &o->seconds); break;
+        case 's': code = read_integer("seed", UINT64_MAX, &o->seed); break;
+        case LOSS: code = read_integer("loss", 100, &o->loss); break;
+        case TRADE: code = read_integer("trade", 1000000, &o->trade); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
@@ -180,9 +158,6 @@ static int read_options(int argc, char **argv, Options *o)
         case 'h': o->help = true; break;
         default: return ENR_EXIT_ERROR; /* getopt has reported the error */
         }
-        if (number.to && !enr_read_number(optarg, number.max, number.to))
-            code = enr_error("--%s must be an integer up to %" PRIu64 ", not '%s'", number.option,
-                             number.max, optarg);
     }
     if (!code && optind < argc)
         code = enr_error("unexpected argument '%s'; see 'enr sim --help'", argv[optind]);

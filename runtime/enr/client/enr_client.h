@@ -14,6 +14,11 @@
 extern "C" {
 #endif
 
+/* libenr is compiled with hidden visibility and exports only the declarations below. */
+#if defined __GNUC__
+#pragma GCC visibility push(default)
+#endif
+
 /* Buffer sizes for a node name and a signature: hexadecimal strings, including the NUL. */
 enum { ENR_NAME_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
 
@@ -96,6 +101,10 @@ enr_Result enr_verify(enr_Client *client, const char *node, const void *data, si
                       const char *signature);
 /* Stores the name of the region's leader (its nexus), or "" if there is none. */
 enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES]);
+
+#if defined __GNUC__
+#pragma GCC visibility pop
+#endif
 
 #if defined __cplusplus
 }

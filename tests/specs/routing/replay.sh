@@ -17,10 +17,10 @@ enr route --replay "$record" --with "$srcdir/docs/examples/routing/thrifty.dol" 
     diff - "$scratch/out" <<'O'
 line 3: cloud stands in, because nobody of a lower rank can answer.
   now: Everybody who has llama3 has failed lately, and rests.
-who answers                       recorded         now
+provider                          recorded         now
 studio                                   1           1
 cloud                                    2           1
-nobody                                   0           1
+(none)                                   0           1
 1 of 3 decisions are different.
 O
 verdict "a rule of one's own decides otherwise" $?
