@@ -5,7 +5,7 @@
 # partitioned from the others and reconnected.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-. node/machines.inc
+. runtime/enr/node/machines.inc
 make_machines e$$ 10.77.0 1 2 3
 verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
