@@ -73,7 +73,7 @@ include runtime/enr/packaging/local.mk
 $(enr_objects): enr.gen/node/node.h
 
 # The modules whose functions the C code calls. The first one names the generated files.
-enr_modules = node/node node/status node/settings ledger/validation chaos/audit chaos/runner \
+enr_modules = node/node node/api node/status node/settings ledger/validation chaos/audit chaos/runner \
     scheduler/agent gateway/balancer gateway/breaker gateway/estimate gateway/presence
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.

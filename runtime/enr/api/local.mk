@@ -1,15 +1,31 @@
-EXTRA_DIST += runtime/enr/api/openapi.json runtime/enr/api/page.html
+EXTRA_DIST += runtime/enr/api/openapi.in.json runtime/enr/api/page.html
 if NODE
 libnode_la_SOURCES += \
-    runtime/enr/api/api.c
-$(libnode_la_OBJECTS): enr.gen/node/page.h
+    runtime/enr/api/admin_routes.c \
+    runtime/enr/api/api.c runtime/enr/api/api_internal.h \
+    runtime/enr/api/message_routes.c \
+    runtime/enr/api/metrics.c \
+    runtime/enr/api/parameters.c \
+    runtime/enr/api/payment_routes.c \
+    runtime/enr/api/status.c
+runtime/enr/api/libnode_la-api.lo: enr.gen/node/page.h
 endif
 
-# Files that the node serves: the web page and the OpenAPI description.
-enr.gen/node/page.h: runtime/enr/api/page.html runtime/enr/api/openapi.json
+# Replaces the line "schemas": {} of the template with the `$defs` of the generated JSON Schema.
+enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
+	$(AM_V_GEN)./dolc compile $(srcdir)/specs/node/api.dol -I $(srcdir)/specs \
+	    --target json-schema -o $@.schema && \
+	sed -e '1,/^  "\$$defs": {$$/d' -e '$$d' -e 's|#/\$$defs/|#/components/schemas/|g' \
+	    $@.schema >$@.defs && \
+	sed -e '/^    "schemas": {}$$/{' -e 's/}$$//' -e 'r $@.defs' -e '}' \
+	    $(srcdir)/runtime/enr/api/openapi.in.json >$@.tmp && \
+	rm $@.schema $@.defs && mv $@.tmp $@
+
+# Embeds the files that the node serves as the arrays node_page and node_openapi.
+enr.gen/node/page.h: runtime/enr/api/page.html enr.gen/node/openapi.json
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && for file in $^; do \
 	    name=`basename $$file | sed 's/\..*//'` && \
 	    echo "static const unsigned char node_$$name[] = {" && \
 	    od -An -v -tu1 $$file | sed 's/^ *//; s/  */,/g; s/$$/,/' && echo "};" || exit 1; \
 	done >$@.tmp && mv $@.tmp $@
-CLEANFILES += enr.gen/node/page.h
+CLEANFILES += enr.gen/node/openapi.json enr.gen/node/page.h

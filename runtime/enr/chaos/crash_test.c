@@ -61,7 +61,7 @@ static bool balance_at(const up_Process *node, const char *owner, uint64_t *cred
                        uint64_t *applied)
 {
     client_Response status = up_status(node);
-    const JsonValue *section = client_member(status.json, "picture");
+    const JsonValue *section = client_member(status.json, "node");
     const JsonValue *account = client_member(client_member(section, "owned"), owner);
     bool found = account != NULL;
     *credits = client_u64(account, "amount");

@@ -419,9 +419,9 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
         client_Response status = up_status(machine->node);
-        const JsonValue *balances = client_member(client_member(status.json, "picture"), "owned");
+        const JsonValue *balances = client_member(client_member(status.json, "node"), "owned");
         const JsonValue *account = client_member(balances, owner->name);
-        found = account && client_is_true(status.json, "leads");
+        found = account && client_is_true(status.json, "is_leader");
         if (found)
             *credits = client_u64(account, "amount");
         client_response_free(&status);

@@ -186,7 +186,7 @@ static void fetch_statuses(Real *real, Observation *observation)
 static void compare_replicas(Real *real, const JsonValue *status, uint64_t applied)
 {
     char hash[20];
-    snprintf(hash, sizeof hash, "%.16s", client_string(status, "accounts"));
+    snprintf(hash, sizeof hash, "%.16s", client_string(status, "accounts_hash"));
     if (!*hash || !applied)
         return;
     size_t slot = applied % DOL_COUNT(real->hashes);
@@ -214,7 +214,7 @@ static dol_String member_source(const client_Response *response, const char *key
 static bool read_status(dol_Context *ctx, const client_Response *response,
                         node_status_NodeStatus *node_status)
 {
-    dol_String json = member_source(response, "picture");
+    dol_String json = member_source(response, "node");
     if (json.len)
         dol_json_read(ctx, &node_status_NodeStatus_type, json, node_status);
     return json.len > 0;
@@ -317,7 +317,7 @@ static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
     bool agreed = true;
     fetch_statuses(real, &observation);
     for (uint32_t i = 0; i < real->up.count; i++) {
-        const JsonValue *section = client_member(observation.statuses[i].json, "picture");
+        const JsonValue *section = client_member(observation.statuses[i].json, "node");
         const char *name = client_string(section, "nexus");
         if (i == 0)
             snprintf(nexus, NODE_NAME + 1, "%s", name);

@@ -36,9 +36,9 @@ static const char pay_usage[] =
 
 static int print_result(const enr_Request *request)
 {
-    const char *outcome = client_string(request->response.json, "end"),
+    const char *outcome = client_string(request->response.json, "status"),
                *price = client_string(request->response.json, "price");
-    bool ok = !strcmp(outcome, "paid") || !strcmp(outcome, "held");
+    bool ok = !strcmp(outcome, "paid") || !strcmp(outcome, "reserved");
     if (request->json)
         fputs(request->response.body, stdout);
     else if (!strcmp(outcome, "paid"))
@@ -47,15 +47,13 @@ static int print_result(const enr_Request *request)
         printf("Reserved %s credits for five minutes. To spend them:\n\n    enr pay %s\n", price,
                client_string(request->response.json, "reservation"));
     else if (!strcmp(outcome, "refused"))
-        puts("Refused: insufficient credits, or the payee is unreachable, isolated or draining.");
-    else if (!strcmp(outcome, "unavailable"))
+        printf("Refused: %s.\n", client_string(request->response.json, "message"));
+    else if (!strcmp(outcome, "unknown"))
         puts("The ledger did not respond in time. The amount may have been paid; "
              "check 'enr balance'.");
     else
         puts("The request expired, and the credits were released.");
-    return ok                                ? ENR_EXIT_OK
-           : !strcmp(outcome, "unavailable") ? ENR_EXIT_UNKNOWN
-                                             : ENR_EXIT_VIOLATION;
+    return ok ? ENR_EXIT_OK : !strcmp(outcome, "unknown") ? ENR_EXIT_UNKNOWN : ENR_EXIT_VIOLATION;
 }
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
@@ -123,8 +121,8 @@ int cmd_price(int argc, char **argv)
     if (!code) {
         uint64_t surcharge = client_u64(request.response.json, "surcharge");
         uint64_t tax = client_u64(request.response.json, "tax");
-        code = strcmp(client_string(request.response.json, "end"), "priced") ? ENR_EXIT_VIOLATION
-                                                                             : ENR_EXIT_OK;
+        code = strcmp(client_string(request.response.json, "status"), "priced") ? ENR_EXIT_VIOLATION
+                                                                                : ENR_EXIT_OK;
         if (request.json)
             fputs(request.response.body, stdout);
         else if (code)
@@ -153,10 +151,10 @@ static const char drain_usage[] =
 /* Returns the reason why the node cannot be stopped yet, or NULL once it has drained. */
 static const char *drain_blocker(const JsonValue *status)
 {
-    const JsonValue *node_status = client_member(status, "picture");
-    if (client_is_true(status, "leads"))
+    const JsonValue *node_status = client_member(status, "node");
+    if (client_is_true(status, "is_leader"))
         return "is still the leader of its region";
-    if (client_is_true(status, "votes"))
+    if (client_is_true(status, "is_voter"))
         return "is still a voter";
     return strcmp(client_string(node_status, "busy"), "0") ? "still has pending requests" : NULL;
 }
@@ -219,7 +217,7 @@ static const char rekey_usage[] =
    false if the node has no ledger replica and so does not know its balance. */
 static bool transferable_credits(const JsonValue *status, uint64_t *credits)
 {
-    const JsonValue *balances = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *balances = client_member(client_member(status, "node"), "owned");
     const JsonValue *account = client_member(balances, client_string(status, "name"));
     uint64_t balance = account ? client_u64(account, "amount") : 0;
     *credits = balance ? (balance - 1) / 51 * 50 + (balance - 1) % 51 * 50 / 51 : 0;
@@ -248,7 +246,7 @@ int cmd_rekey(int argc, char **argv)
     snprintf(path, sizeof path, "/v1/rekey?credits=%" PRIu64, credits);
     if (!code)
         code = enr_request(&request, "POST", path);
-    if (!code && !strcmp(client_string(request.response.json, "end"), "paid"))
+    if (!code && !strcmp(client_string(request.response.json, "status"), "paid"))
         puts("The node has a new key and has transferred its credits. It now exits; restart it.");
     else if (!code)
         code = print_result(&request);

@@ -27,7 +27,7 @@ enum { REQUEST_TIMEOUT_S = 60 };
    node has no replica or no such account. */
 static const char *credits_of(const JsonValue *status, const char *name)
 {
-    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *owned = client_member(client_member(status, "node"), "owned");
     const JsonValue *credits = client_member(owned, name);
     return credits ? client_string(credits, "amount") : NULL;
 }
@@ -46,12 +46,12 @@ static void print_gateway(const JsonValue *status)
                client_string(&providers->items[i], "presence"));
     for (uint32_t i = 0; waiting && i < waiting->len; i++)
         printf("  A request for %s is queued. %s\n", client_string(&waiting->items[i], "model"),
-               client_string(&waiting->items[i], "why"));
+               client_string(&waiting->items[i], "reason"));
 }
 
 static int print_status(const JsonValue *status)
 {
-    const JsonValue *node_status = client_member(status, "picture"),
+    const JsonValue *node_status = client_member(status, "node"),
                     *log = client_member(status, "log");
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
@@ -59,9 +59,9 @@ static int print_status(const JsonValue *status)
     printf("%s\n", name);
     if (client_is_true(node_status, "leaving"))
         puts("  It is draining ('enr drain').");
-    printf("  It %s.\n", client_is_true(status, "leads")   ? "leads its region and is a voter"
-                         : client_is_true(status, "votes") ? "is a voter"
-                                                           : "is not a voter");
+    printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
+                         : client_is_true(status, "is_voter") ? "is a voter"
+                                                              : "is not a voter");
     if (nexus && nexus->kind == JSON_STRING)
         printf("  The region's leader is %.8s, in term %s.\n", nexus->text,
                client_string(node_status, "term"));
@@ -97,9 +97,9 @@ static void print_member_table(const JsonValue *status, bool narrow)
         const JsonValue *peer = &peers->items[i];
         const char *name = client_string(peer, "name"), *credits = credits_of(status, name);
         printf("%.*s  %-10s%-*s%-8s%s\n", name_width, name,
-               client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "standing"),
-               address, narrow ? "" : client_string(peer, "address"),
-               client_member(peer, "region") ? client_string(peer, "region") : "-",
+               client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "state"), address,
+               narrow ? "" : client_string(peer, "address"),
+               *client_string(peer, "region") ? client_string(peer, "region") : "-",
                credits ? credits : "-");
     }
 }
@@ -112,7 +112,7 @@ static int print_members(const JsonValue *status)
 
 static int print_balance(const JsonValue *status)
 {
-    const JsonValue *owned = client_member(client_member(status, "picture"), "owned");
+    const JsonValue *owned = client_member(client_member(status, "node"), "owned");
     if (!owned || !owned->len)
         return enr_error(
             "this node has no ledger replica; run the command on a voter (see 'enr status')");
@@ -124,7 +124,7 @@ static int print_balance(const JsonValue *status)
 
 static int print_gates(const JsonValue *status)
 {
-    const JsonValue *node_status = client_member(status, "picture");
+    const JsonValue *node_status = client_member(status, "node");
     const JsonValue *closed = client_array(node_status, "shut"),
                     *isolated = client_array(node_status, "isolated");
     for (uint32_t i = 0; i < closed->len; i++)
@@ -194,7 +194,7 @@ int enr_request(enr_Request *request, const char *method, const char *path)
         enr_error("no response from the node%s", post ? "; the request may have succeeded" : "");
         return post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
-    const char *error = client_string(response->json, "error");
+    const char *error = client_string(client_member(response->json, "error"), "message");
     if (response->status != 200)
         return *error ? enr_error("%s", error)
                       : enr_error("the node responded with HTTP status %d", response->status);

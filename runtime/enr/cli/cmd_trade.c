@@ -37,10 +37,10 @@ static const char *unit_of(const char *count)
 static void print_trades(const JsonValue *response, bool buys, uint64_t units)
 {
     const JsonValue *trades = client_array(response, "trades");
-    const char *open_units = client_string(response, "waiting"),
+    const char *open_units = client_string(response, "open_units"),
                *order = client_string(response, "order");
-    uint64_t unlisted = client_u64(response, "further_units");
-    uint64_t dropped = units - unlisted - client_u64(response, "waiting");
+    uint64_t unlisted = client_u64(response, "unlisted_units");
+    uint64_t dropped = units - unlisted - client_u64(response, "open_units");
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
         const char *count = client_string(trade, "units");
@@ -51,7 +51,7 @@ static void print_trades(const JsonValue *response, bool buys, uint64_t units)
     if (unlisted)
         printf("%s others: %" PRIu64 " more for %s credits in total.\n",
                buys ? "Bought from" : "Sold to", unlisted,
-               client_string(response, "further_price"));
+               client_string(response, "unlisted_price"));
     if (dropped)
         printf("%" PRIu64
                " unfilled units were dropped: the order book already has 100 better orders.\n",
@@ -65,10 +65,8 @@ static void print_trades(const JsonValue *response, bool buys, uint64_t units)
 static int report_failure(const enr_Request *request, const char *outcome)
 {
     bool refused = !strcmp(outcome, "refused");
-    const JsonValue *reason = client_member(request->response.json, "why");
     if (!request->json && refused)
-        printf("Refused: %s.\n",
-               reason ? client_string(request->response.json, "why") : "the region has no leader");
+        printf("Refused: %s.\n", client_string(request->response.json, "message"));
     else if (!request->json)
         puts("The ledger did not respond in time. Run 'enr market' on a voter to check the order.");
     return refused ? ENR_EXIT_VIOLATION : ENR_EXIT_UNKNOWN;
@@ -78,7 +76,7 @@ static int report_failure(const enr_Request *request, const char *outcome)
    the order succeeded and the caller must print the result as text. */
 static bool handle_result(const enr_Request *request, int *code)
 {
-    const char *outcome = *code ? "" : client_string(request->response.json, "end");
+    const char *outcome = *code ? "" : client_string(request->response.json, "status");
     bool traded = !strcmp(outcome, "traded");
     if (!*code && request->json)
         fputs(request->response.body, stdout);
@@ -149,7 +147,7 @@ int cmd_cancel(int argc, char **argv)
     if (!enr_begin(argc, argv, cancel_usage, 1, 1, &request, &code))
         return code;
     if (enr_read_number(argv[optind], INT64_MAX, &order)) {
-        snprintf(path, sizeof path, "/v1/recall?order=%" PRIu64, order);
+        snprintf(path, sizeof path, "/v1/cancel?order=%" PRIu64, order);
         code = enr_request(&request, "POST", path);
     } else {
         code =
@@ -212,7 +210,7 @@ int cmd_market(int argc, char **argv)
     if (!enr_begin(argc, argv, market_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/status");
-    const JsonValue *node_status = code ? NULL : client_member(request.response.json, "picture");
+    const JsonValue *node_status = code ? NULL : client_member(request.response.json, "node");
     const JsonValue *credits = client_member(node_status, "credits");
     if (!code && (!credits || credits->kind == JSON_NULL))
         code = enr_error(

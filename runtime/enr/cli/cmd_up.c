@@ -197,7 +197,7 @@ static const up_Process *find_leader(const up_Network *up)
     uint64_t leaders = 0;
     for (uint64_t i = 0; i < up->count && leaders < up->regions; i++) {
         client_Response status = up_status(&up->nodes[i]);
-        if (client_is_true(status.json, "leads") && !leaders++)
+        if (client_is_true(status.json, "is_leader") && !leaders++)
             leader = &up->nodes[i];
         client_response_free(&status);
     }
@@ -234,7 +234,7 @@ static void read_token(up_Process *node)
 
 static up_Payment payment_result(const JsonValue *response)
 {
-    const char *outcome = client_string(response, "end");
+    const char *outcome = client_string(response, "status");
     if (!strcmp(outcome, "paid"))
         return UP_PAID;
     return strcmp(outcome, "refused") ? UP_UNKNOWN : UP_NOT_PAID;

@@ -109,7 +109,7 @@ static enr_Result call(enr_Client *client, const char *method, const char *path,
         return fail(client, ENR_RETRY, "no response from the node; the request may have succeeded");
     if (response->status != 200)
         return fail(client, response->status == 503 ? ENR_RETRY : ENR_INVALID,
-                    client_string(response->json, "error"));
+                    client_string(client_member(response->json, "error"), "message"));
     if (!response->json) /* a POST may have taken effect */
         return fail(client, strcmp(method, "POST") ? ENR_UNREACHABLE : ENR_RETRY, malformed);
     return ENR_OK;
@@ -122,7 +122,7 @@ static enr_Result get_status(enr_Client *client)
 
 static const JsonValue *node_section(const enr_Client *client)
 {
-    return client_member(client->response.json, "picture");
+    return client_member(client->response.json, "node");
 }
 
 static bool is_hex(const char *string)
@@ -147,10 +147,10 @@ static enr_Result call_payment(enr_Client *client, const char *method, const cha
     enr_Result result = call(client, method, path, NULL, 0);
     if (result != ENR_OK)
         return result;
-    const char *outcome = client_string(client->response.json, "end");
+    const char *outcome = client_string(client->response.json, "status");
     if (!strcmp(outcome, "refused"))
         return fail(client, ENR_REFUSED, "insufficient credits, or the payee is unavailable");
-    if (strcmp(outcome, "paid") && strcmp(outcome, "held") && strcmp(outcome, "priced"))
+    if (strcmp(outcome, "paid") && strcmp(outcome, "reserved") && strcmp(outcome, "priced"))
         return fail(client, ENR_RETRY, "the ledger is unavailable, or the request has expired");
     if (out)
         *out = client_u64(client->response.json, key);
@@ -247,7 +247,7 @@ void enr_on_gossip(enr_Client *client,
 
 enr_Result enr_broadcast(enr_Client *client, const void *data, size_t len)
 {
-    return call(client, "POST", "/v1/tell", data, len);
+    return call(client, "POST", "/v1/broadcast", data, len);
 }
 
 /* Records a member's state, and calls the handler if the member is new or its state has changed. */
@@ -274,7 +274,7 @@ static void update_member(enr_Client *client, const char *name, enr_MemberState 
 static void report_members(enr_Client *client, const JsonValue *peers)
 {
     for (uint32_t i = 0; i < peers->len; i++) {
-        const char *state = client_string(&peers->items[i], "standing");
+        const char *state = client_string(&peers->items[i], "state");
         update_member(client, client_string(&peers->items[i], "name"),
                       !strcmp(state, "Alive")     ? ENR_ALIVE
                       : !strcmp(state, "Suspect") ? ENR_SUSPECT
@@ -326,7 +326,7 @@ enr_Result enr_poll(enr_Client *client)
         return result;
     const JsonValue *status = client->response.json;
     if (!client_member(status, "peers") || !client_member(status, "events") ||
-        !client_member(status, "news"))
+        !client_member(status, "broadcasts"))
         return fail(client, ENR_UNREACHABLE, malformed);
     uint64_t started_ms = client_u64(status, "now") - client_u64(status, "up_ms");
     if (started_ms != client->node_started_ms)
@@ -337,7 +337,7 @@ enr_Result enr_poll(enr_Client *client)
     client->response = (client_Response){0};
     report_members(client, client_array(status, "peers"));
     report_events(client, client_array(status, "events"));
-    report_broadcasts(client, client_array(status, "news"));
+    report_broadcasts(client, client_array(status, "broadcasts"));
     client_response_free(&response);
     return ENR_OK;
 }

@@ -278,8 +278,6 @@ void gateway_show(void *gateway, node_Bytes *text)
     uv_mutex_lock(&from->lock);
     if (from->shown.len)
         node_bytes_append(text, from->shown.data, from->shown.len);
-    else
-        node_bytes_append(text, "null", 4);
     uv_mutex_unlock(&from->lock);
 }
 

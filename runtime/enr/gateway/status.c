@@ -102,7 +102,7 @@ static void add_provider(dol_Context *ctx, node_Bytes *text, const Provider *pro
     gateway_appendf(text, ", \"presence\": ");
     gateway_add_string(text, words.data, words.len);
     gateway_appendf(text,
-                    ", \"there\": %s, \"busy\": %" PRIu32 ", \"slots\": %" PRIu32
+                    ", \"healthy\": %s, \"in_flight\": %" PRIu32 ", \"slots\": %" PRIu32
                     ", \"expected_ms\": %" PRIu64 ",\n   \"requests\": %" PRIu64
                     ", \"failures\": %" PRIu64 ", \"tokens\": %" PRIu64 ", \"credits\": %" PRIu64
                     ", \"models\": [",
@@ -145,7 +145,7 @@ static void add_waiting(const Gateway *gateway, node_Bytes *text)
         gateway_add_string(text, request->model, strlen(request->model));
         gateway_appendf(
             text,
-            ", \"waited_ms\": %" PRIu64 ", \"before\": %" PRIu64 ", \"why\": \""
+            ", \"waited_ms\": %" PRIu64 ", \"queue_position\": %" PRIu64 ", \"reason\": \""
             "Everybody who has the model is busy. It will probably begin within %" PRIu64 " s.\"}",
             gateway_now(gateway) - request->arrived, before, seconds);
         comma = ",";
@@ -183,7 +183,8 @@ void status_json(Gateway *gateway, node_Bytes *text)
     dol_context_reset(gateway->rules);
     if (!dol_call(gateway->rules, NULL, show, &showing)) {
         text->len = 0;
-        gateway_appendf(text, "{\"status\": \"offline\", \"message\": \"There is no memory.\"}\n");
+        gateway_appendf(text, "{\"status\": \"offline\", \"message\": \"Out of memory.\", "
+                              "\"providers\": [], \"waiting\": []}\n");
     }
 }
 

@@ -261,7 +261,8 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
     uint64_t until = strtoull((char *)text.data, NULL, 10);
     node_bytes_free(&text);
     if (len > NODE_INVITATION && !grant_region(node, node_load_le(data + NODE_INVITATION, 8))) {
-        refuse(stream, "another node has founded this region; without --new-region, yours joins it");
+        refuse(stream,
+               "another node has founded this region; without --new-region, yours joins it");
         return;
     }
     if (unlink(path) != 0 || until < (uint64_t)time(NULL)) {
@@ -538,7 +539,6 @@ static void on_second(uv_timer_t *timer)
     node_expire_requests(node);
     node_check_clock(node);
     measure(node);
-    node_api_second(node);
     node_services_second(node);
     node_process_pending(node);
     look_at_core(node);
@@ -835,7 +835,6 @@ static void end(node_Node *node)
     uv_loop_close(&node->loop);
     if (carrier)
         carrier->free(carrier->user);
-    free(node->api); /* libuv had handles in them */
     free(node->services);
     if (node->raft)
         node_raft_end(node);

@@ -58,7 +58,7 @@ typedef struct node_Payment {
 
 /* Something that runs beside the node, such as the gateway. Its functions may be NULL. */
 typedef struct node_Plugin {
-    void (*show)(void *user, node_Bytes *text); /* adds what it does now, as JSON */
+    void (*show)(void *user, node_Bytes *text); /* appends a GatewayStatus as JSON, if any */
     /* Changes a message before it is sent, so that a test can make the node lie: see mesh.h. */
     void (*tamper)(void *user, mesh_wire_Message *message);
     void *user;
@@ -196,9 +196,9 @@ void node_on_payment_result(node_Node *node, uint64_t request, mesh_wire_Payment
    and ends the node. Then it starts with the new key. If `credits` is 0, an earlier attempt has
    paid already. Returns NULL, or the reason why nothing was begun. */
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
-/* Asks another node what it would pay for work of a third one. node_api_priced reports the answer,
-   or node_api_paid that there is none. Returns false if the other node is not connected. */
-bool node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
+/* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
+   node_api_priced, or to node_api_price_unknown after a timeout. */
+void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
                 void *user);
 void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len);
 void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data,
@@ -244,12 +244,14 @@ void node_services_end(node_Node *node);
 bool node_broadcast(node_Node *node, const uint8_t *data, size_t len);
 void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 
-/* ---- the interface for programs and people on this machine: api.c ---- */
+/* ---- the HTTP API: api/ ---- */
 
-void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult end);
-void node_api_priced(node_Node *node, void *user, bool buys, uint64_t surcharge, uint64_t tax);
+/* These complete the HTTP request `user`, which was passed to a function of payments.c. */
+void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult result);
+void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
+void node_api_price_unknown(void *user);
+/* Starts the HTTP server. Returns false after reporting an error. */
 bool node_api_begin(node_Node *node);
-void node_api_second(node_Node *node);
 void node_api_end(node_Node *node);
 
 #endif

@@ -2,6 +2,7 @@
 #include "enr/node/node.h"
 #include "enr/identity/rekey.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -195,12 +196,11 @@ void node_on_payment_result(node_Node *node, uint64_t request, mesh_wire_Payment
    node buys from the seller (1), surcharge (8), tax (8). */
 enum { QUESTION = 16 + NODE_NAME, ANSWER = 8 + 1 + 16 };
 
-bool node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
+void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
                 void *user)
 {
     uint8_t question[QUESTION];
-    if (!buyer->stream)
-        return false;
+    assert(buyer->stream);
     node_Payment *waiting = add_payment(node, user);
     waiting->asked = buyer;
     waiting->until = node_now(node) + QUOTE_WAITS;
@@ -208,7 +208,6 @@ bool node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint
     node_store_le(question + 8, amount, 8);
     memcpy(question + 16, seller->name, NODE_NAME);
     node_send_stream(node, buyer, NODE_PRICE, question, sizeof question);
-    return true;
 }
 
 void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len)
@@ -232,14 +231,13 @@ void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_
 {
     node_Payment *waiting = len == ANSWER ? take_payment(node, node_load_le(data, 8), from) : NULL;
     if (waiting && waiting->user)
-        node_api_priced(node, waiting->user, data[8], node_load_le(data + 9, 8),
+        node_api_priced(waiting->user, data[8], node_load_le(data + 9, 8),
                         node_load_le(data + 17, 8));
     free(waiting);
 }
 
 void node_expire_requests(node_Node *node)
 {
-    static const mesh_wire_PaymentResult unanswered = {.tag = mesh_wire_PaymentResult_Unavailable};
     uint64_t now = node_now(node);
     for (node_Payment *one = node->payments, *next; one; one = next) {
         next = one->next;
@@ -247,7 +245,7 @@ void node_expire_requests(node_Node *node)
             continue;
         take_payment(node, one->request, one->asked);
         if (one->user)
-            node_api_paid(node, one->user, unanswered);
+            node_api_price_unknown(one->user);
         free(one);
     }
 }

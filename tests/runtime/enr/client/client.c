@@ -49,18 +49,18 @@ static void expect(const char *name, int ok)
 
 #define NAME "0123456789abcdef0123456789abcdef"
 #define EVENT(number) "{\"number\": " number ", \"at\": 7, \"text\": \"[\\\"\"}"
-#define STATUS(now, up, events)                                                            \
-    "{\"name\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"         \
-    "  {\"name\": \"" NAME "\", \"address\": \"[::1]:7\", \"standing\": \"Alive\"}],\n"    \
-    "\"gateway\": {\"providers\": [{\"name\": \"picture\", \"presence\": \"events\"}]},\n" \
-    "\"picture\": {\"events\": []},\n\"events\": [" events "],\n"                          \
-    "\"news\": [\n  {\"number\": 1, \"from\": \"" NAME "\", \"data\": \"6100622263\"}]}\n"
+#define STATUS(now, up, events)                                                         \
+    "{\"name\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"      \
+    "  {\"name\": \"" NAME "\", \"address\": \"[::1]:7\", \"state\": \"Alive\"}],\n"    \
+    "\"gateway\": {\"providers\": [{\"name\": \"node\", \"presence\": \"events\"}]},\n" \
+    "\"node\": {\"events\": []},\n\"events\": [" events "],\n"                          \
+    "\"broadcasts\": [\n  {\"number\": 1, \"from\": \"" NAME "\", \"data\": \"6100622263\"}]}\n"
 
 static const char *const responses[] = {
     STATUS("1000", "100", EVENT("1") "," EVENT("2")),
     STATUS("2000", "1100", EVENT("1") "," EVENT("2") "," EVENT("3")),
     STATUS("3000", "100", EVENT("1")), /* the node has restarted */
-    "{\"end\": \"paid\", \"price\": 5}\n", NULL};
+    "{\"status\": \"paid\", \"price\": 5}\n", NULL};
 
 static void serve_responses(int listener)
 {

@@ -33,7 +33,7 @@ done
 "$scratch/client" "$leader" "$data/node$(((leader - port - 1) / 2 + 1))/api.token"
 received=0
 for i in 1 2 3; do
-    enr status --json --config "$data/node$i/enr.toml" | grep -q '"data": "6100622263"' &&
+    enr status --json --config "$data/node$i/enr.toml" | grep -q '"data":"6100622263"' &&
         received=$((received + 1))
 done
 [ $received = 3 ] || printf 'not '

@@ -515,10 +515,10 @@ def debts_outlive_the_gateway(gateway, _):
 
 def nobody_is_paid_twice():
     """The node first tries nothing, then refuses, and then may have paid, until it knows."""
-    unknown = (200, {"end": "unavailable", "price": 0})
-    answers = [(503, {"error": "nobody leads"}), (200, {"end": "refused", "price": 0}), unknown,
-               (503, {"error": "nobody leads"}), unknown, (200, {"end": "paid", "price": 8}),
-               (200, {"end": "paid", "price": 8})]
+    unknown = (200, {"status": "unknown", "price": 0})
+    answers = [(503, {"error": {"code": "no_leader"}}), (200, {"status": "refused", "price": 0}), unknown,
+               (503, {"error": {"code": "no_leader"}}), unknown, (200, {"status": "paid", "price": 8}),
+               (200, {"status": "paid", "price": 8})]
     node = Stub(lambda handler, _: handler.send(*answers[len(node.seen) - 1]))
     provider, name = Stub(), "0123456789abcdef" * 2
 

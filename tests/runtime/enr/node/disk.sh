@@ -29,7 +29,7 @@ def ask(method, path, body=None):
         try:
             connection.request(method, path, body, {"Authorization": "Bearer " + token})
             answer = json.loads(connection.getresponse().read())
-            if answer.get("end") == "paid" if body else "picture" in answer:
+            if answer.get("status") == "paid" if body else "node" in answer:
                 return answer
         except (OSError, http.client.HTTPException, ValueError):
             connection.close()
@@ -47,7 +47,7 @@ def expect(name, good):
 
 names = []
 while len(names) < 2:
-    names = list(ask("GET", "/v1/status")["picture"]["owned"])
+    names = list(ask("GET", "/v1/status")["node"]["owned"])
     time.sleep(0.2)
 payee = next(name for name in names if name != ask("GET", "/v1/status")["name"])
 body = f"{payee} 1\n" * PAYMENTS

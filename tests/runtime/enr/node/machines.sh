@@ -25,16 +25,16 @@ until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to matc
 
 on 1 enr init >"$scratch/out"
 on 1 enr node 2>"$scratch/journal1" &
-until_says 1 '"leads": true'
+until_says 1 '"is_leader":true'
 verdict "the first machine founds a network" $?
 for i in 2 3; do
     command=$(on 1 enr invite | sed -n 's/^ *enr join/enr join/p')
     # shellcheck disable=SC2086
     on $i $command 2>"$scratch/journal$i" &
-    until_says $i '"connected": true'
+    until_says $i '"connected":true'
     verdict "machine $i joins with one command" $?
 done
-for i in 1 2 3; do until_says $i '"votes": true'; done
+for i in 1 2 3; do until_says $i '"is_voter":true'; done
 until_says 1 '"voters":\["[0-9a-f]*","[0-9a-f]*","[0-9a-f]*"\]'
 verdict "all three are voters" $?
 
@@ -51,7 +51,7 @@ verdict "the first machine pays the others" $?
 
 # --- the leader is partitioned
 leader=0
-for i in 1 2 3; do on $i enr status --json | grep -q '"leads": true' && leader=$i; done
+for i in 1 2 3; do on $i enr status --json | grep -q '"is_leader":true' && leader=$i; done
 old=$(on $leader enr status | head -n 1)
 other=$((leader % 3 + 1))
 ip netns exec "$id-b" ip link set "$id$leader" down
@@ -70,7 +70,7 @@ code=$?
 [ $code = 1 ] || [ $code = 3 ] # status 3: the outcome is unknown
 verdict "the partitioned machine does not confirm a payment" $?
 ip netns exec "$id-b" ip link set "$id$leader" up
-until_says $leader '"leads": false'
+until_says $leader '"is_leader":false'
 paid=$(on $third enr status | sed -n 's/.*It has \([0-9]*\) credits.*/\1/p')
 same=1
 for _ in $(seq 200); do

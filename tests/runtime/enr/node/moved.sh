@@ -19,7 +19,7 @@ run() { # node
 }
 connected() {
     enr status --json --config "$folder/node2/enr.toml" |
-        grep -c '"connected": true, "standing": "Alive"'
+        grep -o '"connected":true,"state":"Alive"' | grep -c .
 }
 run 1
 run 2

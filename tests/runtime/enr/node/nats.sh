@@ -46,7 +46,7 @@ token = open(f"{folder}/api.token").read()
 for _ in range(100):
     connection = http.client.HTTPConnection(host, timeout=20)
     connection.request("POST", "/v1/payments", line + "\n", {"Authorization": "Bearer " + token})
-    end = json.load(connection.getresponse()).get("end")
+    end = json.load(connection.getresponse()).get("status")
     if end == "paid":
         sys.exit(0)
     # Retrying is safe: without a leader, the request never reached the ledger.
@@ -77,7 +77,7 @@ run() { # NETWORK_DIRECTORY: stores the final balances in $accounts
     done
     for _ in $(seq 50); do
         accounts=$(for i in 1 2 3; do
-            enr status --json --config "$1/node$i/enr.toml" | sed -n 's/^"accounts": "\(.*\)",$/\1/p'
+            enr status --json --config "$1/node$i/enr.toml" | sed -n 's/.*"accounts_hash":"\([0-9a-f]*\)".*/\1/p'
         done | sort -u)
         [ "$(echo "$accounts" | wc -w)" = 1 ] && break
         sleep 0.2
@@ -107,7 +107,7 @@ verdict "no node reports a problem" $?
 enr node --config "$scratch/bus/node1/enr.toml" 2>>"$scratch/bus/node1/journal" &
 node=$!
 pids="$pids $node"
-until_says "$scratch/bus/node1" '"leads"'
+until_says "$scratch/bus/node1" '"is_leader"'
 python3 - $((port + 9)) "$name1" <<'P'
 import socket, sys
 connection = socket.create_connection(("127.0.0.1", int(sys.argv[1])), 20)

@@ -84,7 +84,7 @@ assert (line["level"], line["event"]) == ("error", "node.start_failed")
 assert "to ledger.wal" in line["message"]' "$scratch/out"
 verdict "a log under its obsolete name stops the node, and the error is valid JSON" $?
 for i in 1 2 3; do run "$folder/node$i"; done
-until_says "$folder/node2" '"votes": true'
+until_says "$folder/node2" '"is_voter":true'
 verdict "a node with a corrupt log recovers the ledger from its peers" $?
 grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/ledger.wal.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
@@ -101,7 +101,7 @@ verdict "both replicas have the same balances" $?
 # If the leader is killed, another must replace it within 8 s, and all nodes must follow that one.
 leader=0
 for i in 1 2 3; do
-    enr status --json --config "$folder/node$i/enr.toml" | grep -q '"leads": true' && leader=$i
+    enr status --json --config "$folder/node$i/enr.toml" | grep -q '"is_leader":true' && leader=$i
 done
 follower=$((leader % 3 + 1))
 third=$((follower % 3 + 1))
@@ -134,13 +134,13 @@ for _ in $(seq 40); do
 done
 verdict "the market shows the price" $shown
 enr cancel 12 --config "$folder/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '^Refused: the order was filled or withdrawn' "$scratch/out"
+[ $? = 1 ] && grep -q '^Refused: the order or reservation does not exist' "$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
 enr cancel 12 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '"why": "the order was filled' "$scratch/out"
+[ $? = 1 ] && grep -q '"reason":"unknown_id"' "$scratch/out"
 verdict "the exit status is the same with --json" $?
 enr bid gpu 1 99999999999 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '"why": "it needs [0-9]* credits, and [0-9]* are free"' "$scratch/out"
+[ $? = 1 ] && grep -q '"message":"[0-9]* credits are needed, but [0-9]* are available"' "$scratch/out"
 verdict "a refused bid tells why" $?
 enr bid 'cpu&price=7' 1 3 --config "$folder/node$third/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'needs cpu, memory' "$scratch/out"
@@ -156,7 +156,7 @@ enr init --data-dir "$first" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'enr.toml: File exists' "$scratch/out"
 verdict "enr init overwrites nothing" $?
 run "$first"
-until_says "$first" '"leads": true'
+until_says "$first" '"is_leader":true'
 verdict "a single node becomes the leader" $?
 join() { # DIRECTORY [OPTION]...
     target=$1
@@ -173,7 +173,7 @@ ENR_RECORD=$second/record
 export ENR_RECORD
 run "$second"
 unset ENR_RECORD
-until_says "$first" '"connected": true, "standing": "Alive"},'
+until_says "$first" '"connected":true,"state":"Alive".*"connected":true,"state":"Alive"'
 name=$(enr members --config "$first/enr.toml" | sed -n '3s/ .*//p')
 paid=1
 for _ in $(seq 50); do

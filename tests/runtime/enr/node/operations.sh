@@ -60,12 +60,12 @@ verdict 'enr up' $?
 # --- a network of three machines
 check 1 'enr init' 'enr join 10.0.0.1:7946'
 start 1
-until_says 1 '"leads": true'
+until_says 1 '"is_leader":true'
 verdict "enr node" $?
 for i in 2 3; do
     TOKEN=$(on 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
     run $i 'enr join 10.0.0.1:7946 TOKEN' 2>"$scratch/journal$i" &
-    until_says $i '"votes": true'
+    until_says $i '"is_voter":true'
     verdict "enr join: machine $i" $?
 done
 BUYER=$(on 1 'enr status' | head -n 1)
@@ -110,7 +110,7 @@ done
 grep -q Paid "$scratch/out"
 verdict "the others continue during maintenance" $?
 start 1
-until_says 1 '"votes": true'
+until_says 1 '"is_voter":true'
 verdict "it takes part again when it starts" $?
 
 # --- a key leaked
@@ -131,7 +131,7 @@ done
 check 2 'enr rekey' 'has a new key'
 ends 2
 start 2
-until_says 2 '"votes": true'
+until_says 2 '"is_voter":true'
 verdict "the node takes part with its new key" $?
 renewed=$(on 2 'enr status' | head -n 1)
 after=$(on 1 'enr balance' | sed -n "s/^$renewed  *//p")
@@ -157,7 +157,7 @@ verdict "a node whose key is revoked ends" $?
 # --- another region
 TOKEN=$(on 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
 run 4 'enr join 10.0.0.1:7946 TOKEN --region 1 --new-region' 2>>"$scratch/journal4" &
-until_says 4 '"leads": true' && on 4 'enr status --json' | grep -q '"region":1'
+until_says 4 '"is_leader":true' && on 4 'enr status --json' | grep -q '"region":1,"nexus"'
 verdict "a node founds a region" $?
 halt 4
 rm -r "$scratch/home4/.enr"
@@ -165,7 +165,7 @@ rm -r "$scratch/home4/.enr"
 # --- a single node
 on 4 'enr init' >/dev/null
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
-until_says 4 '"leads": true'
+until_says 4 '"is_leader":true'
 check 4 'enr backup FOLDER' 'Backed up the node'
 halt 4
 check 4 'enr replay FILE' 'as it was'

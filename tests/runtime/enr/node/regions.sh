@@ -39,8 +39,8 @@ def ledger(region):
     """Returns the accounts of a region as its leader has them."""
     for i in region:
         status = ask(i, "GET", "/v1/status")
-        if status.get("leads"):
-            return status["picture"]
+        if status.get("is_leader"):
+            return status["node"]
     return None
 
 
@@ -53,7 +53,7 @@ def credits_of(i):
 
 
 def pay(payer, payee):
-    return ask(payer, "POST", f"/v1/pay?to={names[payee]}&amount={PRICE}").get("end")
+    return ask(payer, "POST", f"/v1/pay?to={names[payee]}&amount={PRICE}").get("status")
 
 
 def expect(name, true, seconds=60):
@@ -112,9 +112,9 @@ try:
     names.append(ask(6, "GET", "/v1/status")["name"])
     expect("its node can be paid by others", lambda: pay(0, 6) == "paid")
     expect("it has the credits", lambda: ledger(EAST)["owned"].get(names[6], {}).get("amount", 0) >= PRICE)
-    expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("end") == "paid")
+    expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("status") == "paid")
     expect("nobody there can send more than has come", lambda: ask(
-        6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("end") == "refused")
+        6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("status") == "refused")
 finally:
     for node in nodes:
         node.terminate()

@@ -46,11 +46,11 @@ def until(found, seconds=40):
 
 
 def leader():
-    return next((i for i in range(3) if ask(i, "GET", "/v1/status").get("leads")), None)
+    return next((i for i in range(3) if ask(i, "GET", "/v1/status").get("is_leader")), None)
 
 
 def balances(i):
-    owned = ask(i, "GET", "/v1/status").get("picture", {}).get("owned", {})
+    owned = ask(i, "GET", "/v1/status").get("node", {}).get("owned", {})
     return [owned.get(name, {}).get("amount") for name in names]
 
 
@@ -69,16 +69,16 @@ try:
         killer.start()
         if number == ROUNDS:
             killer.join()
-        end = ask(payer, "POST", path, body).get("end")
+        end = ask(payer, "POST", path, body).get("status")
         killer.join()
         nodes[victim].wait()
         nodes[victim] = start(victim)
         while end != "paid":
             doubtful += 1
             time.sleep(0.2)
-            end = ask(payer, "POST", path, body).get("end")
+            end = ask(payer, "POST", path, body).get("status")
         # Retry once more, although the result is known.
-        until(lambda: ask(payer, "POST", path, body).get("end") == "paid" or None)
+        until(lambda: ask(payer, "POST", path, body).get("status") == "paid" or None)
         expected[payee] += PRICE
         spent[payer] += PRICE
     print("ok some payments had to be repeated" if doubtful else "not ok some payments had to be repeated")
@@ -91,10 +91,10 @@ try:
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
     nodes[payer].wait()
     nodes[payer] = start(payer)
-    until(lambda: ask(payer, "POST", path, body).get("end") == "paid" or None)
+    until(lambda: ask(payer, "POST", path, body).get("status") == "paid" or None)
     same = balances(until(leader))[payee] == expected[payee]
     print("ok" if same else "not ok", "a payment is made once although its payer has a new key")
-    refused = "end" not in ask(payer, "POST", "/v1/payments?id=0", body)
+    refused = "status" not in ask(payer, "POST", "/v1/payments?id=0", body)
     print("ok" if refused else "not ok", "0 is not the number of a payment")
 finally:
     for node in nodes:

@@ -1,0 +1,46 @@
+/* Declarations shared by the files of the node's HTTP API: docs/enr/reference/http-api.md. */
+#ifndef ENR_API_API_INTERNAL_H
+#define ENR_API_API_INTERNAL_H
+
+#include "enr/http/server.h"
+#include "enr/node/node.h"
+
+struct node_Api {
+    node_Node *node;
+    http_Server *server;
+    dol_Context *ctx; /* scratch memory for building a response; reset after each use */
+    char host[80];    /* the listening address as it appears in a Host header */
+};
+
+/* ---- routes: each handler receives the node_Api ---- */
+
+void api_add_admin_routes(node_Api *api);
+void api_add_message_routes(node_Api *api);
+void api_add_payment_routes(node_Api *api);
+void api_get_status(http_Request *request, void *user);
+void api_get_metrics(http_Request *request, void *user);
+
+/* ---- responses ---- */
+
+void api_respond_ok(http_Request *request);
+/* Defers the response. Returns the `user` argument for a function of payments.c, whose result then
+   becomes the response. The pointer is freed with the request. */
+void *api_defer(node_Api *api, http_Request *request);
+/* Responds with status "unknown" to all deferred requests. */
+void api_abandon_deferred(node_Api *api);
+
+/* ---- parameters: on invalid input, these respond with an error and return false or NULL ---- */
+
+const char *api_required(http_Request *request, const char *name);
+/* Reads a required query parameter as a decimal integer in [min, max]. */
+bool api_integer(http_Request *request, const char *name, uint64_t min, uint64_t max,
+                 uint64_t *value);
+/* Reads a required query parameter as a node's name or a unique prefix of it. */
+node_Peer *api_node(const node_Api *api, http_Request *request, const char *name);
+/* The same for text from elsewhere in the request. `place` starts the error message. */
+bool api_parse_integer(http_Request *request, const char *place, const char *text, uint64_t min,
+                       uint64_t max, uint64_t *value);
+node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char *place,
+                          const char *text);
+
+#endif

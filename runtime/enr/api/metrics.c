@@ -1,0 +1,69 @@
+/* GET /metrics. docs/enr/reference/metrics.md lists every metric. */
+#include "enr/http/metrics.h"
+#include "enr/api/api_internal.h"
+
+static uint64_t count_alive(const node_Node *node)
+{
+    uint64_t alive = 0;
+    for (size_t i = 0; i < node->peers.count; i++)
+        alive +=
+            node->told[i].state == mesh_wire_MemberState_Alive && !node->peers.list[i]->revoked;
+    return alive;
+}
+
+static void write_drops(http_Metrics *metrics, const node_Node *node)
+{
+    const uint64_t *verdicts = node->counts.verdicts;
+    const struct {
+        const char *reason;
+        uint64_t count;
+    } drops[] = {{"version_mismatch", verdicts[NODE_VERSION_MISMATCH]},
+                 {"unknown_peer", verdicts[NODE_UNKNOWN_PEER]},
+                 {"bad_signature", verdicts[NODE_BAD_SIGNATURE]},
+                 {"replay", verdicts[NODE_REPLAYED]},
+                 {"malformed", verdicts[NODE_MALFORMED]},
+                 {"expired", node->inbox.stale},
+                 {"queue_full", node->inbox.full},
+                 {"rejected", node->counts.refused}};
+    http_metric_family(metrics, HTTP_COUNTER, "enr_messages_dropped_total",
+                       "Incoming messages that were dropped, by reason.");
+    for (size_t i = 0; i < DOL_COUNT(drops); i++)
+        http_metric_sample(metrics, "reason", dol_str(drops[i].reason), (double)drops[i].count);
+}
+
+void api_get_metrics(http_Request *request, void *user)
+{
+    const node_Node *node = ((const node_Api *)user)->node;
+    const node_Counts *counts = &node->counts;
+    http_Metrics metrics = {0};
+    node_RaftStatus raft;
+    node_raft_status(node, &raft);
+    const struct {
+        http_MetricType type;
+        const char *name, *help;
+        uint64_t value;
+    } rows[] = {
+        {HTTP_COUNTER, "enr_frames_received_total", "Frames received from other nodes.",
+         counts->frames_in},
+        {HTTP_COUNTER, "enr_frames_sent_total", "Frames sent to other nodes.", counts->frames_out},
+        {HTTP_COUNTER, "enr_bytes_received_total", "Bytes in received frames.", counts->bytes_in},
+        {HTTP_COUNTER, "enr_bytes_sent_total", "Bytes in sent frames.", counts->bytes_out},
+        {HTTP_COUNTER, "enr_core_errors_total", "Calls into the core that failed.", counts->faults},
+        {HTTP_COUNTER, "enr_payments_total", "Payments by this node that committed.", counts->paid},
+        {HTTP_COUNTER, "enr_payments_failed_total",
+         "Ledger requests by this node that ended as refused, expired or unknown.", counts->unpaid},
+        {HTTP_COUNTER, "enr_log_writes_total", "Synced writes to the write-ahead log.",
+         counts->written},
+        {HTTP_GAUGE, "enr_log_bytes", "Size of the write-ahead log.", raft.log_bytes},
+        {HTTP_GAUGE, "enr_raft_is_leader", "1 if this node leads its region.", raft.leads},
+        {HTTP_GAUGE, "enr_raft_is_voter", "1 if this node is a Raft voter.", raft.votes},
+        {HTTP_GAUGE, "enr_raft_term", "Current Raft term.", raft.term},
+        {HTTP_GAUGE, "enr_raft_applied_index", "Index of the latest applied Raft entry.",
+         raft.applied},
+        {HTTP_GAUGE, "enr_nodes_alive", "Nodes in the state Alive, including this node.",
+         count_alive(node)}};
+    for (size_t i = 0; i < DOL_COUNT(rows); i++)
+        http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
+    write_drops(&metrics, node);
+    http_respond_metrics(request, &metrics);
+}

@@ -1,0 +1,301 @@
+/* Routes for payments, reservations, prices and the market. Their responses are deferred until
+   payments.c reports the result. */
+#include "enr/api/api_internal.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MAX_BATCH_PAYMENTS = 1000, DEFAULT_ORDER_TTL_S = 60 * 60 };
+
+/* ---- deferred responses ---- */
+
+typedef struct Deferred {
+    node_Node *node;
+    http_Request *request;
+    bool responded;
+} Deferred;
+
+/* A payment continues when its client disconnects; only the response is dropped. */
+static void on_close(void *data, bool completed)
+{
+    Deferred *deferred = data;
+    (void)completed;
+    if (!deferred->responded)
+        for (node_Payment *payment = deferred->node->payments; payment; payment = payment->next)
+            if (payment->user == deferred)
+                payment->user = NULL;
+    free(deferred);
+}
+
+void *api_defer(node_Api *api, http_Request *request)
+{
+    Deferred *deferred = node_alloc(1, sizeof *deferred);
+    *deferred = (Deferred){.node = api->node, .request = request};
+    http_on_close(request, on_close, deferred);
+    return deferred;
+}
+
+static http_Request *take_request(Deferred *deferred)
+{
+    assert(deferred && !deferred->responded);
+    deferred->responded = true;
+    return deferred->request;
+}
+
+typedef struct ResultCall {
+    const mesh_wire_PaymentResult *result;
+    node_api_PaymentResponse response;
+} ResultCall;
+
+static void convert_result(dol_Context *ctx, void *data)
+{
+    ResultCall *call = data;
+    call->response = node_api_payment_response(ctx, call->result);
+}
+
+void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult result)
+{
+    http_Request *request = take_request(user);
+    ResultCall call = {.result = &result};
+    if (dol_call(node->api->ctx, NULL, convert_result, &call))
+        http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
+    else
+        http_abort(request); /* an error response would imply that nothing was paid */
+    dol_context_reset(node->api->ctx);
+}
+
+static void respond_price(http_Request *request, const char *status, uint64_t surcharge,
+                          uint64_t tax)
+{
+    node_api_PriceResponse response = {dol_str(status), surcharge, tax};
+    http_respond_json(request, 200, &node_api_PriceResponse_type, &response);
+}
+
+static void respond_quote(http_Request *request, bool accepted, uint64_t surcharge, uint64_t tax)
+{
+    if (accepted)
+        respond_price(request, "priced", surcharge, tax);
+    else
+        respond_price(request, "refused", 0, 0);
+}
+
+void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax)
+{
+    respond_quote(take_request(user), accepted, surcharge, tax);
+}
+
+void node_api_price_unknown(void *user)
+{
+    respond_price(take_request(user), "unknown", 0, 0);
+}
+
+void api_abandon_deferred(node_Api *api)
+{
+    static const mesh_wire_PaymentResult unknown = {.tag = mesh_wire_PaymentResult_Unavailable};
+    for (node_Payment *payment = api->node->payments; payment; payment = payment->next) {
+        if (payment->user && payment->asked)
+            node_api_price_unknown(payment->user);
+        else if (payment->user)
+            node_api_paid(api->node, payment->user, unknown);
+        payment->user = NULL;
+    }
+}
+
+/* ---- payments ---- */
+
+static bool is_self(const node_Api *api, const node_Peer *peer)
+{
+    return !memcmp(peer->key, api->node->me.key, NODE_KEY);
+}
+
+static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)
+{
+    const node_Peer *payee = api_node(api, request, "to");
+    uint64_t amount;
+    if (!payee || !api_integer(request, "amount", 1, UINT64_MAX, &amount))
+        return;
+    if (is_self(api, payee))
+        http_fail(request, 400, "self_payment",
+                  "parameter \"to\": a node cannot pay itself; name another node");
+    else
+        node_pay(api->node, dol_str(payee->name), amount, reserve, api_defer(api, request));
+}
+
+static void post_pay(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    uint64_t reservation;
+    if (!http_query(request, "reservation"))
+        pay_or_reserve(api, request, false);
+    else if (api_integer(request, "reservation", 1, UINT64_MAX, &reservation))
+        node_spend(api->node, reservation, api_defer(api, request));
+}
+
+static void post_reserve(http_Request *request, void *user)
+{
+    pay_or_reserve(user, request, true);
+}
+
+/* Parses "NODE AMOUNT". Responds with an error and returns false if the line is invalid. */
+static bool parse_payment(const node_Api *api, http_Request *request, char *line, size_t number,
+                          enr_accounts_Payment *payment)
+{
+    char place[40], *space = strchr(line, ' ');
+    snprintf(place, sizeof place, "body, line %zu", number);
+    if (!space) {
+        http_fail(request, 400, "invalid_body", "%s: expected \"NODE AMOUNT\", got \"%s\"", place,
+                  line);
+        return false;
+    }
+    *space = 0;
+    const node_Peer *payee = api_parse_node(api, request, place, line);
+    if (!payee)
+        return false;
+    payment->to.value = dol_str(payee->name);
+    return api_parse_integer(request, place, space + 1, 1, UINT64_MAX, &payment->amount.amount);
+}
+
+/* Returns the number of payments in the body, or 0 after responding with an error. */
+static uint32_t parse_batch(const node_Api *api, http_Request *request,
+                            enr_accounts_Payment payments[MAX_BATCH_PAYMENTS])
+{
+    node_Bytes *body = http_body(request);
+    char *rest = (char *)body->data;
+    uint32_t count = 0;
+    if (strlen(rest) != body->len) {
+        http_fail(request, 400, "invalid_body", "body: expected text, got a NUL byte at offset %zu",
+                  strlen(rest));
+        return 0;
+    }
+    for (size_t number = 1; rest; number++) {
+        char *line = strsep(&rest, "\n");
+        if (!*line)
+            continue;
+        if (count == MAX_BATCH_PAYMENTS) {
+            http_fail(request, 400, "invalid_body",
+                      "body, line %zu: a batch has at most %d payments; split it", number,
+                      MAX_BATCH_PAYMENTS);
+            return 0;
+        }
+        if (!parse_payment(api, request, line, number, &payments[count++]))
+            return 0;
+    }
+    if (!count)
+        http_fail(request, 400, "invalid_body",
+                  "body: no payments; send one line \"NODE AMOUNT\" per payment");
+    return count;
+}
+
+static void post_payments(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    uint64_t id = 0;
+    node_status_NodeStatus status;
+    if (http_query(request, "id") && !api_integer(request, "id", 1, INT64_MAX, &id))
+        return;
+    if (!core_status(api->node->mesh, &status) || !status.nexus.some) {
+        http_fail(request, 503, "no_leader",
+                  "the region has no leader, so nothing was paid; try again in a few seconds");
+        return;
+    }
+    enr_accounts_Payment *payments = node_alloc(MAX_BATCH_PAYMENTS, sizeof *payments);
+    uint32_t count = parse_batch(api, request, payments);
+    if (count)
+        node_pay_out(api->node, id, payments, count, api_defer(api, request));
+    free(payments);
+}
+
+/* The surcharge depends on the entropy that the buyer measures, so only the buyer can quote. */
+static void get_price(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    node_Peer *buyer = api_node(api, request, "from");
+    const node_Peer *seller = buyer ? api_node(api, request, "to") : NULL;
+    dol_Option_enr_pricing_PriceQuote quote;
+    uint64_t amount;
+    if (!seller || !api_integer(request, "amount", 1, UINT64_MAX, &amount))
+        return;
+    if (is_self(api, buyer)) {
+        if (core_quote(api->node->mesh, dol_str(seller->name), amount, &quote))
+            respond_quote(request, quote.some, quote.value.surcharge.amount,
+                          quote.value.tax.amount);
+        else
+            http_fail(request, 400, "invalid_parameter",
+                      "parameter \"amount\": the price of %" PRIu64
+                      " credits overflows; use a smaller amount",
+                      amount);
+    } else if (buyer->stream) {
+        node_quote(api->node, buyer, seller, amount, api_defer(api, request));
+    } else {
+        http_fail(request, 503, "not_connected",
+                  "parameter \"from\": node %s is not connected; try again when it is running",
+                  buyer->name);
+    }
+}
+
+/* ---- market ---- */
+
+static bool read_resource(http_Request *request, enr_types_ResourceType *resource)
+{
+    static const char *const names[] = {[enr_types_ResourceType_Cpu] = "cpu",
+                                        [enr_types_ResourceType_Memory] = "memory",
+                                        [enr_types_ResourceType_Gpu] = "gpu",
+                                        [enr_types_ResourceType_Storage] = "storage",
+                                        [enr_types_ResourceType_Bandwidth] = "bandwidth"};
+    const char *text = api_required(request, "resource");
+    if (!text)
+        return false;
+    for (size_t i = 0; i < DOL_COUNT(names); i++)
+        if (!strcmp(text, names[i])) {
+            *resource = (enr_types_ResourceType)i;
+            return true;
+        }
+    http_fail(request, 400, "invalid_parameter",
+              "parameter \"resource\": expected cpu, memory, gpu, storage or bandwidth, got \"%s\"",
+              text);
+    return false;
+}
+
+static void place_order(node_Api *api, http_Request *request, bool buys)
+{
+    enr_accounts_MarketOrder order = {.buys = buys};
+    uint64_t ttl_s = DEFAULT_ORDER_TTL_S, max_ttl_s = ledger_exchange_LONGEST_OFFER.ms / 1000;
+    if (!read_resource(request, &order.resource) ||
+        !api_integer(request, "units", 1, UINT64_MAX, &order.quantity) ||
+        !api_integer(request, "price", 1, UINT64_MAX, &order.price.amount) ||
+        (http_query(request, "seconds") && !api_integer(request, "seconds", 1, max_ttl_s, &ttl_s)))
+        return;
+    order.ttl.ms = ttl_s * 1000;
+    node_trade(api->node, &order, api_defer(api, request));
+}
+
+static void post_bid(http_Request *request, void *user)
+{
+    place_order(user, request, true);
+}
+
+static void post_ask(http_Request *request, void *user)
+{
+    place_order(user, request, false);
+}
+
+static void post_cancel(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    uint64_t order;
+    if (api_integer(request, "order", 1, INT64_MAX, &order))
+        node_cancel_order(api->node, order, api_defer(api, request));
+}
+
+void api_add_payment_routes(node_Api *api)
+{
+    static const http_Route routes[] = {
+        {"POST", "/v1/pay", true, post_pay},           {"POST", "/v1/reserve", true, post_reserve},
+        {"POST", "/v1/payments", true, post_payments}, {"GET", "/v1/price", false, get_price},
+        {"POST", "/v1/bid", true, post_bid},           {"POST", "/v1/ask", true, post_ask},
+        {"POST", "/v1/cancel", true, post_cancel}};
+    http_add_routes(api->server, routes, DOL_COUNT(routes), api);
+}

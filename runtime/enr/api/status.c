@@ -1,0 +1,116 @@
+/* GET /v1/status. The response borrows strings from the node, and is serialised before the node
+   can change them. */
+#include "enr/api/api_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+typedef struct StatusCall {
+    const node_Node *node;
+    node_Bytes gateway_json;
+    char accounts_hash[17];
+    node_api_StatusResponse response;
+} StatusCall;
+
+static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node)
+{
+    enum { MAX_ADDRESS_BYTES = 80 };
+    uint32_t count = (uint32_t)node->peers.count;
+    node_api_Peer *peers = dol_alloc(ctx, count * sizeof *peers);
+    for (uint32_t i = 0; i < count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        enr_types_NodeId id = {dol_str(peer->name)};
+        char *address = dol_alloc(ctx, MAX_ADDRESS_BYTES);
+        node_show_address(&peer->address, address, MAX_ADDRESS_BYTES);
+        peers[i] =
+            (node_api_Peer){.name = id.value,
+                            .address = dol_str(address),
+                            .revoked = peer->revoked,
+                            .connected = peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY),
+                            .state = node->told[i].state,
+                            .region = node_node_Node_region_of(ctx, core_state(node->mesh), id)};
+    }
+    return (dol_List_node_api_Peer){peers, count, 0};
+}
+
+static dol_List_node_api_Event list_events(dol_Context *ctx, const node_Node *node)
+{
+    uint32_t count = node->event_count < NODE_EVENTS ? (uint32_t)node->event_count : NODE_EVENTS;
+    node_api_Event *events = dol_alloc(ctx, count * sizeof *events);
+    for (uint32_t i = 0; i < count; i++) {
+        uint64_t index = node->event_count - count + i;
+        const node_Event *event = &node->events[index % NODE_EVENTS];
+        events[i] = (node_api_Event){.number = index + 1,
+                                     .at = event->at,
+                                     .name = dol_str(event->name),
+                                     .text = dol_str(event->text)};
+    }
+    return (dol_List_node_api_Event){events, count, 0};
+}
+
+static dol_List_node_api_Broadcast list_broadcasts(dol_Context *ctx, const node_Node *node)
+{
+    uint32_t count = node->broadcast_count < NODE_BROADCAST_HISTORY
+                         ? (uint32_t)node->broadcast_count
+                         : NODE_BROADCAST_HISTORY;
+    node_api_Broadcast *broadcasts = dol_alloc(ctx, count * sizeof *broadcasts);
+    for (uint32_t i = 0; i < count; i++) {
+        uint64_t index = node->broadcast_count - count + i;
+        const node_Broadcast *broadcast = &node->broadcasts[index % NODE_BROADCAST_HISTORY];
+        size_t size = 2 * broadcast->len + 1;
+        char *hex = sodium_bin2hex(dol_alloc(ctx, size), size, broadcast->data, broadcast->len);
+        broadcasts[i] = (node_api_Broadcast){
+            .number = index + 1, .from = dol_str(broadcast->from), .data = dol_str(hex)};
+    }
+    return (dol_List_node_api_Broadcast){broadcasts, count, 0};
+}
+
+/* Fills in everything except response.node. */
+static void build_response(dol_Context *ctx, void *data)
+{
+    StatusCall *call = data;
+    const node_Node *node = call->node;
+    node_api_StatusResponse *response = &call->response;
+    node_RaftStatus raft;
+    uint64_t hash = core_accounts(node->mesh);
+    node_raft_status(node, &raft);
+    snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
+    response->name = dol_str(node->me.name);
+    response->now = node_now(node);
+    response->up_ms = response->now - node->base;
+    response->is_leader = raft.leads;
+    response->is_voter = raft.votes;
+    response->log = (node_api_LogStatus){.records = raft.records,
+                                         .bytes = raft.log_bytes,
+                                         .committed = raft.committed,
+                                         .applied = raft.applied};
+    response->accounts_hash = (dol_Option_String){hash != 0, dol_str(call->accounts_hash)};
+    response->payments =
+        (node_api_PaymentCounts){.paid = node->counts.paid, .failed = node->counts.unpaid};
+    response->peers = list_peers(ctx, node);
+    response->events = list_events(ctx, node);
+    response->broadcasts = list_broadcasts(ctx, node);
+    /* The gateway runs on another thread, and publishes its status as JSON. */
+    response->gateway.some = call->gateway_json.len != 0;
+    if (response->gateway.some)
+        dol_json_read(ctx, &gateway_status_GatewayStatus_type,
+                      (dol_String){(const char *)call->gateway_json.data, call->gateway_json.len},
+                      &response->gateway.value);
+}
+
+void api_get_status(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    node_Node *node = api->node;
+    StatusCall call = {.node = node};
+    if (node->companion && node->companion->show)
+        node->companion->show(node->companion->user, &call.gateway_json);
+    if (core_status(node->mesh, &call.response.node) &&
+        dol_call(api->ctx, NULL, build_response, &call))
+        http_respond_json(request, 200, &node_api_StatusResponse_type, &call.response);
+    else
+        http_fail(request, 500, "internal_error", "cannot compute the node's status; try again");
+    node_bytes_free(&call.gateway_json);
+    dol_context_reset(api->ctx);
+}
