@@ -1,27 +1,27 @@
 groups:
   - name: enr
     rules:
-      - alert: EnrNodeIsGone
+      - alert: EnrNodeDown
         expr: up{job="enr"} == 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
-      - alert: EnrNobodyLeads
-        expr: sum(enr_leads) == 0
+          summary: "{{ $labels.instance }} is not responding."
+      - alert: EnrNoLeader
+        expr: sum(enr_raft_is_leader) == 0
         for: 30s
         annotations:
-          summary: "Nobody leads the region: nothing can be paid."
-      - alert: EnrBooksFallBehind
-        expr: max(enr_entries_applied) - on () group_right () (enr_entries_applied and enr_votes == 1) > 1000
+          summary: "The region has no leader: payments cannot commit."
+      - alert: EnrReplicaLagging
+        expr: max(enr_raft_applied_index) - on () group_right () (enr_raft_applied_index and enr_raft_is_voter == 1) > 1000
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind."
-      - alert: EnrNodeHasFaults
-        expr: increase(enr_faults_total[5m]) > 0
+      - alert: EnrCoreErrors
+        expr: increase(enr_core_errors_total[5m]) > 0
         annotations:
-          summary: "{{ $labels.instance }} has a fault; its journal tells which."
-      - alert: EnrForgedMessages
-        expr: rate(enr_forged_total[5m]) > 1
+          summary: "{{ $labels.instance }} had an internal error; see its log."
+      - alert: EnrBadSignatures
+        expr: rate(enr_messages_dropped_total{reason="bad_signature"}[5m]) > 1
         for: 5m
         annotations:
-          summary: "Somebody sends forged messages to {{ $labels.instance }}."
+          summary: "{{ $labels.instance }} is receiving messages with invalid signatures."

@@ -1,11 +1,13 @@
-/* News of programs: a program gives some bytes to its node, and the programs of all other nodes can
-   read them there. */
+/* Best-effort broadcast for local programs. A message goes once to each connected node, which
+   retains the most recent messages for GET /v1/status. */
 #include "enr/node/node.h"
 
+#include <assert.h>
 #include <string.h>
 
-static void keep(node_Node *node, const char *from, const uint8_t *data, size_t len)
+static void retain(node_Node *node, const char *from, const uint8_t *data, size_t len)
 {
+    assert(len <= NODE_BROADCAST_MAX_BYTES);
     node_Broadcast *item = &node->broadcasts[node->broadcast_count++ % NODE_BROADCAST_HISTORY];
     memcpy(item->from, from, sizeof item->from);
     memcpy(item->data, data, len);
@@ -19,12 +21,12 @@ bool node_broadcast(node_Node *node, const uint8_t *data, size_t len)
     for (size_t i = 0; i < node->peers.count; i++)
         if (node->peers.list[i]->stream)
             node_send_stream(node, node->peers.list[i], NODE_BROADCAST, data, len);
-    keep(node, node->me.name, data, len);
+    retain(node, node->me.name, data, len);
     return true;
 }
 
 void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     if (len && len <= NODE_BROADCAST_MAX_BYTES)
-        keep(node, from->name, data, len);
+        retain(node, from->name, data, len);
 }

@@ -1,71 +1,71 @@
-# Tests of docs/operations/alerts.yml for promtool: what is measured, and which alerts follow.
+# promtool unit tests for docs/operations/alerts.yml.
 rule_files:
   - alerts.yml
 evaluation_interval: 15s
 tests:
-  - name: A node is gone, and nobody leads.
+  - name: The leader goes down.
     interval: 15s
     input_series:
       - series: up{job="enr", instance="a"}
         values: 1x8 0x20
-      - series: enr_leads{job="enr", instance="a"}
+      - series: enr_raft_is_leader{job="enr", instance="a"}
         values: 1x8 0x20
     alert_rule_test:
       - eval_time: 2m
-        alertname: EnrNodeIsGone
+        alertname: EnrNodeDown
       - eval_time: 5m
-        alertname: EnrNodeIsGone
+        alertname: EnrNodeDown
         exp_alerts:
           - exp_labels: {job: enr, instance: a}
-            exp_annotations: {summary: a does not answer.}
+            exp_annotations: {summary: a is not responding.}
       - eval_time: 2m
-        alertname: EnrNobodyLeads
+        alertname: EnrNoLeader
       - eval_time: 5m
-        alertname: EnrNobodyLeads
+        alertname: EnrNoLeader
         exp_alerts:
-          - exp_annotations: {summary: "Nobody leads the region: nothing can be paid."}
-  - name: One of two copies of the books does not follow. A node without books does not matter.
+          - exp_annotations: {summary: "The region has no leader: payments cannot commit."}
+  - name: One of two replicas lags. A node that is not a voter is ignored.
     interval: 15s
     input_series:
-      - series: enr_entries_applied{instance="a"}
+      - series: enr_raft_applied_index{instance="a"}
         values: 5000+100x20
-      - series: enr_entries_applied{instance="b"}
+      - series: enr_raft_applied_index{instance="b"}
         values: 5000x20
-      - series: enr_entries_applied{instance="c"}
+      - series: enr_raft_applied_index{instance="c"}
         values: 0x20
-      - series: enr_votes{instance="a"}
+      - series: enr_raft_is_voter{instance="a"}
         values: 1x20
-      - series: enr_votes{instance="b"}
+      - series: enr_raft_is_voter{instance="b"}
         values: 1x20
-      - series: enr_votes{instance="c"}
+      - series: enr_raft_is_voter{instance="c"}
         values: 0x20
     alert_rule_test:
       - eval_time: 1m
-        alertname: EnrBooksFallBehind
+        alertname: EnrReplicaLagging
       - eval_time: 5m
-        alertname: EnrBooksFallBehind
+        alertname: EnrReplicaLagging
         exp_alerts:
           - exp_labels: {instance: b}
             exp_annotations: {summary: b is 2000 entries behind.}
-  - name: Faults and forged messages.
+  - name: Core errors and invalid signatures.
     interval: 15s
     input_series:
-      - series: enr_faults_total{instance="a"}
+      - series: enr_core_errors_total{instance="a"}
         values: 0x8 1x20
-      - series: enr_forged_total{instance="a"}
+      - series: enr_messages_dropped_total{instance="a", reason="bad_signature"}
         values: 0+30x40
     alert_rule_test:
       - eval_time: 1m
-        alertname: EnrNodeHasFaults
+        alertname: EnrCoreErrors
       - eval_time: 3m
-        alertname: EnrNodeHasFaults
+        alertname: EnrCoreErrors
         exp_alerts:
           - exp_labels: {instance: a}
-            exp_annotations: {summary: a has a fault; its journal tells which.}
+            exp_annotations: {summary: a had an internal error; see its log.}
       - eval_time: 3m
-        alertname: EnrForgedMessages
+        alertname: EnrBadSignatures
       - eval_time: 9m
-        alertname: EnrForgedMessages
+        alertname: EnrBadSignatures
         exp_alerts:
-          - exp_labels: {instance: a}
-            exp_annotations: {summary: Somebody sends forged messages to a.}
+          - exp_labels: {instance: a, reason: bad_signature}
+            exp_annotations: {summary: a is receiving messages with invalid signatures.}

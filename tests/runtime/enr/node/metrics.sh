@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: prometheus promtool python3
-# Prometheus reads the metrics of a small network. The alerts behave as their tests say, and every
-# query of the dashboard has a result.
+# Checks the alert rules with promtool, then lets Prometheus scrape three nodes and checks that every
+# query of the dashboard returns a result.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -10,11 +10,11 @@ export TMPDIR
 port=$DOLC_TEST_PORT
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null; done; wait' EXIT
-verdict() { # name, whether it is so
+verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
 cp ../docs/operations/alerts.yml "$scratch/alerts.yml"
-cp node/alerts.yml "$scratch/tests.yml"
+cp runtime/enr/node/alerts.yml "$scratch/tests.yml"
 promtool check rules "$scratch/alerts.yml" >"$scratch/out" 2>&1
 verdict "the alerts are valid" $?
 promtool test rules "$scratch/tests.yml" >"$scratch/out" 2>&1

@@ -1,8 +1,8 @@
 # RUN
 # WAITS
 # NEEDS: chromium pkill
-# Tests the page of a node in a browser. In wide and narrow windows, nothing may be wider than the
-# window. A node that stops is shown with a closed gate.
+# Renders a node's status page in a browser. The content must fit wide and narrow windows, and a
+# stopped node must appear with a closed gate.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
@@ -16,17 +16,17 @@ for _ in $(seq 100); do
     sleep 0.1
 done
 page=$(sed -n 's|.*\(http://[0-9.:]*/\).*|\1|p' "$scratch/out" | head -n 1)
-look() { # width
+render() { # width
     timeout 60 chromium --headless=new --no-sandbox --disable-gpu --user-data-dir="$scratch/browser" \
         --window-size=$1,900 --virtual-time-budget=5000 --dump-dom "$page" \
         >"$scratch/page" 2>"$scratch/err"
 }
 for width in 1100 500; do
-    look $width
-    if grep -q '3 of 3 nodes are there. [0-9a-f]* leads them.' "$scratch/page" &&
-        grep -q 'leads the region and writes its books' "$scratch/page" &&
+    render $width
+    if grep -q '3 of 3 nodes are alive. The leader is [0-9a-f]*.' "$scratch/page" &&
+        grep -q 'Leader of the region' "$scratch/page" &&
         grep -q 'In the pool</td><td><svg.*<td>100,[0-9]*</td>' "$scratch/page" &&
-        grep -q 'Entropy of the network' "$scratch/page" &&
+        grep -q 'Network entropy' "$scratch/page" &&
         grep -q 'data-fits="yes"' "$scratch/page"; then
         echo "ok the page at $width pixels"
     else
@@ -36,17 +36,17 @@ for width in 1100 500; do
 done
 
 shown=${page##*:}
-shown=$(((${shown%/} - port + 1) / 2)) # the node whose page it is
+shown=$(((${shown%/} - port + 1) / 2)) # the node that serves the page
 stopped="$scratch/enr-up-.*/node$((shown % 3 + 1))/enr.toml"
 pkill -STOP -f "$stopped"
 for _ in $(seq 300); do
     grep -q 'The gate towards' "$scratch"/enr-up-*/node$shown/journal && break
     sleep 0.1
 done
-look 1100
+render 1100
 pkill -CONT -f "$stopped"
 if grep -q '<line [^>]*class="gate"' "$scratch/page" &&
-    grep -q 'Our gate towards it is closed.</td>' "$scratch/page" &&
+    grep -q 'Gate closed.</td>' "$scratch/page" &&
     grep -q 'The gate towards [0-9a-f]* is closed' "$scratch/page"; then
     echo "ok a closed gate"
 else

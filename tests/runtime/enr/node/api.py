@@ -1,0 +1,133 @@
+"""The checks of api.sh. Arguments: scratch directory, HTTP port of node 1, docs/enr/reference."""
+import glob
+import http.client
+import json
+import re
+import sys
+import time
+
+import jsonschema
+
+scratch, port, reference = sys.argv[1], int(sys.argv[2]), sys.argv[3]
+api_doc = open(f"{reference}/http-api.md").read()
+spec, token, called = None, "", set()
+
+
+def check(name, good, detail=""):
+    print("ok" if good else "not ok", name)
+    if not good:
+        print(detail)
+
+
+def until(condition):
+    for _ in range(600):
+        try:
+            if result := condition():
+                return result
+        except OSError:
+            pass
+        time.sleep(0.1)
+    sys.exit("not ok timed out")
+
+
+def send(method, url, body=None, headers=None):
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+    connection.request(method, url, body, {"Authorization": "Bearer " + token, **(headers or {})})
+    response = connection.getresponse()
+    return response, response.read()
+
+
+def call(method, url, body=None, headers=None):
+    """Returns the status and the body. Raises if the response contradicts openapi.json."""
+    response, data = send(method, url, body, headers)
+    path = url.partition("?")[0]
+    described = spec["components"]["responses"]["Error"]
+    if response.status == 200:
+        called.add(path)
+        described = spec["paths"][path][method.lower()]["responses"]["200"]
+    if "$ref" in described:
+        described = spec["components"]["responses"][described["$ref"].rpartition("/")[2]]
+    schema = described["content"][response.getheader("Content-Type").partition(";")[0]].get("schema")
+    if not schema:
+        return response.status, data.decode()
+    value = json.loads(data)
+    jsonschema.Draft202012Validator({**schema, "components": spec["components"]}).validate(value)
+    return response.status, value
+
+
+def post(url, body=None):
+    return call("POST", url, body)[1]
+
+
+def status():
+    return call("GET", "/v1/status")[1]
+
+
+def expect(name, value, **fields):
+    check(name, all(value.get(key) == wanted for key, wanted in fields.items()), value)
+    return value
+
+
+def fails(http_status, code, text, *request, **options):
+    got, value = call(*request, **options)
+    error = value.get("error", {})
+    good = got == http_status and error.get("code") == code and text in error["message"]
+    check(f"{code}: {text[:40]}", good and f"`{code}`" in api_doc, (got, value))
+
+
+spec = json.loads(until(lambda: send("GET", "/v1/openapi.json")[1]))
+token = open(glob.glob(f"{scratch}/enr-up-*/node1/api.token")[0]).read()
+until(lambda: sum(peer["connected"] for peer in status()["peers"]) == 3)
+me = status()["name"]
+other, third = (peer["name"] for peer in status()["peers"] if peer["name"] != me)
+until(lambda: post(f"/v1/pay?to={other[:8]}&amount=5").get("status") == "paid")
+
+held = expect("reserve", post(f"/v1/reserve?to={other}&amount=7"), status="reserved")
+expect("pay a reservation", post(f"/v1/pay?reservation={held['reservation']}"), status="paid")
+expect("batch", post("/v1/payments?id=1", f"{other} 1\n{third} 2\n"), status="paid")
+for buyer in me, other:
+    expect("price", call("GET", f"/v1/price?from={buyer}&to={third}&amount=9")[1], status="priced")
+for side in "bid", "ask":
+    order = expect(side, post(f"/v1/{side}?resource=gpu&units=2&price=3"), open_units=2)["order"]
+    expect("cancel", post(f"/v1/cancel?order={order}"), status="traded")
+expect("cancel twice", post(f"/v1/cancel?order={order}"), status="refused", reason="unknown_id")
+expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
+       status="refused", reason="insufficient_credits")
+verify = f"/v1/verify?node={me}&signature={post('/v1/sign', 'text')['signature']}"
+expect("valid signature", post(verify, "text"), valid=True)
+expect("invalid signature", post(verify, "other text"), valid=False)
+expect("broadcast", post("/v1/broadcast", b"\xff" * 1000), ok=True)
+expect("the whole broadcast is listed", status()["broadcasts"][0], data="ff" * 1000, number=1)
+expect("drain", post("/v1/drain?on=false"), ok=True)
+
+fails(404, "not_found", '"/v1/nothing"', "GET", "/v1/nothing")
+fails(405, "method_not_allowed", "use POST", "GET", "/v1/pay")
+fails(401, "unauthorized", "not valid", "POST", "/v1/sign",
+      headers={"Authorization": "Bearer " + token[:-1]})
+fails(403, "forbidden_host", "evil.example", "GET", "/", headers={"Host": "evil.example"})
+fails(403, "forbidden_origin", "evil", "GET", "/", headers={"Origin": "http://evil.example"})
+fails(413, "body_too_large", "65536", "POST", "/v1/sign", b"x" * 65537)
+fails(400, "missing_parameter", '"amount"', "POST", f"/v1/pay?to={other}")
+fails(400, "invalid_parameter", '"-1"', "POST", f"/v1/pay?to={other}&amount=-1")
+fails(400, "invalid_parameter", '"maybe"', "POST", "/v1/drain?on=maybe")
+fails(400, "self_payment", '"to"', "POST", f"/v1/pay?to={me}&amount=1")
+fails(404, "unknown_node", '"?"\\z"', "POST", "/v1/pay?to=%ff%22%5cz&amount=1")
+fails(404, "unknown_node", "z" * 2000, "POST", f"/v1/pay?to={'z' * 2000}&amount=1")
+fails(400, "invalid_body", "line 3", "POST", "/v1/payments", f"{other} 1\n\n{other}\n")
+fails(400, "invalid_body", "NUL", "POST", "/v1/payments", f"{other} 1\0{third} 1")
+fails(400, "invalid_body", "line 1001", "POST", "/v1/payments", f"{other} 1\n" * 1001)
+fails(400, "invalid_body", "got 1001", "POST", "/v1/broadcast", b"x" * 1001)
+fails(409, "rekey_failed", "new key", "POST", "/v1/rekey?credits=0")
+fails(404, "unknown_node", '"zzzz"', "POST", "/v1/revoke?node=zzzz")
+
+call("GET", "/")
+call("GET", "/v1/openapi.json")
+served = set(re.findall(r"^# TYPE (\w+) (\w+)$", call("GET", "/metrics")[1], re.M))
+listed = set(re.findall(r"^\| `(enr_\w+)` \| (\w+) ", open(f"{reference}/metrics.md").read(), re.M))
+listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")}
+check("metrics.md lists the metrics", served == listed, served ^ listed)
+missing = [name for name in [*spec["paths"], *status()] if name + "`" not in api_doc]
+check("http-api.md lists the paths and status fields", not missing, missing)
+# operations.sh covers the success of the two routes that exclude a key.
+untested = set(spec["paths"]) - called - {"/v1/rekey", "/v1/revoke"}
+check("every path has succeeded", not untested, untested)
