@@ -114,7 +114,8 @@ run_jobs() {
     awk '/^unit |\.sh$/ { print; next } { printf "%s%s", $0, ++n % 4 ? "\t" : "\n" }' "$2" |
         tr '\n' '\0' | xargs -0 -r -n 1 -P "$1" sh "$tests_dir/harness/run-one.sh"
 }
-run_jobs 2 "$work/waiting" &
+# Each waiting test uses about a tenth of a core. Three at a time finish with the other tests.
+run_jobs 3 "$work/waiting" &
 grep -vxF -f "$work/waiting" "$work/jobs" >"$work/others"
 run_jobs "$jobs" "$work/others"
 wait

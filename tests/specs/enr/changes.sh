@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # Mutation test: the DOL tests and tables of this directory, and ../ledger/exchange.dol, must kill at
 # least 95% of 500 mutants, which are sampled with a fixed seed.
 set -u
