@@ -15,7 +15,7 @@ verdict() { # NAME STATUS
 awk '/^```/ { fence = !fence; inside = fence && $0 == "```"; next } inside { sub(/  *#.*/, ""); print }' \
     ../docs/enr/how-to/operations.md | sort -u >"$scratch/commands"
 : >"$scratch/done"
-NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- FOLDER=$scratch/backup FILE=$scratch/record
+NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- DIR=$scratch/backup FILE=$scratch/record
 on() { # machine, shell command
     HOME=$scratch/home$1 ip netns exec "$id-$1" sh -c "$2"
 }
@@ -23,7 +23,7 @@ run() { # machine, command of the document
     grep -qxF -- "$2" "$scratch/commands" || echo "not ok '$2' stands in the document"
     printf '%s\n' "$2" >>"$scratch/done"
     command=$(printf '%s\n' "$2" | sed "s/\bNODE\b/$NODE/; s/\bBUYER\b/$BUYER/; s/\bSELLER\b/$SELLER/
-        s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bFOLDER\b|$FOLDER|; s|\bFILE\b|$FILE|")
+        s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bDIR\b|$DIR|; s|\bFILE\b|$FILE|")
     on "$1" "$command"
 }
 check() { # MACHINE COMMAND EXPECTED_OUTPUT
@@ -166,11 +166,11 @@ rm -r "$scratch/home4/.enr"
 on 4 'enr init' >/dev/null
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
 until_says 4 '"is_leader":true'
-check 4 'enr backup FOLDER' 'Backed up the node'
+check 4 'enr backup DIR' 'Backed up the node'
 halt 4
 check 4 'enr replay FILE' 'as it was'
 printf x | dd of="$scratch/home4/.enr/ledger.wal" bs=1 seek=60 conv=notrunc 2>/dev/null
-check 4 'enr restore FOLDER' 'The books are back'
+check 4 'enr restore DIR' 'The books are back'
 
 sort -u "$scratch/done" | comm -13 - "$scratch/commands" | while read -r missing; do
     echo "not ok the test runs '$missing'"
