@@ -1,6 +1,7 @@
 /* Payments in the ledger that dolc generates, in the way in which a host makes them. */
 #include "books.h"
 #include "bench/books.h"
+#include "ledger/machine.h"
 
 #include <stdio.h>
 #include <stdlib.h>
