@@ -73,21 +73,21 @@ NODE=$(on 2 'enr status' | head -n 1)
 SELLER=$NODE
 
 # --- every day
-check 1 'enr status' 'keeps the books'
+check 1 'enr status' 'is a voter'
 check 1 'enr members' "^$NODE  *Alive"
 check 1 'enr balance' "^$BUYER  *1000000$"
 check 1 'enr gates' 'All gates are open'
 check 1 'enr price BUYER SELLER' '100 for the seller'
 check 3 'enr price BUYER SELLER' '100 for the seller' # by another node
-check 1 'enr pay NODE 25' 'Paid, for 25 credits'
-check 1 'enr reserve NODE 25' '25 credits are set aside'
+check 1 'enr pay NODE 25' 'Paid 25 credits'
+check 1 'enr reserve NODE 25' 'Reserved 25 credits'
 RESERVATION=$(sed -n 's/^ *enr pay //p' "$scratch/out")
-check 1 'enr pay RESERVATION' 'Paid, for 25 credits'
-check 1 'enr ask cpu 5 12' '5 units wait'
-check 1 'enr bid cpu 5 12' '5 units wait' # a self-trade cancels the ask
+check 1 'enr pay RESERVATION' 'Paid 25 credits'
+check 1 'enr ask cpu 5 12' '5 units are open'
+check 1 'enr bid cpu 5 12' '5 units are open' # a self-trade cancels the ask
 sleep 1 # a follower learns of the order with the next heartbeat
 check 1 'enr market' 'bid  *5 units for  *12 credits'
-check 1 'enr log verify' 'records are good'
+check 1 'enr log verify' 'records are valid'
 echo 'enr top' >>"$scratch/done"
 on 1 'timeout 3 enr top' | grep -q "^$NODE  *Alive"
 verdict 'enr top' $?
@@ -170,7 +170,7 @@ check 4 'enr backup DIR' 'Backed up the node'
 halt 4
 check 4 'enr replay FILE' 'as it was'
 printf x | dd of="$scratch/home4/.enr/ledger.wal" bs=1 seek=60 conv=notrunc 2>/dev/null
-check 4 'enr restore DIR' 'The books are back'
+check 4 'enr restore DIR' 'Restored the ledger'
 
 sort -u "$scratch/done" | comm -13 - "$scratch/commands" | while read -r missing; do
     echo "not ok the test runs '$missing'"
