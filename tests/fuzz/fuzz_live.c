@@ -65,7 +65,7 @@ static void found_network(Live *live)
     snprintf(address, sizeof address, "127.0.0.1:%u", live->port);
     snprintf(http, sizeof http, "127.0.0.1:%u", live->port + 1);
     expect(node_write_directory(live->directory, address, http, 0, &live->host),
-           "the folder of the node");
+           "the data directory of the node");
     node_read_address(address, &live->address);
     node_read_address(http, &live->http);
     node_Founder founder = {.address = live->address};

@@ -8,18 +8,18 @@ TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 2 --port $port --balance 1000000000 --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
+root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 nodes=
 for i in 1 2; do
-    sed -i 's/^history_mb = .*/history_mb = 10/' "$folder/node$i/enr.toml"
-    enr node --config "$folder/node$i/enr.toml" 2>"$scratch/journal$i" &
+    sed -i 's/^history_mb = .*/history_mb = 10/' "$root_dir/node$i/enr.toml"
+    enr node --config "$root_dir/node$i/enr.toml" 2>"$scratch/journal$i" &
     nodes="$nodes $!"
 done
-python3 - "$folder" $port <<'P'
+python3 - "$root_dir" $port <<'P'
 import http.client, json, os, sys, time
-folder, port = sys.argv[1], int(sys.argv[2])
+root_dir, port = sys.argv[1], int(sys.argv[2])
 BATCHES, PAYMENTS = 1500, 1000
-token = open(f"{folder}/node1/api.token").read()
+token = open(f"{root_dir}/node1/api.token").read()
 connection = http.client.HTTPConnection("127.0.0.1", port + 1, timeout=20)
 
 
@@ -38,7 +38,7 @@ def ask(method, path, body=None):
 
 
 def size(name):
-    return os.stat(f"{folder}/node1/{name}").st_size
+    return os.stat(f"{root_dir}/node1/{name}").st_size
 
 
 def expect(name, good):
@@ -60,7 +60,7 @@ expect("the log stays small", largest < written * 2 // 3)
 time.sleep(2)  # the SQL export lags by up to 1 s
 expect("the file for queries stays small", size("ledger.sqlite") <= 10_000_000)
 P
-orders=$(sqlite3 "$folder/node1/ledger.sqlite" 'SELECT count(*) FROM requests')
+orders=$(sqlite3 "$root_dir/node1/ledger.sqlite" 'SELECT count(*) FROM requests')
 if [ "$orders" -gt 50 ]; then echo "ok it has the latest orders"; else echo "not ok it has $orders orders"; fi
 kill $nodes
 wait

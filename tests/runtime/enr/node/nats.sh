@@ -28,10 +28,10 @@ until_says() { # DIRECTORY PATTERN: waits up to 40 s for the node's status to ma
 
 # Create nodes that have keys but no ledger.
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-rm -f "$folder"/node*/ledger.* "$folder"/node*/journal
-for i in 1 2 3; do : >"$folder/node$i/founding"; done
-mv "$folder" "$scratch/direct"
+root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
+rm -f "$root_dir"/node*/ledger.* "$root_dir"/node*/journal
+for i in 1 2 3; do : >"$root_dir/node$i/founding"; done
+mv "$root_dir" "$scratch/direct"
 cp -r "$scratch/direct" "$scratch/bus"
 for i in 1 2 3; do
     echo "bus = \"nats://127.0.0.1:$((port + 9))\"" >>"$scratch/bus/node$i/enr.toml"
@@ -40,9 +40,9 @@ done
 pay() { # PAYER_DIRECTORY PAYMENT: retries until the payment succeeds
     python3 - "$1" "$2" <<'P'
 import http.client, json, re, sys, time
-folder, line = sys.argv[1:]
-host = re.search(r'http_address = "(.*)"', open(f"{folder}/enr.toml").read()).group(1)
-token = open(f"{folder}/api.token").read()
+root_dir, line = sys.argv[1:]
+host = re.search(r'http_address = "(.*)"', open(f"{root_dir}/enr.toml").read()).group(1)
+token = open(f"{root_dir}/api.token").read()
 for _ in range(100):
     connection = http.client.HTTPConnection(host, timeout=20)
     connection.request("POST", "/v1/payments", line + "\n", {"Authorization": "Bearer " + token})

@@ -39,7 +39,7 @@ grep -q 'No confirmed payment was lost' "$scratch/out" ||
 # --- corruption
 enr up --nodes 3 --port $port --seconds 4 --quiet --keep >"$scratch/out" 2>&1
 verdict "a small network runs" $?
-folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
+root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 flip() { # FILE: flips one bit in the middle
     python3 -c 'import sys
 with open(sys.argv[1], "r+b") as file:
@@ -48,14 +48,14 @@ with open(sys.argv[1], "r+b") as file:
     file.seek(0)
     file.write(data)' "$1"
 }
-enr log verify --config "$folder/node2/enr.toml" >/dev/null
+enr log verify --config "$root_dir/node2/enr.toml" >/dev/null
 verdict "the log is good" $?
-flip "$folder/node2/ledger.wal"
-enr log verify --config "$folder/node2/enr.toml" >"$scratch/out"
+flip "$root_dir/node2/ledger.wal"
+enr log verify --config "$root_dir/node2/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q 'damaged at byte [0-9]*: .*Records up to [0-9]* were confirmed' "$scratch/out"
 verdict "damage is reported with its place" $?
 # Rewrite the first record in format 1, with a valid checksum.
-cp -r "$folder/node1" "$scratch/older"
+cp -r "$root_dir/node1" "$scratch/older"
 python3 - "$scratch/older/ledger.wal" <<'P'
 import hashlib, sys
 with open(sys.argv[1], "r+b") as file:
@@ -74,7 +74,7 @@ timeout 20 enr node --config "$scratch/older/enr.toml" 2>"$scratch/out"
 [ $? = 2 ] && grep -q 'in format 1; this version reads format [0-9]' "$scratch/out" &&
     cksum "$scratch/older/ledger.wal" | cmp -s - "$scratch/before"
 verdict "a node refuses to start with a log of another version, and leaves it unchanged" $?
-cp -r "$folder/node1" "$scratch/renamed"
+cp -r "$root_dir/node1" "$scratch/renamed"
 mv "$scratch/renamed/ledger.wal" "$scratch/renamed/books.log"
 mv "$scratch/renamed/ledger.durable" "$scratch/renamed/books.mark"
 timeout 20 enr node --config "$scratch/renamed/enr.toml" --log-format json 2>"$scratch/out"
@@ -83,15 +83,15 @@ line, = map(json.loads, open(sys.argv[1]))
 assert (line["level"], line["event"]) == ("error", "node.start_failed")
 assert "to ledger.wal" in line["message"]' "$scratch/out"
 verdict "a log under its obsolete name stops the node, and the error is valid JSON" $?
-for i in 1 2 3; do run "$folder/node$i"; done
-until_says "$folder/node2" '"is_voter":true'
+for i in 1 2 3; do run "$root_dir/node$i"; done
+until_says "$root_dir/node2" '"is_voter":true'
 verdict "a node with a corrupt log recovers the ledger from its peers" $?
-grep -q ' wal.quarantined: ' "$folder/node2/journal" && ls "$folder/node2"/ledger.wal.damaged-* >/dev/null
+grep -q ' wal.quarantined: ' "$root_dir/node2/journal" && ls "$root_dir/node2"/ledger.wal.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
-until_says "$folder/node1" '"nexus":"'
-enr balance --config "$folder/node1/enr.toml" >"$scratch/first"
+until_says "$root_dir/node1" '"nexus":"'
+enr balance --config "$root_dir/node1/enr.toml" >"$scratch/first"
 for _ in $(seq 50); do
-    enr balance --config "$folder/node2/enr.toml" >"$scratch/second"
+    enr balance --config "$root_dir/node2/enr.toml" >"$scratch/second"
     cmp -s "$scratch/first" "$scratch/second" && break
     sleep 0.2
 done
@@ -101,48 +101,48 @@ verdict "both replicas have the same balances" $?
 # If the leader is killed, another must replace it within 8 s, and all nodes must follow that one.
 leader=0
 for i in 1 2 3; do
-    enr status --json --config "$folder/node$i/enr.toml" | grep -q '"is_leader":true' && leader=$i
+    enr status --json --config "$root_dir/node$i/enr.toml" | grep -q '"is_leader":true' && leader=$i
 done
 follower=$((leader % 3 + 1))
 third=$((follower % 3 + 1))
-enr bid gpu 4 10 --config "$folder/node$follower/enr.toml" >"$scratch/out"
+enr bid gpu 4 10 --config "$root_dir/node$follower/enr.toml" >"$scratch/out"
 grep -q '^4 units are open in the market' "$scratch/out"
 verdict "a bid waits in the market" $?
-old=$(enr status --config "$folder/node$leader/enr.toml" | head -n 1)
+old=$(enr status --config "$root_dir/node$leader/enr.toml" | head -n 1)
 # shellcheck disable=SC2086
 kill -9 "$(echo $pids | cut -d ' ' -f $leader)"
 replaced=1
 for _ in $(seq 40); do
-    enr status --json --config "$folder/node$follower/enr.toml" | grep '"nexus":"' |
+    enr status --json --config "$root_dir/node$follower/enr.toml" | grep '"nexus":"' |
         grep -qv "\"nexus\":\"$old" && replaced=0 && break
     sleep 0.2
 done
 verdict "a killed leader is replaced" $replaced
 sold=1
 for _ in $(seq 40); do
-    enr ask gpu 4 10 --config "$folder/node$third/enr.toml" >"$scratch/out" 2>&1 &&
+    enr ask gpu 4 10 --config "$root_dir/node$third/enr.toml" >"$scratch/out" 2>&1 &&
         grep -q '^Sold to [0-9a-f]*: 4 units for 10 credits each' "$scratch/out" && sold=0 && break
     sleep 0.2
 done
 verdict "the bid is filled under the new leader" $sold
-until_says "$folder/node$follower" 'has sold 4 units for 10 credits each'
+until_says "$root_dir/node$follower" 'has sold 4 units for 10 credits each'
 verdict "the bid's owner is notified" $?
 shown=1 # a follower learns the price with the next heartbeat
 for _ in $(seq 40); do
-    enr market --config "$folder/node$third/enr.toml" | grep -qx 'Gpu: the latest price was 10' && shown=0 && break
+    enr market --config "$root_dir/node$third/enr.toml" | grep -qx 'Gpu: the latest price was 10' && shown=0 && break
     sleep 0.2
 done
 verdict "the market shows the price" $shown
-enr cancel 12 --config "$folder/node$third/enr.toml" >"$scratch/out"
+enr cancel 12 --config "$root_dir/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '^Refused: the order or reservation does not exist' "$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
-enr cancel 12 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
+enr cancel 12 --json --config "$root_dir/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"reason":"unknown_id"' "$scratch/out"
 verdict "the exit status is the same with --json" $?
-enr bid gpu 1 99999999999 --json --config "$folder/node$third/enr.toml" >"$scratch/out"
+enr bid gpu 1 99999999999 --json --config "$root_dir/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"message":"[0-9]* credits are needed, but [0-9]* are available"' "$scratch/out"
 verdict "a refused bid tells why" $?
-enr bid 'cpu&price=7' 1 3 --config "$folder/node$third/enr.toml" >"$scratch/out" 2>&1
+enr bid 'cpu&price=7' 1 3 --config "$root_dir/node$third/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'needs cpu, memory' "$scratch/out"
 verdict "a resource cannot change the price" $?
 stop

@@ -9,16 +9,16 @@ TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 6 --regions 2 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-python3 - "$folder" $port <<'P'
+root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
+python3 - "$root_dir" $port <<'P'
 import http.client, json, subprocess, sys, time
-folder, port = sys.argv[1], int(sys.argv[2])
+root_dir, port = sys.argv[1], int(sys.argv[2])
 NODES, BALANCE, PRICE, TAX, PAYMENTS = 6, 100_000, 100, 2, 5
 NORTH, SOUTH, EAST = range(3), range(3, 6), range(6, 7)
 
 
 def start(i):
-    home = f"{folder}/node{i + 1}"
+    home = f"{root_dir}/node{i + 1}"
     return subprocess.Popen(["enr", "node", "--config", f"{home}/enr.toml"], stderr=open(f"{home}/journal", "a"))
 
 
@@ -26,7 +26,7 @@ def ask(i, method, path):
     """Returns the response as JSON, or {} if there is none."""
     connection = http.client.HTTPConnection("127.0.0.1", port + 2 * i + 1, timeout=20)
     try:
-        token = open(f"{folder}/node{i + 1}/api.token").read()
+        token = open(f"{root_dir}/node{i + 1}/api.token").read()
         connection.request(method, path, headers={"Authorization": "Bearer " + token})
         return json.loads(connection.getresponse().read())
     except (OSError, http.client.HTTPException, ValueError):
@@ -96,14 +96,14 @@ try:
     expect("no credit was lost or made", lambda: credits_of(4) and sum(
         copy["credits"]["amount"] for copy in (ledger(NORTH), ledger(SOUTH))) == supply)
 
-    invitation = subprocess.run(["enr", "invite", "--config", f"{folder}/node1/enr.toml"], capture_output=True, text=True)
+    invitation = subprocess.run(["enr", "invite", "--config", f"{root_dir}/node1/enr.toml"], capture_output=True, text=True)
     command = next(line.split() for line in invitation.stdout.splitlines() if "enr join" in line)
-    subprocess.run(command + ["--data-dir", f"{folder}/node7", "--address", f"127.0.0.1:{port + 12}", "--http",
+    subprocess.run(command + ["--data-dir", f"{root_dir}/node7", "--address", f"127.0.0.1:{port + 12}", "--http",
                               f"127.0.0.1:{port + 13}", "--region", "2", "--new-region", "--no-start"],
                    check=True, stdout=subprocess.DEVNULL)
-    again = subprocess.run(["enr", "invite", "--config", f"{folder}/node1/enr.toml"], capture_output=True, text=True)
+    again = subprocess.run(["enr", "invite", "--config", f"{root_dir}/node1/enr.toml"], capture_output=True, text=True)
     again = next(line.split() for line in again.stdout.splitlines() if "enr join" in line)
-    second = subprocess.run(again + ["--data-dir", f"{folder}/node8", "--region", "2", "--new-region", "--no-start"],
+    second = subprocess.run(again + ["--data-dir", f"{root_dir}/node8", "--region", "2", "--new-region", "--no-start"],
                             capture_output=True, text=True)
     expect("nobody founds the same region", lambda: second.returncode and "has founded this region" in second.stderr)
     nodes.append(start(6))

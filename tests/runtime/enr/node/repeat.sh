@@ -9,21 +9,21 @@ TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
-folder=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-python3 - "$folder" $port <<'P'
+root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
+python3 - "$root_dir" $port <<'P'
 import http.client, json, os, random, signal, subprocess, sys, threading, time
-folder, port = sys.argv[1], int(sys.argv[2])
+root_dir, port = sys.argv[1], int(sys.argv[2])
 ROUNDS, PRICE = 8, 10
 
 
 def start(i):
-    home = f"{folder}/node{i + 1}"
+    home = f"{root_dir}/node{i + 1}"
     return subprocess.Popen(["enr", "node", "--config", f"{home}/enr.toml"], stderr=open(f"{home}/journal", "a"))
 
 
 def ask(i, method, path, body=None):
     """Returns the response as JSON, or {} if there is none."""
-    token = open(f"{folder}/node{i + 1}/api.token").read()
+    token = open(f"{root_dir}/node{i + 1}/api.token").read()
     connection = http.client.HTTPConnection("127.0.0.1", port + 2 * i + 1, timeout=20)
     try:
         connection.request(method, path, body, {"Authorization": "Bearer " + token})
@@ -87,7 +87,7 @@ try:
     print("ok each payment is made once")
 
     # The payer rotates its key without its client knowing.
-    change = ["enr", "rekey", "--config", f"{folder}/node{payer + 1}/enr.toml"]
+    change = ["enr", "rekey", "--config", f"{root_dir}/node{payer + 1}/enr.toml"]
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
     nodes[payer].wait()
     nodes[payer] = start(payer)
