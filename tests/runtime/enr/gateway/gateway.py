@@ -446,7 +446,7 @@ def a_node_runs_its_gateway():
         for thread in threads:
             thread.start()
         assert until(lambda: "studio              Working hard: m\n" in status()), status()
-        assert "A request for m waits. Everybody who has the model is busy." in status()
+        assert "A request for m is queued. Everybody who has the model is busy." in status()
         for thread in threads:
             thread.join()
         assert gateway.stop() == 0
@@ -472,7 +472,7 @@ def who_works_is_paid():
         new_node(worker, *join, "--no-start")
         processes.append(run(worker))
         other = os.path.join(worker, "enr.toml")
-        assert until(lambda: "keeps" in enr("status", "--config", other), 40)
+        assert until(lambda: "is a voter" in enr("status", "--config", other), 40)
         name = enr("status", "--config", other).split("\n")[0]
         processes[0].terminate()
         processes[0].wait()
