@@ -73,12 +73,14 @@ include runtime/enr/packaging/local.mk
 $(enr_objects): enr.gen/node/node.h
 
 # The modules whose functions the C code calls. The first one names the generated files.
-enr_modules = node/node node/api node/status node/settings ledger/validation chaos/audit chaos/runner \
-    scheduler/agent gateway/balancer gateway/breaker gateway/estimate gateway/presence
+enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
+    node/api node/status node/settings chaos/audit chaos/runner \
+    gateway/balancer gateway/breaker gateway/estimate gateway/presence
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)
-	$(AM_V_GEN)./dolc compile $(enr_modules:%=$(srcdir)/specs/%.dol) -I $(srcdir)/specs \
+	$(AM_V_GEN)./dolc compile $(enr_modules:%=$(srcdir)/specs/%.dol) \
+	    $(srcdir)/specs/*/subsystem.dol -I $(srcdir)/specs \
 	    --target c --single-file -o enr.gen && touch $@
 enr.gen/node/node.c enr.gen/node/node.h: enr.gen/stamp
 	@test -f $@ || { rm -f enr.gen/stamp; $(MAKE) $(AM_MAKEFLAGS) enr.gen/stamp; }

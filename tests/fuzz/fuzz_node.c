@@ -15,11 +15,11 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void ignore_propose(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     (void)user, (void)proposal, (void)entry;
 }
-static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+static void ignore_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     (void)user, (void)request, (void)end;
 }
@@ -73,7 +73,8 @@ static void take_frame(const uint8_t *data, size_t size)
                                    .bandwidth = 100000000,
                                    .reputation = 0.8,
                                    .health_passing = true};
-    node_node_NodeOptions genesis = {.record = record, .known = {&record, 1, 0}, .balance = {1000}};
+    node_options_NodeOptions genesis = {
+        .record = record, .known = {&record, 1, 0}, .balance = {1000}};
     core_Context *core = core_context_new(&effects, NULL);
     core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     if (!node)

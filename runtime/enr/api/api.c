@@ -101,6 +101,12 @@ static bool load_token(const node_Config *config, char token[TOKEN_CHARS + 1])
     return false;
 }
 
+http_Server *node_api_server(const node_Node *node)
+{
+    assert(node->api && node->api->server);
+    return node->api->server;
+}
+
 bool node_api_begin(node_Node *node)
 {
     static const http_Route routes[] = {{"GET", "/", false, get_page},

@@ -7,7 +7,7 @@ static uint64_t count_alive(const node_Node *node)
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
         alive +=
-            node->told[i].state == mesh_wire_MemberState_Alive && !node->peers.list[i]->revoked;
+            node->told[i].state == mesh_messages_MemberState_Alive && !node->peers.list[i]->revoked;
     return alive;
 }
 
@@ -24,6 +24,7 @@ static void write_drops(http_Metrics *metrics, const node_Node *node)
                  {"malformed", verdicts[NODE_MALFORMED]},
                  {"expired", node->inbox.stale},
                  {"queue_full", node->inbox.full},
+                 {"unknown_channel", core_unknown_frames(node->mesh)},
                  {"rejected", node->counts.refused}};
     http_metric_family(metrics, HTTP_COUNTER, "enr_messages_dropped_total",
                        "Incoming messages that were dropped, by reason.");
@@ -65,5 +66,6 @@ void api_get_metrics(http_Request *request, void *user)
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
     write_drops(&metrics, node);
+    node_subsystems_write_metrics(&node->subsystems, &metrics);
     http_respond_metrics(request, &metrics);
 }

@@ -46,7 +46,7 @@ static http_Request *take_request(Deferred *deferred)
 }
 
 typedef struct ResultCall {
-    const mesh_wire_PaymentResult *result;
+    const economy_calls_PaymentResult *result;
     node_api_PaymentResponse response;
 } ResultCall;
 
@@ -56,7 +56,7 @@ static void convert_result(dol_Context *ctx, void *data)
     call->response = node_api_payment_response(ctx, call->result);
 }
 
-void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult result)
+void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result)
 {
     http_Request *request = take_request(user);
     ResultCall call = {.result = &result};
@@ -94,7 +94,7 @@ void node_api_price_unknown(void *user)
 
 void api_abandon_deferred(node_Api *api)
 {
-    static const mesh_wire_PaymentResult unknown = {.tag = mesh_wire_PaymentResult_Unavailable};
+    static const economy_calls_PaymentResult unknown = {.tag = economy_calls_PaymentResult_Unknown};
     for (node_Payment *payment = api->node->payments; payment; payment = payment->next) {
         if (payment->user && payment->asked)
             node_api_price_unknown(payment->user);

@@ -23,13 +23,13 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
         enr_types_NodeId id = {dol_str(peer->name)};
         char *address = dol_alloc(ctx, MAX_ADDRESS_BYTES);
         node_show_address(&peer->address, address, MAX_ADDRESS_BYTES);
-        peers[i] =
-            (node_api_Peer){.name = id.value,
-                            .address = dol_str(address),
-                            .revoked = peer->revoked,
-                            .connected = peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY),
-                            .state = node->told[i].state,
-                            .region = node_node_Node_region_of(ctx, core_state(node->mesh), id)};
+        peers[i] = (node_api_Peer){
+            .name = id.value,
+            .address = dol_str(address),
+            .revoked = peer->revoked,
+            .connected = peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY),
+            .state = node->told[i].state,
+            .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
     }
     return (dol_List_node_api_Peer){peers, count, 0};
 }

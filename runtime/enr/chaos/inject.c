@@ -46,26 +46,29 @@ static uint32_t untargeted_machine(const Real *real, const real_Effect *effect, 
 typedef struct ByzantineNode {
     const Real *real;
     real_Byzantine *byzantine;
-    mesh_wire_MemberUpdate false_updates[SIM_RUMOURS];
+    mesh_messages_MemberUpdate false_updates[SIM_RUMOURS];
     enr_types_NodeRecord record; /* template for forged member updates */
 } ByzantineNode;
 
 /* Tampers with an outgoing message. Runs in the node's process. */
-static void tamper(void *user, mesh_wire_Message *message)
+static void tamper(void *user, core_ChannelId channel, void *message)
 {
+    economy_messages_EconomyMessage *economy = channel == CORE_CHANNEL_economy ? message : NULL;
+    mesh_messages_MeshMessage *mesh = channel == CORE_CHANNEL_mesh ? message : NULL;
     ByzantineNode *self = user;
     real_Byzantine *byzantine = self->byzantine;
     unsigned victim = atomic_load(&byzantine->victim);
-    if (atomic_load(&byzantine->inverts) && message->tag == mesh_wire_Message_Claimed) {
-        sim_invert(&message->as.Claimed.gradient);
+    if (atomic_load(&byzantine->inverts) && economy &&
+        economy->tag == economy_messages_EconomyMessage_Aggregate) {
+        sim_invert(&economy->as.Aggregate.gradient);
         atomic_fetch_add(&byzantine->false_aggregates, 1);
     }
-    if (victim && message->tag == mesh_wire_Message_Ack) {
-        mesh_wire_MemberUpdate update = {.record = self->record,
-                                         .state = mesh_wire_MemberState_Suspect,
-                                         .incarnation = real_now(self->real) / 1000};
+    if (victim && mesh && mesh->tag == mesh_messages_MeshMessage_Ack) {
+        mesh_messages_MemberUpdate update = {.record = self->record,
+                                             .state = mesh_messages_MemberState_Suspect,
+                                             .incarnation = real_now(self->real) / 1000};
         update.record.id.value = dol_str(self->real->up.nodes[victim - 1].name);
-        if (sim_spread(&message->as.Ack.updates, &update, self->false_updates))
+        if (sim_spread(&mesh->as.Ack.updates, &update, self->false_updates))
             atomic_fetch_add(&byzantine->false_updates, 1);
     }
 }

@@ -120,8 +120,9 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
         return; /* the failure may be due to the injected fault */
     }
     if (!reaches(buyer, seller)) {
-        bool known = side != atomic_load(&seller->side) &&
-                     began > atomic_load(&real->unpartitioned_at) + mesh_membership_FAILURE_TIMEOUT;
+        bool known =
+            side != atomic_load(&seller->side) &&
+            began > atomic_load(&real->unpartitioned_at) + mesh_membership_FAILURE_TIMEOUT_MS;
         atomic_fetch_add(&real->outside_refused[side], end != UP_PAID);
         atomic_fetch_add(&real->outside_broken[side],
                          known && (end == UP_PAID || now - began > FAST_REFUSAL_MS));
@@ -342,7 +343,7 @@ static bool await_nexus(Real *real)
             memset(nexus, 0, sizeof nexus);
         seconds = *nexus && !memcmp(nexus, before, sizeof nexus) ? seconds + 1 : 0;
         memcpy(before, nexus, sizeof nexus);
-        if (seconds * 1000 > ledger_batcher_MAINTENANCE_INTERVAL_MS)
+        if (seconds * 1000 > ledger_upkeep_MAINTENANCE_INTERVAL_MS)
             return true;
     }
     return enr_error("timed out waiting for a stable leader") == ENR_EXIT_OK;

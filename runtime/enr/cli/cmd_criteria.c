@@ -158,7 +158,7 @@ static sim_World *new_world(uint64_t seed, sim_Time pay_every, uint64_t balance,
    for `region`, or 0 if it has received none. */
 static uint64_t newest_source(const sim_Node *node, uint32_t region)
 {
-    const economy_gradients_Gradients *gradients = &core_state(node->mesh)->gradients;
+    const economy_gradients_Gradients *gradients = &core_state(node->mesh)->economy.gradients;
     for (uint32_t i = 0; i < gradients->claimed.len; i++)
         if (gradients->claimed.entries[i].key.value == region)
             return gradients->claimed.entries[i].value.ms;
@@ -176,7 +176,7 @@ static void watch_gradients(sim_World *world, double *measured)
         known[i] = newest_source(sim_node(world, i), 0);
     for (sim_Time end = sim_now(world) + 60 * SIM_SECOND; nexus && sim_now(world) < end;) {
         sim_run(world, sim_now(world) + SIM_MS);
-        uint64_t at = core_state(nexus->mesh)->gradients.aggregated.value.ms;
+        uint64_t at = core_state(nexus->mesh)->economy.gradients.aggregated.value.ms;
         if (at != last) {
             if (last)
                 measured[AGGREGATION] = fmax(measured[AGGREGATION], (double)(at - last) / 1000);
@@ -229,8 +229,9 @@ static uint64_t last_redistribution_ms(sim_World *world)
 {
     const sim_Node *nexus = sim_leader(world, 0);
     const node_node_Node *state = nexus ? core_state(nexus->mesh) : NULL;
-    return state && state->replica.some ? state->replica.value.ledger.ledger.last_redistribution.ms
-                                        : 0;
+    return state && state->ledger.replica.some
+               ? state->ledger.replica.value.machine.ledger.last_redistribution.ms
+               : 0;
 }
 
 /* Measures the interval of the hourly redistribution, and records it if it exceeds the subsidy
@@ -299,7 +300,7 @@ static bool measure_throughput(uint64_t seed, double *measured)
     sim_World *world = new_world(seed, 10 * SIM_MS, 1000000, NULL);
     if (!world)
         return false;
-    const uint64_t *paid = &sim_counts(world)->ended[mesh_wire_PaymentResult_Paid];
+    const uint64_t *paid = &sim_counts(world)->ended[economy_calls_PaymentResult_Paid];
     sim_run(world, WARM_UP_S * SIM_SECOND);
     uint64_t before = *paid;
     clock_t begin = clock();

@@ -272,13 +272,13 @@ static void check_recovery(Simulation *run, Failure *failure)
     }
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_MemberState member_state = mesh_wire_MemberState_Alive;
+        mesh_messages_MemberState member_state = mesh_messages_MemberState_Alive;
         node_status_NodeStatus node_status;
         if (!sim_is_alive(node))
             continue;
         living++;
         detected += core_member_state(node->mesh, dol_str(dead->name), &member_state) &&
-                    member_state != mesh_wire_MemberState_Alive;
+                    member_state != mesh_messages_MemberState_Alive;
         if (node->region != failure->region || !core_status(node->mesh, &node_status))
             continue;
         members++;
@@ -307,7 +307,7 @@ static uint64_t count_refutations(sim_World *world)
     uint64_t count = 0;
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        count += sim_is_alive(node) ? core_state(node->mesh)->members.refutations : 0;
+        count += sim_is_alive(node) ? core_state(node->mesh)->mesh.members.refutations : 0;
     }
     return count;
 }
@@ -321,9 +321,9 @@ static bool report(Simulation *run)
     const uint64_t *ended = counts->ended;
     printf("payments  %" PRIu64 " requested, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
            " timed out, %" PRIu64 " expired\n",
-           counts->asked, ended[mesh_wire_PaymentResult_Paid],
-           ended[mesh_wire_PaymentResult_Refused], ended[mesh_wire_PaymentResult_Unavailable],
-           ended[mesh_wire_PaymentResult_Expired]);
+           counts->asked, ended[economy_calls_PaymentResult_Paid],
+           ended[economy_calls_PaymentResult_Refused], ended[economy_calls_PaymentResult_Unknown],
+           ended[economy_calls_PaymentResult_Expired]);
     if (counts->offers)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",

@@ -1,126 +1,137 @@
-/* mesh: the interface of the compiled node of specs/mesh.
+/* The core: the C interface of the node that dolc compiles from specs/node/node.dol.
 
-   It uses no threads, clock, files, sockets or random numbers. A driver tells a node which messages
-   have arrived and what time it is, and receives what the node wants to send. The simulator is one
-   such driver, and the real node (runtime/enr/node) is another.
+   The core is a deterministic state machine. It uses no threads, clock, files, sockets or entropy.
+   A driver passes in frames, local calls, Raft events and the time, and performs the resulting
+   effects. The simulator (sim/) and the daemon (node/) are the two drivers.
 
-   Times are milliseconds since 1970, or since any other beginning that all nodes share. For one
-   node they must never decrease. */
+   Times are in milliseconds since an epoch that all nodes share. They must never decrease for one
+   node. */
 #ifndef ENR_CORE_CORE_H
 #define ENR_CORE_CORE_H
 
-#include <dol/dol.h>
-#include <node/node.h> /* generated: Genesis, Picture, Message, Wish */
+#include "enr/core/channels.h"
 
 enum {
-    /* The version of everything that nodes store and send to each other. The log, datagrams and
-       streams contain it, and a node takes nothing of another version. Raise it whenever a stored
-       or sent type changes, and whenever the rules change by which the books follow from their log:
-       tests/runtime/enr/node/format.c and tests/specs/ledger/rules.dol notice that. */
-    MESH_FORMAT = 3,
-    /* Bytes of a frame that fits into a datagram. Larger ones go by stream. */
+    /* The version of the frame envelope, the stream protocol, Raft entries and snapshots. A node
+       rejects logs, datagrams and streams of any other version. Increment it when one of these
+       types changes, or when a log would yield a different ledger; tests/runtime/enr/node/format.c
+       and tests/specs/ledger/rules.dol detect both. Each channel versions its own messages. */
+    MESH_FORMAT = 4,
+    /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
     CORE_FRAME_MAX_BYTES = 1400,
-    CORE_PROOF_BYTES = 96 /* bytes of a signature with the key that verifies it */
+    CORE_PROOF_BYTES = 96 /* a signature and the public key that verifies it */
 };
 
-typedef struct core_Context core_Context; /* the data that the nodes of one thread share */
+typedef struct core_Context core_Context; /* shared by all nodes of one thread */
 typedef struct core_Node core_Node;
 
-/* The driver's functions through which a node acts. The bytes that they receive are valid only
-   during the call, so copy them. These functions must not call the core. */
+/* The driver's callbacks. `user` is the pointer that was passed to core_node_new. Arguments are
+   valid only during the callback, and a callback must not call the core. */
 typedef struct core_Effects {
-    /* Sends a frame to the node of this name. It may be lost. */
+    /* Sends a frame to the node with this id. The frame may be lost. */
     void (*send)(void *user, dol_String to, dol_String frame);
-    /* Asks the consensus group of the node's region for something. If the wish is to write an
-       entry, `entry` holds its bytes; otherwise it is empty. */
-    void (*propose)(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry);
-    /* Reports the result of a purchase to the program on the node's machine that has requested
-       it. */
-    void (*ended)(void *user, uint64_t request, mesh_wire_PaymentResult end);
-    /* Changes a message before it is sent, so that a simulator can make nodes lie. NULL if all
-       nodes are honest. It must not change what the message points to. */
-    void (*tamper)(void *user, mesh_wire_Message *message);
-    /* Signs an order, a report or a claim in the name of the node. NULL if the nodes have no keys,
-       as in simulations and replays: then all signatures are zeros. */
-    void (*sign)(void *user, dol_String text, uint8_t proof[CORE_PROOF_BYTES]);
-    /* Whether the node `by` has signed an order, a report or a claim. The result must depend on
-       the arguments only, so that all voters have the same books. NULL if everybody is trusted. */
-    bool (*verify)(void *user, dol_String by, dol_String text,
+    /* Passes a request to the region's Raft group. `entry` is empty unless the request is Append.
+     */
+    void (*propose)(void *user, const mesh_messages_GroupRequest *request, dol_String entry);
+    /* Delivers the result of an economy call. */
+    void (*ended)(void *user, uint64_t request, economy_calls_PaymentResult result);
+
+    /* The remaining callbacks may be NULL. */
+
+    /* Delivers a value of a subsystem's Action type. */
+    void (*notify)(void *user, core_ChannelId channel, const void *action);
+    /* Reports that a subsystem trapped in a timer or on a membership event. Its state is rolled
+       back, and the rest of the node is unaffected. `error` is JSON. */
+    void (*subsystem_failed)(void *user, const char *subsystem, dol_String error);
+    /* Lets a test modify an outgoing message before it is signed, to make a node Byzantine.
+       `message` is a shallow copy: the memory that it points to must not be modified. */
+    void (*tamper)(void *user, core_ChannelId channel, void *message);
+    /* Signs bytes with the node's key. If NULL, as in simulations and replays, signatures are all
+       zeros. */
+    void (*sign)(void *user, dol_String bytes, uint8_t proof[CORE_PROOF_BYTES]);
+    /* Whether the node `by` signed these bytes. The result must depend only on the arguments, or
+       replicas would diverge. If NULL, all signatures are accepted. */
+    bool (*verify)(void *user, dol_String by, dol_String bytes,
                    const uint8_t proof[CORE_PROOF_BYTES]);
-    /* Whether the next call on the node shall fail for lack of memory, or NULL. A simulator cannot
-       refuse real allocations, because their number depends on addresses and on the compiler. */
+    /* Whether the next input should fail as if memory had run out. The simulator cannot fail real
+       allocations reproducibly, because their number depends on addresses and on the C compiler. */
     bool (*starves)(void *user);
 } core_Effects;
 
-/* Returns NULL when there is no memory. If `allocator` is NULL, malloc and free are used. */
+/* Returns NULL if out of memory. If `allocator` is NULL, malloc and free are used. */
 core_Context *core_context_new(const core_Effects *effects, const dol_Allocator *allocator);
-void core_context_free(core_Context *core); /* NULL is fine; free its nodes first */
+void core_context_free(core_Context *core); /* accepts NULL; free the context's nodes first */
 
-/* Makes a node that starts at the time `now`. `user` is passed to its effects. If it fails, returns
-   NULL: see core_error. */
-core_Node *core_node_new(core_Context *core, const node_node_NodeOptions *genesis, uint64_t now,
+/* Creates and starts a node. Returns NULL on failure; see core_error. */
+core_Node *core_node_new(core_Context *core, const node_options_NodeOptions *options, uint64_t now,
                          void *user);
-void core_node_free(core_Node *node); /* NULL is fine */
+void core_node_free(core_Node *node); /* accepts NULL */
 
-/* Each of the following functions tells a node of an event. If it returns false, the node has
-   refused the input or trapped, and its state has not changed: see core_error. */
+/* ---- Inputs. A result of false means that the input was malformed or the node trapped. The node's
+   state is then unchanged, and core_error has the reason. ---- */
 
-/* A frame has arrived. It may come from anyone, so its bytes are checked. */
+/* Handles a frame, whose bytes are untrusted. A frame of an unknown channel or channel version is
+   counted (core_unknown_frames) and dropped, which is not a failure. */
 bool core_frame(core_Node *node, uint64_t now, dol_String frame);
-/* Verifies the signatures of an entry that the consensus group has committed, because its leader
-   may be dishonest. If some are false, *entry becomes an entry without these orders, which is valid
-   until the call after the next on the core. Returns false if the entry is not valid. */
+/* Handles a local call: a packed value of the channel's call_type. */
+bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String call);
+/* Checks the signatures in a committed entry, because the leader may be Byzantine. If some are
+   invalid, *entry is replaced by an entry without those requests, which stays valid during the next
+   call on the core. Returns false if the entry is malformed. */
 bool core_verify(core_Node *node, dol_String *entry);
-/* Whether the node knows that an entry cannot be true which the leader wants to write: see
-   specs/ledger/validation.dol. `now` is the latest time that it may be, and
-   `doubted` how long the node has objected to the entry, in ms. The node does not change. */
-bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted, dol_String entry);
-/* The consensus group has committed an entry, and core_verify has accepted it. Entries must be
-   passed in the order of their indexes. An entry that one node refuses is refused by all nodes.
-   First the node applies the entry to its books, then it answers. If it returns false, the books
-   may contain the entry all the same. */
+/* Whether this voter refuses to acknowledge an entry that its leader proposes; see
+   specs/ledger/validation.dol. `now` is an upper bound of the current time, and `doubted_ms` is how
+   long the voter has refused the entry so far. Does not change the node. */
+bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_String entry);
+/* Applies a committed entry that core_verify has accepted, and sends the replies. Entries must be
+   passed in index order. Unlike the other inputs, this one may have applied the entry even if it
+   returns false, because only sending the replies may have failed. */
 bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String entry);
-/* The group has a new leader, or none (an empty name), or other voters. */
+/* Reports a new leader (empty if there is none), term or set of voters. */
 bool core_leader(core_Node *node, uint64_t now, dol_String leader, uint64_t term,
                  const dol_String *voters, uint32_t count);
-/* Must be called at the time that core_next_deadline has returned. */
+/* Runs the timers that are due. Call it at the time that core_next_deadline returns. */
 bool core_time(core_Node *node, uint64_t now);
-
-/* core_snapshot returns a snapshot of the node's books, which is valid until the next call on the
-   core. It is empty if the node keeps no books. core_restore replaces the books of a node by such a
-   snapshot, so that a node can catch up after missing entries. */
-dol_String core_snapshot(core_Node *node);
+/* Replaces the node's replica with a snapshot from core_snapshot. */
 bool core_restore(core_Node *node, uint64_t now, dol_String snapshot);
 
-/* The time at which core_time must be called next, or UINT64_MAX for never. */
-uint64_t core_next_deadline(const core_Node *node);
+/* ---- Queries ---- */
 
-/* A summary of the node's state for display. It is valid until the call after the next on the
-   core. */
-bool core_status(core_Node *node, node_status_NodeStatus *node_status);
-/* The node's state, read-only and valid until the next call on the node. Functions of the
-   specifications can read it in any context of the same thread. */
+/* Returns the time of the next timer, or UINT64_MAX if none is set. */
+uint64_t core_next_deadline(const core_Node *node);
+/* Returns the node's replica of the ledger in packed form, valid until the next call on the core.
+   The result is empty if the node has no replica. */
+dol_String core_snapshot(core_Node *node);
+/* Computes the node's status. The result stays valid during the next call on the core. */
+bool core_status(core_Node *node, node_status_NodeStatus *status);
+/* Returns the node's state, read-only and valid until the next call on the node. Generated
+   functions may read it from any context of the same thread. */
 const node_node_Node *core_state(const core_Node *node);
-/* The standing of another node as this node sees it. */
-bool core_member_state(core_Node *node, dol_String other, mesh_wire_MemberState *state);
-/* Stores what work of another node, worth `amount` credits, costs this one now; none if it does not
-   buy from that node. */
+/* Looks up the state of the member `other` in this node's view. Unknown nodes are dead. */
+bool core_member_state(core_Node *node, dol_String other, mesh_messages_MemberState *state);
+/* Computes what this node would pay `seller` for work with a base price of `amount` credits. The
+   quote is None if this node would refuse the purchase. */
 bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
                 dol_Option_enr_pricing_PriceQuote *quote);
-/* Whether the node knows a node of this region. */
+/* Whether the node knows a member of this region. */
 bool core_has_region(const core_Node *node, uint64_t region);
+/* Returns how many frames were dropped because of an unknown channel or channel version. */
+uint64_t core_unknown_frames(const core_Node *node);
+/* Returns a hash of the node's whole state. */
 uint64_t core_hash(const core_Node *node);
-/* A hash of all accounts in the node's books, without times and numbers of orders. It is the same
-   in all networks that have made the same payments. 0 if the node keeps no books. */
+/* Returns a hash of the accounts in the node's replica, or 0 if it has none. The hash excludes
+   times and request numbers, so networks that made the same payments have the same hash. */
 uint64_t core_accounts(const core_Node *node);
-/* The reason of the latest failure as JSON, valid until the next call on the core. */
+/* Returns the latest failure as JSON, valid until the next call on the core. */
 dol_String core_error(core_Context *core);
-
-/* Serialises a value: a mesh_wire_Frame for core_frame, or a mesh_wire_Batch for the log. The
-   result is valid until the next call on the core. It is empty after an error: see core_error. */
-dol_String core_pack(core_Context *core, const dol_Type *type, const void *value);
-
-/* Whether the latest failure was a lack of memory, after which the same call may succeed. */
+/* Whether the latest failure was an allocation failure, so that a retry may succeed. */
 bool core_out_of_memory(const core_Context *core);
+
+/* ---- Packing. The result is valid until the next call on the core, and empty on failure. ---- */
+
+dol_String core_pack(core_Context *core, const dol_Type *type, const void *value);
+/* Packs a value of the channel's message_type into a frame, without signing it. */
+dol_String core_pack_frame(core_Context *core, core_ChannelId channel, dol_String from,
+                           dol_String to, const void *message);
 
 #endif

@@ -7,7 +7,7 @@ enum { MAX_ENTRIES = 16, MAX_BYTES = 1 << 14 };
 
 typedef struct Entry {
     dol_String bytes;
-    mesh_wire_Batch batch;
+    ledger_messages_Batch batch;
 } Entry;
 
 struct core_Entries {
@@ -35,7 +35,7 @@ void core_entries_free(core_Entries *entries)
 static void fill(dol_Context *ctx, void *data)
 {
     Entry *entry = data;
-    dol_unpack(ctx, &mesh_wire_Batch_type, entry->bytes, &entry->batch);
+    dol_unpack(ctx, &ledger_messages_Batch_type, entry->bytes, &entry->batch);
     entry->bytes.data = dol_capture(ctx, entry->bytes.data, entry->bytes.len);
 }
 
@@ -55,7 +55,8 @@ static const Entry *add(core_Entries *entries, dol_String bytes)
     return entry;
 }
 
-const mesh_wire_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx, dol_String bytes)
+const ledger_messages_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx,
+                                               dol_String bytes)
 {
     for (size_t i = entries->count; i--;)
         if (dol_string_equal(entries->latest[i].bytes, bytes))
@@ -64,7 +65,7 @@ const mesh_wire_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx
     if (entry)
         return &entry->batch;
     /* The caller's context has to report the error, so it tries for itself. */
-    mesh_wire_Batch *batch = dol_alloc(ctx, sizeof *batch);
-    dol_unpack(ctx, &mesh_wire_Batch_type, bytes, batch);
+    ledger_messages_Batch *batch = dol_alloc(ctx, sizeof *batch);
+    dol_unpack(ctx, &ledger_messages_Batch_type, bytes, batch);
     return batch;
 }

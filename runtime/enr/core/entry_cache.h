@@ -15,6 +15,7 @@ void core_entries_free(core_Entries *entries); /* NULL is fine */
 /* Returns the value of an entry, for reading only. It must be called inside a call of `ctx`, which
    traps if the bytes are not valid. The result is valid until this function is called again, or
    until the results of that call are freed. */
-const mesh_wire_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx, dol_String bytes);
+const ledger_messages_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx,
+                                               dol_String bytes);
 
 #endif

@@ -25,7 +25,7 @@ enum {
 
 typedef struct core_PendingRequest {
     struct core_PendingRequest *next;
-    mesh_wire_ConsensusRequest_tag tag;
+    mesh_messages_GroupRequest_tag tag;
     size_t count;       /* number of ids; for Write, number of bytes */
     uint64_t payload[]; /* member ids; for Write, the bytes of the entry */
 } core_PendingRequest;
@@ -91,20 +91,22 @@ void core_voter_end(core_Voter *voter)
 /* ---- requests ---- */
 
 /* Stores the nodes that a request refers to, and returns their count. */
-static size_t nodes_in(const mesh_wire_ConsensusRequest *request, const enr_types_NodeId **nodes)
+static size_t nodes_in(const mesh_messages_GroupRequest *request, const enr_types_NodeId **nodes)
 {
     switch (request->tag) {
-    case mesh_wire_ConsensusRequest_HandOver: *nodes = &request->as.HandOver; return 1;
-    case mesh_wire_ConsensusRequest_Ignore: *nodes = &request->as.Ignore; return 1;
-    case mesh_wire_ConsensusRequest_Suspect: *nodes = &request->as.Suspect; return 1;
-    case mesh_wire_ConsensusRequest_Voters:
+    case mesh_messages_GroupRequest_TransferLeadership:
+        *nodes = &request->as.TransferLeadership;
+        return 1;
+    case mesh_messages_GroupRequest_Ignore: *nodes = &request->as.Ignore; return 1;
+    case mesh_messages_GroupRequest_Suspect: *nodes = &request->as.Suspect; return 1;
+    case mesh_messages_GroupRequest_Voters:
         *nodes = request->as.Voters.data;
         return request->as.Voters.len;
     default: *nodes = NULL; return 0;
     }
 }
 
-void core_voter_request(core_Voter *voter, const mesh_wire_ConsensusRequest *what, dol_String entry)
+void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *what, dol_String entry)
 {
     const enr_types_NodeId *nodes;
     size_t count = nodes_in(what, &nodes);
@@ -134,17 +136,17 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
 {
     Consensus *member = voter->member;
     switch (request->tag) {
-    case mesh_wire_ConsensusRequest_Write:
+    case mesh_messages_GroupRequest_Append:
         consensus_propose(member, request->payload, request->count, NULL);
         break;
-    case mesh_wire_ConsensusRequest_HandOver:
+    case mesh_messages_GroupRequest_TransferLeadership:
         consensus_transfer_leader(member, request->payload[0]);
         break;
-    case mesh_wire_ConsensusRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
-    case mesh_wire_ConsensusRequest_Ignore: ignore(voter, now, request->payload[0]); break;
-    case mesh_wire_ConsensusRequest_Leave: voter->left = true; break;
-    case mesh_wire_ConsensusRequest_Found: break; /* the driver starts a new voter instead */
-    case mesh_wire_ConsensusRequest_Voters:
+    case mesh_messages_GroupRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
+    case mesh_messages_GroupRequest_Ignore: ignore(voter, now, request->payload[0]); break;
+    case mesh_messages_GroupRequest_Leave: voter->left = true; break;
+    case mesh_messages_GroupRequest_Found: break; /* the driver starts a new voter instead */
+    case mesh_messages_GroupRequest_Voters:
         free(voter->wanted);
         voter->wanted = request;
         voter->wanted_until = now + VOTER_REQUEST_TTL_MS;

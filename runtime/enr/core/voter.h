@@ -74,7 +74,7 @@ void core_voter_end(core_Voter *voter); /* also accepts a stopped voter */
 
 /* Queues a request for the next core_voter_work, so it is safe to call from the effect `propose`.
    The request is dropped if the voter is stopped or memory runs out; the core retries. */
-void core_voter_request(core_Voter *voter, const mesh_wire_ConsensusRequest *proposal,
+void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *proposal,
                         dol_String entry);
 
 /* The remaining functions require a running voter. */

@@ -8,27 +8,11 @@ static const int shares[NODE_PRIORITIES] = {4, 2, 1};
 
 node_Priority node_priority(const uint8_t *datagram, size_t len)
 {
-    /* A frame begins with two names, and then has the kind of its message. */
-    enum { KIND = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) };
-    switch (len > KIND ? datagram[KIND] : mesh_wire_Message_Digest) {
-    case mesh_wire_Message_Ping:
-    case mesh_wire_Message_PingFor:
-    case mesh_wire_Message_Ack:
-    case mesh_wire_Message_Gossip:
-    case mesh_wire_Message_NotNexus:
-    case mesh_wire_Message_AskVoters:
-    case mesh_wire_Message_Denied:
-    case mesh_wire_Message_Voters:
-    case mesh_wire_Message_Moved:
-    case mesh_wire_Message_Accused: return NODE_CRITICAL;
-    case mesh_wire_Message_Ask:
-    case mesh_wire_Message_Answer:
-    case mesh_wire_Message_Job:
-    case mesh_wire_Message_Delivered:
-    case mesh_wire_Message_Filled:
-    case mesh_wire_Message_Deliver:
-    case mesh_wire_Message_Arrived:
-    case mesh_wire_Message_Handoff: return NODE_MARKET;
+    /* In mesh.channel.Frame, two node ids, the channel and its version precede the priority. */
+    enum { OFFSET = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) + 2 };
+    switch (len > OFFSET ? datagram[OFFSET] : mesh_channel_Priority_Background) {
+    case mesh_channel_Priority_Critical: return NODE_CRITICAL;
+    case mesh_channel_Priority_Market: return NODE_MARKET;
     default: return NODE_BACKGROUND;
     }
 }

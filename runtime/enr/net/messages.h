@@ -10,7 +10,6 @@ typedef enum node_StreamMessageType {
     NODE_JOIN,      /* an invitation secret, optionally followed by a region to create (8 bytes) */
     NODE_WELCOME,   /* the admission signature, then the contents of the file `network` */
     NODE_REFUSED,   /* why a join was refused, as a string */
-    NODE_SERVICE,   /* a message of the service scheduler */
     NODE_REVOKED,   /* concatenated key revocations */
     NODE_PRICE,     /* a request for the price that the receiver would pay a third node */
     NODE_PRICED,    /* the response to NODE_PRICE */

@@ -69,7 +69,7 @@ void node_check_clock(node_Node *node)
 
 void node_update_drain(node_Node *node)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Drain};
-    message.as.Drain.on = node->drained || node->wrong_clock;
-    node_submit(node, message);
+    mesh_messages_MeshCall call = {.tag = mesh_messages_MeshCall_Drain};
+    call.as.Drain.on = node->drained || node->wrong_clock;
+    node_submit(node, CORE_CHANNEL_mesh, &call);
 }

@@ -5,11 +5,11 @@
 /* A redistribution older than this was replayed from the log at startup, and is not logged. */
 enum { MAX_EVENT_AGE_MS = 60000 };
 
-static void log_member_state(node_Node *node, const char *name, mesh_wire_MemberState state)
+static void log_member_state(node_Node *node, const char *name, mesh_messages_MemberState state)
 {
-    if (state == mesh_wire_MemberState_Alive)
+    if (state == mesh_messages_MemberState_Alive)
         node_log_event(node, LOG_LEVEL_INFO, "member.alive", "Node %.8s is alive.", name);
-    else if (state == mesh_wire_MemberState_Suspect)
+    else if (state == mesh_messages_MemberState_Suspect)
         node_log_event(node, LOG_LEVEL_WARN, "member.suspect",
                        "Node %.8s is suspect: it does not respond to probes.", name);
     else
@@ -21,7 +21,7 @@ void node_watch_peers(node_Node *node)
 {
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        mesh_wire_MemberState state;
+        mesh_messages_MemberState state;
         if (!core_member_state(node->mesh, dol_str(peer->name), &state) ||
             state == node->told[i].state)
             continue;

@@ -171,7 +171,7 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
             continue;
         updated = true;
         if (node->peers.count > count) {
-            node->told[count].state = mesh_wire_MemberState_Dead; /* until it answers */
+            node->told[count].state = mesh_messages_MemberState_Dead; /* until it answers */
             node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
                            node->peers.list[count]->name);
         }
@@ -332,10 +332,6 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
         if (peer)
             node_raft_message(node, peer, data + 1, len - 1);
         break;
-    case NODE_SERVICE:
-        if (peer)
-            node_services_message(node, peer, data + 1, len - 1);
-        break;
     case NODE_REVOKED:
         if (peer)
             learn_revoked(node, data + 1, len - 1);
@@ -379,20 +375,33 @@ static void on_caller(uv_stream_t *server, int status)
 
 /* ---- the core ---- */
 
-static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     node_on_payment_result(user, request, end);
 }
 
-static void on_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void on_propose(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     node_raft_request(user, proposal, entry);
 }
 
-static void on_tamper(void *user, mesh_wire_Message *message)
+static void on_tamper(void *user, core_ChannelId channel, void *message)
 {
     const node_Plugin *companion = ((node_Node *)user)->companion;
-    companion->tamper(companion->user, message);
+    companion->tamper(companion->user, channel, message);
+}
+
+static void on_notify(void *user, core_ChannelId channel, const void *action)
+{
+    node_subsystems_notify(&((node_Node *)user)->subsystems, channel, action);
+}
+
+static void on_subsystem_failed(void *user, const char *subsystem, dol_String error)
+{
+    node_Node *node = user;
+    node->counts.faults++;
+    node_log_event(node, LOG_LEVEL_ERROR, "subsystem.failed", "Subsystem %s failed: %.*s",
+                   subsystem, (int)error.len, error.data);
 }
 
 static void on_sign(void *user, dol_String order, uint8_t proof[CORE_PROOF_BYTES])
@@ -427,6 +436,14 @@ bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_Strin
     node_log_event(node, LOG_LEVEL_ERROR, "core.error", "Internal error in the core: %.*s",
                    (int)why.len, why.data);
     return false;
+}
+
+bool node_submit(node_Node *node, core_ChannelId channel, const void *call)
+{
+    dol_String bytes = core_pack(node->core, core_channel(channel)->call_type, call);
+    bool ok = node_input(node, NODE_IN_CALL, channel, bytes);
+    node_process_pending(node);
+    return ok;
 }
 
 static bool take_echoes(node_Node *node)
@@ -495,11 +512,11 @@ static void look_at_core(node_Node *node)
 /* Tells the core how much of the machine is free, for the reports that it sends. */
 static void measure(node_Node *node)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Machine};
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
     if (node->seconds++ % MEASURE_EVERY)
         return;
-    message.as.Machine.gradient = node_measure(node->config.directory);
-    node_submit(node, message);
+    call.as.Measured.gradient = node_measure(node->config.directory);
+    node_submit(node, CORE_CHANNEL_economy, &call);
 }
 
 static bool open_view(node_Node *node)
@@ -539,7 +556,7 @@ static void on_second(uv_timer_t *timer)
     node_expire_requests(node);
     node_check_clock(node);
     measure(node);
-    node_services_second(node);
+    node_subsystems_every_second(&node->subsystems);
     node_process_pending(node);
     look_at_core(node);
 }
@@ -593,8 +610,14 @@ static uint32_t former_names(const node_Node *node, enr_types_NodeId names[FORME
 static bool start_core(node_Node *node)
 {
     bool lies = node->companion && node->companion->tamper;
-    const core_Effects effects = {on_send, on_propose, on_ended, lies ? on_tamper : NULL,
-                                  on_sign, on_verify,  NULL};
+    const core_Effects effects = {.send = on_send,
+                                  .propose = on_propose,
+                                  .ended = on_ended,
+                                  .notify = on_notify,
+                                  .subsystem_failed = on_subsystem_failed,
+                                  .tamper = lies ? on_tamper : NULL,
+                                  .sign = on_sign,
+                                  .verify = on_verify};
     size_t count = node->network.count;
     enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
     for (size_t i = 0; i < count; i++) {
@@ -606,18 +629,18 @@ static bool start_core(node_Node *node)
     if (late)
         known[count++] = record_of(node, node->me.name);
     enr_types_NodeId former[FORMER_NAMES];
-    node_node_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
-                                     .record = record_of(node, node->me.name),
-                                     .known = {known, (uint32_t)count, 0},
-                                     .balance = {node->network.balance},
-                                     .reserve = {node->network.reserve},
-                                     .late = late,
-                                     .gates = {true, node->config.gates}};
+    node_options_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
+                                        .record = record_of(node, node->me.name),
+                                        .known = {known, (uint32_t)count, 0},
+                                        .balance = {node->network.balance},
+                                        .reserve = {node->network.reserve},
+                                        .late = late,
+                                        .gates = {true, node->config.gates}};
     randombytes_buf(&genesis.seed, sizeof genesis.seed);
     node->core = core_context_new(&effects, NULL);
     uint64_t now = node_now(node);
     if (node->core && node->record) {
-        dol_String bytes = core_pack(node->core, &node_node_NodeOptions_type, &genesis);
+        dol_String bytes = core_pack(node->core, &node_options_NodeOptions_type, &genesis);
         node_write_input(node->record, &(node_Input){NODE_IN_GENESIS, now, 0, bytes});
     }
     if (node->core)
@@ -805,12 +828,12 @@ static bool begin(node_Node *node, const char *path)
         node, &node->loop, &node->me, on_ready, on_message, on_stream_closed, 0, NULL, NULL};
     node->told = node_alloc(NODE_MAX_PEERS, sizeof *node->told);
     if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
-        !node_api_begin(node) || !open_view(node) || !node_services_begin(node, path))
+        !node_api_begin(node) || !open_view(node))
         return false;
     node_raft_start(node);
     start_timers(node);
     save_peers(node);
-    return true;
+    return node_subsystems_start(&node->subsystems, node, path);
 }
 
 static void close_handle(uv_handle_t *handle, void *user)
@@ -825,7 +848,7 @@ static void end(node_Node *node)
 {
     node->ending = true;
     node_api_end(node);
-    node_services_end(node);
+    node_subsystems_stop(&node->subsystems);
     node_stream_close_all(&node->listener);
     const node_Transport *carrier = node->listener.carrier;
     if (carrier)
@@ -835,7 +858,6 @@ static void end(node_Node *node)
     uv_loop_close(&node->loop);
     if (carrier)
         carrier->free(carrier->user);
-    free(node->services);
     if (node->raft)
         node_raft_end(node);
     node_sql_export_close(node->view);

@@ -14,6 +14,7 @@
 #include "enr/storage/wal.h"
 #include "enr/storage/recorder.h"
 #include "enr/net/stream.h"
+#include "enr/node/subsystem.h"
 #include "enr/storage/sql_export.h"
 
 #include <uv.h>
@@ -60,17 +61,16 @@ typedef struct node_Payment {
 typedef struct node_Plugin {
     void (*show)(void *user, node_Bytes *text); /* appends a GatewayStatus as JSON, if any */
     /* Changes a message before it is sent, so that a test can make the node lie: see mesh.h. */
-    void (*tamper)(void *user, mesh_wire_Message *message);
+    void (*tamper)(void *user, core_ChannelId channel, void *message);
     void *user;
 } node_Plugin;
 
 typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
-typedef struct node_Services node_Services;
 
 /* What the node has last reported about a peer. */
 typedef struct node_ReportedState {
-    mesh_wire_MemberState state;
+    mesh_messages_MemberState state;
     bool shut;     /* this node's gate towards it is closed */
     bool isolated; /* in the books */
 } node_ReportedState;
@@ -100,7 +100,7 @@ typedef struct node_Node {
     node_Raft *raft;
     node_Api *api;
     const node_Plugin *companion;
-    node_Services *services; /* NULL: the configuration has none */
+    node_Subsystems subsystems;
     node_SqlExport *view;
     uint64_t viewed;   /* index of the last entry passed to `view` */
     node_Bytes echoes; /* frames that the node sends to itself: length (4), bytes */
@@ -176,9 +176,9 @@ bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successo
 
 /* ---- requests of programs on this machine to the core: buy.c ---- */
 
-/* Tells the core something, with a message from the node to itself. Returns false if that failed;
-   then nothing has changed. */
-bool node_submit(node_Node *node, mesh_wire_Message message);
+/* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
+   the call failed, in which case nothing has changed. Must not be called from an effect. */
+bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
 /* Buys from another node. With `hold`, the credits are only reserved for five minutes, and
    node_spend asks for the work. node_api_paid reports the result. */
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user);
@@ -191,7 +191,7 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
    are filled in. */
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
 void node_cancel_order(node_Node *node, uint64_t order, void *user);
-void node_on_payment_result(node_Node *node, uint64_t request, mesh_wire_PaymentResult end);
+void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
 /* Replaces the key of this node, which leaked: pays the credits to a new key, revokes the old one,
    and ends the node. Then it starts with the new key. If `credits` is 0, an earlier attempt has
    paid already. Returns NULL, or the reason why nothing was begun. */
@@ -215,7 +215,7 @@ bool node_raft_is_bootstrapping(
     const node_Node *node); /* whether it opens the first books of its region */
 uint32_t node_raft_generation(const node_Node *node);
 uint64_t node_raft_time(const node_Node *node); /* when the latest record was stored */
-void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *proposal,
+void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 bool node_raft_work(node_Node *node); /* returns whether it must be called again */
@@ -230,14 +230,6 @@ typedef struct node_RaftStatus {
 } node_RaftStatus;
 void node_raft_status(const node_Node *node, node_RaftStatus *status);
 
-/* ---- programs that the network keeps alive: services.c ---- */
-
-/* When the node knows its own address. */
-bool node_services_begin(node_Node *node, const char *config_path);
-void node_services_second(node_Node *node);
-void node_services_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
-void node_services_end(node_Node *node);
-
 /* ---- news of programs: news.c ---- */
 
 /* Tells all connected nodes. Returns false if the length is not 1 to NODE_BROADCAST_MAX_BYTES. */
@@ -247,11 +239,12 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 /* ---- the HTTP API: api/ ---- */
 
 /* These complete the HTTP request `user`, which was passed to a function of payments.c. */
-void node_api_paid(node_Node *node, void *user, mesh_wire_PaymentResult result);
+void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);
 /* Starts the HTTP server. Returns false after reporting an error. */
 bool node_api_begin(node_Node *node);
+http_Server *node_api_server(const node_Node *node); /* valid after node_api_begin */
 void node_api_end(node_Node *node);
 
 #endif

@@ -308,7 +308,7 @@ static bool join_group(node_Node *node)
 
 /* ---- events ---- */
 
-void node_raft_request(node_Node *node, const mesh_wire_ConsensusRequest *proposal,
+void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry)
 {
     core_voter_request(&node->raft->voter, proposal, entry);
@@ -323,10 +323,10 @@ bool node_raft_transfer_leader(node_Node *node)
     consensus_status(member, &status);
     for (size_t i = 0; status.role == CONSENSUS_LEADER && i < status.voter_count; i++) {
         const node_Peer *peer = node_peer_member(&node->peers, status.voters[i]);
-        mesh_wire_MemberState member_state;
+        mesh_messages_MemberState member_state;
         if (status.voters[i] != own_id(node) && peer &&
             core_member_state(node->mesh, dol_str(peer->name), &member_state) &&
-            member_state == mesh_wire_MemberState_Alive)
+            member_state == mesh_messages_MemberState_Alive)
             return consensus_transfer_leader(member, status.voters[i]) == CONSENSUS_OK;
     }
     return false;

@@ -10,15 +10,6 @@
 
 enum { QUOTE_WAITS = 3000 /* ms for the answer of another node */ };
 
-bool node_submit(node_Node *node, mesh_wire_Message message)
-{
-    mesh_wire_Frame frame = {{dol_str(node->me.name)}, {dol_str(node->me.name)}, message};
-    dol_String bytes = core_pack(node->core, &mesh_wire_Frame_type, &frame);
-    bool good = node_input(node, NODE_IN_FRAME, 0, bytes);
-    node_process_pending(node);
-    return good;
-}
-
 static node_Payment *add_payment(node_Node *node, void *user)
 {
     node_Payment *payment = node_alloc(1, sizeof *payment);
@@ -41,27 +32,29 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
 }
 
 /* Asks the core for a payment. A core that fails has changed nothing, and will never answer. */
-static void ask_core(node_Node *node, uint64_t request, mesh_wire_Message message)
+static void ask_core(node_Node *node, uint64_t request, economy_calls_EconomyCall message)
 {
-    if (!node_submit(node, message))
+    if (!node_submit(node, CORE_CHANNEL_economy, &message))
         node_on_payment_result(node, request,
-                               (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Refused});
+                               (economy_calls_PaymentResult){
+                                   .tag = economy_calls_PaymentResult_Refused,
+                                   .as.Refused.tag = economy_calls_RefusalReason_InternalError});
 }
 
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Buy};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Buy};
     message.as.Buy.request = add_payment(node, user)->request;
     message.as.Buy.from.value = to;
     message.as.Buy.amount.amount = amount;
-    message.as.Buy.most = node->config.budget;
+    message.as.Buy.max_multiplier = node->config.budget;
     message.as.Buy.hold = hold;
     ask_core(node, message.as.Buy.request, message);
 }
 
 void node_spend(node_Node *node, uint64_t reservation, void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Spend};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Spend};
     message.as.Spend.request = add_payment(node, user)->request;
     message.as.Spend.reservation.value = reservation;
     ask_core(node, message.as.Spend.request, message);
@@ -70,7 +63,7 @@ void node_spend(node_Node *node, uint64_t reservation, void *user)
 void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, uint32_t count,
                   void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_PayOut};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_PayOut};
     message.as.PayOut.id = id;
     message.as.PayOut.request = add_payment(node, user)->request;
     message.as.PayOut.payments.data = payments;
@@ -80,7 +73,7 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
 
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Trade};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
     randombytes_buf(&offer->id.value, sizeof offer->id.value);
     offer->id.value >>= 1; /* greater numbers are not allowed */
     offer->node.value = dol_str(node->me.name);
@@ -91,7 +84,7 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
 
 void node_cancel_order(node_Node *node, uint64_t order, void *user)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Cancel};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Cancel};
     message.as.Cancel.request = add_payment(node, user)->request;
     message.as.Cancel.order.value = order;
     ask_core(node, message.as.Cancel.request, message);
@@ -159,12 +152,13 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
     node_Payment *last = add_payment(node, user);
     last->last = true;
     if (!credits) {
-        node_on_payment_result(node, last->request,
-                               (mesh_wire_PaymentResult){.tag = mesh_wire_PaymentResult_Paid});
+        node_on_payment_result(
+            node, last->request,
+            (economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Paid});
         return NULL;
     }
     enr_accounts_Payment payment = {.to = {dol_str(new.name)}, .amount = {credits}};
-    mesh_wire_Message message = {.tag = mesh_wire_Message_PayOut};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_PayOut};
     message.as.PayOut.request = last->request;
     message.as.PayOut.payments.data = &payment;
     message.as.PayOut.payments.len = 1;
@@ -172,19 +166,19 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
     return NULL;
 }
 
-void node_on_payment_result(node_Node *node, uint64_t request, mesh_wire_PaymentResult end)
+void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end)
 {
     node_Payment *payment = take_payment(node, request, NULL);
-    bool traded = end.tag == mesh_wire_PaymentResult_Traded;
+    bool traded = end.tag == economy_calls_PaymentResult_Traded;
     if (!request && traded)
         tell_fill(node, &end.as.Traded.receipt.fills.data[0]);
     if (!payment)
         return;
-    bool held = end.tag == mesh_wire_PaymentResult_Held;
-    node->counts.paid += end.tag == mesh_wire_PaymentResult_Paid;
-    node->counts.unpaid += end.tag != mesh_wire_PaymentResult_Paid && !held && !traded;
-    if (payment->last && end.tag == mesh_wire_PaymentResult_Paid && !take_new_key(node))
-        end.tag = mesh_wire_PaymentResult_Unavailable;
+    bool held = end.tag == economy_calls_PaymentResult_Reserved;
+    node->counts.paid += end.tag == economy_calls_PaymentResult_Paid;
+    node->counts.unpaid += end.tag != economy_calls_PaymentResult_Paid && !held && !traded;
+    if (payment->last && end.tag == economy_calls_PaymentResult_Paid && !take_new_key(node))
+        end.tag = economy_calls_PaymentResult_Unknown;
     if (payment->user)
         node_api_paid(node, payment->user, end);
     free(payment);

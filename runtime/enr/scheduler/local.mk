@@ -1,4 +1,5 @@
 if NODE
 libnode_la_SOURCES += \
-    runtime/enr/scheduler/services.c
+    runtime/enr/scheduler/driver.c \
+    runtime/enr/scheduler/process.c runtime/enr/scheduler/process.h
 endif

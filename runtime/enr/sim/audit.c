@@ -17,11 +17,11 @@ typedef struct Look {
 static bool is_ahead(const node_node_Node *state, dol_List_node_status_NodeStatus others)
 {
     const ledger_replica_LedgerReplica *replica =
-        state->replica.some ? &state->replica.value : NULL;
+        state->ledger.replica.some ? &state->ledger.replica.value : NULL;
     for (uint32_t i = 0; replica && i < others.len; i++) {
         const node_status_NodeStatus *other = &others.data[i];
         if (other->credits.some && other->applied >= replica->applied &&
-            other->region.value == replica->ledger.ledger.terms.region.value)
+            other->region.value == replica->machine.ledger.terms.region.value)
             return false;
     }
     return replica != NULL;

@@ -24,19 +24,15 @@ static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_Fau
 /* Tells a node the free resources of its machine, which depend on its faults. */
 static void measure(sim_World *world, sim_Node *node)
 {
-    mesh_wire_Frame frame = {.from = {dol_str(node->name)},
-                             .to = {dol_str(node->name)},
-                             .message = {.tag = mesh_wire_Message_Machine}};
-    frame.message.as.Machine.gradient = (enr_core_ResourceGradient){
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
+    call.as.Measured.gradient = (enr_core_ResourceGradient){
         .cpu_available = node->faults[KIND(SpikeCpu)] ? 0 : 1,
         .memory_available = node->faults[KIND(ExhaustMemory)] ? 0 : 1,
         .storage_available = node->faults[KIND(FillDisk)] ? 0 : 1,
         .bandwidth_available = node->faults[KIND(SaturateBandwidth)] ? 0 : 1,
         .credit_balance = 0.5};
-    if (!node->mesh)
-        return;
-    dol_String bytes = core_pack(world->core, &mesh_wire_Frame_type, &frame);
-    sim_after(world, node, core_frame(node->mesh, sim_clock(world, node), bytes));
+    if (node->mesh)
+        sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
 /* Kills a node and damages its log. Returns whether all of that has happened. */
@@ -185,15 +181,16 @@ void sim_drain(sim_World *world, const sim_Event *event)
         command.as.DrainTo._0.value = dol_str(node->name);
         command.as.DrainTo._1.amount = fault->strength;
         static uint8_t proof[CORE_PROOF_BYTES]; /* see on_sign in world.c */
-        mesh_wire_LedgerRequest order = {.by = {dol_str("chaos")},
-                                         .number = (uint64_t)event->from << 32 | (node->index + 1),
-                                         .region = core_state(nexus->mesh)->record.region,
-                                         .authority = {.tag = enr_commands_Authority_Chaos},
-                                         .command = command,
-                                         .proof = {proof, CORE_PROOF_BYTES, 0}};
-        mesh_wire_ConsensusRequest proposal = {.tag = mesh_wire_ConsensusRequest_Write};
-        proposal.as.Write = (mesh_wire_Batch){{sim_clock(world, nexus)}, {&order, 1, 0}};
-        dol_String entry = core_pack(world->core, &mesh_wire_Batch_type, &proposal.as.Write);
+        ledger_messages_LedgerRequest order = {
+            .by = {dol_str("chaos")},
+            .number = (uint64_t)event->from << 32 | (node->index + 1),
+            .region = core_state(nexus->mesh)->mesh.record.region,
+            .authority = {.tag = enr_commands_Authority_Chaos},
+            .command = command,
+            .proof = {proof, CORE_PROOF_BYTES, 0}};
+        mesh_messages_GroupRequest proposal = {.tag = mesh_messages_GroupRequest_Append};
+        const ledger_messages_Batch batch = {{sim_clock(world, nexus)}, {&order, 1, 0}};
+        dol_String entry = core_pack(world->core, &ledger_messages_Batch_type, &batch);
         world->consensus_mode->proposal(world, nexus, &proposal, entry);
         world->consensus_mode->settle(world, nexus);
         fault->effects += !node->touched;
@@ -217,8 +214,9 @@ void sim_invert(enr_core_ResourceGradient *gradient)
     gradient->bandwidth_available = 1 - gradient->bandwidth_available;
 }
 
-bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_MemberUpdate *rumour,
-                mesh_wire_MemberUpdate room[SIM_RUMOURS])
+bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
+                const mesh_messages_MemberUpdate *rumour,
+                mesh_messages_MemberUpdate room[SIM_RUMOURS])
 {
     uint32_t others = 0;
     if (updates->len + 1u >= SIM_RUMOURS)
@@ -226,13 +224,13 @@ bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_Member
     for (; others < updates->len; others++)
         room[others] = updates->data[others];
     room[others] = *rumour;
-    *updates = (dol_List_mesh_wire_MemberUpdate){room, others + 1, 0};
+    *updates = (dol_List_mesh_messages_MemberUpdate){room, others + 1, 0};
     return true;
 }
 
 /* Colluding nodes claim that another node, which does not collude, is silent. */
 static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
-                    dol_List_mesh_wire_MemberUpdate *updates)
+                    dol_List_mesh_messages_MemberUpdate *updates)
 {
     const sim_Node *victim = NULL;
     for (uint32_t i = 0; i < world->count && !victim; i++)
@@ -240,23 +238,25 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
             victim = &world->nodes[(node->index + i) % world->count];
     if (!victim)
         return;
-    const mesh_wire_MemberUpdate rumour = {.record = world->records[victim->index],
-                                           .state = mesh_wire_MemberState_Suspect,
-                                           .incarnation = world->now / SIM_SECOND};
+    const mesh_messages_MemberUpdate rumour = {.record = world->records[victim->index],
+                                               .state = mesh_messages_MemberState_Suspect,
+                                               .incarnation = world->now / SIM_SECOND};
     fault->effects += sim_spread(updates, &rumour, world->rumours);
 }
 
-void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message)
+void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message)
 {
+    economy_messages_EconomyMessage *economy = channel == CORE_CHANNEL_economy ? message : NULL;
+    mesh_messages_MeshMessage *mesh = channel == CORE_CHANNEL_mesh ? message : NULL;
     sim_Fault *liar = fault_at(world, node, KIND(SendFalseGradients));
     sim_Fault *full = fault_at(world, node, KIND(FillDisk));
     sim_Fault *colluding = fault_at(world, node, KIND(ColludeNodes));
-    if (liar && message->tag == mesh_wire_Message_Claimed) {
-        sim_invert(&message->as.Claimed.gradient);
+    if (liar && economy && economy->tag == economy_messages_EconomyMessage_Aggregate) {
+        sim_invert(&economy->as.Aggregate.gradient);
         liar->effects++;
     }
-    if (full && message->tag == mesh_wire_Message_Report)
+    if (full && economy && economy->tag == economy_messages_EconomyMessage_Report)
         full->effects++; /* the node reports that its disk is full */
-    if (colluding && message->tag == mesh_wire_Message_Ack)
-        slander(world, node, colluding, &message->as.Ack.updates);
+    if (colluding && mesh && mesh->tag == mesh_messages_MeshMessage_Ack)
+        slander(world, node, colluding, &mesh->as.Ack.updates);
 }

@@ -355,11 +355,11 @@ static void settle_requests(sim_World *world, sim_Node *node)
         settle(world, node);
 }
 
-static void proposal(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+static void proposal(sim_World *world, sim_Node *node, const mesh_messages_GroupRequest *what,
                      dol_String entry)
 {
     RaftMember *raft = raft_of(world, node);
-    if (what->tag == mesh_wire_ConsensusRequest_Found)
+    if (what->tag == mesh_messages_GroupRequest_Found)
         for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
             raft->founders[raft->founder_count++] = id_named(node, what->as.Found.data[i].value);
     else

@@ -68,7 +68,7 @@ typedef struct sim_ConsensusMode {
     bool (*begin)(sim_World *world);                 /* called when all nodes have started */
     void (*start)(sim_World *world, sim_Node *node); /* called when a node has restarted */
     void (*stop)(sim_World *world, sim_Node *node);  /* called when a node was killed */
-    void (*proposal)(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *proposal,
+    void (*proposal)(sim_World *world, sim_Node *node, const mesh_messages_GroupRequest *proposal,
                      dol_String entry);
     void (*happen)(sim_World *world, const sim_Event *event);
     /* Called after every call on a node, to carry out what the node has asked for. */
@@ -137,7 +137,7 @@ struct sim_World {
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
     uint64_t drains;
-    mesh_wire_MemberUpdate rumours[SIM_RUMOURS]; /* see sim_spread */
+    mesh_messages_MemberUpdate rumours[SIM_RUMOURS]; /* see sim_spread */
     sim_Purchase *deals;
     uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
 };
@@ -159,7 +159,7 @@ static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind,
         return NULL;
     return &world->faults[a->faults[kind] ? a->faults[kind] : b->faults[kind]];
 }
-void sim_tamper(sim_World *world, sim_Node *node, mesh_wire_Message *message);
+void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message);
 bool sim_starves(sim_World *world, const sim_Node *node); /* see core_Effects */
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
 /* The time in ms that the machine's clock shows, which may have jumped ahead of the node's. */
@@ -177,7 +177,8 @@ void sim_reboot(sim_World *world, sim_Node *node);
 
 /* The workload: nodes buy from each other. */
 void sim_buy(sim_World *world, sim_Node *node);
-void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_PaymentResult end);
+void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request,
+               economy_calls_PaymentResult end);
 void sim_abandon(sim_World *world, const sim_Node *buyer);
 /* Adds what the node may have spent and earned in purchases that have not ended. */
 void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
@@ -186,11 +187,15 @@ void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spen
 /* The market. sim_traded returns false if the request was not for the market. */
 void sim_trade(sim_World *world, sim_Node *node);
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
-                const mesh_wire_PaymentResult *end);
+                const economy_calls_PaymentResult *end);
 void sim_abandon_trade(sim_World *world, sim_Node *node);
 void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spent,
                      uint64_t *earned);
 bool sim_has_led(const sim_Node *node);
+
+/* The scheduler's driver. sim_configure_services must be called whenever a node has started. */
+void sim_configure_services(sim_World *world, sim_Node *node);
+void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
 
 typedef struct sim_Auditor sim_Auditor;
 void sim_auditor_free(sim_Auditor *auditor); /* NULL is fine */

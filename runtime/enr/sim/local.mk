@@ -5,6 +5,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/inner.h \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \
+    runtime/enr/sim/services.c \
     runtime/enr/sim/sim.h \
     runtime/enr/sim/trade.c \
     runtime/enr/sim/world.c \
@@ -26,6 +27,11 @@ tests_runtime_enr_sim_single_SOURCES = tests/runtime/enr/sim/single.c
 tests_runtime_enr_sim_single_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_single_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_single_OBJECTS)
+unit_programs += tests/runtime/enr/sim/services
+tests_runtime_enr_sim_services_SOURCES = tests/runtime/enr/sim/services.c
+tests_runtime_enr_sim_services_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_services_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_services_OBJECTS)
 
 if CONSENSUS
 libsim_la_SOURCES += \

@@ -26,7 +26,7 @@ void sim_trade(sim_World *world, sim_Node *node)
     sim_Random *random = &world->traders;
     sim_Bid *bid = &node->bid;
     sim_Time pause = world->plan.trade_every / 2 + sim_below(random, world->plan.trade_every + 1);
-    mesh_wire_Frame frame = {.from = {dol_str(node->name)}, .to = {dol_str(node->name)}};
+    economy_calls_EconomyCall call = {0};
     sim_schedule(world, world->now + pause, SIM_TRADE, node);
     if (bid->open)
         return;
@@ -35,9 +35,9 @@ void sim_trade(sim_World *world, sim_Node *node)
     bid->region = node->region;
     bid->worst = 0;
     if (bid->order && !sim_below(random, FICKLE)) {
-        frame.message.tag = mesh_wire_Message_Cancel;
-        frame.message.as.Cancel.request = request_of(node);
-        frame.message.as.Cancel.order.value = bid->order;
+        call.tag = economy_calls_EconomyCall_Cancel;
+        call.as.Cancel.request = request_of(node);
+        call.as.Cancel.order.value = bid->order;
         bid->order = 0;
     } else {
         enr_accounts_MarketOrder offer = {.id = {sim_draw(random) >> 1},
@@ -48,15 +48,14 @@ void sim_trade(sim_World *world, sim_Node *node)
                                           .price = {LOWEST + sim_below(random, PRICES)},
                                           .quantity = 1 + sim_below(random, MAX_UNITS),
                                           .ttl = {1 + sim_below(random, LONGEST)}};
-        frame.message.tag = mesh_wire_Message_Trade;
-        frame.message.as.Trade.request = request_of(node);
-        frame.message.as.Trade.offer = offer;
+        call.tag = economy_calls_EconomyCall_Trade;
+        call.as.Trade.request = request_of(node);
+        call.as.Trade.offer = offer;
         bid->order = offer.id.value;
         bid->worst = (LOWEST + PRICES - 1) * offer.quantity;
         world->counts.offers++;
     }
-    dol_String bytes = core_pack(world->core, &mesh_wire_Frame_type, &frame);
-    sim_after(world, node, core_frame(node->mesh, sim_clock(world, node), bytes));
+    sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
 /* The buyer has paid the price; the seller has paid the fee and the tax out of it. The pool may
@@ -93,7 +92,7 @@ static void leave_open(sim_World *world, const sim_Node *owner)
 }
 
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
-                const mesh_wire_PaymentResult *end)
+                const economy_calls_PaymentResult *end)
 {
     if (!request) /* another node has traded with an order that waited; its receipt counts */
         return true;
@@ -101,11 +100,10 @@ bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
         return false;
     assert(node->bid.open && request == request_of(node));
     node->bid.open = false;
-    if (end->tag == mesh_wire_PaymentResult_Traded)
+    if (end->tag == economy_calls_PaymentResult_Traded)
         for (uint32_t i = 0; i < end->as.Traded.receipt.fills.len; i++)
             note_fill(world, node, &end->as.Traded.receipt.fills.data[i]);
-    else if (end->tag != mesh_wire_PaymentResult_Refused &&
-             end->tag != mesh_wire_PaymentResult_Declined)
+    else if (end->tag != economy_calls_PaymentResult_Refused)
         leave_open(world, node);
     return true;
 }
@@ -136,5 +134,5 @@ void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spe
 
 bool sim_has_led(const sim_Node *node)
 {
-    return node->has_led || (node->mesh && core_state(node->mesh)->leadership.began > 0);
+    return node->has_led || (node->mesh && core_state(node->mesh)->mesh.leadership.began > 0);
 }

@@ -30,9 +30,10 @@ typedef struct sim_Config {
     sim_Time pay_every;   /* mean time between two purchases of one node; 0 for none */
     sim_Time trade_every; /* the same for orders to the market of its region */
     sim_Link link;
-    uint32_t skew;   /* greatest error of a clock at the beginning, in ms */
-    uint32_t drift;  /* greatest error of a clock's speed, in parts per million */
-    bool one_writer; /* no consensus groups, even if the build has them */
+    uint32_t skew;             /* greatest error of a clock at the beginning, in ms */
+    uint32_t drift;            /* greatest error of a clock's speed, in parts per million */
+    bool one_writer;           /* no consensus groups, even if the build has them */
+    uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
 } sim_Config;
 
 /* Returns the plan of `enr sim` without options, for a network of this size. Each region needs a
@@ -94,18 +95,22 @@ typedef struct sim_Node {
     bool has_led; /* in an earlier life */
     bool touched; /* a fault has emptied its wallet */
     sim_Time died;
-    bool reboots; /* it is down and will restart by itself */
+    bool reboots;               /* it is down and will restart by itself */
+    bool runs_service;          /* meaningful only while the node is alive */
+    uint32_t service_addresses; /* how many replicas the node has last reported */
 } sim_Node;
 
-enum { SIM_ENDINGS = 6 }; /* the number of cases of mesh_wire_PaymentResult */
+/* The number of cases of PaymentResult. sim_new checks it against the generated type. */
+enum { SIM_RESULT_KINDS = economy_calls_PaymentResult_Traded + 1 };
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
     uint64_t asked;                       /* purchases that have begun */
-    uint64_t ended[SIM_ENDINGS];          /* purchases by how they ended */
+    uint64_t ended[SIM_RESULT_KINDS];     /* purchases by how they ended */
     uint64_t abandoned;                   /* purchases whose buyer died */
     uint64_t overcharged;                 /* purchases that cost more than the buyer's limit */
     uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
+    uint64_t service_starts;
 } sim_Counts;
 
 /* Functions that are called when a region has a new leader (node) in a term, and when a node
@@ -150,6 +155,11 @@ dol_List_node_status_NodeStatus sim_statuses(const sim_World *world, dol_Context
 void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Auditor *auditor,
                       dol_List_node_status_NodeStatus statuses);
 
+/* Makes a local call on a running node. `call` is a value of the channel's call_type. */
+void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call);
+/* Returns the number of live nodes that run the service of sim_Config.service_replicas. */
+uint32_t sim_service_replicas(const sim_World *world);
+
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */
 void sim_start(sim_World *world, sim_Node *node);
@@ -193,8 +203,9 @@ enum { SIM_RUMOURS = 16 };
 /* Turns a gradient into its opposite. */
 void sim_invert(enr_core_ResourceGradient *gradient);
 /* Adds a false fact to a list, which then is in `room`. Returns false if the list is too long. */
-bool sim_spread(dol_List_mesh_wire_MemberUpdate *updates, const mesh_wire_MemberUpdate *rumour,
-                mesh_wire_MemberUpdate room[SIM_RUMOURS]);
+bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
+                const mesh_messages_MemberUpdate *rumour,
+                mesh_messages_MemberUpdate room[SIM_RUMOURS]);
 
 /* ---- random numbers: SplitMix64 ---- */
 

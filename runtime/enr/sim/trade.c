@@ -86,32 +86,29 @@ void sim_buy(sim_World *world, sim_Node *node)
     deal->buyer = node->index;
     deal->seller = seller->index;
     world->counts.asked++;
-    mesh_wire_Frame frame = {.from = {dol_str(node->name)},
-                             .to = {dol_str(node->name)},
-                             .message = {.tag = mesh_wire_Message_Buy}};
-    frame.message.as.Buy.request = request_of(world, deal);
-    frame.message.as.Buy.from.value = dol_str(seller->name);
-    frame.message.as.Buy.amount.amount = amount;
-    frame.message.as.Buy.most = deal->most;
-    dol_String bytes = core_pack(world->core, &mesh_wire_Frame_type, &frame);
-    sim_after(world, node, core_frame(node->mesh, sim_clock(world, node), bytes));
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy};
+    call.as.Buy.request = request_of(world, deal);
+    call.as.Buy.from.value = dol_str(seller->name);
+    call.as.Buy.amount.amount = amount;
+    call.as.Buy.max_multiplier = deal->most;
+    sim_call(world, node, CORE_CHANNEL_economy, &call);
     if (!deal->inside && deal->open &&
-        world->now > world->cut_at + mesh_membership_FAILURE_TIMEOUT * SIM_MS)
+        world->now > world->cut_at + mesh_membership_FAILURE_TIMEOUT_MS * SIM_MS)
         world->traffic[node->side != 0].outside_broken++;
 }
 
 /* Counts a purchase. A refusal counts as a failure only if no fault can explain it. */
-static void count_traffic(sim_World *world, const sim_Purchase *deal, mesh_wire_PaymentResult end,
-                          sim_Traffic *traffic)
+static void count_traffic(sim_World *world, const sim_Purchase *deal,
+                          economy_calls_PaymentResult end, sim_Traffic *traffic)
 {
     const sim_Node *buyer = &world->nodes[deal->buyer], *seller = &world->nodes[deal->seller];
     sim_Time waited = deal->most >= DEAREST ? world->now - deal->at : 0;
     if (!deal->inside || !sim_reaches(buyer, seller))
-        traffic->outside_refused += end.tag != mesh_wire_PaymentResult_Paid;
-    else if (end.tag == mesh_wire_PaymentResult_Paid &&
+        traffic->outside_refused += end.tag != economy_calls_PaymentResult_Paid;
+    else if (end.tag == economy_calls_PaymentResult_Paid &&
              !world->consensus_mode->writes(world, buyer))
         traffic->with_rights++;
-    else if (end.tag == mesh_wire_PaymentResult_Paid)
+    else if (end.tag == economy_calls_PaymentResult_Paid)
         traffic->inside_done++;
     else if (!world->consensus_mode->writes(world, buyer)) {
         traffic->without_replica++;
@@ -124,15 +121,15 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal, mesh_wire_
    gets no answer has at most reserved credits. Between regions he may have sent a voucher, and
    after a division he may be wrong about the region of the seller. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
-                        mesh_wire_PaymentResult end)
+                        economy_calls_PaymentResult end)
 {
-    if (end.tag != mesh_wire_PaymentResult_Unavailable)
-        return end.tag != mesh_wire_PaymentResult_Refused;
+    if (end.tag != economy_calls_PaymentResult_Unknown)
+        return end.tag != economy_calls_PaymentResult_Refused;
     return world->nodes[deal->buyer].region != world->nodes[deal->seller].region ||
            world->region_count != world->plan.nexuses;
 }
 
-void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_PaymentResult end)
+void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_calls_PaymentResult end)
 {
     uint64_t place = (request & UINT32_MAX) - 1;
     assert(place < world->deal_cap);
@@ -142,7 +139,7 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Pa
     world->counts.ended[end.tag]++;
     count_traffic(world, deal, end, &world->traffic[buyer->side != 0]);
     count_traffic(world, deal, end, &buyer->traffic);
-    if (end.tag == mesh_wire_PaymentResult_Paid) {
+    if (end.tag == economy_calls_PaymentResult_Paid) {
         uint64_t price = end.as.Paid.amount;
         buyer->served = seller->served = world->now;
         buyer->spent += price;
@@ -156,8 +153,8 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, mesh_wire_Pa
         leave_open(world, deal);
     }
     /* While the books cannot be written, a quick refusal is the best possible service. */
-    if ((end.tag == mesh_wire_PaymentResult_Refused ||
-         end.tag == mesh_wire_PaymentResult_Unavailable) &&
+    if ((end.tag == economy_calls_PaymentResult_Refused ||
+         end.tag == economy_calls_PaymentResult_Unknown) &&
         world->now - deal->at <= IN_TIME && !world->consensus_mode->writes(world, buyer))
         buyer->served = world->now;
     close_deal(world, deal);

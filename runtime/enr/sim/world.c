@@ -44,23 +44,44 @@ static void on_send(void *user, dol_String to, dol_String frame)
         sim_post(from->world, SIM_FRAME, from, target, frame);
 }
 
-static void on_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void on_propose(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     sim_Node *node = user;
     node->world->consensus_mode->proposal(node->world, node, proposal, entry);
 }
 
-static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     sim_Node *node = user;
     if (!sim_traded(node->world, node, request, &end))
         sim_ended(node->world, node, request, end);
 }
 
-static void on_tamper(void *user, mesh_wire_Message *message)
+static void on_tamper(void *user, core_ChannelId channel, void *message)
 {
     sim_Node *node = user;
-    sim_tamper(node->world, node, message);
+    sim_tamper(node->world, node, channel, message);
+}
+
+static void on_notify(void *user, core_ChannelId channel, const void *action)
+{
+    if (channel == CORE_CHANNEL_scheduler)
+        sim_on_scheduler_action(user, action);
+}
+
+static void report_fault(sim_World *world, const sim_Node *node, dol_String error)
+{
+    world->counts.faults++;
+    if (world->listener.fault)
+        world->listener.fault(world->listener.user, world, node->index, error);
+}
+
+static void on_subsystem_failed(void *user, const char *subsystem, dol_String error)
+{
+    const sim_Node *node = user;
+    (void)subsystem;
+    if (!core_out_of_memory(node->world->core))
+        report_fault(node->world, node, error);
 }
 
 static bool starves(void *user)
@@ -90,7 +111,7 @@ static uint32_t find_region(sim_World *world, uint64_t id)
    restarts. */
 static void see_to_region(sim_World *world, sim_Node *node)
 {
-    uint64_t id = core_state(node->mesh)->record.region.value;
+    uint64_t id = core_state(node->mesh)->mesh.record.region.value;
     if (id == world->logs[node->region].id)
         return;
     node->region = find_region(world, id);
@@ -133,15 +154,18 @@ static void see_to_wake(sim_World *world, sim_Node *node)
 void sim_after(sim_World *world, sim_Node *node, bool good)
 {
     world->counts.steps++;
-    if (!good && !core_out_of_memory(world->core)) {
-        world->counts.faults++;
-        if (world->listener.fault)
-            world->listener.fault(world->listener.user, world, node->index,
-                                  core_error(world->core));
-    }
+    if (!good && !core_out_of_memory(world->core))
+        report_fault(world, node, core_error(world->core));
     see_to_wake(world, node);
     see_to_region(world, node);
     world->consensus_mode->settle(world, node);
+}
+
+void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call)
+{
+    assert(node->mesh);
+    dol_String bytes = core_pack(world->core, core_channel(channel)->call_type, call);
+    sim_after(world, node, core_call(node->mesh, sim_clock(world, node), channel, bytes));
 }
 
 /* ---- the loop ---- */
@@ -226,7 +250,7 @@ void sim_run(sim_World *world, sim_Time until)
 
 static bool begin(sim_World *world, sim_Node *node)
 {
-    node_node_NodeOptions genesis = {
+    node_options_NodeOptions genesis = {
         .record = world->records[node->index],
         .known = {world->records, world->count, 0},
         .balance = {world->plan.balance},
@@ -254,8 +278,9 @@ static bool has_later_replica(const sim_Node *node)
 {
     const node_node_Node *is = core_state(node->mesh);
     const node_node_Node *was = node->remains ? core_state(node->remains) : NULL;
-    return is->replica.some && (!was || was->record.region.value != is->record.region.value ||
-                                was->replica.value.applied < is->replica.value.applied);
+    return is->ledger.replica.some &&
+           (!was || was->mesh.record.region.value != is->mesh.record.region.value ||
+            was->ledger.replica.value.applied < is->ledger.replica.value.applied);
 }
 
 void sim_kill(sim_World *world, sim_Node *node)
@@ -283,6 +308,7 @@ void sim_start(sim_World *world, sim_Node *node)
         return;
     if (begin(world, node)) {
         world->consensus_mode->start(world, node);
+        sim_configure_services(world, node);
     } else if (core_out_of_memory(world->core)) {
         node->reboots = true;
         reboot_later(world, node);
@@ -378,6 +404,8 @@ static bool fill(sim_World *world)
     static const core_Effects effects = {.send = on_send,
                                          .propose = on_propose,
                                          .ended = on_ended,
+                                         .notify = on_notify,
+                                         .subsystem_failed = on_subsystem_failed,
                                          .tamper = on_tamper,
                                          .starves = starves};
     world->count = plan->leaves + plan->nexuses + plan->poteau_mitans;
@@ -394,12 +422,17 @@ static bool fill(sim_World *world)
     for (uint32_t i = 0; i < world->count; i++)
         if (!begin(world, &world->nodes[i]))
             return false;
-    return world->consensus_mode->begin(world);
+    if (!world->consensus_mode->begin(world))
+        return false;
+    for (uint32_t i = 0; i < world->count; i++)
+        sim_configure_services(world, &world->nodes[i]);
+    return true;
 }
 
 sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why)
 {
     assert(plan->nexuses > 0);
+    assert(economy_calls_PaymentResult_type.count == SIM_RESULT_KINDS);
     sim_World *world = calloc(1, sizeof *world);
     *why = NULL;
     if (!world)

@@ -101,13 +101,13 @@ static void ignore(sim_World *world, const sim_Node *node)
     appoint(world, node->region, next);
 }
 
-static void proposal(sim_World *world, sim_Node *node, const mesh_wire_ConsensusRequest *what,
+static void proposal(sim_World *world, sim_Node *node, const mesh_messages_GroupRequest *what,
                      dol_String entry)
 {
     Region *region = region_at(world, node->region);
-    if (what->tag == mesh_wire_ConsensusRequest_Ignore)
+    if (what->tag == mesh_messages_GroupRequest_Ignore)
         ignore(world, node);
-    if (what->tag != mesh_wire_ConsensusRequest_Write ||
+    if (what->tag != mesh_messages_GroupRequest_Append ||
         region->voters[region->leader] != node->index)
         return;
     if (region->len == region->cap) {

@@ -24,6 +24,14 @@ static bool apply_leader(core_Node *mesh, const node_Input *input)
     return core_leader(mesh, input->now, names[0], input->number, names + 1, count - 1);
 }
 
+/* A recording is untrusted, so it may name a channel that takes no calls. */
+static bool apply_call(core_Node *mesh, const node_Input *input)
+{
+    const core_Channel *channel =
+        input->number <= UINT8_MAX ? core_channel((unsigned)input->number) : NULL;
+    return channel && channel->call_type && core_call(mesh, input->now, channel->id, input->bytes);
+}
+
 bool node_apply(core_Node *mesh, const node_Input *input)
 {
     switch (input->kind) {
@@ -32,6 +40,7 @@ bool node_apply(core_Node *mesh, const node_Input *input)
     case NODE_IN_LEADER: return apply_leader(mesh, input);
     case NODE_IN_TIME: return core_time(mesh, input->now);
     case NODE_IN_SNAPSHOT: return core_restore(mesh, input->now, input->bytes);
+    case NODE_IN_CALL: return apply_call(mesh, input);
     case NODE_IN_GENESIS:
     case NODE_IN_END: break;
     }
@@ -56,11 +65,11 @@ static void ignore_send(void *user, dol_String to, dol_String frame)
 {
     (void)user, (void)to, (void)frame;
 }
-static void ignore_propose(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void ignore_propose(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     (void)user, (void)proposal, (void)entry;
 }
-static void ignore_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+static void ignore_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     (void)user, (void)request, (void)end;
 }
@@ -74,8 +83,8 @@ typedef struct Birth {
 static void create_agent(dol_Context *ctx, void *data)
 {
     Birth *birth = data;
-    node_node_NodeOptions genesis;
-    dol_unpack(ctx, &node_node_NodeOptions_type, birth->input.bytes, &genesis);
+    node_options_NodeOptions genesis;
+    dol_unpack(ctx, &node_options_NodeOptions_type, birth->input.bytes, &genesis);
     birth->mesh = core_node_new(birth->core, &genesis, birth->input.now, NULL);
 }
 

@@ -8,13 +8,14 @@
 #include <stdio.h>
 
 typedef enum node_InputKind {
-    NODE_IN_GENESIS = 1, /* bytes: a node_node_NodeOptions */
+    NODE_IN_GENESIS = 1, /* bytes: a node_options_NodeOptions */
     NODE_IN_FRAME,       /* a frame */
     NODE_IN_ENTRY,       /* an entry of the log; `number` is its index */
     NODE_IN_LEADER,      /* names on separate lines: the leader (or an empty line), then the voters;
                             `number` is the term */
     NODE_IN_TIME,        /* nothing */
     NODE_IN_SNAPSHOT,    /* the books */
+    NODE_IN_CALL,        /* a packed local call; `number` is its channel */
     NODE_IN_END          /* `number` is a hash of the state */
 } node_InputKind;
 

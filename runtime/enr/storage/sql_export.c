@@ -120,10 +120,10 @@ static void add_requests(dol_Context *ctx, void *data)
 {
     const Entry *entry = data;
     sqlite3_stmt *add = entry->sql->add_request;
-    mesh_wire_Batch batch;
-    dol_unpack(ctx, &mesh_wire_Batch_type, entry->bytes, &batch);
-    for (uint32_t i = 0; i < batch.orders.len; i++) {
-        const mesh_wire_LedgerRequest *request = &batch.orders.data[i];
+    ledger_messages_Batch batch;
+    dol_unpack(ctx, &ledger_messages_Batch_type, entry->bytes, &batch);
+    for (uint32_t i = 0; i < batch.requests.len; i++) {
+        const ledger_messages_LedgerRequest *request = &batch.requests.data[i];
         sqlite3_bind_int64(add, 1, (sqlite3_int64)entry->index);
         sqlite3_bind_int64(add, 2, i);
         sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.at.ms);

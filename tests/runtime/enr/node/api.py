@@ -122,6 +122,7 @@ fails(404, "unknown_node", '"zzzz"', "POST", "/v1/revoke?node=zzzz")
 
 call("GET", "/")
 call("GET", "/v1/openapi.json")
+call("GET", "/v1/services")
 served = set(re.findall(r"^# TYPE (\w+) (\w+)$", call("GET", "/metrics")[1], re.M))
 listed = set(re.findall(r"^\| `(enr_\w+)` \| (\w+) ", open(f"{reference}/metrics.md").read(), re.M))
 listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")}

@@ -53,20 +53,20 @@ typedef struct Lie {
     node_Bytes genuine; /* a packed request of the victim */
 } Lie;
 
-static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
-                                      enr_accounts_Payment *payment,
-                                      uint8_t proof[CORE_PROOF_BYTES])
+static ledger_messages_LedgerRequest forged(dol_Context *ctx, uint64_t number,
+                                            enr_accounts_Payment *payment,
+                                            uint8_t proof[CORE_PROOF_BYTES])
 {
     enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
-    mesh_wire_LedgerRequest order = {.by = victim,
-                                     .number = number,
-                                     .authority = {.tag = enr_commands_Authority_Owner},
-                                     .command = {.tag = enr_commands_LedgerCommand_PayAll}};
+    ledger_messages_LedgerRequest order = {.by = victim,
+                                           .number = number,
+                                           .authority = {.tag = enr_commands_Authority_Owner},
+                                           .command = {.tag = enr_commands_LedgerCommand_PayAll}};
     order.authority.as.Owner = victim;
     order.command.as.PayAll._0 = victim;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
     node_sign_order(&members[THIEF].me, &network,
-                    dol_pack(ctx, &mesh_wire_LedgerRequest_type, &order), proof);
+                    dol_pack(ctx, &ledger_messages_LedgerRequest_type, &order), proof);
     order.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
     return order;
 }
@@ -74,57 +74,57 @@ static mesh_wire_LedgerRequest forged(dol_Context *ctx, uint64_t number,
 static void lie(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
-    mesh_wire_Batch batch;
-    mesh_wire_LedgerRequest orders[20], old;
+    ledger_messages_Batch batch;
+    ledger_messages_LedgerRequest orders[20], old;
     uint8_t proof[CORE_PROOF_BYTES];
     uint32_t count = 0;
     enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.name)}, {100}};
-    dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
-    assert_true(batch.orders.len < 10);
-    for (uint32_t i = 0; i < batch.orders.len; i++) {
-        const mesh_wire_LedgerRequest *order = &batch.orders.data[i];
+    dol_unpack(ctx, &ledger_messages_Batch_type, lie->entry, &batch);
+    assert_true(batch.requests.len < 10);
+    for (uint32_t i = 0; i < batch.requests.len; i++) {
+        const ledger_messages_LedgerRequest *order = &batch.requests.data[i];
         orders[count++] = *order;
         if (!lie->genuine.len && order->command.tag == enr_commands_LedgerCommand_PayAll) {
-            dol_String bytes = dol_pack(ctx, &mesh_wire_LedgerRequest_type, order);
+            dol_String bytes = dol_pack(ctx, &ledger_messages_LedgerRequest_type, order);
             node_bytes_append(&lie->genuine, bytes.data, bytes.len);
         }
     }
     orders[count++] = forged(ctx, batch.at.ms * 1000, &stolen, proof);
     if (lie->genuine.len) {
-        dol_unpack(ctx, &mesh_wire_LedgerRequest_type,
+        dol_unpack(ctx, &ledger_messages_LedgerRequest_type,
                    (dol_String){(char *)lie->genuine.data, lie->genuine.len}, &old);
         orders[count++] = old;
         old.number = batch.at.ms * 1000 + 1;
         orders[count++] = old;
     }
-    batch.orders = (dol_List_mesh_wire_LedgerRequest){orders, count, 0};
-    lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+    batch.requests = (dol_List_ledger_messages_LedgerRequest){orders, count, 0};
+    lie->entry = dol_pack(ctx, &ledger_messages_Batch_type, &batch);
 }
 
 static void abuse_leadership(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
-    mesh_wire_Batch batch;
-    mesh_wire_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
-                                     .authority = {.tag = enr_commands_Authority_Septal},
-                                     .command = {.tag = enr_commands_LedgerCommand_Isolate}};
+    ledger_messages_Batch batch;
+    ledger_messages_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
+                                           .authority = {.tag = enr_commands_Authority_Septal},
+                                           .command = {.tag = enr_commands_LedgerCommand_Isolate}};
     abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
-    dol_unpack(ctx, &mesh_wire_Batch_type, lie->entry, &batch);
+    dol_unpack(ctx, &ledger_messages_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* the leader attests the transfer itself */
         static uint8_t proof[CORE_PROOF_BYTES];
-        static mesh_wire_Attestation attestation = {.proof = {proof, CORE_PROOF_BYTES, 0}};
+        static ledger_messages_Attestation attestation = {.proof = {proof, CORE_PROOF_BYTES, 0}};
         attestation.by = abuse.by;
         abuse.authority.tag = enr_commands_Authority_Writer;
         abuse.command = (enr_commands_LedgerCommand){.tag = enr_commands_LedgerCommand_Accept};
         abuse.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = abuse.by, .from_region = {7}, .to = abuse.by, .amount = {500}};
-        abuse.evidence = (dol_List_mesh_wire_Attestation){&attestation, 1, 0};
+        abuse.evidence = (dol_List_ledger_messages_Attestation){&attestation, 1, 0};
     }
     if (habit == HURRY)
         batch.at.ms += MONTH;
     else
-        batch.orders = (dol_List_mesh_wire_LedgerRequest){&abuse, 1, 0};
-    lie->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+        batch.requests = (dol_List_ledger_messages_LedgerRequest){&abuse, 1, 0};
+    lie->entry = dol_pack(ctx, &ledger_messages_Batch_type, &batch);
 }
 
 ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, size_t size,

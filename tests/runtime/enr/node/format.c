@@ -1,9 +1,7 @@
-/* The types that nodes store and send are as tests/runtime/enr/node/format.txt lists them for
-   MESH_FORMAT. Values are packed by the position of fields and cases, so a version with other types
-   would read something else in the books.
+/* Compares the types that nodes store and send with format.txt. Values are packed by the position
+   of their fields and cases, so a build with other types would misread them.
 
-   tests/runtime/enr/node/format print >../tests/runtime/enr/node/format.txt writes the list for a
-   new MESH_FORMAT. */
+   `format print >format.txt` regenerates the list after a deliberate change. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -52,15 +50,14 @@ static void add_fields(node_Bytes *text, Types *types, const dol_Field *fields, 
     }
 }
 
-/* Lists all types of which frames, entries of the log and snapshots consist. */
-static node_Bytes list_types(void)
+/* Appends a section with the given types and every type that they contain. */
+static void list_types(node_Bytes *list, const char *title, int version, Types types)
 {
-    Types types = {
-        {&mesh_wire_Frame_type, &mesh_wire_Batch_type, &ledger_replica_LedgerReplica_type}, 3};
-    char first[40];
-    node_Bytes text = {0};
-    snprintf(first, sizeof first, "format %d\n", MESH_FORMAT);
-    add(&text, first, "");
+    char heading[80];
+    node_Bytes text = *list;
+    snprintf(heading, sizeof heading, "%s== %s, version %d\n", text.len ? "\n" : "", title,
+             version);
+    add(&text, heading, "");
     for (size_t i = 0; i < types.count; i++) {
         const dol_Type *type = types.all[i];
         note(&types, type->key);
@@ -76,6 +73,23 @@ static node_Bytes list_types(void)
         }
         add(&text, "\n", "");
     }
+    *list = text;
+}
+
+/* Each channel has its own section, so that a new subsystem only appends to the list. */
+static node_Bytes list_formats(void)
+{
+    node_Bytes text = {0};
+    list_types(&text, "frames, log entries and snapshots", MESH_FORMAT,
+               (Types){{&mesh_channel_Frame_type, &ledger_messages_Batch_type,
+                        &ledger_replica_LedgerReplica_type},
+                       3});
+    for (int i = 0; i < CORE_CHANNELS; i++) {
+        char title[60];
+        snprintf(title, sizeof title, "channel %d: %s", core_channels[i].id, core_channels[i].name);
+        list_types(&text, title, core_channels[i].version,
+                   (Types){{core_channels[i].message_type}, 1});
+    }
     return text;
 }
 
@@ -83,7 +97,7 @@ static void test_types_have_their_format(void **state)
 {
     char path[4096];
     const char *srcdir = getenv("srcdir");
-    node_Bytes text = list_types(), known;
+    node_Bytes text = list_formats(), known;
     (void)state;
     snprintf(path, sizeof path, "%s/tests/runtime/enr/node/format.txt", srcdir ? srcdir : ".");
     assert_true(node_read_file(path, MAX_BYTES, &known));
@@ -91,17 +105,18 @@ static void test_types_have_their_format(void **state)
     node_bytes_free(&text);
     node_bytes_free(&known);
     if (!same)
-        fail_msg("%s",
-                 "Types have changed that nodes store or send. Raise MESH_FORMAT in "
-                 "runtime/enr/core/core.h, unless no version with this number was released. Then "
-                 "write format.txt again: see tests/runtime/enr/node/format.c.");
+        fail_msg(
+            "%s",
+            "A stored or sent type has changed. Unless its version was never released, increment "
+            "the channel's VERSION, or MESH_FORMAT in runtime/enr/core/core.h. Then regenerate "
+            "format.txt: see tests/runtime/enr/node/format.c.");
 }
 
 int main(int argc, char **argv)
 {
     static const struct CMUnitTest tests[] = {cmocka_unit_test(test_types_have_their_format)};
     if (argc == 2 && !strcmp(argv[1], "print")) {
-        node_Bytes text = list_types();
+        node_Bytes text = list_formats();
         fwrite(text.data, 1, text.len, stdout);
         node_bytes_free(&text);
         return 0;

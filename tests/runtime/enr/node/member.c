@@ -112,14 +112,14 @@ static void on_frame(void *user, dol_String to, dol_String frame)
     (void)frame;
 }
 
-static void on_request(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void on_request(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     (void)user;
     (void)proposal;
     (void)entry;
 }
 
-static void on_ended(void *user, uint64_t request, mesh_wire_PaymentResult end)
+static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     node_on_payment_result(user, request, end);
 }
@@ -135,10 +135,10 @@ static void test_failed_payment(void **state)
     make_place(&place, 1000);
     enr_types_NodeRecord record = place.config.record;
     record.id.value = dol_str(place.us.name);
-    const node_node_NodeOptions genesis = {.record = record,
-                                           .known = {&record, 1, 0},
-                                           .balance = {5},
-                                           .gates = {true, place.config.gates}};
+    const node_options_NodeOptions genesis = {.record = record,
+                                              .known = {&record, 1, 0},
+                                              .balance = {5},
+                                              .gates = {true, place.config.gates}};
     node->me = place.us;
     node->settling = true; /* suppresses pending work */
     node->core = core_context_new(&effects, NULL);

@@ -301,14 +301,20 @@ static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, s
 
 enum { TTL_MS = 5000 /* of the critical class; the other classes get 2x and 3x */ };
 
+enum { PING = 100 /* stands for a mesh ping among the tags of economy messages */ };
+
 /* Writes a datagram with a message of this type, packed as the core packs it. */
 static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
 {
     static const core_Effects none;
     static const char name[] = "0123456789abcdef0123456789abcdef";
     core_Context *core = core_context_new(&none, NULL);
-    mesh_wire_Frame frame = {{dol_str(name)}, {dol_str(name)}, {.tag = tag}};
-    dol_String bytes = core_pack(core, &mesh_wire_Frame_type, &frame);
+    const mesh_messages_MeshMessage ping = {.tag = mesh_messages_MeshMessage_Ping};
+    const economy_messages_EconomyMessage economy = {.tag = tag};
+    dol_String bytes =
+        tag == PING
+            ? core_pack_frame(core, CORE_CHANNEL_mesh, dol_str(name), dol_str(name), &ping)
+            : core_pack_frame(core, CORE_CHANNEL_economy, dol_str(name), dol_str(name), &economy);
     assert_in_range(bytes.len, 1, NODE_FRAME_MAX_BYTES);
     memset(datagram, 0, NODE_FRAME_HEAD);
     memcpy(datagram + NODE_FRAME_HEAD, bytes.data, bytes.len);
@@ -316,8 +322,8 @@ static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
     return NODE_FRAME_HEAD + bytes.len;
 }
 
-static const uint32_t kinds[NODE_PRIORITIES] = {mesh_wire_Message_Ping, mesh_wire_Message_Delivered,
-                                                mesh_wire_Message_Machine};
+static const uint32_t kinds[NODE_PRIORITIES] = {PING, economy_messages_EconomyMessage_Delivered,
+                                                economy_messages_EconomyMessage_Report};
 
 static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 {

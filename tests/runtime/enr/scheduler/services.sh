@@ -1,9 +1,9 @@
 # RUN
 # WAITS
 # NEEDS: ip unbound python3
-# The DNS of a fleet, on two machines (network namespaces) with real resolvers: the first one is under
-# pressure, cannot help itself, asks the others, and gets a second server. When the first machine dies, the
-# other one answers.
+# Runs a real DNS resolver as a service on two machines (network namespaces). When the first replica
+# is overloaded, the scheduler starts a second one on the other machine, which keeps serving after
+# the first machine dies.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 id=s$$
@@ -62,8 +62,8 @@ service() { # machine: the server may use a fiftieth of a processor, so that lit
 name = "dns"
 command = ["unbound", "-d", "-c", "$scratch/unbound$1.conf"]
 port = 535$(($1 + 2))
-cpu = 20
-changed = ["sh", "-c", 'echo "\$@" >>$scratch/changed$1', "sh"]
+cpu_millicores = 20
+on_change = ["sh", "-c", 'echo "\$@" >>$scratch/changed$1', "sh"]
 END
 }
 
@@ -88,9 +88,9 @@ until_has "$scratch/home2/.enr/dns.addresses" '^10.78.0.1:5353$'
 verdict "the second machine knows where it is, and runs none" $?
 on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" flood 10.78.0.1:5353 20 &
 flood=$!
-until_has "$scratch/journal1" 'dns has much to do here'
+until_has "$scratch/journal1" 'service.overloaded'
 verdict "pressure is noticed" $?
-until_has "$scratch/journal1" 'Who has room for dns' && until_has "$scratch/journal1" 'takes dns'
+until_has "$scratch/journal1" 'service.searching' && until_has "$scratch/journal1" 'service.placed'
 verdict "the others are asked, and one can take it" $?
 until_has "$addresses" '^10.78.0.2:5354$' && grep -q '^10.78.0.1:5353$' "$addresses"
 verdict "both servers are listed" $?

@@ -37,11 +37,11 @@ static void test_full_disk(void **state)
         sim_run(world, 45 * SIM_SECOND);
         const sim_Counts before = *sim_counts(world), *after = sim_counts(world);
         sim_run(world, 145 * SIM_SECOND); /* 24 nodes buy about 480 times */
-        assert_in_range(after->ended[mesh_wire_PaymentResult_Paid] -
-                            before.ended[mesh_wire_PaymentResult_Paid],
+        assert_in_range(after->ended[economy_calls_PaymentResult_Paid] -
+                            before.ended[economy_calls_PaymentResult_Paid],
                         430, 530);
-        assert_int_equal(after->ended[mesh_wire_PaymentResult_Unavailable],
-                         before.ended[mesh_wire_PaymentResult_Unavailable]);
+        assert_int_equal(after->ended[economy_calls_PaymentResult_Unknown],
+                         before.ended[economy_calls_PaymentResult_Unknown]);
         sim_free(world);
     }
 }
@@ -119,7 +119,7 @@ static void test_backlog(void **state)
     core_Context *core = core_context_new(&(core_Effects){0}, NULL);
     enr_types_NodeRecord ada = {
         .id = {dol_str("ada")}, .uptime = 1, .reputation = 1, .health_passing = true};
-    const node_node_NodeOptions genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
+    const node_options_NodeOptions genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 0, NULL);
     const core_VoterStart start = {.group = 1,
                                    .id = 1,

@@ -103,11 +103,11 @@ static bool all_suspect(sim_World *world, const sim_Node *victim)
 {
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *node = sim_node(world, i);
-        mesh_wire_MemberState member_state;
+        mesh_messages_MemberState member_state;
         if (!sim_is_alive(node))
             continue;
         assert_true(core_member_state(node->mesh, dol_str(victim->name), &member_state));
-        if (member_state == mesh_wire_MemberState_Alive)
+        if (member_state == mesh_messages_MemberState_Alive)
             return false;
     }
     return true;
@@ -197,7 +197,7 @@ static void test_credits(void **state)
         sim_Config plan = plan_of_24;
         plan.seed = seed;
         sim_World *world = run_with_deaths(plan);
-        assert_true(sim_counts(world)->ended[mesh_wire_PaymentResult_Paid] > 300);
+        assert_true(sim_counts(world)->ended[economy_calls_PaymentResult_Paid] > 300);
         sim_free(world);
     }
 }
@@ -240,10 +240,10 @@ static void test_pause(void **state)
     uint32_t sleeper = 5;
     sim_inject_fault(world, KIND(PauseNode), &sleeper, 1, 0, 0, 40 * SIM_SECOND);
     sim_run(world, 39 * SIM_SECOND);
-    mesh_wire_MemberState member_state;
+    mesh_messages_MemberState member_state;
     assert_true(core_member_state(sim_node(world, 1)->mesh, dol_str(sim_node(world, sleeper)->name),
                                   &member_state));
-    assert_int_equal(member_state, mesh_wire_MemberState_Suspect);
+    assert_int_equal(member_state, mesh_messages_MemberState_Suspect);
     sim_run(world, 60 * SIM_SECOND);
     for (uint32_t i = 0; i < sim_count(world); i++) {
         node_status_NodeStatus node_status;
@@ -309,14 +309,13 @@ static void test_pairs_survive_drift(void **state)
 /* ---- lies ---- */
 
 /* Gives a frame to a node, as if it came from another one. The time is that of the node's clock. */
-static void forge(sim_World *world, uint32_t from, const sim_Node *to, mesh_wire_Message message)
+static void forge(sim_World *world, uint32_t from, const sim_Node *to, core_ChannelId channel,
+                  const void *message)
 {
     static const core_Effects none;
     core_Context *core = core_context_new(&none, NULL);
-    mesh_wire_Frame frame = {.from = {dol_str(sim_node(world, from)->name)},
-                             .to = {dol_str(to->name)},
-                             .message = message};
-    dol_String bytes = core_pack(core, &mesh_wire_Frame_type, &frame);
+    dol_String bytes = core_pack_frame(core, channel, dol_str(sim_node(world, from)->name),
+                                       dol_str(to->name), message);
     assert_true(bytes.len > 0);
     int64_t ms = (int64_t)(sim_now(world) / SIM_MS);
     uint64_t clock = SIM_EPOCH + (uint64_t)(ms + to->skew + ms * to->drift / 1000000);
@@ -327,14 +326,14 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, mesh_wire
 /* Gives an order for 5 units at 10 credits to the market of a node's region. */
 static void offer(sim_World *world, const sim_Node *node, bool buys)
 {
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Trade};
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
     message.as.Trade.offer = (enr_accounts_MarketOrder){.id = {node->index},
                                                         .node = {dol_str(node->name)},
                                                         .buys = buys,
                                                         .price = {10},
                                                         .quantity = 5,
                                                         .ttl = {60000}};
-    forge(world, node->index, node, message);
+    sim_call(world, sim_node(world, node->index), CORE_CHANNEL_economy, &message);
     sim_run(world, sim_now(world) + SIM_SECOND);
 }
 
@@ -376,20 +375,20 @@ static void test_order_survives(void **state)
 /* Tells everybody that a node leads region 1 in a far later term than its nexus. */
 static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarnation)
 {
-    mesh_wire_MemberUpdate claim = {.record = {.id = {dol_str(named->name)},
-                                               .role = enr_types_NodeRole_Nexus,
-                                               .region = {1},
-                                               .uptime = 1,
-                                               .bandwidth = 100000000,
-                                               .reputation = 1,
-                                               .health_passing = true},
-                                    .incarnation = incarnation,
-                                    .term = 1000};
-    mesh_wire_Message gossip = {.tag = mesh_wire_Message_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&claim, 1, 0};
+    mesh_messages_MemberUpdate claim = {.record = {.id = {dol_str(named->name)},
+                                                   .role = enr_types_NodeRole_Nexus,
+                                                   .region = {1},
+                                                   .uptime = 1,
+                                                   .bandwidth = 100000000,
+                                                   .reputation = 1,
+                                                   .health_passing = true},
+                                        .incarnation = incarnation,
+                                        .term = 1000};
+    mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
         if (sim_is_alive(sim_node(world, i)))
-            forge(world, 0, sim_node(world, i), gossip);
+            forge(world, 0, sim_node(world, i), CORE_CHANNEL_mesh, &gossip);
 }
 
 static sim_Node *follower_in(sim_World *world, uint32_t region)
@@ -408,17 +407,17 @@ static void test_false_loss(void **state)
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1);
-    const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->leadership.voters;
+    const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->mesh.leadership.voters;
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
-    mesh_wire_MemberUpdate rumour = {.record = core_state(voter->mesh)->record,
-                                     .state = mesh_wire_MemberState_Dead};
+    mesh_messages_MemberUpdate rumour = {.record = core_state(voter->mesh)->mesh.record,
+                                         .state = mesh_messages_MemberState_Dead};
     rumour.record.id.value = dol_str(voter->name);
-    mesh_wire_Message gossip = {.tag = mesh_wire_Message_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&rumour, 1, 0};
+    mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&rumour, 1, 0};
     while (sim_now(world) < 45 * SIM_SECOND) {
-        rumour.incarnation = core_state(voter->mesh)->members.me.incarnation;
-        forge(world, 0, nexus, gossip);
+        rumour.incarnation = core_state(voter->mesh)->mesh.members.me.incarnation;
+        forge(world, 0, nexus, CORE_CHANNEL_mesh, &gossip);
         sim_run(world, sim_now(world) + 2 * SIM_MS);
         bool votes = false;
         for (uint32_t i = 0; i < voters->len; i++)
@@ -461,7 +460,7 @@ static void test_insistence(void **state)
         if (!sim_is_alive(sim_node(world, i)))
             continue;
         const dol_Map_enr_types_RegionId_enr_types_NodeId *believed =
-            &core_state(sim_node(world, i)->mesh)->members.leaders;
+            &core_state(sim_node(world, i)->mesh)->mesh.members.leaders;
         assert_int_equal(believed->len, 3);
         assert_ptr_equal(sim_find(world, believed->entries[1].value.value), nexus);
     }
@@ -476,8 +475,8 @@ static void test_forged_transfer(void **state)
     enum { UNUSED = 50 }; /* a number that no voucher has */
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Deliver};
-    message.as.Deliver.transfer =
+    ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Transfer};
+    message.as.Transfer.transfer =
         (enr_accounts_RegionTransfer){.id = {UNUSED},
                                       .from = {dol_str(follower_in(world, 1)->name)},
                                       .from_region = {1},
@@ -486,7 +485,7 @@ static void test_forged_transfer(void **state)
                                       .amount = {500},
                                       .number = UNUSED};
     for (int i = 0; i < 5; i++) {
-        forge(world, nexus_of(world, 1)->index, nexus_of(world, 2), message);
+        forge(world, nexus_of(world, 1)->index, nexus_of(world, 2), CORE_CHANNEL_ledger, &message);
         sim_run(world, sim_now(world) + 2 * SIM_SECOND);
         assert_int_equal(sim_circulating(world), sim_supply(world));
     }
@@ -508,9 +507,9 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
                                            .migrated = {.terms = {.region = {99}},
                                                         .accounts = {&wallet, 1, 0},
                                                         .initial_voters = {&consensus_mode, 1, 0}}};
-    mesh_wire_Message message = {.tag = mesh_wire_Message_Handoff};
+    ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Handoff};
     message.as.Handoff.handoffs = (dol_List_enr_commands_AccountHandoff){&handoff, 1, 0};
-    forge(world, from->index, leaf, message);
+    forge(world, from->index, leaf, CORE_CHANNEL_ledger, &message);
 }
 
 /* A nexus and a friend invent a region. That is one voter too few; with three of five, nobody could
@@ -525,7 +524,7 @@ static void test_forged_region(void **state)
         const sim_Node *node = sim_node(world, i);
         if (node->region != 1 || node == nexus)
             continue;
-        if (!core_state(node->mesh)->replica.some)
+        if (!core_state(node->mesh)->ledger.replica.some)
             leaf = node;
         else
             friends[friends[0] != NULL] = node;
@@ -534,9 +533,9 @@ static void test_forged_region(void **state)
     forge_region(world, nexus, leaf);
     forge_region(world, nexus, leaf);
     forge_region(world, friends[0], leaf);
-    assert_false(core_state(leaf->mesh)->replica.some);
+    assert_false(core_state(leaf->mesh)->ledger.replica.some);
     forge_region(world, friends[1], leaf);
-    assert_true(core_state(leaf->mesh)->replica.some);
+    assert_true(core_state(leaf->mesh)->ledger.replica.some);
     sim_free(world);
 }
 

@@ -71,7 +71,7 @@ static void run_and_audit(sim_World *world, sim_Time time)
 static uint64_t applied(const sim_Node *node)
 {
     const node_node_Node *state = core_state(node->mesh);
-    return state->replica.some ? state->replica.value.applied : 0;
+    return state->ledger.replica.some ? state->ledger.replica.value.applied : 0;
 }
 
 /* Heals the network, and returns how long it takes until all books have what was written before. */
@@ -87,8 +87,8 @@ static sim_Time heal(sim_World *world, uint32_t fault)
     sim_heal(world, fault);
     for (uint32_t i = 0; i < NODES; i++) {
         const sim_Node *node = sim_node(world, i);
-        while (core_state(node->mesh)->replica.some && applied(node) < written[node->region] &&
-               sim_now(world) < begin + 60 * SIM_SECOND)
+        while (core_state(node->mesh)->ledger.replica.some &&
+               applied(node) < written[node->region] && sim_now(world) < begin + 60 * SIM_SECOND)
             sim_run(world, sim_now(world) + 100 * SIM_MS);
     }
     return sim_now(world) - begin;
@@ -239,12 +239,12 @@ static void test_all_alone(void **state)
         run_and_audit(world, 15 * SIM_SECOND);
         const sim_Node *nexus = sim_leader(world, 1);
         assert_non_null(nexus);
-        assert_true(core_state(nexus->mesh)->leadership.voters.len >= 3);
+        assert_true(core_state(nexus->mesh)->mesh.leadership.voters.len >= 3);
         for (uint32_t i = 0; i < NODES; i++) {
             const sim_Node *node = sim_node(world, i);
-            mesh_wire_MemberState member_state;
+            mesh_messages_MemberState member_state;
             assert_true(core_member_state(nexus->mesh, dol_str(node->name), &member_state));
-            assert_true(node->side || member_state == mesh_wire_MemberState_Alive);
+            assert_true(node->side || member_state == mesh_messages_MemberState_Alive);
         }
         sim_free(world);
     }
@@ -262,7 +262,7 @@ static uint32_t nexus_of(sim_World *world, uint32_t region)
 static uint32_t follower(sim_World *world, uint32_t skipped)
 {
     const sim_Node *nexus = sim_node(world, nexus_of(world, 1));
-    const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->leadership.voters;
+    const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->mesh.leadership.voters;
     for (uint32_t i = 0; i < voters->len; i++) {
         const sim_Node *voter = sim_find(world, voters->data[i].value);
         if (voter != nexus && sim_is_alive(voter) && !skipped--)

@@ -36,10 +36,10 @@ static void ignore(void *user, dol_String to, dol_String frame)
 static dol_String entry_with_orders(core_Context *core, uint64_t index)
 {
     enum { ORDERS = 200 };
-    static mesh_wire_LedgerRequest orders[ORDERS];
+    static ledger_messages_LedgerRequest orders[ORDERS];
     const enr_types_NodeId ada = {dol_str("ada")};
     for (uint64_t i = 0; i < ORDERS; i++) {
-        orders[i] = (mesh_wire_LedgerRequest){
+        orders[i] = (ledger_messages_LedgerRequest){
             .by = ada,
             .number = index * ORDERS + i,
             .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = ada},
@@ -47,8 +47,8 @@ static dol_String entry_with_orders(core_Context *core, uint64_t index)
         orders[i].command.as.Deposit._0 = ada;
         orders[i].command.as.Deposit._1.amount = 1;
     }
-    const mesh_wire_Batch batch = {.at = {1000}, .orders = {orders, ORDERS, 0}};
-    return core_pack(core, &mesh_wire_Batch_type, &batch);
+    const ledger_messages_Batch batch = {.at = {1000}, .requests = {orders, ORDERS, 0}};
+    return core_pack(core, &ledger_messages_Batch_type, &batch);
 }
 
 /* If a nexus fails while it answers, its books contain the entry all the same. So they agree with
@@ -64,19 +64,19 @@ static void test_failed_answers(void **state)
                                 .uptime = 1,
                                 .reputation = 1,
                                 .health_passing = true};
-    const node_node_NodeOptions genesis = {
+    const node_options_NodeOptions genesis = {
         .record = ada, .known = {&ada, 1, 0}, .balance = {1000000}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
     assert_true(core_leader(node, 1000, ada.id.value, 1, &ada.id.value, 1));
     uint32_t applied = 0, tries = 0;
     for (bool good = false; !good; tries++) {
-        uint64_t index = core_state(node)->replica.value.applied + 1;
+        uint64_t index = core_state(node)->ledger.replica.value.applied + 1;
         dol_String entry = entry_with_orders(core, index);
         blocks = tries;
         good = core_committed(node, 1000, index, entry);
         blocks = SIZE_MAX;
-        applied += !good && core_state(node)->replica.value.applied == index;
+        applied += !good && core_state(node)->ledger.replica.value.applied == index;
     }
     assert_in_range(applied, 1, tries - 2); /* sometimes there is too little memory for the books */
     core_node_free(node);
@@ -100,25 +100,27 @@ static void test_refused_transfer(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}}};
-    const node_node_NodeOptions genesis = {
+    const node_options_NodeOptions genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     unsigned sent = 0;
     core_Node *node = core_node_new(core, &genesis, 1000, &sent);
     assert_non_null(node);
     assert_true(core_leader(node, 1000, ada.value, 1, &ada.value, 1));
-    mesh_wire_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
-    mesh_wire_Frame gossip = {.from = bo, .to = ada, .message = {.tag = mesh_wire_Message_Gossip}};
-    gossip.message.as.Gossip.updates = (dol_List_mesh_wire_MemberUpdate){&leads, 1, 0};
-    assert_true(core_frame(node, 1000, core_pack(core, &mesh_wire_Frame_type, &gossip)));
+    mesh_messages_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
+    mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&leads, 1, 0};
+    assert_true(core_frame(node, 1000,
+                           core_pack_frame(core, CORE_CHANNEL_mesh, bo.value, ada.value, &gossip)));
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
-        mesh_wire_LedgerRequest order = {.by = ada,
-                                         .authority = {.tag = enr_commands_Authority_Writer},
-                                         .command = {.tag = enr_commands_LedgerCommand_Accept}};
+        ledger_messages_LedgerRequest order = {
+            .by = ada,
+            .authority = {.tag = enr_commands_Authority_Writer},
+            .command = {.tag = enr_commands_LedgerCommand_Accept}};
         order.command.as.Accept = (enr_accounts_RegionTransfer){
             .from = bo, .from_region = {1}, .to = ada, .amount = {backed ? 1000 : 1001}};
-        const mesh_wire_Batch batch = {.at = {1000}, .orders = {&order, 1, 0}};
-        dol_String entry = core_pack(core, &mesh_wire_Batch_type, &batch);
+        const ledger_messages_Batch batch = {.at = {1000}, .requests = {&order, 1, 0}};
+        dol_String entry = core_pack(core, &ledger_messages_Batch_type, &batch);
         sent = 0;
         assert_true(core_committed(node, 1000, index, entry));
         assert_int_equal(sent, backed);
@@ -148,22 +150,24 @@ static void test_invented_claim(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = bo, .uptime = 1, .reputation = 1, .health_passing = true}};
-    const node_node_NodeOptions genesis = {
+    const node_options_NodeOptions genesis = {
         .record = records[1], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
     assert_true(core_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2));
     static uint8_t proof[CORE_PROOF_BYTES];
-    mesh_wire_ReportRef source = {ada, {900}};
-    mesh_wire_Frame frame = {ada, bo, {.tag = mesh_wire_Message_Claimed}};
-    frame.message.as.Claimed =
-        (mesh_wire_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
+    economy_messages_ReportRef source = {ada, {900}};
+    economy_messages_EconomyMessage message = {.tag = economy_messages_EconomyMessage_Aggregate};
+    message.as.Aggregate =
+        (economy_messages_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
     for (int i = 0; i < 3; i++) {
         if (i)
-            frame.message.as.Claimed.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
+            message.as.Aggregate.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
         proof[0] = i < 2 ? 'b' : 'a';
-        assert_true(core_frame(node, 1000, core_pack(core, &mesh_wire_Frame_type, &frame)));
-        assert_int_equal(core_state(node)->gradients.claimed.len, i == 2);
+        assert_true(
+            core_frame(node, 1000,
+                       core_pack_frame(core, CORE_CHANNEL_economy, ada.value, bo.value, &message)));
+        assert_int_equal(core_state(node)->economy.gradients.claimed.len, i == 2);
     }
     core_node_free(node);
     core_context_free(core);
@@ -185,11 +189,12 @@ static void note_receiver(void *user, dol_String to, dol_String frame)
     ((Single *)user)->receiver = to.data[0];
 }
 
-static void note_entry(void *user, const mesh_wire_ConsensusRequest *proposal, dol_String entry)
+static void note_entry(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     Single *bo = user;
-    bo->entries += entry.len > 0;
-    bo->orders += entry.len ? proposal->as.Write.orders.len : 0;
+    bo->entries += proposal->tag == mesh_messages_GroupRequest_Append;
+    /* An entry starts with its time, 1000 to 1010 ms in two bytes, and the number of requests. */
+    bo->orders += entry.len ? (unsigned)entry.data[2] : 0;
 }
 
 /* Starts the node at the time 1000. */
@@ -198,7 +203,7 @@ static int begin_single(void **state)
     enr_types_NodeRecord records[2] = {
         {.id = {dol_str("bo")}, .uptime = 1, .reputation = 1, .health_passing = true},
         {.id = {dol_str("cy")}, .uptime = 1, .reputation = 1, .health_passing = true}};
-    const node_node_NodeOptions genesis = {
+    const node_options_NodeOptions genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     Single *bo = *state = test_calloc(1, sizeof *bo);
     bo->core =
@@ -216,29 +221,31 @@ static int end_single(void **state)
     return 0;
 }
 
-static void tell(Single *bo, uint64_t now, const char *from, mesh_wire_Message message)
+static void tell(Single *bo, uint64_t now, const char *from, mesh_messages_MeshMessage message)
 {
-    mesh_wire_Frame frame = {{dol_str(from)}, {dol_str("bo")}, message};
-    assert_true(core_frame(bo->node, now, core_pack(bo->core, &mesh_wire_Frame_type, &frame)));
+    assert_true(core_frame(
+        bo->node, now,
+        core_pack_frame(bo->core, CORE_CHANNEL_mesh, dol_str(from), dol_str("bo"), &message)));
 }
 
 static void tell_update(Single *bo, uint64_t now, const char *name,
-                        mesh_wire_MemberState member_state)
+                        mesh_messages_MemberState member_state)
 {
-    mesh_wire_MemberUpdate update = {
+    mesh_messages_MemberUpdate update = {
         .record = {.id = {dol_str(name)}}, .state = member_state, .incarnation = 1};
     tell(bo, now, name,
-         (mesh_wire_Message){mesh_wire_Message_Gossip, .as.Gossip = {{&update, 1, 0}}});
+         (mesh_messages_MeshMessage){mesh_messages_MeshMessage_Gossip,
+                                     .as.Gossip = {{&update, 1, 0}}});
 }
 
 /* A probe is repeated for its own target, although the positions of the members have changed. */
 static void test_join_during_probe(void **state)
 {
     Single *bo = *state;
-    uint64_t now = core_state(bo->node)->members.rounds.next.value;
+    uint64_t now = core_state(bo->node)->mesh.members.rounds.next.value;
     assert_true(core_time(bo->node, now));
     assert_int_equal(bo->receiver, 'c');
-    tell_update(bo, now, "ada", mesh_wire_MemberState_Alive);
+    tell_update(bo, now, "ada", mesh_messages_MemberState_Alive);
     assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS - 1));
     bo->receiver = 0;
     assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS));
@@ -251,7 +258,7 @@ static void test_lost_voter_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
-    tell_update(bo, 1000, "cy", mesh_wire_MemberState_Dead);
+    tell_update(bo, 1000, "cy", mesh_messages_MemberState_Dead);
     assert_int_equal(bo->receiver, 0);
     assert_true(core_leader(bo->node, 1000, voters[0], 2, voters, 2));
     assert_int_equal(bo->receiver, 'c');
@@ -263,7 +270,7 @@ static void test_nexus_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
-    tell_update(bo, 1000, "ada", mesh_wire_MemberState_Suspect);
+    tell_update(bo, 1000, "ada", mesh_messages_MemberState_Suspect);
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -273,7 +280,8 @@ static void test_enquiry_is_answered(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
-    tell(bo, 1000, "ada", (mesh_wire_Message){.tag = mesh_wire_Message_AskVoters});
+    tell(bo, 1000, "ada",
+         (mesh_messages_MeshMessage){.tag = mesh_messages_MeshMessage_QueryVoters});
     assert_int_equal(bo->receiver, 'a');
 }
 
@@ -283,8 +291,9 @@ static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
     tell(bo, 1000, "cy",
-         (mesh_wire_Message){.tag = mesh_wire_Message_NotNexus,
-                             .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
+         (mesh_messages_MeshMessage){
+             .tag = mesh_messages_MeshMessage_NotNexus,
+             .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
 }
 
 /* A voter that hears nothing from its group also asks a nexus that was elected without it. */
@@ -301,7 +310,7 @@ static void test_no_leadership_by_hearsay(void **state)
 {
     Single *bo = *state;
     hear_of_nexus(bo, "bo", 1);
-    assert_false(core_state(bo->node)->leadership.nexus.some);
+    assert_false(core_state(bo->node)->mesh.leadership.nexus.some);
 }
 
 /* An order after a pause is written at once. Those that follow it closely share an entry. */
@@ -310,14 +319,16 @@ static void test_shared_entry(void **state)
     Single *bo = *state;
     const enr_types_NodeId me = {dol_str("bo")}, cy = {dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, me.value, 1, &me.value, 1));
-    mesh_wire_Message ask = {.tag = mesh_wire_Message_Ask};
+    ledger_messages_LedgerMessage ask = {.tag = ledger_messages_LedgerMessage_Request};
     for (uint64_t i = 0; i < 4; i++) {
-        ask.as.Ask.order = (mesh_wire_LedgerRequest){
+        ask.as.Request.request = (ledger_messages_LedgerRequest){
             .by = cy,
             .number = i + 1,
             .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = cy},
             .command = {.tag = enr_commands_LedgerCommand_Release}};
-        tell(bo, 1000 + 3 * i, "cy", ask);
+        assert_true(
+            core_frame(bo->node, 1000 + 3 * i,
+                       core_pack_frame(bo->core, CORE_CHANNEL_ledger, cy.value, me.value, &ask)));
         assert_int_equal(bo->orders, 1);
     }
     assert_true(core_time(bo->node, 1000 + ledger_batcher_BATCH_DELAY_MS));
@@ -325,12 +336,30 @@ static void test_shared_entry(void **state)
     assert_int_equal(bo->orders, 4);
 }
 
+/* A frame from a newer node may use a channel, or a channel version, that this build lacks. */
+static void test_unknown_channel(void **state)
+{
+    Single *bo = *state;
+    uint64_t before = core_hash(bo->node);
+    mesh_channel_Frame frame = {
+        .from = {dol_str("cy")}, .to = {dol_str("bo")}, .channel = 200, .version = 1};
+    assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
+    frame.channel = CORE_CHANNEL_mesh;
+    frame.version = mesh_messages_VERSION + 1;
+    assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
+    assert_int_equal(core_unknown_frames(bo->node), 2);
+    frame.version = mesh_messages_VERSION; /* an empty payload is malformed on a known channel */
+    assert_false(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
+    assert_int_equal(core_unknown_frames(bo->node), 2);
+    assert_int_equal(core_hash(bo->node), before);
+}
+
 /* ---- the cache of entries ---- */
 
 typedef struct Reading {
     core_Entries *entries;
     dol_String bytes;
-    const mesh_wire_Batch *batch;
+    const ledger_messages_Batch *batch;
 } Reading;
 
 static void read_entry(dol_Context *ctx, void *data)
@@ -347,15 +376,16 @@ static void test_entry_cache(void **state)
     dol_Context *ctx = dol_context_new(NULL);
     Reading r = {.entries = core_entries_new(NULL)};
     for (uint64_t i = 0; i < 100; i++) {
-        mesh_wire_LedgerRequest order = {.by = {dol_str("cy")},
-                                         .number = i % 40,
-                                         .authority = {.tag = enr_commands_Authority_Writer},
-                                         .command = {.tag = enr_commands_LedgerCommand_Release}};
-        mesh_wire_Batch batch = {{1000}, {&order, 1, 0}};
-        r.bytes = core_pack(bo->core, &mesh_wire_Batch_type, &batch);
+        ledger_messages_LedgerRequest order = {
+            .by = {dol_str("cy")},
+            .number = i % 40,
+            .authority = {.tag = enr_commands_Authority_Writer},
+            .command = {.tag = enr_commands_LedgerCommand_Release}};
+        ledger_messages_Batch batch = {{1000}, {&order, 1, 0}};
+        r.bytes = core_pack(bo->core, &ledger_messages_Batch_type, &batch);
         assert_true(dol_call(ctx, NULL, read_entry, &r));
-        const mesh_wire_Batch *first = r.batch;
-        assert_true(dol_equal(&mesh_wire_Batch_type, first, &batch));
+        const ledger_messages_Batch *first = r.batch;
+        assert_true(dol_equal(&ledger_messages_Batch_type, first, &batch));
         assert_true(dol_call(ctx, NULL, read_entry, &r));
         assert_ptr_equal(r.batch, first); /* it was not unpacked again */
         r.bytes.len--;
@@ -376,7 +406,7 @@ int main(void)
         SINGLE_TEST(test_shared_entry),        SINGLE_TEST(test_lost_voter_is_probed),
         SINGLE_TEST(test_nexus_is_probed),     SINGLE_TEST(test_enquiry_is_answered),
         SINGLE_TEST(test_new_nexus_is_asked),  SINGLE_TEST(test_no_leadership_by_hearsay),
-        SINGLE_TEST(test_entry_cache),
+        SINGLE_TEST(test_entry_cache),         SINGLE_TEST(test_unknown_channel),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

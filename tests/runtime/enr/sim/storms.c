@@ -84,7 +84,7 @@ static const char *damage(sim_World *world)
         uint64_t amount;
         if (!nexus || !sim_can_write(world, node))
             return "a region has no nexus";
-        if (core_state(nexus->mesh)->leadership.voters.len < 3)
+        if (core_state(nexus->mesh)->mesh.leadership.voters.len < 3)
             return "a region has fewer than three voters";
         if (sim_owned(world, node, &amount) && !sim_explains(world, node, amount))
             return "a balance does not follow from the purchases";

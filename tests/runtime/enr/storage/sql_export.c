@@ -46,14 +46,14 @@ static void make_entry(dol_Context *ctx, void *data)
     File *file = data;
     for (uint64_t i = 0; i < PAYMENTS; i++)
         payments[i] = (enr_accounts_Payment){{dol_str("0123456789abcdef")}, {1000 + i}};
-    mesh_wire_LedgerRequest order = {.by = {dol_str("payer")},
-                                     .number = 1,
-                                     .authority = {.tag = enr_commands_Authority_Writer},
-                                     .command = {.tag = enr_commands_LedgerCommand_PayAll}};
+    ledger_messages_LedgerRequest order = {.by = {dol_str("payer")},
+                                           .number = 1,
+                                           .authority = {.tag = enr_commands_Authority_Writer},
+                                           .command = {.tag = enr_commands_LedgerCommand_PayAll}};
     order.command.as.PayAll._0 = order.by;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payments, PAYMENTS, 0};
-    mesh_wire_Batch batch = {.at = {1}, .orders = {&order, 1, 0}};
-    file->entry = dol_pack(ctx, &mesh_wire_Batch_type, &batch);
+    ledger_messages_Batch batch = {.at = {1}, .requests = {&order, 1, 0}};
+    file->entry = dol_pack(ctx, &ledger_messages_Batch_type, &batch);
 }
 
 /* Writes new entries, and waits until they are in the file. */

@@ -1,0 +1,114 @@
+/* Implements the `extern effect` functions of the specifications with the driver's core_Effects.
+   libdol calls these functions only after the call that caused them has succeeded. */
+#include "enr/core/inner.h"
+
+#include <stdlib.h>
+
+dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,
+                           dol_String to, const void *message)
+{
+    dol_String payload = dol_pack(ctx, channel->message_type, message);
+    const mesh_channel_Frame frame = {
+        .from = {from},
+        .to = {to},
+        .channel = (uint8_t)channel->id,
+        .version = channel->version,
+        .priority = channel->priority(ctx, message),
+        .payload = {(uint8_t *)(uintptr_t)payload.data, (uint32_t)payload.len, 0}};
+    return dol_pack(ctx, &mesh_channel_Frame_type, &frame);
+}
+
+/* `message` is the caller's shallow copy, which this function may modify. */
+static void send_message(core_Context *core, dol_Context *ctx, core_ChannelId id,
+                         enr_types_NodeId to, void *message)
+{
+    const core_Node *node = core->current;
+    uint8_t proof[CORE_PROOF_BYTES];
+    if (core->effects.tamper)
+        core->effects.tamper(node->user, id, message);
+    core_sign_message(ctx, node, id, message, proof);
+    core->effects.send(node->user, to.value,
+                       core_make_frame(ctx, core_channel(id), node->name, to.value, message));
+}
+
+#define SEND(name, Message)                                                                      \
+    static void name##_send(void *core, dol_Context *ctx, enr_types_NodeId to, const Message *m) \
+    {                                                                                            \
+        Message copy = *m;                                                                       \
+        send_message(core, ctx, CORE_CHANNEL_##name, to, &copy);                                 \
+    }
+
+SEND(mesh, mesh_messages_MeshMessage)
+SEND(ledger, ledger_messages_LedgerMessage)
+SEND(economy, economy_messages_EconomyMessage)
+
+#define SUBSYSTEM(name, channel)                                                                   \
+    SEND(name, name##_subsystem_Message)                                                           \
+    static void name##_notify(void *user, dol_Context *ctx, const name##_subsystem_Action *action) \
+    {                                                                                              \
+        const core_Context *core = user;                                                           \
+        (void)ctx;                                                                                 \
+        if (core->effects.notify)                                                                  \
+            core->effects.notify(core->current->user, CORE_CHANNEL_##name, action);                \
+    }
+#include "enr/core/subsystems.def"
+#undef SUBSYSTEM
+
+static void on_payment_result(void *user, dol_Context *ctx, uint64_t request,
+                              const economy_calls_PaymentResult *result)
+{
+    const core_Context *core = user;
+    (void)ctx;
+    core->effects.ended(core->current->user, request, *result);
+}
+
+static void on_group_request(void *user, dol_Context *ctx,
+                             const mesh_messages_GroupRequest *request)
+{
+    const core_Context *core = user;
+    (void)ctx;
+    core->effects.propose(core->current->user, request, (dol_String){NULL, 0});
+}
+
+static void on_propose(void *user, dol_Context *ctx, const ledger_messages_Batch *batch)
+{
+    static const mesh_messages_GroupRequest append = {.tag = mesh_messages_GroupRequest_Append};
+    const core_Context *core = user;
+    core->effects.propose(core->current->user, &append,
+                          dol_pack(ctx, &ledger_messages_Batch_type, batch));
+}
+
+/* Effects must not call the core, so the event is queued until the current call has returned. */
+static void on_publish(void *user, dol_Context *ctx, const mesh_membership_MemberEvent *event)
+{
+    core_Context *core = user;
+    dol_String bytes = dol_pack(ctx, &mesh_membership_MemberEvent_type, event);
+    core_Event *queued = malloc(sizeof *queued + bytes.len);
+    if (!queued) {
+        dol_trap(ctx, DOL_TRAP_MEMORY, "");
+        return;
+    }
+    queued->next = NULL;
+    queued->len = bytes.len;
+    memcpy(queued->bytes, bytes.data, bytes.len);
+    *core->events_end = queued;
+    core->events_end = &queued->next;
+}
+
+void core_bind_effects(core_Context *core)
+{
+    node_node_host *host = &core->host;
+    host->user = core;
+    host->mesh_messages_send = mesh_send;
+    host->ledger_messages_send = ledger_send;
+    host->economy_messages_send = economy_send;
+    host->economy_calls_notify = on_payment_result;
+    host->request_group = on_group_request;
+    host->propose = on_propose;
+    host->publish = on_publish;
+#define SUBSYSTEM(name, channel)               \
+    host->name##_subsystem_send = name##_send; \
+    host->name##_subsystem_notify = name##_notify;
+#include "enr/core/subsystems.def"
+#undef SUBSYSTEM
+}

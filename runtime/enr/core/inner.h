@@ -1,0 +1,61 @@
+/* Declarations that the files of the core share. */
+#ifndef ENR_CORE_INNER_H
+#define ENR_CORE_INNER_H
+
+#include "enr/core/core.h"
+#include "enr/core/entry_cache.h"
+
+/* A membership event that waits for delivery to the subsystems, in packed form. */
+typedef struct core_Event {
+    struct core_Event *next;
+    size_t len;
+    char bytes[];
+} core_Event;
+
+struct core_Context {
+    dol_Context *ctx;
+    core_Entries *entries;
+    core_Effects effects;
+    node_node_host host;
+    core_Node *current; /* the node whose call is running, or NULL */
+    core_Event *events, **events_end;
+};
+
+struct core_Node {
+    core_Context *core;
+    dol_System *system;
+    void *user;
+    dol_String name;
+    /* In ms, or UINT64_MAX if no timer is set. The three layers share one deadline. */
+    uint64_t deadline, subsystem_deadlines[CORE_SUBSYSTEMS];
+    uint64_t backoff_ms; /* the delay after the latest failed timer, or 0 */
+    uint64_t resume;     /* when that delay ends */
+    uint64_t unknown_frames;
+};
+
+/* ---- effects.c ---- */
+
+/* Fills in core->host, through which the DOL code performs its effects. */
+void core_bind_effects(core_Context *core);
+/* Packs a message into a frame. Must run inside a call of `ctx`, which owns the result. */
+dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,
+                           dol_String to, const void *message);
+
+/* ---- signatures.c: all functions must run inside a call of `ctx` ---- */
+
+/* If messages of this kind are signed, stores the signature in `proof` and points the message to
+   it. */
+void core_sign_message(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
+                       void *message, uint8_t proof[CORE_PROOF_BYTES]);
+/* Whether every signature in a message is valid. Ledger requests are checked after they commit,
+   with core_is_request_signed. */
+bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
+                            dol_String from, const void *message);
+/* System commands need no signature. */
+bool core_is_request_signed(dol_Context *ctx, const core_Node *node,
+                            const ledger_messages_LedgerRequest *request);
+/* Removes the attestations with invalid signatures from a request, in place. */
+void core_drop_forged_evidence(dol_Context *ctx, const core_Node *node,
+                               ledger_messages_LedgerRequest *request);
+
+#endif

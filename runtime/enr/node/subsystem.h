@@ -1,0 +1,52 @@
+/* The daemon's side of a subsystem. The policy is in specs/NAME/subsystem.dol. The driver, named
+   NAME_driver, adds what needs the operating system: processes, files and HTTP routes.
+
+   A driver keeps its state private. It sends calls to its DOL module with node_submit, and reads
+   the mesh with core_state. CONTRIBUTING.md walks through an example. */
+#ifndef ENR_NODE_SUBSYSTEM_H
+#define ENR_NODE_SUBSYSTEM_H
+
+#include "enr/core/core.h"
+#include "enr/http/metrics.h"
+#include "enr/http/server.h"
+
+typedef struct node_Node node_Node;
+
+/* Only `start` and `stop` are required. `state` is the pointer that `start` returned. */
+typedef struct node_Driver {
+    /* Called once the core runs. `settings` is the whole enr.toml, and stays valid until `stop`.
+       Returns NULL, after logging the reason, if the node must not start. */
+    void *(*start)(node_Node *node, const node_config_EnrConfig *settings);
+    /* Releases everything, including `state`. It must return within a bounded time. */
+    void (*stop)(void *state);
+    /* Handles a value of the module's Action type. This is an effect, so it must not call the
+       core. */
+    void (*on_action)(void *state, const void *action);
+    void (*every_second)(void *state);
+    /* Routes of the node's HTTP API, including the subsystem's status. Handlers receive `state`. */
+    const http_Route *routes;
+    size_t route_count;
+    /* Appends the subsystem's metrics to the response of GET /metrics. */
+    void (*write_metrics)(void *state, http_Metrics *metrics);
+} node_Driver;
+
+#define SUBSYSTEM(name, channel) extern const node_Driver name##_driver;
+#include "enr/core/subsystems.def"
+#undef SUBSYSTEM
+
+/* The running drivers of a node. All zeros means that none has been started. */
+typedef struct node_Subsystems {
+    dol_Context *settings_memory;
+    node_config_EnrConfig settings;
+    void *states[CORE_SUBSYSTEMS];
+} node_Subsystems;
+
+/* Returns false if a driver failed to start. node_subsystems_stop must be called in either case. */
+bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const char *config_path);
+void node_subsystems_stop(node_Subsystems *subsystems);
+void node_subsystems_notify(node_Subsystems *subsystems, core_ChannelId channel,
+                            const void *action);
+void node_subsystems_every_second(node_Subsystems *subsystems);
+void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metrics *metrics);
+
+#endif

@@ -1,0 +1,89 @@
+/* The service scheduler in the simulator, where it relies on the mesh's failure detector. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/sim/sim.h"
+
+enum { NODES = 9, REPLICAS = 3, SEEDS = 5 };
+
+static void run_for(sim_World *world, unsigned seconds)
+{
+    sim_run(world, sim_now(world) + seconds * (sim_Time)SIM_SECOND);
+}
+
+static sim_World *start_network(uint64_t seed)
+{
+    char *why;
+    sim_Config config = sim_default_config(NODES, 1);
+    config.seed = seed;
+    config.service_replicas = REPLICAS;
+    sim_World *world = sim_new(&config, NULL, &why);
+    assert_non_null(world);
+    run_for(world, 15);
+    return world;
+}
+
+/* Checks that `replicas` replicas run, and that every live node lists that many addresses. */
+static void assert_settled(sim_World *world, uint32_t replicas)
+{
+    assert_int_equal(sim_service_replicas(world), replicas);
+    for (uint32_t i = 0; i < NODES; i++)
+        if (sim_is_alive(sim_node(world, i)))
+            assert_int_equal(sim_node(world, i)->service_addresses, replicas);
+    assert_int_equal(sim_counts(world)->faults, 0);
+}
+
+static sim_Node *first_replica(sim_World *world)
+{
+    for (uint32_t i = 0; i < NODES; i++)
+        if (sim_is_alive(sim_node(world, i)) && sim_node(world, i)->runs_service)
+            return sim_node(world, i);
+    fail_msg("%s", "no replica runs");
+    return NULL;
+}
+
+static void test_dead_replica_is_replaced(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = start_network(seed);
+        assert_settled(world, REPLICAS);
+        assert_int_equal(sim_counts(world)->service_starts, REPLICAS);
+        sim_Node *victim = first_replica(world);
+        sim_kill(world, victim);
+        run_for(world, 10);
+        assert_settled(world, REPLICAS);
+        sim_start(world, victim); /* it must learn of the replicas instead of adding another */
+        run_for(world, 20);
+        assert_settled(world, REPLICAS);
+        assert_int_equal(sim_counts(world)->service_starts, REPLICAS + 1);
+        sim_free(world);
+    }
+}
+
+/* The failure detector never notices this restart, so the new inventory has to reveal it. */
+static void test_instant_restart(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = start_network(seed);
+        sim_Node *victim = first_replica(world);
+        sim_kill(world, victim);
+        sim_start(world, victim);
+        run_for(world, 15);
+        assert_settled(world, REPLICAS);
+        assert_int_equal(sim_counts(world)->service_starts, REPLICAS + 1);
+        sim_free(world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_dead_replica_is_replaced),
+                                       cmocka_unit_test(test_instant_restart)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
