@@ -136,5 +136,5 @@ wait $node
 kill $server
 sed -i 's|^bus = .*|bus = "amqp://here"|' "$scratch/bus/node1/enr.toml"
 enr node --config "$scratch/bus/node1/enr.toml" >"$scratch/out" 2>&1
-[ $? = 2 ] && grep -q 'gossip.bus: this is not the address' "$scratch/out"
+[ $? = 2 ] && grep -q 'gossip.bus: invalid URL' "$scratch/out"
 verdict "another kind of bus is refused" $?
