@@ -22,7 +22,7 @@
 enum {
     NODE_EVENTS = 200, /* number of events that are kept */
     NODE_EVENT_MAX_BYTES = 200,
-    NODE_BROADCAST_HISTORY = 64,    /* how many news of programs are kept */
+    NODE_BROADCAST_HISTORY = 64,    /* number of broadcasts retained */
     NODE_BROADCAST_MAX_BYTES = 1000 /* the greatest length of one, in bytes */
 };
 
@@ -174,27 +174,25 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType w
    node_may_revoke. `successor` is the node's new key, or NULL. */
 bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor);
 
-/* ---- requests of programs on this machine to the core: buy.c ---- */
+/* ---- payments, market orders and prices: payments/payments.c ---- */
 
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
    the call failed, in which case nothing has changed. Must not be called from an effect. */
 bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
-/* Buys from another node. With `hold`, the credits are only reserved for five minutes, and
-   node_spend asks for the work. node_api_paid reports the result. */
+/* Pays another node for work. With `hold`, only reserves the credits, which node_spend can spend
+   within five minutes. The result of these requests goes to node_api_paid, with `user`. */
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user);
 void node_spend(node_Node *node, uint64_t reservation, void *user);
-/* Pays many nodes at once. Either all payments are made or none. If `id` is not 0, it is at most
-   INT64_MAX, and the same payments can be ordered again with it, and are made once. */
+/* Pays several nodes atomically. `id` is an idempotency key of at most INT64_MAX, or 0 for none. */
 void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, uint32_t count,
                   void *user);
-/* Gives an order to the market of the region, or withdraws one. The order's number and its owner
-   are filled in. */
+/* Places an order in the region's market, after filling in the order's ID and owner. */
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
 void node_cancel_order(node_Node *node, uint64_t order, void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
-/* Replaces the key of this node, which leaked: pays the credits to a new key, revokes the old one,
-   and ends the node. Then it starts with the new key. If `credits` is 0, an earlier attempt has
-   paid already. Returns NULL, or the reason why nothing was begun. */
+/* Transfers `credits` to a new key, revokes the old key and stops the node, which uses the new key
+   after a restart. With 0 credits, resumes an attempt that has already made the transfer. Returns
+   NULL, or an error message if the rotation did not start. */
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
@@ -203,7 +201,7 @@ void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint
 void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len);
 void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data,
                             size_t len);
-void node_expire_requests(node_Node *node); /* gives up those that are too old */
+void node_expire_requests(node_Node *node); /* times out price requests */
 
 /* ---- the part in the consensus group: seat.c ---- */
 
@@ -230,9 +228,10 @@ typedef struct node_RaftStatus {
 } node_RaftStatus;
 void node_raft_status(const node_Node *node, node_RaftStatus *status);
 
-/* ---- news of programs: news.c ---- */
+/* ---- broadcasts: broadcast.c ---- */
 
-/* Tells all connected nodes. Returns false if the length is not 1 to NODE_BROADCAST_MAX_BYTES. */
+/* Sends to all connected nodes. Returns false if the length is not 1 to NODE_BROADCAST_MAX_BYTES.
+ */
 bool node_broadcast(node_Node *node, const uint8_t *data, size_t len);
 void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 

@@ -1,4 +1,5 @@
-/* Requests that programs on this machine make to the core: payments, reservations and prices. */
+/* Passes the API's payments, reservations and market orders to the core, asks other nodes for
+   prices, and tracks each request until its result arrives. */
 #include "enr/node/node.h"
 #include "enr/identity/rekey.h"
 
@@ -8,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { QUOTE_WAITS = 3000 /* ms for the answer of another node */ };
+enum { QUOTE_TIMEOUT_MS = 3000 };
 
 static node_Payment *add_payment(node_Node *node, void *user)
 {
@@ -18,8 +19,8 @@ static node_Payment *add_payment(node_Node *node, void *user)
     return payment;
 }
 
-/* Removes a payment, or the price that `asked` was asked for, from the list. Returns it, or
-   NULL. */
+/* Unlinks and returns a pending request, or NULL. `asked` is NULL for a payment, and the buyer for
+   a price request, so that one peer cannot complete a request that was sent to another. */
 static node_Payment *take_payment(node_Node *node, uint64_t request, const node_Peer *asked)
 {
     node_Payment **at = &node->payments;
@@ -31,7 +32,7 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
     return payment;
 }
 
-/* Asks the core for a payment. A core that fails has changed nothing, and will never answer. */
+/* Submits a call. If the core fails, it has changed nothing and will never report a result. */
 static void ask_core(node_Node *node, uint64_t request, economy_calls_EconomyCall message)
 {
     if (!node_submit(node, CORE_CHANNEL_economy, &message))
@@ -75,7 +76,7 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
 {
     economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
     randombytes_buf(&offer->id.value, sizeof offer->id.value);
-    offer->id.value >>= 1; /* greater numbers are not allowed */
+    offer->id.value >>= 1; /* the ledger accepts only IDs up to INT64_MAX */
     offer->node.value = dol_str(node->me.name);
     message.as.Trade.request = add_payment(node, user)->request;
     message.as.Trade.offer = *offer;
@@ -90,8 +91,8 @@ void node_cancel_order(node_Node *node, uint64_t order, void *user)
     ask_core(node, message.as.Cancel.request, message);
 }
 
-/* Another node has traded with an order of this one that had waited. */
-static void tell_fill(node_Node *node, const enr_accounts_Fill *fill)
+/* Logs a trade against one of this node's open orders. */
+static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
     const node_Peer *with =
         node_peer_named(&node->peers, fill->with.value.data, fill->with.value.len);
@@ -102,10 +103,11 @@ static void tell_fill(node_Node *node, const enr_accounts_Fill *fill)
                    fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
 }
 
-/* ---- a new key ---- */
+/* ---- key rotation ---- */
 
-/* Makes the change of the key final. It is carried out when the node starts again. */
-static bool take_new_key(node_Node *node)
+/* Commits the key rotation to disk and revokes the old key. The new key takes effect when the node
+   restarts. */
+static bool commit_new_key(node_Node *node)
 {
     node_Identity new;
     bool good = node_find_new_key(&node->config, &new) &&
@@ -122,7 +124,8 @@ static bool take_new_key(node_Node *node)
     return good;
 }
 
-/* Whether a key may have credits. Only a node that keeps books knows. */
+/* Returns whether the account `name` may have credits. A node without a replica of the ledger
+   cannot tell, and returns true. */
 static bool may_have_credits(const node_Node *node, const char *name)
 {
     node_status_NodeStatus node_status;
@@ -146,9 +149,10 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
         credits ? node_make_new_key(&node->config, &new) : node_find_new_key(&node->config, &new);
     sodium_memzero(new.secret, sizeof new.secret);
     if (!found)
-        return credits ? "the new key cannot be written" : "no earlier attempt has made a new key";
+        return credits ? "cannot write the new key; check the data directory"
+                       : "no earlier attempt has created a new key; pass the credits to transfer";
     if (!credits && !may_have_credits(node, new.name))
-        return "the new key has no credits yet";
+        return "the new key has no credits yet; pass the credits to transfer";
     node_Payment *last = add_payment(node, user);
     last->last = true;
     if (!credits) {
@@ -166,80 +170,82 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
     return NULL;
 }
 
-void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end)
+void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult result)
 {
     node_Payment *payment = take_payment(node, request, NULL);
-    bool traded = end.tag == economy_calls_PaymentResult_Traded;
+    bool traded = result.tag == economy_calls_PaymentResult_Traded;
     if (!request && traded)
-        tell_fill(node, &end.as.Traded.receipt.fills.data[0]);
+        log_fill(node, &result.as.Traded.receipt.fills.data[0]);
     if (!payment)
         return;
-    bool held = end.tag == economy_calls_PaymentResult_Reserved;
-    node->counts.paid += end.tag == economy_calls_PaymentResult_Paid;
-    node->counts.unpaid += end.tag != economy_calls_PaymentResult_Paid && !held && !traded;
-    if (payment->last && end.tag == economy_calls_PaymentResult_Paid && !take_new_key(node))
-        end.tag = economy_calls_PaymentResult_Unknown;
+    bool reserved = result.tag == economy_calls_PaymentResult_Reserved;
+    node->counts.paid += result.tag == economy_calls_PaymentResult_Paid;
+    node->counts.unpaid += result.tag != economy_calls_PaymentResult_Paid && !reserved && !traded;
+    if (payment->last && result.tag == economy_calls_PaymentResult_Paid && !commit_new_key(node))
+        result.tag = economy_calls_PaymentResult_Unknown;
     if (payment->user)
-        node_api_paid(node, payment->user, end);
+        node_api_paid(node, payment->user, result);
     free(payment);
 }
 
 /* ---- prices ---- */
 
-/* A question is: number (8), amount (8), name of the seller. The answer is: number (8), whether the
-   node buys from the seller (1), surcharge (8), tax (8). */
-enum { QUESTION = 16 + NODE_NAME, ANSWER = 8 + 1 + 16 };
+/* Wire format, with little-endian integers and sizes in bytes:
+     request:  request ID (8), amount (8), name of the seller
+     response: request ID (8), 1 if the node buys from the seller (1), surcharge (8), tax (8) */
+enum { PRICE_REQUEST_BYTES = 16 + NODE_NAME, PRICE_RESPONSE_BYTES = 8 + 1 + 16 };
 
 void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
                 void *user)
 {
-    uint8_t question[QUESTION];
+    uint8_t request[PRICE_REQUEST_BYTES];
     assert(buyer->stream);
-    node_Payment *waiting = add_payment(node, user);
-    waiting->asked = buyer;
-    waiting->until = node_now(node) + QUOTE_WAITS;
-    node_store_le(question, waiting->request, 8);
-    node_store_le(question + 8, amount, 8);
-    memcpy(question + 16, seller->name, NODE_NAME);
-    node_send_stream(node, buyer, NODE_PRICE, question, sizeof question);
+    node_Payment *pending = add_payment(node, user);
+    pending->asked = buyer;
+    pending->until = node_now(node) + QUOTE_TIMEOUT_MS;
+    node_store_le(request, pending->request, 8);
+    node_store_le(request + 8, amount, 8);
+    memcpy(request + 16, seller->name, NODE_NAME);
+    node_send_stream(node, buyer, NODE_PRICE, request, sizeof request);
 }
 
 void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data, size_t len)
 {
-    uint8_t answer[ANSWER] = {0};
+    uint8_t response[PRICE_RESPONSE_BYTES] = {0};
     dol_Option_enr_pricing_PriceQuote quote;
-    if (len != QUESTION)
+    if (len != PRICE_REQUEST_BYTES)
         return;
-    memcpy(answer, data, 8);
+    memcpy(response, data, 8);
     if (core_quote(node->mesh, (dol_String){(const char *)data + 16, NODE_NAME},
                    node_load_le(data + 8, 8), &quote) &&
         quote.some) {
-        answer[8] = 1;
-        node_store_le(answer + 9, quote.value.surcharge.amount, 8);
-        node_store_le(answer + 17, quote.value.tax.amount, 8);
+        response[8] = 1;
+        node_store_le(response + 9, quote.value.surcharge.amount, 8);
+        node_store_le(response + 17, quote.value.tax.amount, 8);
     }
-    node_send_stream(node, from, NODE_PRICED, answer, sizeof answer);
+    node_send_stream(node, from, NODE_PRICED, response, sizeof response);
 }
 
 void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
-    node_Payment *waiting = len == ANSWER ? take_payment(node, node_load_le(data, 8), from) : NULL;
-    if (waiting && waiting->user)
-        node_api_priced(waiting->user, data[8], node_load_le(data + 9, 8),
+    node_Payment *pending =
+        len == PRICE_RESPONSE_BYTES ? take_payment(node, node_load_le(data, 8), from) : NULL;
+    if (pending && pending->user)
+        node_api_priced(pending->user, data[8], node_load_le(data + 9, 8),
                         node_load_le(data + 17, 8));
-    free(waiting);
+    free(pending);
 }
 
 void node_expire_requests(node_Node *node)
 {
     uint64_t now = node_now(node);
-    for (node_Payment *one = node->payments, *next; one; one = next) {
-        next = one->next;
-        if (!one->asked || one->until >= now)
+    for (node_Payment *pending = node->payments, *next; pending; pending = next) {
+        next = pending->next;
+        if (!pending->asked || pending->until >= now)
             continue;
-        take_payment(node, one->request, one->asked);
-        if (one->user)
-            node_api_price_unknown(one->user);
-        free(one);
+        take_payment(node, pending->request, pending->asked);
+        if (pending->user)
+            node_api_price_unknown(pending->user);
+        free(pending);
     }
 }

@@ -84,6 +84,9 @@ until(lambda: post(f"/v1/pay?to={other[:8]}&amount=5").get("status") == "paid")
 
 held = expect("reserve", post(f"/v1/reserve?to={other}&amount=7"), status="reserved")
 expect("pay a reservation", post(f"/v1/pay?reservation={held['reservation']}"), status="paid")
+expect("pay it twice", post(f"/v1/pay?reservation={held['reservation']}"), reason="unknown_id")
+expect("pay without credits", post(f"/v1/pay?to={other}&amount=99999999999"),
+       status="refused", reason="insufficient_credits")
 expect("batch", post("/v1/payments?id=1", f"{other} 1\n{third} 2\n"), status="paid")
 for buyer in me, other:
     expect("price", call("GET", f"/v1/price?from={buyer}&to={third}&amount=9")[1], status="priced")
