@@ -6,8 +6,8 @@ static uint64_t count_alive(const node_Node *node)
 {
     uint64_t alive = 0;
     for (size_t i = 0; i < node->peers.count; i++)
-        alive +=
-            node->told[i].state == mesh_messages_MemberState_Alive && !node->peers.list[i]->revoked;
+        alive += node->reported[i].state == mesh_messages_MemberState_Alive &&
+                 !node->peers.list[i]->revoked;
     return alive;
 }
 

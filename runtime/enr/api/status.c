@@ -28,7 +28,7 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
             .address = dol_str(address),
             .revoked = peer->revoked,
             .connected = peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY),
-            .state = node->told[i].state,
+            .state = node->reported[i].state,
             .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
     }
     return (dol_List_node_api_Peer){peers, count, 0};

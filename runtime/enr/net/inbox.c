@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of seven datagrams that are taken while all classes wait, so many are of each class. */
-static const int shares[NODE_PRIORITIES] = {4, 2, 1};
+/* The weights of the classes. */
+static const int weights[NODE_PRIORITIES] = {4, 2, 1};
 
 node_Priority node_priority(const uint8_t *datagram, size_t len)
 {
@@ -20,26 +20,26 @@ node_Priority node_priority(const uint8_t *datagram, size_t len)
 /* Takes the oldest datagram of a class. */
 static node_Datagram take_oldest(node_Inbox *inbox, node_Priority class)
 {
-    return inbox->classes[class].letters[inbox->classes[class].first++ % NODE_WAITING];
+    return inbox->classes[class].queue[inbox->classes[class].first++ % NODE_WAITING];
 }
 
 void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len)
 {
     node_Priority class = node_priority(datagram, len);
-    node_Datagram letter = {now, len, node_alloc(len, 1)};
-    memcpy(letter.data, datagram, len);
+    node_Datagram queued = {now, len, node_alloc(len, 1)};
+    memcpy(queued.data, datagram, len);
     if (inbox->classes[class].end - inbox->classes[class].first == NODE_WAITING) {
         free(take_oldest(inbox, class).data);
         inbox->full++;
     }
-    inbox->classes[class].letters[inbox->classes[class].end++ % NODE_WAITING] = letter;
+    inbox->classes[class].queue[inbox->classes[class].end++ % NODE_WAITING] = queued;
 }
 
 static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
 {
     while (inbox->classes[class].first < inbox->classes[class].end) {
         const node_Datagram *oldest =
-            &inbox->classes[class].letters[inbox->classes[class].first % NODE_WAITING];
+            &inbox->classes[class].queue[inbox->classes[class].first % NODE_WAITING];
         if (now - oldest->at <= inbox->classes[class].ttl)
             return;
         free(take_oldest(inbox, class).data);
@@ -47,9 +47,9 @@ static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
     }
 }
 
-/* Each turn, every class that waits gains its share, and the one that is taken pays for all. So the
-   classes alternate evenly, and none has to wait for more than seven turns. */
-bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *letter)
+/* Smooth weighted round-robin: each non-empty class gains its weight, and the chosen class loses
+   the sum of the weights. This interleaves the classes evenly. */
+bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *queued)
 {
     int next = -1, total = 0;
     for (int i = 0; i < NODE_PRIORITIES; i++) {
@@ -58,15 +58,15 @@ bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *letter)
             inbox->classes[i].turn = 0;
             continue;
         }
-        inbox->classes[i].turn += shares[i];
-        total += shares[i];
+        inbox->classes[i].turn += weights[i];
+        total += weights[i];
         if (next < 0 || inbox->classes[i].turn > inbox->classes[next].turn)
             next = i;
     }
     if (next < 0)
         return false;
     inbox->classes[next].turn -= total;
-    *letter = take_oldest(inbox, (node_Priority)next);
+    *queued = take_oldest(inbox, (node_Priority)next);
     return true;
 }
 

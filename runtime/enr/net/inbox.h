@@ -25,7 +25,7 @@ typedef struct node_Datagram {
 
 typedef struct node_Inbox {
     struct {
-        node_Datagram letters[NODE_WAITING];
+        node_Datagram queue[NODE_WAITING];
         uint64_t first, end; /* ring buffer indices, modulo NODE_WAITING */
         uint64_t ttl;        /* time to live in ms */
         int turn;            /* round-robin credit; the class with the highest goes next */

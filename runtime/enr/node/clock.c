@@ -1,10 +1,10 @@
-/* The clock of a node. It begins with the time of the machine, and then advances evenly. */
+/* The node's clock: the system time at startup plus the monotonic time since then. */
 #include "enr/node/node.h"
 
 #include <stdlib.h>
 #include <time.h>
 
-enum { WRONG = 60000 /* ms by which a clock may differ from the others */ };
+enum { MAX_SKEW_MS = 60000 };
 
 uint64_t node_now(const node_Node *node)
 {
@@ -25,7 +25,7 @@ void node_start_clock(node_Node *node)
     node->number = node->base * 1000;
 }
 
-/* ---- the clocks of others ---- */
+/* ---- clock skew ---- */
 
 void node_send_clock(node_Node *node, node_Stream *stream)
 {
@@ -42,18 +42,19 @@ void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, 
     peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
 }
 
-/* A single other node may be the one that is wrong, so at least two must agree. */
+/* The clock counts as skewed only if it disagrees with a majority of the peers, and with at least
+   two, because a single peer may itself be wrong. */
 void node_check_clock(node_Node *node)
 {
-    size_t told = 0, differ = 0;
+    size_t compared = 0, differ = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         if (!peer->stream || !peer->has_clock)
             continue;
-        told++;
-        differ += peer->ahead > WRONG || peer->ahead < -WRONG;
+        compared++;
+        differ += peer->ahead > MAX_SKEW_MS || peer->ahead < -MAX_SKEW_MS;
     }
-    bool wrong = differ > 1 && differ * 2 > told;
+    bool wrong = differ > 1 && differ * 2 > compared;
     if (wrong == node->wrong_clock)
         return;
     node->wrong_clock = wrong;

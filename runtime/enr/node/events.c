@@ -23,9 +23,9 @@ void node_watch_peers(node_Node *node)
         const node_Peer *peer = node->peers.list[i];
         mesh_messages_MemberState state;
         if (!core_member_state(node->mesh, dol_str(peer->name), &state) ||
-            state == node->told[i].state)
+            state == node->reported[i].state)
             continue;
-        node->told[i].state = state;
+        node->reported[i].state = state;
         log_member_state(node, peer->name, state);
     }
 }
@@ -64,7 +64,7 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
 {
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        node_ReportedState *reported = &node->told[i];
+        node_ReportedState *reported = &node->reported[i];
         if (update_listed(&reported->shut, &node_status->shut, peer))
             log_gate(node, peer->name, reported->shut);
         if (node_status->holdings.some &&

@@ -1,9 +1,10 @@
-/* The main loop of a node, with its sockets and clocks. It connects them with the core. */
+/* The daemon's event loop, which connects sockets and timers to the core. */
 #include "enr/node/node.h"
 #include "enr/node/resources.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
 
+#include <assert.h>
 #include <arpa/inet.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -16,10 +17,10 @@
 #include <unistd.h>
 
 enum {
-    CALL_AGAIN = 1000, /* ms until a node that did not answer is called again */
-    MEASURE_EVERY = 5, /* s */
-    HAND_OVER = 2000,  /* ms that a leader waits for its successor */
-    FORMER_NAMES = 8   /* the most that a node remembers */
+    RECONNECT_INTERVAL_MS = 1000,
+    MEASURE_INTERVAL_S = 5,
+    TRANSFER_TIMEOUT_MS = 2000, /* how long a stopping leader waits for its successor */
+    MAX_FORMER_NAMES = 8
 };
 
 /* ---- events ---- */
@@ -40,22 +41,23 @@ void node_log_event(node_Node *node, log_Level level, const char *name, const ch
 
 /* ---- frames ---- */
 
-static void call_peer(node_Node *node, node_Peer *peer)
+static void connect_peer(node_Node *node, node_Peer *peer)
 {
     uint64_t now = node_now(node);
-    if (peer->stream || peer->revoked || !peer->address.sin6_port || now < peer->tried + CALL_AGAIN)
+    if (peer->stream || peer->revoked || !peer->address.sin6_port ||
+        now < peer->tried + RECONNECT_INTERVAL_MS)
         return;
     peer->tried = now;
     peer->stream = node->listener.carrier ? node_stream_connect_bus(&node->listener, peer->name)
                                           : node_stream_connect(&node->listener, &peer->address);
 }
 
-void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word,
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
                       const void *data, size_t len)
 {
     node_Bytes message = {0};
-    uint8_t first = (uint8_t)word;
-    call_peer(node, peer);
+    uint8_t first = (uint8_t)type;
+    connect_peer(node, peer);
     if (!peer->stream)
         return;
     node_bytes_append(&message, &first, 1);
@@ -75,7 +77,7 @@ static void send_datagram(node_Node *node, const node_Peer *peer, dol_String fra
         return;
     }
     uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)len);
-    /* The datagram may be lost here, just as it may be lost in the network. */
+    /* Errors are ignored: the protocols tolerate the loss of datagrams. */
     uv_udp_try_send(&node->udp, &buffer, 1, (const struct sockaddr *)&peer->address);
 }
 
@@ -125,9 +127,9 @@ static void add_revocations(const node_Node *node, node_Bytes *bytes)
             node_bytes_append(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
 }
 
-/* Sends all records that this node has to a node that may not know them. The revocations come
-   later, because they can be verified only with the records. */
-static void tell_peers(node_Node *node, node_Stream *stream)
+/* Sends all known peer records, and then the revocations, which can be verified only with the
+   records. */
+static void send_peers(node_Node *node, node_Stream *stream)
 {
     node_Bytes records = {0}, revocations = {0};
     node_bytes_append(&records, &(uint8_t){NODE_PEERS}, 1);
@@ -158,8 +160,7 @@ static void save_peers(node_Node *node)
     save(node, "peers", &records);
 }
 
-/* Stores records from another node, and passes new ones on to all others, so that they spread
-   quickly. */
+/* Stores peer records, and floods the new ones to all connected peers. */
 static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
 {
     bool updated = false;
@@ -171,7 +172,7 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
             continue;
         updated = true;
         if (node->peers.count > count) {
-            node->told[count].state = mesh_messages_MemberState_Dead; /* until it answers */
+            node->reported[count].state = mesh_messages_MemberState_Dead; /* until it responds */
             node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
                            node->peers.list[count]->name);
         }
@@ -190,15 +191,15 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
         node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
         if (what != NODE_UPDATED)
             continue;
-        node_Peer *gone = node_peer_with(&node->peers, data);
+        node_Peer *revoked = node_peer_with(&node->peers, data);
         node_log_event(node, LOG_LEVEL_WARN, "member.revoked",
                        "The key of node %.8s was revoked; the node is no longer a member.",
-                       gone->name);
+                       revoked->name);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
-        if (gone->stream)
-            node_stream_close(gone->stream);
+        if (revoked->stream)
+            node_stream_close(revoked->stream);
         node_Bytes revocations = {0};
         add_revocations(node, &revocations);
         save(node, "revoked", &revocations);
@@ -217,14 +218,16 @@ bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successo
 
 static void refuse(node_Stream *stream, const char *why)
 {
+    assert(strlen(why) < 200);
     uint8_t message[200] = {NODE_REFUSED};
     size_t len = strlen(why);
     memcpy(message + 1, why, len);
     node_stream_send(stream, message, 1 + len);
 }
 
-/* Whether a node may found this region. If it may, nobody else can for an hour: the node has not
-   started yet, so other members do not know it. */
+/* Reserves a region for a joining node that wants to create it. Returns false if the region exists
+   or is reserved. The reservation lasts an hour, which covers the time until the new node starts
+   and gossip announces the region. */
 static bool grant_region(node_Node *node, uint64_t region)
 {
     char name[60], path[NODE_PATH], until[32];
@@ -241,13 +244,12 @@ static bool grant_region(node_Node *node, uint64_t region)
            node_write_file(path, until, (size_t)len, 0600);
 }
 
-/* Admits a node that has an invitation. The message also names the region that it founds. An
-   invitation is a file that contains its time of expiry and is named by a hash of its secret.
-   Removing the file uses it up, so it works only once. */
-static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
+/* Handles a join request. An invitation is a file that is named by the hash of its secret and
+   contains its expiry time. The file is removed on use, so a token works only once. */
+static void handle_join(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
     char name[100] = "invitations/", path[NODE_PATH];
-    uint8_t hash[16], admission[NODE_SIGNATURE], word = NODE_WELCOME;
+    uint8_t hash[16], admission[NODE_SIGNATURE], type = NODE_WELCOME;
     node_Bytes text, message = {0};
     if (len != NODE_INVITATION && len != NODE_INVITATION + 8)
         return;
@@ -255,7 +257,7 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
     sodium_bin2hex(name + strlen(name), sizeof name - strlen(name), hash, sizeof hash);
     node_data_path(&node->config, name, path);
     if (!node_read_file(path, 100, &text)) {
-        refuse(stream, "nobody has been invited with this token, or it was used already");
+        refuse(stream, "the token is invalid or was used already");
         return;
     }
     uint64_t until = strtoull((char *)text.data, NULL, 10);
@@ -266,18 +268,18 @@ static void take_join(node_Node *node, node_Stream *stream, const uint8_t *data,
         return;
     }
     if (unlink(path) != 0 || until < (uint64_t)time(NULL)) {
-        refuse(stream, "the token has expired; 'enr invite' makes another");
+        refuse(stream, "the token has expired; create another with 'enr invite'");
         return;
     }
     node_admit(&node->me, &node->network, node_stream_peer_key(stream), admission);
-    node_bytes_append(&message, &word, 1);
+    node_bytes_append(&message, &type, 1);
     node_bytes_append(&message, admission, sizeof admission);
     node_write_network(&node->network, &message);
     node_stream_send(stream, message.data, message.len);
     node_bytes_free(&message);
 }
 
-static void welcome(node_Node *node, node_Stream *stream)
+static void adopt_stream(node_Node *node, node_Stream *stream)
 {
     node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     node_Stream *old = peer->stream;
@@ -285,11 +287,11 @@ static void welcome(node_Node *node, node_Stream *stream)
     if (!old || !node_stream_is_initiator(stream))
         peer->stream = stream;
     node_send_clock(node, stream);
-    /* If both nodes have called each other, the peer uses the old stream. If it has started again,
-       it does not know that stream, and the answer to this message closes it. */
+    /* After simultaneous connects, the peer may be using the old stream, so do not close it. Send a
+       message on it instead: if the peer has restarted, the resulting reset closes the stream. */
     if (old && old != stream)
         node_send_clock(node, old);
-    tell_peers(node, stream);
+    send_peers(node, stream);
 }
 
 static bool on_ready(void *user, node_Stream *stream)
@@ -297,12 +299,12 @@ static bool on_ready(void *user, node_Stream *stream)
     node_Node *node = user;
     const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     bool is_self =
-        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may lead here */
+        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may be this node */
     if (is_self || (peer && peer->revoked))
         return false;
     if (!peer)
-        return !node_stream_is_initiator(stream); /* a stranger that has called may want to join */
-    welcome(node, stream);
+        return !node_stream_is_initiator(stream); /* an inbound unknown peer may want to join */
+    adopt_stream(node, stream);
     return true;
 }
 
@@ -310,7 +312,7 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
 {
     node_Node *node = user;
     node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
-    if (peer && peer->revoked) { /* it may have had several streams */
+    if (peer && peer->revoked) { /* it may have several streams */
         node_stream_close(stream);
         return;
     }
@@ -320,10 +322,9 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
     case NODE_PEERS:
         learn_peers(node, data + 1, len - 1);
         if (!peer && node_peer_with(&node->peers, node_stream_peer_key(stream)))
-            welcome(node, stream); /* it has just been admitted, and has already proved its
-                                      identity */
+            adopt_stream(node, stream); /* the peer has just become a member */
         break;
-    case NODE_JOIN: take_join(node, stream, data + 1, len - 1); break;
+    case NODE_JOIN: handle_join(node, stream, data + 1, len - 1); break;
     case NODE_FRAME:
         if (peer && node_frame_matches(peer->name, node->me.name, data + 1, len - 1))
             node_take_frame(node, data + 1, len - 1);
@@ -366,7 +367,7 @@ static void on_stream_closed(void *user, node_Stream *stream)
             node->peers.list[i]->stream = NULL;
 }
 
-static void on_caller(uv_stream_t *server, int status)
+static void on_connection(uv_stream_t *server, int status)
 {
     node_Node *node = server->data;
     if (status == 0)
@@ -464,7 +465,7 @@ static bool take_echoes(node_Node *node)
 static void on_wake(uv_timer_t *timer);
 static void leave(node_Node *node);
 
-static void see_to_wake(node_Node *node)
+static void schedule_wake(node_Node *node)
 {
     uint64_t now = node_now(node), core = core_next_deadline(node->mesh),
              raft = node_raft_due(node);
@@ -486,7 +487,7 @@ void node_process_pending(node_Node *node)
     if (node->leaving)
         leave(node);
     uv_update_time(&node->loop);
-    see_to_wake(node);
+    schedule_wake(node);
 }
 
 static void on_wake(uv_timer_t *timer)
@@ -497,8 +498,8 @@ static void on_wake(uv_timer_t *timer)
     node_process_pending(node);
 }
 
-/* Passes what the core knows on to the journal and to the file for queries. */
-static void look_at_core(node_Node *node)
+/* Logs changes in the core's state, and updates the SQL export. */
+static void export_state(node_Node *node)
 {
     node_status_NodeStatus node_status;
     node_watch_peers(node);
@@ -509,17 +510,17 @@ static void look_at_core(node_Node *node)
         node->viewed = node_status.applied;
 }
 
-/* Tells the core how much of the machine is free, for the reports that it sends. */
+/* Passes the machine's free resources to the core, for its gradient reports. */
 static void measure(node_Node *node)
 {
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
-    if (node->seconds++ % MEASURE_EVERY)
+    if (node->seconds++ % MEASURE_INTERVAL_S)
         return;
     call.as.Measured.gradient = node_measure(node->config.directory);
     node_submit(node, CORE_CHANNEL_economy, &call);
 }
 
-static bool open_view(node_Node *node)
+static bool open_sql_export(node_Node *node)
 {
     char path[NODE_PATH];
     const char *why;
@@ -531,7 +532,7 @@ static bool open_view(node_Node *node)
     return node->view != NULL;
 }
 
-/* Whether the other side of the stream has proved that it is this node. */
+/* Whether the handshake on the peer's stream has authenticated that peer. */
 static bool is_connected(const node_Peer *peer)
 {
     return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key, NODE_KEY);
@@ -543,7 +544,7 @@ static void on_second(uv_timer_t *timer)
     bool alone = true;
     for (size_t i = 0; i < node->peers.count; i++) {
         if (memcmp(node->peers.list[i]->key, node->me.key, NODE_KEY) != 0)
-            call_peer(node, node->peers.list[i]);
+            connect_peer(node, node->peers.list[i]);
         alone &= !is_connected(node->peers.list[i]);
     }
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
@@ -558,11 +559,11 @@ static void on_second(uv_timer_t *timer)
     measure(node);
     node_subsystems_every_second(&node->subsystems);
     node_process_pending(node);
-    look_at_core(node);
+    export_state(node);
 }
 
-/* Ends the node. A leader first hands over to another node, so that no election is needed. A second
-   signal ends the node at once. */
+/* Stops the node. A leader first transfers leadership, which avoids an election timeout. A second
+   signal stops the node immediately. */
 static void on_signal(uv_signal_t *signal, int number)
 {
     node_Node *node = signal->data;
@@ -577,11 +578,11 @@ static void leave(node_Node *node)
 {
     node_RaftStatus status;
     node_raft_status(node, &status);
-    if (!status.leads || node_now(node) - node->leaving > HAND_OVER)
+    if (!status.leads || node_now(node) - node->leaving > TRANSFER_TIMEOUT_MS)
         uv_stop(&node->loop);
 }
 
-/* ---- beginning and end ---- */
+/* ---- startup and shutdown ---- */
 
 static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
 {
@@ -590,13 +591,13 @@ static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
     return record;
 }
 
-/* Finds the names that this node had before it got new keys, the latest first. Returns how many
-   there are, at most FORMER_NAMES. */
-static uint32_t former_names(const node_Node *node, enr_types_NodeId names[FORMER_NAMES])
+/* Stores the node's names from before its key rotations, most recent first, and returns their
+   count. */
+static uint32_t former_names(const node_Node *node, enr_types_NodeId names[MAX_FORMER_NAMES])
 {
     const uint8_t *key = node->me.key;
     uint32_t count = 0;
-    for (size_t i = 0; i < node->peers.count && count < FORMER_NAMES;) {
+    for (size_t i = 0; i < node->peers.count && count < MAX_FORMER_NAMES;) {
         const node_Peer *peer = node->peers.list[i++];
         if (!node_is_successor(peer, key))
             continue;
@@ -609,13 +610,13 @@ static uint32_t former_names(const node_Node *node, enr_types_NodeId names[FORME
 
 static bool start_core(node_Node *node)
 {
-    bool lies = node->companion && node->companion->tamper;
+    bool tampers = node->companion && node->companion->tamper;
     const core_Effects effects = {.send = on_send,
                                   .propose = on_propose,
                                   .ended = on_ended,
                                   .notify = on_notify,
                                   .subsystem_failed = on_subsystem_failed,
-                                  .tamper = lies ? on_tamper : NULL,
+                                  .tamper = tampers ? on_tamper : NULL,
                                   .sign = on_sign,
                                   .verify = on_verify};
     size_t count = node->network.count;
@@ -624,11 +625,12 @@ static bool start_core(node_Node *node)
         known[i] = record_of(node, node->peers.list[i]->name); /* founders are first in the list */
         known[i].region.value = node->network.founders[i].region;
     }
-    /* A region that is founded later begins without credits. They come from other regions. */
+    /* A region that is created after genesis starts without credits; they arrive by inter-region
+       transfers. */
     bool late = node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key);
     if (late)
         known[count++] = record_of(node, node->me.name);
-    enr_types_NodeId former[FORMER_NAMES];
+    enr_types_NodeId former[MAX_FORMER_NAMES];
     node_options_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
                                         .record = record_of(node, node->me.name),
                                         .known = {known, (uint32_t)count, 0},
@@ -654,8 +656,8 @@ static bool start_core(node_Node *node)
     return false;
 }
 
-/* The region of a founder is that of its first books, so its configuration cannot change it. */
-static bool is_at_home(node_Node *node)
+/* Checks that a founder is configured with the region that the file `network` assigns to it. */
+static bool check_region(node_Node *node)
 {
     uint64_t region = node->config.record.region.value;
     for (size_t i = 0; i < node->network.count; i++) {
@@ -710,7 +712,7 @@ static bool read_files(node_Node *node)
             node_learn_revocation(&node->peers, text.data + at);
         node_bytes_free(&text);
     }
-    if (!is_at_home(node))
+    if (!check_region(node))
         return false;
     const node_Peer *me = node_peer_with(&node->peers, node->me.key);
     if (!me || !me->revoked)
@@ -728,8 +730,8 @@ static bool listens_everywhere(const struct sockaddr_in6 *address)
            !memcmp(address->sin6_addr.s6_addr + 12, anywhere, sizeof anywhere);
 }
 
-/* Returns an address at which others can reach this node. If it listens on all addresses, this is
-   one of the machine. */
+/* Returns the address to advertise. A wildcard listen address is replaced with an address of this
+   machine. */
 static struct sockaddr_in6 own_address(const node_Node *node)
 {
     struct sockaddr_in6 address = node->config.address;
@@ -742,7 +744,7 @@ static struct sockaddr_in6 own_address(const node_Node *node)
     return address;
 }
 
-static bool introduce(node_Node *node)
+static bool sign_own_record(node_Node *node)
 {
     char path[NODE_PATH];
     node_Bytes admission = {0};
@@ -786,12 +788,12 @@ static bool open_sockets(node_Node *node)
     if (!code)
         code = uv_tcp_bind(&node->tcp, address, 0);
     if (!code)
-        code = uv_listen((uv_stream_t *)&node->tcp, 128, on_caller);
+        code = uv_listen((uv_stream_t *)&node->tcp, 128, on_connection);
     return !code || listen_failed(node, &node->config.address, code);
 }
 
-/* Connects with the message bus, if there is one. */
-static bool find_bus(node_Node *node)
+/* Connects to the message bus, if one is configured. */
+static bool open_bus(node_Node *node)
 {
     if (!*node->config.bus)
         return true;
@@ -826,9 +828,9 @@ static bool begin(node_Node *node, const char *path)
     node_start_clock(node);
     node->listener = (node_Listener){
         node, &node->loop, &node->me, on_ready, on_message, on_stream_closed, 0, NULL, NULL};
-    node->told = node_alloc(NODE_MAX_PEERS, sizeof *node->told);
-    if (!introduce(node) || !start_core(node) || !open_sockets(node) || !find_bus(node) ||
-        !node_api_begin(node) || !open_view(node))
+    node->reported = node_alloc(NODE_MAX_PEERS, sizeof *node->reported);
+    if (!sign_own_record(node) || !start_core(node) || !open_sockets(node) || !open_bus(node) ||
+        !node_api_begin(node) || !open_sql_export(node))
         return false;
     node_raft_start(node);
     start_timers(node);
@@ -843,7 +845,7 @@ static void close_handle(uv_handle_t *handle, void *user)
         uv_close(handle, NULL);
 }
 
-/* Ends the node after the writes that have begun, so that nothing acknowledged is lost. */
+/* Releases all resources, after waiting for the writes in progress. */
 static void end(node_Node *node)
 {
     node->ending = true;
@@ -875,7 +877,7 @@ static void end(node_Node *node)
     }
     node_peers_end(&node->peers);
     free(node->network.founders);
-    free(node->told);
+    free(node->reported);
     node_bytes_free(&node->echoes);
     node_inbox_clear(&node->inbox);
     sodium_memzero(&node->me, sizeof node->me);
@@ -898,7 +900,7 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
     if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
         return 2;
     signal(SIGPIPE, SIG_IGN);
-    signal(SIGXFSZ, SIG_IGN); /* a limit for the size of files is treated like a full disk */
+    signal(SIGXFSZ, SIG_IGN); /* a file size limit then acts like a full disk */
     bool good = begin(node, config_path);
     if (good) {
         char address[80], http[80];

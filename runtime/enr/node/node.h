@@ -1,5 +1,5 @@
-/* A node of the network as a process. It drives mesh.h and consensus.h on a real machine. One
-   thread does everything except writing to the disk. */
+/* The daemon: it drives the core (core.h) and the Raft member (consensus.h) with real sockets,
+   clocks and disks. Everything runs on one event loop, except disk writes. */
 #ifndef ENR_NODE_NODE_H
 #define ENR_NODE_NODE_H
 
@@ -20,10 +20,10 @@
 #include <uv.h>
 
 enum {
-    NODE_EVENTS = 200, /* number of events that are kept */
+    NODE_EVENTS = 200, /* number of recent events retained for the status page */
     NODE_EVENT_MAX_BYTES = 200,
-    NODE_BROADCAST_HISTORY = 64,    /* number of broadcasts retained */
-    NODE_BROADCAST_MAX_BYTES = 1000 /* the greatest length of one, in bytes */
+    NODE_BROADCAST_HISTORY = 64,    /* number of recent broadcasts retained */
+    NODE_BROADCAST_MAX_BYTES = 1000 /* maximum size of a broadcast */
 };
 
 typedef struct node_Event {
@@ -33,7 +33,7 @@ typedef struct node_Event {
     char text[NODE_EVENT_MAX_BYTES];
 } node_Event;
 
-/* News of a program on the machine of the node `from`. */
+/* A broadcast from a local client of the node `from`. */
 typedef struct node_Broadcast {
     char from[NODE_NAME + 1];
     uint8_t data[NODE_BROADCAST_MAX_BYTES];
@@ -43,24 +43,24 @@ typedef struct node_Broadcast {
 typedef struct node_Counts {
     uint64_t frames_in, frames_out, bytes_in, bytes_out;
     uint64_t verdicts[NODE_VERDICTS]; /* number of datagrams by verdict */
-    uint64_t refused;                 /* genuine frames that the core has refused */
+    uint64_t refused;                 /* authentic frames that the core rejected */
     uint64_t paid, unpaid, faults, written;
 } node_Counts;
 
-/* A payment or a price that a program is waiting for. */
+/* A payment or price request that a local client is waiting for. */
 typedef struct node_Payment {
     uint64_t request;
-    const node_Peer *asked; /* the node that was asked for a price; NULL: it is a payment */
-    uint64_t until;         /* when to give up, in ms; 0: the core decides that */
-    void *user;             /* NULL if nobody is waiting any more */
-    bool last;              /* after this payment, the node revokes its key */
+    const node_Peer *asked; /* the peer that was asked for a price; NULL for a payment */
+    uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
+    void *user;             /* NULL once the client has disconnected */
+    bool last;              /* the final payment of a key rotation */
     struct node_Payment *next;
 } node_Payment;
 
-/* Something that runs beside the node, such as the gateway. Its functions may be NULL. */
+/* A component that runs alongside the node, such as the gateway. Its callbacks may be NULL. */
 typedef struct node_Plugin {
     void (*show)(void *user, node_Bytes *text); /* appends a GatewayStatus as JSON, if any */
-    /* Changes a message before it is sent, so that a test can make the node lie: see mesh.h. */
+    /* Alters an outgoing message, so that chaos tests can make the node Byzantine. */
     void (*tamper)(void *user, core_ChannelId channel, void *message);
     void *user;
 } node_Plugin;
@@ -68,11 +68,11 @@ typedef struct node_Plugin {
 typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
 
-/* What the node has last reported about a peer. */
+/* The state of a peer that was last logged. */
 typedef struct node_ReportedState {
     mesh_messages_MemberState state;
     bool shut;     /* this node's gate towards it is closed */
-    bool isolated; /* in the books */
+    bool isolated; /* according to the ledger */
 } node_ReportedState;
 
 typedef struct node_Node {
@@ -82,18 +82,18 @@ typedef struct node_Node {
     node_Network network;
     node_Peers peers;
     node_Listener listener;
-    node_Transport carrier; /* if the configuration has a bus */
+    node_Transport carrier; /* used if gossip.bus is set */
     uv_loop_t loop;
     uv_udp_t udp;
     char receive_buffer[NODE_DATAGRAM + 1]; /* the extra byte reveals an oversized datagram */
     uv_check_t polled;                      /* runs after datagrams have been received */
-    uv_idle_t busy; /* runs while datagrams wait, so that the loop does not wait for new ones */
+    uv_idle_t busy; /* keeps the loop from blocking while the inbox is not empty */
     node_Inbox inbox;
     uv_tcp_t tcp;
     uv_timer_t waker, second;
     uv_signal_t signals[2];
     uint64_t base, started; /* the clock: see node_now */
-    uint64_t number;        /* number of the latest datagram */
+    uint64_t number;        /* sequence number of the last datagram sent */
     core_Context *core;
     core_Node *mesh;
     FILE *record; /* recording of the core's inputs, or NULL */
@@ -111,40 +111,39 @@ typedef struct node_Node {
     uint64_t event_count;
     node_Broadcast broadcasts[NODE_BROADCAST_HISTORY];
     uint64_t broadcast_count;
-    node_ReportedState *told; /* about each peer */
-    uint64_t
-        last_redistribution; /* the latest round of the pool that the node knows of, in ms; or 0 */
-    uint64_t seconds;        /* since the node started */
-    uint64_t leaving;        /* when the node was told to end, or 0 */
+    node_ReportedState *reported; /* parallel to peers.list */
+    uint64_t last_redistribution; /* time of the last known redistribution in ms, or 0 */
+    uint64_t seconds;             /* since the node started */
+    uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
     bool settling, ending;
-    /* Why the node has no duties now. */
-    bool drained;     /* its operator wants that */
+    /* The reasons for draining: a drained node neither leads nor votes. */
+    bool drained;     /* requested by `enr drain` */
     bool wrong_clock; /* see node_check_clock */
 } node_Node;
 
-/* Runs a node until it is told to end, and returns the exit status of the program. If `record` is
-   not NULL, all inputs of the core are recorded in that file. `companion` and `logger` may be NULL.
- */
+/* Runs a node until it receives SIGTERM or SIGINT, and returns the process's exit status. If
+   `record` is not NULL, all inputs of the core are recorded in that file. The last two arguments
+   may be NULL. */
 int node_run(const char *config_path, const char *record, const node_Plugin *companion,
              const log_Logger *logger);
 
-/* Passes an input to the core, and reports a failure. */
+/* Passes an input to the core, and records it if recording is on. On failure, logs the error and
+   returns false. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
 
-/* Sets the node's clock. Orders and the node's own record are numbered by time, so the clock must
-   begin after the last time that the node wrote or started, even if the machine's clock has been
-   set back. */
+/* Initializes the node's clock. Request ids and the node's peer record are derived from the time,
+   so the clock starts after the last write and the last start, even if the system clock was set
+   back. */
 void node_start_clock(node_Node *node);
-/* Returns the time in ms since 1970. It advances evenly and never goes back, even if the machine's
-   clock is changed. */
+/* Returns the Unix time in ms. It is monotonic, and unaffected by changes to the system clock. */
 uint64_t node_now(const node_Node *node);
 
-/* Compares this node's clock with those of the others. If it is wrong, the node neither leads nor
-   votes, because the books have the time of the leader. */
+/* Detection of clock skew. A node whose clock disagrees with its peers' drains itself, because the
+   leader's clock timestamps the ledger. */
 void node_send_clock(node_Node *node, node_Stream *stream);
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
 void node_check_clock(node_Node *node);
-/* Tells the core whether the node has duties. Call it when one of the reasons has changed. */
+/* Updates the core's drain state. Call it when `drained` or `wrong_clock` has changed. */
 void node_update_drain(node_Node *node);
 
 /* Logs an event, and retains it for the status page whatever the log level is. `name` must be a
@@ -152,26 +151,27 @@ void node_update_drain(node_Node *node);
 __attribute__((format(printf, 4, 5))) void
 node_log_event(node_Node *node, log_Level level, const char *name, const char *format, ...);
 
-/* These report what has changed since they were last called: watch.c. */
+/* These functions log what has changed since their previous call: events.c. */
 void node_watch_peers(node_Node *node);
 void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_status);
 
-/* Begins to receive datagrams: receive.c. Returns an error of libuv, or 0. */
+/* Starts receiving datagrams: receive.c. Returns 0 or a libuv error code. */
 int node_receive(node_Node *node);
-/* Keeps a datagram, which may come from anyone, until it is processed. */
+/* Queues an unauthenticated datagram for processing. */
 void node_take_datagram(node_Node *node, const uint8_t *data, size_t len);
-/* Processes a frame of another node of the network. */
+/* Passes an authenticated frame from a peer to the core. */
 void node_take_frame(node_Node *node, const uint8_t *frame, size_t len);
-/* Connects with the bus of the configuration: carry.c. Returns false after reporting the reason. */
+/* Connects to the configured message bus: nats_transport.c. Returns false after logging an
+   error. */
 bool node_open_bus(node_Node *node);
 
-/* Must be called after each event. Does the work that is due, and sets the timer for the next. */
+/* Performs pending work and arms the timer for the next deadline. Call it after each event. */
 void node_process_pending(node_Node *node);
-void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType word,
+void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
                       const void *data, size_t len);
 
-/* Revokes the key of a node, and tells all others. Returns false if this node may not do that: see
-   node_may_revoke. `successor` is the node's new key, or NULL. */
+/* Revokes a peer's key and notifies all connected peers. Returns false if node_may_revoke forbids
+   it. `successor` is the peer's new key, or NULL. */
 bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor);
 
 /* ---- payments, market orders and prices: payments/payments.c ---- */
@@ -203,22 +203,21 @@ void node_on_price_response(node_Node *node, const node_Peer *from, const uint8_
                             size_t len);
 void node_expire_requests(node_Node *node); /* times out price requests */
 
-/* ---- the part in the consensus group: seat.c ---- */
+/* ---- the Raft member: raft.c ---- */
 
-/* Reads the log. Returns false, after reporting the reason, if the node must not start. */
+/* Reads the write-ahead log. Returns false, after logging an error, if the node must not start. */
 bool node_raft_begin(node_Node *node);
-void node_raft_start(node_Node *node); /* call it when the core is running */
-void node_raft_end(node_Node *node);   /* waits until the disk has finished */
-bool node_raft_is_bootstrapping(
-    const node_Node *node); /* whether it opens the first books of its region */
+void node_raft_start(node_Node *node);                  /* call it when the core is running */
+void node_raft_end(node_Node *node);                    /* call it after the event loop has ended */
+bool node_raft_is_bootstrapping(const node_Node *node); /* whether it creates its region's ledger */
 uint32_t node_raft_generation(const node_Node *node);
 uint64_t node_raft_time(const node_Node *node); /* when the latest record was stored */
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 bool node_raft_work(node_Node *node); /* returns whether it must be called again */
-/* Begins to hand leadership over to another voter that is running. Returns false if this node does
-   not lead, or if there is no such voter. */
+/* Starts a leadership transfer to a live voter. Returns false if this node is not the leader or the
+   transfer cannot start. */
 bool node_raft_transfer_leader(node_Node *node);
 uint64_t node_raft_due(const node_Node *node); /* the time at which it needs the next call */
 
@@ -228,10 +227,10 @@ typedef struct node_RaftStatus {
 } node_RaftStatus;
 void node_raft_status(const node_Node *node, node_RaftStatus *status);
 
-/* ---- broadcasts: broadcast.c ---- */
+/* ---- broadcasts from local clients: broadcast.c ---- */
 
-/* Sends to all connected nodes. Returns false if the length is not 1 to NODE_BROADCAST_MAX_BYTES.
- */
+/* Sends a broadcast to all connected peers. Returns false unless `len` is between 1 and
+   NODE_BROADCAST_MAX_BYTES. */
 bool node_broadcast(node_Node *node, const uint8_t *data, size_t len);
 void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HEAD = 1 + 8 + 8 + 4, MAX_NAMES = 64 };
+enum { HEADER_BYTES = 1 + 8 + 8 + 4, MAX_NAMES = 64 };
 
 static bool apply_leader(core_Node *mesh, const node_Input *input)
 {
@@ -49,17 +49,17 @@ bool node_apply(core_Node *mesh, const node_Input *input)
 
 void node_write_input(FILE *record, const node_Input *input)
 {
-    uint8_t head[HEAD];
+    uint8_t head[HEADER_BYTES];
     head[0] = (uint8_t)input->kind;
     node_store_le(head + 1, input->now, 8);
     node_store_le(head + 9, input->number, 8);
     node_store_le(head + 17, input->bytes.len, 4);
-    fwrite(head, 1, HEAD, record);
+    fwrite(head, 1, HEADER_BYTES, record);
     if (input->bytes.len)
         fwrite(input->bytes.data, 1, input->bytes.len, record);
 }
 
-/* ---- again ---- */
+/* ---- replay ---- */
 
 static void ignore_send(void *user, dol_String to, dol_String frame)
 {
@@ -74,41 +74,41 @@ static void ignore_ended(void *user, uint64_t request, economy_calls_PaymentResu
     (void)user, (void)request, (void)end;
 }
 
-typedef struct Birth {
+typedef struct Replay {
     core_Context *core;
     core_Node *mesh;
     node_Input input;
-} Birth;
+} Replay;
 
-static void create_agent(dol_Context *ctx, void *data)
+static void create_node(dol_Context *ctx, void *data)
 {
-    Birth *birth = data;
+    Replay *replay = data;
     node_options_NodeOptions genesis;
-    dol_unpack(ctx, &node_options_NodeOptions_type, birth->input.bytes, &genesis);
-    birth->mesh = core_node_new(birth->core, &genesis, birth->input.now, NULL);
+    dol_unpack(ctx, &node_options_NodeOptions_type, replay->input.bytes, &genesis);
+    replay->mesh = core_node_new(replay->core, &genesis, replay->input.now, NULL);
 }
 
 /* Returns the length of the input at the beginning of the bytes, or 0 if there is no valid one. */
 static size_t read_input(const uint8_t *data, size_t len, node_Input *input)
 {
-    if (len < HEAD || node_load_le(data + 17, 4) > len - HEAD)
+    if (len < HEADER_BYTES || node_load_le(data + 17, 4) > len - HEADER_BYTES)
         return 0;
     *input = (node_Input){(node_InputKind)data[0],
                           node_load_le(data + 1, 8),
                           node_load_le(data + 9, 8),
-                          {(const char *)data + HEAD, node_load_le(data + 17, 4)}};
-    return HEAD + input->bytes.len;
+                          {(const char *)data + HEADER_BYTES, node_load_le(data + 17, 4)}};
+    return HEADER_BYTES + input->bytes.len;
 }
 
-static int tell_end(const Birth *birth, uint64_t inputs, uint64_t refused)
+static int print_result(const Replay *replay, uint64_t inputs, uint64_t refused)
 {
-    uint64_t hash = core_hash(birth->mesh);
-    bool ended = birth->input.kind == NODE_IN_END, same = hash == birth->input.number;
+    uint64_t hash = core_hash(replay->mesh);
+    bool ended = replay->input.kind == NODE_IN_END, same = hash == replay->input.number;
     printf("%" PRIu64 " inputs, of which %" PRIu64 " were refused; state %016" PRIx64 "%s\n",
            inputs, refused, hash,
-           !ended ? "; the record has no end"
+           !ended ? "; the recording has no final hash"
            : same ? ", as it was"
-                  : ", BUT IT WAS ANOTHER");
+                  : ", which DIFFERS from the recorded state");
     return ended && !same;
 }
 
@@ -117,7 +117,7 @@ int node_replay(const char *path)
     static const core_Effects effects = {
         .send = ignore_send, .propose = ignore_propose, .ended = ignore_ended};
     node_Bytes file;
-    Birth birth = {.core = core_context_new(&effects, NULL)};
+    Replay replay = {.core = core_context_new(&effects, NULL)};
     uint64_t inputs = 0, refused = 0;
     size_t len, at = 0;
     if (!node_read_file(path, SIZE_MAX >> 1, &file)) {
@@ -125,23 +125,23 @@ int node_replay(const char *path)
         return 2;
     }
     dol_Context *ctx = dol_context_new(NULL);
-    while (birth.core && ctx && (len = read_input(file.data + at, file.len - at, &birth.input))) {
+    while (replay.core && ctx && (len = read_input(file.data + at, file.len - at, &replay.input))) {
         at += len;
-        if (birth.input.kind == NODE_IN_END)
+        if (replay.input.kind == NODE_IN_END)
             break;
-        if (!birth.mesh && birth.input.kind == NODE_IN_GENESIS)
-            dol_call(ctx, NULL, create_agent, &birth);
-        else if (birth.mesh)
-            refused += !node_apply(birth.mesh, &birth.input);
+        if (!replay.mesh && replay.input.kind == NODE_IN_GENESIS)
+            dol_call(ctx, NULL, create_node, &replay);
+        else if (replay.mesh)
+            refused += !node_apply(replay.mesh, &replay.input);
         inputs++;
     }
     int code = 2;
-    if (birth.mesh)
-        code = tell_end(&birth, inputs, refused);
+    if (replay.mesh)
+        code = print_result(&replay, inputs, refused);
     else
-        fprintf(stderr, "enr: %s is no record of a node of this version\n", path);
-    core_node_free(birth.mesh);
-    core_context_free(birth.core);
+        fprintf(stderr, "enr: %s is not a recording from this version of enr\n", path);
+    core_node_free(replay.mesh);
+    core_context_free(replay.core);
     dol_context_free(ctx);
     node_bytes_free(&file);
     return code;

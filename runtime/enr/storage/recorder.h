@@ -1,5 +1,5 @@
-/* The inputs of a core. The driver of a real node records them, so that the same run can be
-   repeated later. Equal inputs lead to equal states on every machine. */
+/* Records and replays the inputs of the core. The core is deterministic, so a replay reproduces the
+   same state on any machine. */
 #ifndef ENR_STORAGE_RECORDER_H
 #define ENR_STORAGE_RECORDER_H
 
@@ -14,7 +14,7 @@ typedef enum node_InputKind {
     NODE_IN_LEADER,      /* names on separate lines: the leader (or an empty line), then the voters;
                             `number` is the term */
     NODE_IN_TIME,        /* nothing */
-    NODE_IN_SNAPSHOT,    /* the books */
+    NODE_IN_SNAPSHOT,    /* a ledger snapshot */
     NODE_IN_CALL,        /* a packed local call; `number` is its channel */
     NODE_IN_END          /* `number` is a hash of the state */
 } node_InputKind;
@@ -25,14 +25,14 @@ typedef struct node_Input {
     dol_String bytes;
 } node_Input;
 
-/* Passes an input to the node, by calling the function of mesh.h for its kind, and returns the
-   result. The kind must not be NODE_IN_GENESIS or NODE_IN_END. */
+/* Calls the function of core.h that corresponds to the input's kind, and returns its result. The
+   kind must not be NODE_IN_GENESIS or NODE_IN_END. */
 bool node_apply(core_Node *mesh, const node_Input *input);
 
 void node_write_input(FILE *record, const node_Input *input);
 
-/* Repeats all inputs of a recording and prints the result. Returns the exit status of the
-   program. */
+/* Replays a recording and prints the result. Returns the exit status: 0, 1 if the final state
+   differs from the recorded hash, or 2 if the file is not a recording. */
 int node_replay(const char *path);
 
 #endif
