@@ -75,7 +75,8 @@ $(enr_objects): enr.gen/node/node.h
 # The modules whose functions the C code calls. The first one names the generated files.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
     node/api node/status node/settings chaos/audit chaos/runner \
-    gateway/balancer gateway/breaker gateway/estimate gateway/presence
+    gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
+    gateway/status
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)

@@ -70,7 +70,7 @@ address = "127.0.0.1:$((port + 2))"
 [[gateway.providers]]
 name = "provider"
 url = "http://127.0.0.1:$port/v1"
-slots = 64
+max_concurrency = 64
 END
 "$build/enr" gateway --config "$work/enr.toml" 2>"$work/enr.log" &
 pids="$pids $!"

@@ -103,7 +103,7 @@ int cmd_node(int argc, char **argv)
 int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
     gateway_Gateway *gateway;
-    if (!gateway_start(path, enr_load_rule, &gateway))
+    if (!gateway_start(path, enr_load_rule, logger, &gateway))
         return ENR_EXIT_ERROR;
     const node_Plugin plugin = {.show = gateway_show, .user = gateway};
     int code = node_run(path, record, gateway ? &plugin : NULL, logger);

@@ -3,7 +3,6 @@
    time. The client receives the first answer. */
 #include "enr/gateway/inner.h"
 
-#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -33,24 +32,46 @@ static void learn(dol_Context *ctx, void *data)
         *breaker = gateway_breaker_Breaker_succeeded(ctx, breaker);
         seen->speed =
             gateway_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){lesson->taken});
-        lesson->credits =
-            gateway_estimate_cost(ctx, lesson->tokens, lesson->provider->config->price);
+        lesson->credits = gateway_estimate_cost(ctx, lesson->tokens,
+                                                lesson->provider->config->price_per_1k_tokens);
         break;
     }
 }
 
-/* Returns the number after "total_tokens", which is near the end of an answer. */
+/* Parses the JSON object that starts at `text` and may be followed by other text. */
+static const JsonValue *parse_leading_object(Arena *arena, const char *text)
+{
+    const JsonValue *object = NULL;
+    JsonError error;
+    for (const char *end = text; !object && (end = strchr(end, '}')); end++)
+        object = json_parse(arena, text, (size_t)(end + 1 - text), MAX_JSON_DEPTH, &error);
+    return object;
+}
+
+/* Returns total_tokens of the last "usage" object in the response, or 0. Only the end of a response
+   is retained, so the object is located by its key and parsed on its own. */
 static uint64_t used_tokens(const Attempt *attempt)
 {
-    static const char key[] = "\"total_tokens\":";
-    const char *found = strstr(attempt->tail, key);
-    return found ? strtoull(found + strlen(key), NULL, 10) : 0;
+    static const char key[] = "\"usage\"";
+    Arena *arena = arena_new(0, NULL, NULL);
+    uint64_t tokens = 0;
+    for (const char *at = attempt->tail; arena && *at; at++) {
+        if (strncmp(at, key, strlen(key)) != 0)
+            continue;
+        const char *value = at + strlen(key) + strspn(at + strlen(key), ": \t\r\n");
+        const JsonValue *usage = *value == '{' ? parse_leading_object(arena, value) : NULL;
+        if (usage)
+            tokens = gateway_json_unsigned(json_get(usage, "total_tokens"));
+    }
+    arena_free(arena);
+    return tokens;
 }
 
 /* Ends an attempt, and reports its result to the rules. */
 static void release(Attempt *attempt, End end)
 {
     Provider *provider = attempt->provider;
+    assert(provider && provider->seen.busy > 0 && end != SENT);
     Gateway *gateway = provider->gateway;
     Lesson lesson = {provider, gateway_now(gateway), 0, 0, 0, end};
     lesson.taken = lesson.now - attempt->asked;
@@ -110,6 +131,8 @@ static void take_head(Attempt *attempt)
     const char *type = NULL;
     curl_off_t pause = 0;
     attempt->status = (unsigned)transfer_status(&attempt->transfer);
+    if (attempt->status < 200 || attempt->status > 999)
+        attempt->status = 502; /* not a final status that can be forwarded */
     curl_easy_getinfo(attempt->transfer.easy, CURLINFO_CONTENT_TYPE, &type);
     curl_easy_getinfo(attempt->transfer.easy, CURLINFO_RETRY_AFTER, &pause);
     snprintf(attempt->type, sizeof attempt->type, "%s", type ? type : "application/json");
@@ -158,11 +181,10 @@ static void pass_on(Attempt *attempt, bool all)
         all || !request->stream || from->len > GATEWAY_AHEAD ? from->len : complete_events(from);
     if (!len)
         return;
-    node_bytes_append(&request->answer, from->data, len);
+    request->buffered_bytes = http_stream_write(request->http, from->data, len);
     if (request->copy.len < GATEWAY_AHEAD)
         node_bytes_append(&request->copy, from->data, len);
     node_bytes_consume(from, len);
-    server_wake(request);
 }
 
 /* Begins to send an incomplete answer to the client. From now on, another provider can only go on
@@ -170,9 +192,9 @@ static void pass_on(Attempt *attempt, bool all)
 static void begin_to_flow(Attempt *attempt)
 {
     Request *request = attempt->request;
-    if (!*request->broken_why) {
+    if (!request->streaming) {
         hand_over_head(attempt);
-        request->answer.len = request->sent = 0;
+        request_begin_stream(request);
     }
     request->from = attempt;
     request->stage = FLOWING;
@@ -204,7 +226,7 @@ static bool on_data(void *user, const char *data, size_t len)
     attempt->heard = gateway_now(request->gateway);
     if (attempt->lost)
         return true;
-    if (request->from == attempt && request->answer.len - request->sent > GATEWAY_AHEAD) {
+    if (request->from == attempt && request->buffered_bytes > GATEWAY_AHEAD) {
         attempt->paused = true;
         return false;
     }
@@ -234,7 +256,6 @@ static void answer_complete(Attempt *attempt)
     gateway->answered++;
     if (request->status == 200)
         cache_put(gateway, request->key, request->type, flows ? &request->copy : &request->answer);
-    attempts_stop(request);
     request_end(request, request->status);
 }
 
@@ -252,7 +273,7 @@ static void ask_another(Request *request, const Provider *failed, const char *na
     bool flows = request->stage == FLOWING;
     if (flows) {
         snprintf(request->broken_why, sizeof request->broken_why,
-                 "%s has stopped in the middle of its answer: %s", name, why);
+                 "provider %s failed mid-response: %s", name, why);
         request->from = NULL;
     }
     if (flows && !(request->stream && request_resume(request, failed))) {
@@ -274,16 +295,17 @@ static void finish(Attempt *attempt, const char *why)
              provider->config->name.data);
     /* A provider that dies closes the connection, which can look like a normal end. */
     if (flows && !why && request->stream && !strstr(attempt->tail, "data: [DONE]"))
-        why = "the end is missing";
+        why = "the stream ended without [DONE]";
     /* It was to go on with a broken stream, but has not sent one. */
     bool resumes = !flows && *request->broken_why;
     if (!why && !resumes && !is_worth_another(attempt->status)) {
         answer_complete(attempt);
     } else {
         const char *reason = why       ? why
-                             : resumes ? "it cannot go on with an answer"
-                                       : "it reports an error";
-        gateway_log("%s has failed at a request: %s", name, reason);
+                             : resumes ? "it did not continue the interrupted stream"
+                                       : "it returned an error status";
+        log_write(&provider->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
+                  "A request to provider %s failed: %s", name, reason);
         if (!flows && !why && !resumes)
             hand_over(attempt); /* the client receives this error if all others fail, too */
         release(attempt, why || attempt->status >= 500 ? BAD : DROPPED);
@@ -310,8 +332,8 @@ void attempts_tick(Request *request)
         Attempt *attempt = &request->attempts[i];
         if (attempt->paused)
             attempt->heard = now;
-        if (attempt->provider && attempt->heard + gateway->config.silence.ms <= now)
-            finish(attempt, "it says nothing");
+        if (attempt->provider && attempt->heard + gateway->config.idle_timeout.ms <= now)
+            finish(attempt, "no data within gateway.idle_timeout");
     }
 }
 
@@ -346,8 +368,10 @@ static Attempt *free_place(Request *request)
 bool attempt_start(Request *request, Provider *provider)
 {
     Gateway *gateway = request->gateway;
+    assert(request->stage != ENDED);
     Attempt *attempt = free_place(request);
-    uint64_t now = gateway_now(gateway), end = request->arrived + gateway->config.deadline.ms;
+    uint64_t now = gateway_now(gateway),
+             end = request->arrived + gateway->config.request_timeout.ms;
     char url[600];
     const char *const headers[] = {"Content-Type: application/json",
                                    "Expect:",

@@ -50,16 +50,14 @@ static bool read_clients(Gateway *gateway, char *text, const char *path)
         if (*line == '#' || !line[strspn(line, " \t\r")])
             continue;
         if (!read_client(line, client)) {
-            fprintf(stderr,
-                    "%s:%u: a line has a name, a key, and perhaps a number of credits: "
-                    "ada 6f1c… 1000\n",
+            fprintf(stderr, "%s:%u: expected NAME KEY [CREDITS], for example: ada 6f1c09e2 1000\n",
                     path, number);
             return false;
         }
         gateway->client_count++;
     }
     if (!gateway->client_count)
-        fprintf(stderr, "%s: there is no key in it; a line has a name and a key\n", path);
+        fprintf(stderr, "%s: no API keys; add a line NAME KEY [CREDITS] for each client\n", path);
     return gateway->client_count != 0;
 }
 
@@ -88,8 +86,10 @@ static void owe(Gateway *gateway, const char *node, uint64_t credits)
             gateway->providers[i].owed += credits;
             return;
         }
-    gateway_log("%s works for this gateway no more. It was not paid %" PRIu64 " credits.", node,
-                credits);
+    log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.debt_dropped",
+              "Node %s is no longer a provider, so the %" PRIu64
+              " credits owed to it will not be paid.",
+              node, credits);
 }
 
 /* Reads a line of the file that write_owed writes. */
@@ -118,7 +118,9 @@ static void read_owed(Gateway *gateway)
          line = strtok_r(NULL, "\n", &rest)) {
         number++;
         if (!read_owed_line(gateway, line))
-            gateway_log("%s:%u: this line is damaged, so what it says is not paid", path, number);
+            log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.debt_corrupt",
+                      "%s:%u: malformed line; any debt that it recorded will not be paid", path,
+                      number);
     }
     node_bytes_free(&text);
     gateway->doubtful = gateway->payments.len != 0; /* it may have been sent */
@@ -132,9 +134,9 @@ bool billing_begin(Gateway *gateway)
     read_owed(gateway);
     if (!gateway->config.keys_file.len) {
         if (!local)
-            fputs("enr: gateway.address: everybody in the network could use the gateway; give "
-                  "gateway.keys_file, too\n",
-                  stderr);
+            fputs(
+                "enr: gateway.address: a non-loopback address requires API keys; set gateway.keys_file\n",
+                stderr);
         return local;
     }
     gateway_data_path(gateway, gateway->config.keys_file, path);
@@ -178,7 +180,8 @@ static void write_spent(Gateway *gateway)
     node_data_path(&gateway->node, spent_file, path);
     gateway->spent = !node_write_file(path, text.data, text.len, 0600);
     if (gateway->spent)
-        gateway_log("%s: %s", path, strerror(errno));
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed", "Cannot write %s: %s",
+                  path, strerror(errno));
     node_bytes_free(&text);
 }
 
@@ -218,7 +221,8 @@ static bool write_owed(Gateway *gateway)
     node_data_path(&gateway->node, owed_file, path);
     bool good = node_write_file(path, text.data, text.len, 0600);
     if (!good)
-        gateway_log("%s: %s", path, strerror(errno));
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed", "Cannot write %s: %s",
+                  path, strerror(errno));
     node_bytes_free(&text);
     return good;
 }
@@ -263,29 +267,48 @@ static void end_payment(Gateway *gateway)
     write_owed(gateway);
 }
 
+/* Returns whether the node's response is a payment result whose "status" is `expected`. */
+static bool has_status(const node_Bytes *response, const char *expected)
+{
+    JsonError error;
+    Arena *arena = response->len ? arena_new(0, NULL, NULL) : NULL;
+    const JsonValue *result = arena ? json_parse(arena, (const char *)response->data, response->len,
+                                                 MAX_JSON_DEPTH, &error)
+                                    : NULL;
+    const JsonValue *status = result ? json_get(result, "status") : NULL;
+    bool equal = status && status->kind == JSON_STRING && !strcmp(status->text, expected);
+    arena_free(arena);
+    return equal;
+}
+
 static void on_end(void *user, CURLcode code)
 {
     Gateway *gateway = user;
     long status = transfer_status(&gateway->payment);
     transfer_stop(gateway, &gateway->payment);
     node_bytes_append(&gateway->receipt, "", 1);
+    gateway->receipt.len--;
     const char *text = (const char *)gateway->receipt.data;
     /* The node answers with an error only if it has not tried to pay. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
-    bool refused = code == CURLE_OK && status == 200 && strstr(text, "\"refused\"");
+    bool refused = code == CURLE_OK && status == 200 && has_status(&gateway->receipt, "refused");
     if (refused || (!tried && !gateway->doubtful)) {
-        gateway_log("The nodes that work for the gateway are not paid yet: %.*s",
-                    (int)strcspn(text, "\n"), status ? text : "this node does not run");
+        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_failed",
+                  "The payment to the providers failed and will be retried: %.*s",
+                  (int)strcspn(text, "\n"), status ? text : "the local node is not running");
         owe_again(gateway);
         end_payment(gateway);
-    } else if (strstr(text, "\"paid\"")) {
+    } else if (has_status(&gateway->receipt, "paid")) {
         end_payment(gateway);
     } else if (gateway_now(gateway) > gateway->number + GIVE_UP) {
-        gateway_log("For a day, nobody could tell whether the nodes that work for the gateway were "
-                    "paid. They are not paid again for the same work.");
+        log_write(
+            &gateway->logger, LOG_LEVEL_ERROR, "gateway.payment_abandoned",
+            "The outcome of a payment to the providers is still unknown after 24 hours. It will not be retried.");
         end_payment(gateway);
     } else if (!gateway->doubtful) {
-        gateway_log("It is not known yet whether the nodes that work for the gateway were paid.");
+        log_write(
+            &gateway->logger, LOG_LEVEL_WARN, "gateway.payment_unknown",
+            "The outcome of a payment to the providers is unknown. Retrying with the same idempotency key.");
         gateway->doubtful = true;
     }
 }

@@ -38,7 +38,7 @@ static void drop(Cache *cache, Cached *one)
 
 void cache_begin(Gateway *gateway)
 {
-    if (gateway->config.cache_size)
+    if (gateway->config.cache_size_mb)
         gateway->cache.buckets = node_alloc(BUCKETS, sizeof *gateway->cache.buckets);
 }
 
@@ -77,7 +77,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY], const char *type,
                const node_Bytes *answer)
 {
     Cache *cache = &gateway->cache;
-    size_t most = (size_t)gateway->config.cache_size << 20;
+    size_t most = (size_t)gateway->config.cache_size_mb << 20;
     if (!cache->buckets || !answer->len || answer->len >= GATEWAY_AHEAD)
         return;
     Cached *one = find(cache, key);

@@ -29,13 +29,25 @@ static void start_clock(Gateway *gateway)
     gateway->started = uv_hrtime() / 1000000;
 }
 
-void gateway_log(const char *format, ...)
+typedef struct JsonCall {
+    node_Bytes *text;
+    const dol_Type *type;
+    const void *value;
+} JsonCall;
+
+static void write_json(dol_Context *ctx, void *data)
 {
-    va_list args;
-    va_start(args, format);
-    vfprintf(stderr, format, args);
-    va_end(args);
-    putc('\n', stderr);
+    const JsonCall *call = data;
+    dol_String json = dol_json_write(ctx, call->type, call->value);
+    node_bytes_append(call->text, json.data, json.len);
+}
+
+bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
+                         const void *value)
+{
+    bool ok = dol_call(gateway->json, NULL, write_json, &(JsonCall){text, type, value});
+    dol_context_reset(gateway->json);
+    return ok;
 }
 
 void gateway_appendf(node_Bytes *text, const char *format, ...)
@@ -61,8 +73,14 @@ void gateway_add_string(node_Bytes *text, const char *value, size_t len)
     node_bytes_append(text, "\"", 1);
 }
 
+uint64_t gateway_json_unsigned(const JsonValue *v)
+{
+    return v && v->kind == JSON_NUMBER && *v->text != '-' ? strtoull(v->text, NULL, 10) : 0;
+}
+
 uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
 {
+    assert(at < text->len && text->data[at] == '"');
     for (at++; text->data[at] != '"'; at++)
         at += text->data[at] == '\\';
     return at + 1;
@@ -95,19 +113,19 @@ static bool read_identity(Gateway *gateway)
     gateway->identity = NULL;
     if (why != ENOENT)
         fprintf(stderr, "enr: %s: %s\n", gateway->node.key_file,
-                why == EINVAL ? "this is not a key" : strerror(why));
+                why == EINVAL ? "not a valid key file" : strerror(why));
     return why == ENOENT;
 }
 
 static bool open_record(Gateway *gateway)
 {
     char path[NODE_PATH];
-    if (!gateway->config.record_file.len)
+    if (!gateway->config.decision_log.len)
         return true;
-    gateway_data_path(gateway, gateway->config.record_file, path);
+    gateway_data_path(gateway, gateway->config.decision_log, path);
     gateway->record = fopen(path, "a");
     if (!gateway->record)
-        fprintf(stderr, "enr: gateway.record_file: %s: %s\n", path, strerror(errno));
+        fprintf(stderr, "enr: gateway.decision_log: %s: %s\n", path, strerror(errno));
     return gateway->record && read_identity(gateway);
 }
 
@@ -127,7 +145,6 @@ static void publish(Gateway *gateway)
 static void on_tick(uv_timer_t *timer)
 {
     Gateway *gateway = timer->data;
-    server_tick(gateway);
     requests_tick(gateway);
     providers_tick(gateway);
     billing_tick(gateway);
@@ -142,8 +159,13 @@ static void leave(Gateway *gateway)
     if (gateway->leaving || !gateway->first)
         uv_stop(&gateway->loop);
     else
-        MHD_quiesce_daemon(gateway->daemon);
+        http_stop_accepting(gateway->server);
     gateway->leaving = gateway_now(gateway);
+}
+
+static void on_prepare(uv_prepare_t *prepare)
+{
+    attempts_sweep(prepare->data);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
@@ -175,12 +197,15 @@ static bool begin(Gateway *gateway, gateway_Load *load)
     cache_begin(gateway);
     uv_timer_init(&gateway->loop, &gateway->ticker);
     uv_async_init(&gateway->loop, &gateway->leave, on_leave);
-    gateway->ticker.data = gateway->leave.data = gateway;
+    uv_prepare_init(&gateway->loop, &gateway->prepare);
+    gateway->ticker.data = gateway->leave.data = gateway->prepare.data = gateway;
+    uv_prepare_start(&gateway->prepare, on_prepare);
     uv_timer_start(&gateway->ticker, on_tick, 0, TICK);
     /* Gateways begin with different numbers, so that they do not take turns in step. */
     randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
     node_show_address(&gateway->node.gateway, address, sizeof address);
-    gateway_log("The gateway answers at http://%s/v1", address);
+    log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
+              "The gateway is listening on http://%s/v1", address);
     return true;
 }
 
@@ -203,6 +228,7 @@ static void end(Gateway *gateway)
     uv_mutex_destroy(&gateway->lock);
     dol_context_free(gateway->settings);
     dol_context_free(gateway->rules);
+    dol_context_free(gateway->json);
     free(gateway);
 }
 
@@ -212,7 +238,8 @@ static Gateway *new_gateway(const char *path)
     Gateway *gateway = node_alloc(1, sizeof *gateway);
     gateway->settings = dol_context_new(NULL);
     gateway->rules = dol_context_new(NULL);
-    if (!gateway->settings || !gateway->rules || sodium_init() < 0 ||
+    gateway->json = dol_context_new(NULL);
+    if (!gateway->settings || !gateway->json || !gateway->rules || sodium_init() < 0 ||
         uv_loop_init(&gateway->loop) < 0 || uv_mutex_init(&gateway->lock) < 0)
         abort(); /* there is no memory, as in node_alloc */
     signal(SIGPIPE, SIG_IGN);
@@ -235,7 +262,7 @@ int gateway_run(const char *config_path, gateway_Load *load)
         return 2;
     bool good = gateway->config.providers.len != 0;
     if (!good)
-        fprintf(stderr, "%s: there is no [gateway] in it; docs/enr/how-to/gateway.md shows one\n",
+        fprintf(stderr, "%s: no [gateway] section; see docs/enr/how-to/gateway.md for an example\n",
                 config_path);
     good = good && begin(gateway, load);
     for (int i = 0; good && i < 2; i++) {
@@ -257,12 +284,15 @@ static void run(void *user)
     uv_run(&gateway->loop, UV_RUN_DEFAULT);
 }
 
-bool gateway_start(const char *config_path, gateway_Load *load, gateway_Gateway **gateway)
+bool gateway_start(const char *config_path, gateway_Load *load, const log_Logger *logger,
+                   gateway_Gateway **gateway)
 {
     Gateway *made = new_gateway(config_path);
     *gateway = NULL;
     if (!made)
         return false;
+    if (logger)
+        made->logger = *logger;
     bool wanted = made->config.providers.len != 0;
     if (wanted && begin(made, load) && uv_thread_create(&made->thread, run, made) == 0) {
         *gateway = made;

@@ -5,6 +5,7 @@
 
 #include "enr/gateway/rule.h"
 #include "enr/common/bytes.h"
+#include "enr/common/log.h"
 
 typedef struct gateway_Gateway gateway_Gateway;
 
@@ -15,7 +16,8 @@ int gateway_run(const char *config_path, gateway_Load *load);
 
 /* Runs the gateway in a new thread. *gateway is NULL if the configuration describes none. Returns
    false after reporting an error. */
-bool gateway_start(const char *config_path, gateway_Load *load, gateway_Gateway **gateway);
+bool gateway_start(const char *config_path, gateway_Load *load, const log_Logger *logger,
+                   gateway_Gateway **gateway);
 /* Appends the status of the gateway as JSON. Any thread may call this. `gateway` is a
    gateway_Gateway. */
 void gateway_show(void *gateway, node_Bytes *text);

@@ -10,9 +10,10 @@
 #include "enr/gateway/seal.h"
 #include "enr/common/bytes.h"
 #include "enr/config/config.h"
+#include "enr/http/server.h"
 
+#include <assert.h>
 #include <curl/curl.h>
-#include <microhttpd.h>
 #include <node/node.h> /* generated */
 #include <stdio.h>
 #include <string.h>
@@ -22,8 +23,9 @@ enum {
     GATEWAY_BODY = 32 << 20, /* most bytes in the body of a request */
     GATEWAY_HELD = 8 << 20,  /* larger answers are passed on before they are complete */
     GATEWAY_AHEAD = 1 << 20, /* most bytes of an answer that wait for the client */
-    GATEWAY_MODEL = 200,     /* size of a model's name, with the NUL */
-    GATEWAY_TAIL = 2048      /* size of the buffer for the end of an answer */
+    MAX_JSON_DEPTH = 200,
+    GATEWAY_MODEL = 200, /* size of a model's name, with the NUL */
+    GATEWAY_TAIL = 2048  /* size of the buffer for the end of an answer */
 };
 
 typedef struct gateway_Gateway Gateway;
@@ -170,11 +172,11 @@ void attempts_sweep(Gateway *gateway); /* stops the attempts that have lost */
 /* ---- request.c ---- */
 
 typedef enum Stage {
-    READING, /* the client is still sending it */
-    QUEUED,  /* all providers are busy */
-    ASKED,   /* providers work on it, and the client has received nothing */
-    FLOWING, /* the client receives the answer while it arrives */
-    ENDED    /* no more data will arrive */
+    RECEIVED, /* not routed yet */
+    QUEUED,   /* all providers are busy */
+    ASKED,    /* providers work on it, and the client has received nothing */
+    FLOWING,  /* the client receives the answer while it arrives */
+    ENDED     /* no more data will arrive */
 } Stage;
 
 enum { GATEWAY_ATTEMPTS = 2 /* most providers that work on a request at the same time */ };
@@ -182,9 +184,9 @@ enum { GATEWAY_ATTEMPTS = 2 /* most providers that work on a request at the same
 struct Request {
     struct Request *previous, *next; /* the list of all requests, the oldest first */
     Gateway *gateway;
-    struct MHD_Connection *connection;
+    http_Request *http;
     Stage stage;
-    bool suspended, begun, too_large, broken;
+    bool streaming;   /* http_stream_begin has been called */
     const char *path; /* a static text such as "/chat/completions" */
     Client *client;
     node_Bytes body;
@@ -205,8 +207,8 @@ struct Request {
     unsigned status;
     char type[100], retry_after[20];
     node_Bytes answer;
-    size_t sent;     /* bytes of `answer` that were sent to the client */
-    node_Bytes copy; /* the stream's beginning, at most a little more than GATEWAY_AHEAD */
+    size_t buffered_bytes; /* written to the stream but not yet sent to the client */
+    node_Bytes copy;       /* the stream's beginning, at most a little more than GATEWAY_AHEAD */
     /* Set when another provider must go on with a stream: */
     char broken_why[300]; /* the reason for the client if nobody can */
     node_Bytes resumed;   /* the body with the answer so far, or empty */
@@ -220,8 +222,8 @@ void request_end(Request *request, unsigned status);
 /* Answers with an error in the format of OpenAI. */
 __attribute__((format(printf, 4, 5))) void request_fail(Request *request, unsigned status,
                                                         const char *type, const char *format, ...);
-/* Ends a request without an answer, because the client or the gateway has ended. */
-void request_cancel(Request *request);
+/* Starts a streamed response with the status and headers stored in the request. */
+void request_begin_stream(Request *request);
 /* Ends a stream of which the client has received a part with an event that contains the error. */
 void request_break(Request *request, const char *why);
 /* Prepares a request for another provider after `before` has failed in the middle of its stream.
@@ -238,15 +240,14 @@ uint32_t requests_waiting(const Gateway *gateway);
 
 bool server_begin(Gateway *gateway);
 void server_end(Gateway *gateway);
-void server_tick(Gateway *gateway);
-void server_wake(Request *request); /* must be called when there is data for the client */
 
-/* ---- status.c ---- */
+/* ---- status.c: the GET endpoints; `user` is the Gateway ---- */
 
-void status_models(Gateway *gateway, node_Bytes *text);
-void status_own_models(Gateway *gateway, node_Bytes *text); /* without those of gateways */
-void status_json(Gateway *gateway, node_Bytes *text);
-void status_metrics(Gateway *gateway, node_Bytes *text);
+void status_handle_models(http_Request *http, void *user);
+void status_handle_status(http_Request *http, void *user);
+void status_handle_metrics(http_Request *http, void *user);
+/* Appends the GatewayStatus as JSON. Returns false if it cannot be computed. */
+bool status_json(Gateway *gateway, node_Bytes *text);
 
 /* ---- gateway.c ---- */
 
@@ -255,6 +256,8 @@ struct gateway_Gateway {
     gateway_config_GatewayConfig config;
     dol_Context *settings; /* owns the texts and lists of `config` */
     dol_Context *rules;    /* for calls of specs/routing */
+    dol_Context *json;     /* scratch memory for gateway_append_json */
+    log_Logger logger;
     gateway_Rule rule;
     uv_loop_t loop;
     uv_timer_t ticker;
@@ -266,12 +269,7 @@ struct gateway_Gateway {
     CURLM *multi;
     uv_timer_t curl_timer;
 
-    struct MHD_Daemon *daemon;
-    uv_poll_t poll;
-    uv_timer_t soon;
-    bool resumed; /* MHD_run must be called for a resumed connection */
-    struct Idle *first_idle, *last_idle;
-    unsigned connections, most_connections;
+    http_Server *server;
 
     Provider *providers;
     size_t provider_count;
@@ -308,9 +306,13 @@ static inline bool gateway_is_stream(const char *type)
 {
     return !strncmp(type, "text/event-stream", 17);
 }
-__attribute__((format(printf, 1, 2))) void gateway_log(const char *format, ...);
+/* Appends a DOL value as JSON. Returns false, and appends nothing, if serialisation fails. */
+bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
+                         const void *value);
 __attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, const char *format,
                                                            ...);
+/* Returns the value of a non-negative JSON number, or 0 if `v` is NULL or anything else. */
+uint64_t gateway_json_unsigned(const JsonValue *v);
 void gateway_add_string(node_Bytes *text, const char *value, size_t len); /* as JSON */
 /* Returns the offset behind the string that begins at `at`, in JSON that was parsed successfully.
  */

@@ -9,7 +9,6 @@ enum {
     PROBE_MS = 5000,      /* most ms that a provider takes to list its models */
     UNWELL_MS = 2000,     /* pause between the probes of a provider that does not answer */
     MAX_ANSWER = 8 << 20, /* most bytes in the answer to a probe */
-    NESTING = 100
 };
 
 /* ---- names ---- */
@@ -60,12 +59,6 @@ static const char *text_of(const JsonValue *v, const char *key)
     return found && found->kind == JSON_STRING ? found->text : "";
 }
 
-static uint64_t number_of(const JsonValue *v, const char *key)
-{
-    const JsonValue *found = json_get(v, key);
-    return found && found->kind == JSON_NUMBER ? strtoull(found->text, NULL, 10) : 0;
-}
-
 /* Reads {"data": [{"id": "llama3"}, …]}. exo also tells the size of each model, and a gateway
    whether the model is in memory. */
 static bool take_list(Provider *provider, const JsonValue *answer)
@@ -83,7 +76,7 @@ static bool take_list(Provider *provider, const JsonValue *answer)
         const Model *known = provider_find(provider, text_of(one, "id"));
         add_model(&models, &count, text_of(one, "id"),
                   asks ? known && known->loaded : !loaded || loaded->kind != JSON_FALSE,
-                  number_of(one, "storage_size_megabytes"));
+                  gateway_json_unsigned(json_get(one, "storage_size_megabytes")));
     }
     free(provider->models);
     provider->models = models;
@@ -114,9 +107,14 @@ static bool take_loaded(Provider *provider, const JsonValue *answer)
 static void set_well(Provider *provider, bool well, const char *why)
 {
     dol_String name = provider->config->name;
-    if (well != provider->seen.well || !provider->known)
-        gateway_log("%.*s %s%s", (int)name.len, name.data,
-                    well ? "is there" : "does not answer: ", well ? "." : why);
+    const log_Logger *logger = &provider->gateway->logger;
+    bool changed = well != provider->seen.well || !provider->known;
+    if (changed && well)
+        log_write(logger, LOG_LEVEL_INFO, "gateway.provider_up", "Provider %.*s is healthy.",
+                  (int)name.len, name.data);
+    else if (changed)
+        log_write(logger, LOG_LEVEL_WARN, "gateway.provider_down",
+                  "Provider %.*s failed its health check: %s", (int)name.len, name.data, why);
     provider->seen.well = well;
     provider->known = true;
 }
@@ -142,7 +140,7 @@ static void on_end(void *user, CURLcode code)
     Arena *arena = arena_new(0, NULL, NULL);
     const JsonValue *answer = code == CURLE_OK && status == 200 && arena
                                   ? json_parse(arena, (char *)provider->answer.data,
-                                               provider->answer.len, NESTING, &error)
+                                               provider->answer.len, MAX_JSON_DEPTH, &error)
                                   : NULL;
     bool good = answer && (provider->second               ? take_loaded(provider, answer)
                            : provider->config->models.len ? true
@@ -150,8 +148,8 @@ static void on_end(void *user, CURLcode code)
     arena_free(arena);
     snprintf(why, sizeof why, "%s",
              code != CURLE_OK ? curl_easy_strerror(code)
-             : status != 200  ? "its list of models is refused"
-                              : "its list of models makes no sense");
+             : status != 200  ? "GET /models returned an error status"
+                              : "GET /models did not return a model list");
     /* Some servers have no list of models. They are well if the configuration lists the models. */
     bool well = good || provider->second || (code == CURLE_OK && provider->config->models.len);
     gateway_config_ProviderKind kind = provider->config->kind;
@@ -215,7 +213,7 @@ static bool read_key(const Gateway *gateway, Provider *provider)
         return true;
     gateway_data_path(gateway, provider->config->key_file, path);
     if (!node_read_file(path, 1000, &text)) {
-        fprintf(stderr, "enr: the key of %.*s: %s: %s\n", (int)provider->config->name.len,
+        fprintf(stderr, "enr: key_file of provider %.*s: %s: %s\n", (int)provider->config->name.len,
                 provider->config->name.data, path, strerror(errno));
         return false;
     }

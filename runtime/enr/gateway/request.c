@@ -8,60 +8,99 @@
 #include <string.h>
 
 enum {
-    NESTING = 200,
     BYTES_PER_TOKEN = 4, /* in English; texts in other languages have more tokens */
     RETRY_MS = 1000      /* time between two decisions about a request in the queue */
 };
 
 /* ---- answers of the gateway itself ---- */
 
+static void set_headers(const Request *request)
+{
+    if (*request->retry_after)
+        http_set_header(request->http, "Retry-After", request->retry_after);
+    if (request->cached)
+        http_set_header(request->http, "X-Enr-Cache", "hit");
+    if (request->provider) {
+        char name[64];
+        dol_String from = request->provider->config->name;
+        snprintf(name, sizeof name, "%.*s", (int)from.len, from.data);
+        http_set_header(request->http, "X-Enr-Provider", name);
+    }
+}
+
+/* Resumes a paused transfer once the client has drained half of the stream buffer. */
+static void on_sent(void *data, size_t buffered_bytes)
+{
+    Request *request = data;
+    request->buffered_bytes = buffered_bytes;
+    if (request->from && request->from->paused && buffered_bytes < GATEWAY_AHEAD / 2) {
+        request->from->paused = false;
+        transfer_resume(&request->from->transfer);
+    }
+}
+
+void request_begin_stream(Request *request)
+{
+    assert(!request->streaming);
+    request->streaming = true;
+    set_headers(request);
+    http_stream_begin(request->http, request->status, request->type, on_sent, request);
+}
+
 void request_end(Request *request, unsigned status)
 {
-    request->status = status;
+    assert(request->stage != ENDED);
     request->stage = ENDED;
-    server_wake(request);
+    attempts_stop(request);
+    if (request->streaming) {
+        http_stream_end(request->http);
+    } else {
+        set_headers(request);
+        http_respond(request->http, status, request->type, request->answer.data,
+                     request->answer.len);
+    }
+    node_bytes_free(&request->answer);
 }
 
 void request_break(Request *request, const char *why)
 {
-    attempts_stop(request);
-    request->broken = !gateway_is_stream(request->type);
-    gateway_appendf(&request->answer, "data: {\"error\": {\"message\": ");
-    gateway_add_string(&request->answer, why, strlen(why));
-    gateway_appendf(&request->answer,
-                    ", \"type\": \"provider_error\", \"param\": null, \"code\": 502}}"
-                    "\n\n");
+    gateway_openai_ErrorResponse response = {
+        .error = {.message = dol_str(why), .type = dol_str("provider_error"), .code = 502}};
+    node_Bytes event = {0};
+    assert(request->streaming);
+    gateway_appendf(&event, "data: ");
+    if (gateway_is_stream(request->type) &&
+        gateway_append_json(request->gateway, &event, &gateway_openai_ErrorResponse_type,
+                            &response)) {
+        gateway_appendf(&event, "\n\n");
+        http_stream_write(request->http, event.data, event.len);
+    } else {
+        http_abort(request->http);
+    }
+    node_bytes_free(&event);
     request_end(request, request->status);
 }
 
 void request_fail(Request *request, unsigned status, const char *type, const char *format, ...)
 {
     char why[500];
-    if (*request->broken_why) {
-        request_break(request, request->broken_why);
+    assert(request->stage != ENDED);
+    if (request->streaming) {
+        request_break(request,
+                      *request->broken_why ? request->broken_why : "internal error in the gateway");
         return;
     }
     va_list args;
     va_start(args, format);
     vsnprintf(why, sizeof why, format, args);
     va_end(args);
+    request->stage = ENDED;
     attempts_stop(request);
-    request->answer.len = 0;
-    snprintf(request->type, sizeof request->type, "application/json");
-    gateway_appendf(&request->answer, "{\"error\": {\"message\": ");
-    gateway_add_string(&request->answer, why, strlen(why));
-    gateway_appendf(&request->answer, ", \"type\": \"%s\", \"param\": null, \"code\": %u}}\n", type,
-                    status);
-    request->gateway->refused++;
-    request_end(request, status);
+    set_headers(request);
+    http_fail(request->http, status, type, "%s", why);
 }
 
 /* ---- what the request wants ---- */
-
-static uint64_t whole_number(const JsonValue *v)
-{
-    return v && v->kind == JSON_NUMBER && *v->text != '-' ? strtoull(v->text, NULL, 10) : 0;
-}
 
 static bool read_body(Request *request, const JsonValue *body)
 {
@@ -76,7 +115,7 @@ static bool read_body(Request *request, const JsonValue *body)
     memcpy(request->model, model->text, model->len + 1);
     request->model_at = model->offset;
     request->stream = stream && stream->kind == JSON_TRUE;
-    uint64_t answer = whole_number(most ? most : json_get(body, "max_tokens"));
+    uint64_t answer = gateway_json_unsigned(most ? most : json_get(body, "max_tokens"));
     request->tokens = request->body.len / BYTES_PER_TOKEN + (answer < UINT32_MAX ? answer : 0);
     return true;
 }
@@ -87,7 +126,6 @@ typedef struct Asking {
     Request *request;
     gateway_balancer_RoutingInput question;
     gateway_balancer_Decision decision;
-    node_Bytes line;
     dol_String words;
 } Asking;
 
@@ -117,7 +155,7 @@ static void fill_question(Asking *asking)
                                         .request = {.model = dol_str(request->model),
                                                     .tokens = request->tokens,
                                                     .waited = {now - request->arrived}},
-                                        .overflow = gateway->config.overflow,
+                                        .overflow = gateway->config.spillover_delay,
                                         .turn = request->turn,
                                         .draw = draw,
                                         .providers = {gateway->asked, (uint32_t)count, 0}};
@@ -174,10 +212,12 @@ static bool all_known(const Gateway *gateway)
 
 static void wait_in_queue(Request *request)
 {
-    uint32_t most = request->gateway->config.queue;
+    uint32_t most = request->gateway->config.max_queue;
     if (request->stage != QUEUED && requests_waiting(request->gateway) >= most)
         request_fail(request, 429, "rate_limit_error",
-                     "%" PRIu32 " requests wait already, and everybody is busy", most);
+                     "all providers are busy and the queue is full (max_queue = %" PRIu32
+                     "); retry later",
+                     most);
     else
         request->stage = QUEUED;
 }
@@ -191,31 +231,34 @@ static const char *ask_rules(Asking *asking)
     fill_question(asking);
     if (!dol_call(gateway->rules, NULL, decide, asking)) {
         dol_String why = dol_error_json(gateway->rules);
-        gateway_log("the rules have failed: %.*s", (int)why.len, why.data);
-        return "the gateway's rules have failed";
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
+                  "The routing rule failed: %.*s", (int)why.len, why.data);
+        return "the routing rule failed; see the gateway's log";
     }
     dol_Option_UInt64 chosen = asking->decision.provider;
     /* A wrong rule of the user must not send a request to the same providers for ever. */
     return chosen.some && (chosen.value >= gateway->provider_count || request->tried[chosen.value])
-               ? "the gateway's rule has chosen a provider that has failed already"
+               ? "the routing rule chose a provider that does not exist or was already tried"
                : NULL;
 }
 
 static void send_to(Request *request, uint64_t provider)
 {
     if (!attempt_start(request, &request->gateway->providers[provider]))
-        request_fail(request, 500, "server_error", "the gateway has no memory");
+        request_fail(request, 500, "server_error", "the gateway is out of memory");
 }
 
 void request_route(Request *request)
 {
     Gateway *gateway = request->gateway;
+    assert(request->stage != ENDED);
     Asking asking = {.request = request};
-    uint64_t seconds = gateway->config.deadline.ms / 1000;
+    uint64_t seconds = gateway->config.request_timeout.ms / 1000;
     request->tried_at = gateway_now(gateway);
-    if (request->tried_at - request->arrived >= gateway->config.deadline.ms) {
+    if (request->tried_at - request->arrived >= gateway->config.request_timeout.ms) {
         request_fail(request, 504, "server_error",
-                     "nobody has answered within %" PRIu64 " s, the gateway's deadline", seconds);
+                     "no provider responded within %" PRIu64 " s (gateway.request_timeout)",
+                     seconds);
         return;
     }
     if (!all_known(gateway)) {
@@ -273,30 +316,24 @@ void request_begin(Request *request)
     JsonError error;
     const Client *client = request->client;
     Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *body =
-        arena ? json_parse(arena, (char *)request->body.data, request->body.len, NESTING, &error)
-              : NULL;
+    const JsonValue *body = arena ? json_parse(arena, (char *)request->body.data, request->body.len,
+                                               MAX_JSON_DEPTH, &error)
+                                  : NULL;
     bool good = body && read_body(request, body);
     if (!body)
         request_fail(request, 400, "invalid_request_error",
-                     "the body is no JSON: %s, at byte %" PRIu32,
-                     arena ? error.message : "no memory", arena ? error.offset : 0);
+                     "the body is not valid JSON: %s, at byte %" PRIu32,
+                     arena ? error.message : "out of memory", arena ? error.offset : 0);
     arena_free(arena);
     request->turn = request->gateway->turns++;
     if (!good || answer_from_cache(request))
         return;
     if (client && client->limited && client->spent >= client->budget)
-        request_fail(request, 429, "insufficient_quota", "%s has spent all of %" PRIu64 " credits",
-                     client->name, client->budget);
+        request_fail(request, 429, "insufficient_quota",
+                     "%s has exhausted its budget of %" PRIu64 " credits", client->name,
+                     client->budget);
     else
         request_route(request);
-}
-
-void request_cancel(Request *request)
-{
-    attempts_stop(request);
-    request->broken = true;
-    request_end(request, request->status);
 }
 
 /* ---- those that wait ---- */
@@ -321,7 +358,7 @@ void requests_retry(Gateway *gateway, const Provider *provider)
 
 void requests_tick(Gateway *gateway)
 {
-    uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge.ms;
+    uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge_delay.ms;
     for (Request *request = gateway->first; request; request = request->next) {
         attempts_tick(request);
         if (request->stage == ASKED && timeout && !request->hedged &&

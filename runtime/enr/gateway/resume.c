@@ -2,10 +2,7 @@
    gets the client's question together with the answer so far. */
 #include "enr/gateway/inner.h"
 
-#include <assert.h>
 #include <string.h>
-
-enum { NESTING = 200 };
 
 /* ---- what the client has received ---- */
 
@@ -48,7 +45,7 @@ static bool take_stream(Arena *arena, const node_Bytes *stream, node_Bytes *said
         const char *next = memchr(line, '\n', (size_t)(end - line));
         size_t len = (size_t)((next ? next : end) - line), skip = strlen(start);
         if (len > skip && !memcmp(line, start, skip) &&
-            !take_event(json_parse(arena, line + skip, len - skip, NESTING, &error), said))
+            !take_event(json_parse(arena, line + skip, len - skip, MAX_JSON_DEPTH, &error), said))
             return false;
         line = next ? next + 1 : end;
     }
@@ -132,9 +129,9 @@ static bool add_answer(Request *request, const JsonValue *body, const node_Bytes
 static bool can_continue(const Provider *provider)
 {
     gateway_config_ProviderKind kind = provider->config->kind;
-    return provider->config->continues.some ? provider->config->continues.value
-                                            : kind == gateway_config_ProviderKind_LlamaCpp ||
-                                                  kind == gateway_config_ProviderKind_Ollama;
+    return provider->config->supports_prefill.some ? provider->config->supports_prefill.value
+                                                   : kind == gateway_config_ProviderKind_LlamaCpp ||
+                                                         kind == gateway_config_ProviderKind_Ollama;
 }
 
 /* Excludes the providers that would begin anew, or use another model. */
@@ -159,8 +156,8 @@ bool request_resume(Request *request, const Provider *before)
                 strcmp(request->path, "/embeddings") != 0 &&
                 take_stream(arena, &request->copy, &said);
     if (good && said.len) {
-        const JsonValue *body =
-            json_parse(arena, (char *)request->body.data, request->body.len, NESTING, &error);
+        const JsonValue *body = json_parse(arena, (char *)request->body.data, request->body.len,
+                                           MAX_JSON_DEPTH, &error);
         good = body && wants_text(body) && add_answer(request, body, &said);
         if (good)
             exclude(request, before, !strcmp(request->path, "/chat/completions"));

@@ -1,12 +1,14 @@
 /* The lists of models, the status and the metrics that the gateway shows. */
 #include "enr/gateway/inner.h"
+#include "enr/http/metrics.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- GET /v1/models ---- */
 
-static bool is_told_before(const Gateway *gateway, size_t provider, size_t model)
+static bool is_duplicate(const Gateway *gateway, size_t provider, size_t model)
 {
     const char *name = gateway->providers[provider].models[model].name;
     for (size_t i = 0; i <= provider; i++) {
@@ -28,45 +30,40 @@ static bool is_loaded(const Gateway *gateway, const char *name)
     return false;
 }
 
-/* If `own` is true, the models of other gateways are left out. */
-static void list_models(const Gateway *gateway, node_Bytes *text, bool own)
+void status_handle_models(http_Request *http, void *user)
 {
-    const char *comma = "";
-    gateway_appendf(text, "{\"object\": \"list\", \"data\": [");
+    const Gateway *gateway = user;
+    /* A request from another gateway is never forwarded again, so it sees only local models. */
+    bool local_only = http_header(http, "X-Enr-Gateway") != NULL;
+    size_t capacity = 1;
+    uint32_t count = 0;
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        capacity += gateway->providers[i].model_count;
+    gateway_openai_ModelEntry *entries = node_alloc(capacity, sizeof *entries);
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
+        if (local_only && provider->config->kind == gateway_config_ProviderKind_Gateway)
+            continue;
         for (size_t k = 0; k < provider->model_count; k++) {
             const char *name = provider->models[k].name;
-            if (is_told_before(gateway, i, k) ||
-                (own && provider->config->kind == gateway_config_ProviderKind_Gateway))
-                continue;
-            gateway_appendf(text, "%s\n  {\"id\": ", comma);
-            gateway_add_string(text, name, strlen(name));
-            gateway_appendf(text, ", \"object\": \"model\", \"created\": 0, \"owned_by\": ");
-            gateway_add_string(text, provider->config->name.data, provider->config->name.len);
-            gateway_appendf(text, ", \"loaded\": %s}", is_loaded(gateway, name) ? "true" : "false");
-            comma = ",";
+            if (!is_duplicate(gateway, i, k))
+                entries[count++] = (gateway_openai_ModelEntry){.id = dol_str(name),
+                                                               .object = dol_str("model"),
+                                                               .owned_by = provider->config->name,
+                                                               .loaded = is_loaded(gateway, name)};
         }
     }
-    gateway_appendf(text, "]}\n");
-}
-
-void status_models(Gateway *gateway, node_Bytes *text)
-{
-    list_models(gateway, text, false);
-}
-
-void status_own_models(Gateway *gateway, node_Bytes *text)
-{
-    list_models(gateway, text, true);
+    gateway_openai_ModelList list = {.object = dol_str("list"), .data = {entries, count, 0}};
+    http_respond_json(http, 200, &gateway_openai_ModelList_type, &list);
+    free(entries);
 }
 
 /* ---- GET /status ---- */
 
-typedef struct Showing {
+typedef struct StatusCall {
     Gateway *gateway;
     node_Bytes *text;
-} Showing;
+} StatusCall;
 
 static const char *task_of(const Gateway *gateway, const Provider *provider)
 {
@@ -93,27 +90,24 @@ static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gatewa
     return member;
 }
 
-static void add_provider(dol_Context *ctx, node_Bytes *text, const Provider *provider,
-                         const gateway_presence_Member *member)
+static gateway_status_ProviderStatus provider_status(dol_Context *ctx, const Provider *provider,
+                                                     const gateway_presence_Member *member)
 {
-    dol_String words = gateway_presence_Member_presence(ctx, member);
-    gateway_appendf(text, "\n  {\"name\": ");
-    gateway_add_string(text, member->name.data, member->name.len);
-    gateway_appendf(text, ", \"presence\": ");
-    gateway_add_string(text, words.data, words.len);
-    gateway_appendf(text,
-                    ", \"healthy\": %s, \"in_flight\": %" PRIu32 ", \"slots\": %" PRIu32
-                    ", \"expected_ms\": %" PRIu64 ",\n   \"requests\": %" PRIu64
-                    ", \"failures\": %" PRIu64 ", \"tokens\": %" PRIu64 ", \"credits\": %" PRIu64
-                    ", \"models\": [",
-                    provider->seen.well ? "true" : "false", provider->seen.busy,
-                    provider->seen.slots, provider->seen.speed.latency, provider->requests,
-                    provider->failures, provider->tokens, provider->credits);
-    for (size_t i = 0; i < provider->model_count; i++) {
-        gateway_appendf(text, i ? ", " : "");
-        gateway_add_string(text, provider->models[i].name, strlen(provider->models[i].name));
-    }
-    gateway_appendf(text, "]}");
+    dol_String *models = dol_alloc(ctx, (provider->model_count + 1) * sizeof *models);
+    for (size_t i = 0; i < provider->model_count; i++)
+        models[i] = dol_str(provider->models[i].name);
+    return (gateway_status_ProviderStatus){.name = member->name,
+                                           .presence =
+                                               gateway_presence_Member_presence(ctx, member),
+                                           .healthy = provider->seen.well,
+                                           .in_flight = provider->seen.busy,
+                                           .slots = provider->seen.slots,
+                                           .expected_ms = provider->seen.speed.latency,
+                                           .requests = provider->requests,
+                                           .failures = provider->failures,
+                                           .tokens = provider->tokens,
+                                           .credits = provider->credits,
+                                           .models = {models, (uint32_t)provider->model_count, 0}};
 }
 
 /* Estimates in ms how long a request will wait. `before` requests for the same model are served
@@ -131,138 +125,119 @@ static uint64_t expected_wait(const Gateway *gateway, const Request *request, ui
     return slots ? latency / slots * (before / slots + 1) : 0;
 }
 
-static void add_waiting(const Gateway *gateway, node_Bytes *text)
+static dol_List_gateway_status_QueuedRequest queued_requests(dol_Context *ctx,
+                                                             const Gateway *gateway)
 {
-    const char *comma = "";
+    enum { REASON_BYTES = 100 };
+    gateway_status_QueuedRequest *queued =
+        dol_alloc(ctx, (requests_waiting(gateway) + 1) * sizeof *queued);
+    uint32_t count = 0;
     for (const Request *request = gateway->first; request; request = request->next) {
-        uint64_t before = 0;
+        uint64_t position = 0;
         if (request->stage != QUEUED)
             continue;
         for (const Request *other = gateway->first; other != request; other = other->next)
-            before += other->stage == QUEUED && !strcmp(other->model, request->model);
-        uint64_t seconds = (expected_wait(gateway, request, before) + 999) / 1000;
-        gateway_appendf(text, "%s\n  {\"model\": ", comma);
-        gateway_add_string(text, request->model, strlen(request->model));
-        gateway_appendf(
-            text,
-            ", \"waited_ms\": %" PRIu64 ", \"queue_position\": %" PRIu64 ", \"reason\": \""
-            "Everybody who has the model is busy. It will probably begin within %" PRIu64 " s.\"}",
-            gateway_now(gateway) - request->arrived, before, seconds);
-        comma = ",";
+            position += other->stage == QUEUED && !strcmp(other->model, request->model);
+        char *reason = dol_alloc(ctx, REASON_BYTES);
+        snprintf(reason, REASON_BYTES,
+                 "All providers of the model are busy. Estimated wait: %" PRIu64 " s.",
+                 (expected_wait(gateway, request, position) + 999) / 1000);
+        queued[count++] =
+            (gateway_status_QueuedRequest){.model = dol_str(request->model),
+                                           .waited_ms = gateway_now(gateway) - request->arrived,
+                                           .queue_position = position,
+                                           .reason = dol_str(reason)};
     }
+    return (dol_List_gateway_status_QueuedRequest){queued, count, 0};
 }
 
-static void show(dol_Context *ctx, void *data)
+static void write_status(dol_Context *ctx, void *data)
 {
-    const Showing *showing = data;
-    const Gateway *gateway = showing->gateway;
-    node_Bytes *text = showing->text;
+    const StatusCall *call = data;
+    const Gateway *gateway = call->gateway;
     uint32_t count = (uint32_t)gateway->provider_count;
     gateway_presence_Member *members = dol_alloc(ctx, count * sizeof *members);
-    for (uint32_t i = 0; i < count; i++)
+    gateway_status_ProviderStatus *providers = dol_alloc(ctx, count * sizeof *providers);
+    for (uint32_t i = 0; i < count; i++) {
         members[i] = member_of(ctx, gateway, &gateway->providers[i]);
+        providers[i] = provider_status(ctx, &gateway->providers[i], &members[i]);
+    }
     gateway_presence_Fleet fleet =
         gateway_presence_fleet(ctx, (dol_List_gateway_presence_Member){members, count, 0});
-    gateway_appendf(text, "{\"status\": ");
-    gateway_add_string(text, fleet.status.data, fleet.status.len);
-    gateway_appendf(text, ", \"message\": ");
-    gateway_add_string(text, fleet.message.data, fleet.message.len);
-    gateway_appendf(text, ",\n\"providers\": [");
-    for (uint32_t i = 0; i < count; i++) {
-        gateway_appendf(text, i ? "," : "");
-        add_provider(ctx, text, &gateway->providers[i], &members[i]);
-    }
-    gateway_appendf(text, "],\n\"waiting\": [");
-    add_waiting(gateway, text);
-    gateway_appendf(text, "]}\n");
+    gateway_status_GatewayStatus status = {.status = fleet.status,
+                                           .message = fleet.message,
+                                           .providers = {providers, count, 0},
+                                           .waiting = queued_requests(ctx, gateway)};
+    dol_String json = dol_json_write(ctx, &gateway_status_GatewayStatus_type, &status);
+    node_bytes_append(call->text, json.data, json.len);
 }
 
-void status_json(Gateway *gateway, node_Bytes *text)
+bool status_json(Gateway *gateway, node_Bytes *text)
 {
-    Showing showing = {gateway, text};
     dol_context_reset(gateway->rules);
-    if (!dol_call(gateway->rules, NULL, show, &showing)) {
-        text->len = 0;
-        gateway_appendf(text, "{\"status\": \"offline\", \"message\": \"Out of memory.\", "
-                              "\"providers\": [], \"waiting\": []}\n");
+    return dol_call(gateway->rules, NULL, write_status, &(StatusCall){gateway, text});
+}
+
+void status_handle_status(http_Request *http, void *user)
+{
+    node_Bytes text = {0};
+    if (status_json(user, &text)) {
+        node_bytes_append(&text, "\n", 1);
+        http_respond(http, 200, "application/json", text.data, text.len);
+    } else {
+        http_fail(http, 500, "internal_error", "cannot compute the gateway's status");
     }
+    node_bytes_free(&text);
 }
 
 /* ---- GET /metrics ---- */
 
-static void add_metric(const Gateway *gateway, node_Bytes *text, const char *name, const char *type,
-                       const char *help, double (*value)(const Provider *))
+static void add_provider_metrics(http_Metrics *metrics, const Gateway *gateway)
 {
-    gateway_appendf(text, "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n", name, help, name,
-                    type);
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        const Provider *provider = &gateway->providers[i];
-        gateway_appendf(text, "enr_gateway_%s{provider=", name);
-        gateway_add_string(text, provider->config->name.data, provider->config->name.len);
-        gateway_appendf(text, "} %.15g\n", value(provider));
+    static const struct {
+        http_MetricType type;
+        const char *name, *help;
+    } families[] = {
+        {HTTP_COUNTER, "enr_gateway_requests_total", "Requests completed by the provider."},
+        {HTTP_COUNTER, "enr_gateway_failures_total", "Requests to the provider that failed."},
+        {HTTP_COUNTER, "enr_gateway_tokens_total", "Tokens used, as reported by the provider."},
+        {HTTP_COUNTER, "enr_gateway_credits_total", "Cost of the provider's responses in credits."},
+        {HTTP_GAUGE, "enr_gateway_requests_in_flight", "Requests that the provider is processing."},
+        {HTTP_GAUGE, "enr_gateway_up", "1 if the provider passed its latest health check."},
+        {HTTP_GAUGE, "enr_gateway_latency_seconds", "Moving average of the response time."}};
+    for (size_t k = 0; k < DOL_COUNT(families); k++) {
+        http_metric_family(metrics, families[k].type, families[k].name, families[k].help);
+        for (size_t i = 0; i < gateway->provider_count; i++) {
+            const Provider *p = &gateway->providers[i];
+            const double values[] = {(double)p->requests,
+                                     (double)p->failures,
+                                     (double)p->tokens,
+                                     (double)p->credits,
+                                     p->seen.busy,
+                                     p->seen.well,
+                                     (double)p->seen.speed.latency / 1000};
+            static_assert(DOL_COUNT(values) == DOL_COUNT(families), "one value per family");
+            http_metric_sample(metrics, "provider", p->config->name, values[k]);
+        }
     }
 }
 
-static double requests_of(const Provider *provider)
+void status_handle_metrics(http_Request *http, void *user)
 {
-    return (double)provider->requests;
-}
-static double failures_of(const Provider *provider)
-{
-    return (double)provider->failures;
-}
-static double tokens_of(const Provider *provider)
-{
-    return (double)provider->tokens;
-}
-static double credits_of(const Provider *provider)
-{
-    return (double)provider->credits;
-}
-static double busy_of(const Provider *provider)
-{
-    return provider->seen.busy;
-}
-static double well_of(const Provider *provider)
-{
-    return provider->seen.well;
-}
-static double latency_of(const Provider *provider)
-{
-    return (double)provider->seen.speed.latency / 1000;
-}
-
-void status_metrics(Gateway *gateway, node_Bytes *text)
-{
-    static const struct {
-        const char *name, *type, *help;
-        double (*value)(const Provider *);
-    } rows[] = {
-        {"requests_total", "counter", "Requests that a provider has answered.", requests_of},
-        {"failures_total", "counter", "Requests at which it has failed.", failures_of},
-        {"tokens_total", "counter", "Tokens of its answers, as it counts them.", tokens_of},
-        {"credits_total", "counter", "What its answers have cost.", credits_of},
-        {"busy", "gauge", "Requests that it works on.", busy_of},
-        {"up", "gauge", "1 when it answered the latest probe.", well_of},
-        {"latency_seconds", "gauge", "Expected time of an answer.", latency_of}};
-    const struct {
-        const char *name, *type, *help;
-        uint64_t value;
-    } own[] = {
-        {"answered_total", "counter", "Requests that were answered.", gateway->answered},
-        {"refused_total", "counter", "Requests that got an error of the gateway.",
-         gateway->refused},
-        {"retried_total", "counter", "Failures after which another provider was asked.",
-         gateway->retried},
-        {"cancelled_total", "counter", "Requests whose client hung up.", gateway->cancelled},
-        {"cache_hits_total", "counter", "Answers that were given again.", gateway->cache.hits},
-        {"waiting", "gauge", "Requests that wait for a free provider.", requests_waiting(gateway)}};
-    for (size_t i = 0; i < DOL_COUNT(rows); i++)
-        add_metric(gateway, text, rows[i].name, rows[i].type, rows[i].help, rows[i].value);
-    for (size_t i = 0; i < DOL_COUNT(own); i++)
-        gateway_appendf(text,
-                        "# HELP enr_gateway_%s %s\n# TYPE enr_gateway_%s %s\n"
-                        "enr_gateway_%s %" PRIu64 "\n",
-                        own[i].name, own[i].help, own[i].name, own[i].type, own[i].name,
-                        own[i].value);
+    const Gateway *gateway = user;
+    http_Metrics metrics = {0};
+    add_provider_metrics(&metrics, gateway);
+    http_metric(&metrics, HTTP_COUNTER, "enr_gateway_responses_total",
+                "Provider responses forwarded in full.", (double)gateway->answered);
+    http_metric(&metrics, HTTP_COUNTER, "enr_gateway_errors_total",
+                "Error responses generated by the gateway.", (double)gateway->refused);
+    http_metric(&metrics, HTTP_COUNTER, "enr_gateway_retried_total",
+                "Requests routed again after a provider failed.", (double)gateway->retried);
+    http_metric(&metrics, HTTP_COUNTER, "enr_gateway_cancelled_total",
+                "Requests whose client disconnected early.", (double)gateway->cancelled);
+    http_metric(&metrics, HTTP_COUNTER, "enr_gateway_cache_hits_total",
+                "Responses served from the cache.", (double)gateway->cache.hits);
+    http_metric(&metrics, HTTP_GAUGE, "enr_gateway_queue_length",
+                "Requests waiting for a free provider.", requests_waiting(gateway));
+    http_respond_metrics(http, &metrics);
 }

@@ -19,8 +19,8 @@ def against(*answers):
         def run():
             stubs = [Stub(answer) for answer in answers]
             gateway = Gateway(os.path.join(sys.argv[1], test.__name__),
-                              [(f"s{i}", one, f"rank = {i}") for i, one in enumerate(stubs)],
-                              'silence = "2s"')
+                              [(f"s{i}", one, f"priority = {i}") for i, one in enumerate(stubs)],
+                              'idle_timeout = "2s"')
             client = openai.OpenAI(base_url=f"http://127.0.0.1:{gateway.port}/v1", api_key="x",
                                    max_retries=0, timeout=20)
             try:

@@ -16,6 +16,7 @@ from stub import Gateway, Stub
 folder = sys.argv[1]
 os.makedirs(folder, exist_ok=True)
 CHAT = "/v1/chat/completions"
+NO_LEADER = {"error": {"code": "no_leader", "message": "the region has no leader"}}
 
 
 def ask(gateway, body, path=CHAT, method="POST", headers=None, timeout=30):
@@ -82,19 +83,19 @@ def another_one_answers(gateway, dead, fine):
 
 
 @setting(("half", stub.dies_in_the_middle, {}),
-         ("fine", stub.fine, {"toml": ["rank = 1"]}))
+         ("fine", stub.fine, {"toml": ["priority = 1"]}))
 def half_an_answer_is_not_passed_on(gateway, half, fine):
     response, text = ask(gateway, chat())
     assert response.status == 200 and json.loads(text) and len(half.seen) == len(fine.seen) == 1
 
 
 @setting(("half", stub.dies_in_the_middle, {}),
-         ("fine", stub.fine, {"toml": ["rank = 1"]}))
+         ("fine", stub.fine, {"toml": ["priority = 1"]}))
 def a_broken_stream_says_so(gateway, half, fine):
     response, text = ask(gateway, chat(stream=True))
     events = [line[6:] for line in text.decode().split("\n") if line.startswith("data: ")]
     assert response.status == 200 and len(events) == 3 and not fine.seen
-    assert "stopped in the middle" in json.loads(events[2])["error"]["message"]
+    assert "failed mid-response" in json.loads(events[2])["error"]["message"]
 
 
 def text_of(events):
@@ -105,8 +106,8 @@ def text_of(events):
 
 
 @setting(("half", stub.dies_in_the_middle, {}),
-         ("other", stub.fine, {"toml": ["rank = 1"]}),
-         ("next", stub.goes_on, {"toml": ["rank = 2", "continues = true"]}))
+         ("other", stub.fine, {"toml": ["priority = 1"]}),
+         ("next", stub.goes_on, {"toml": ["priority = 2", "supports_prefill = true"]}))
 def another_provider_goes_on(gateway, half, other, following):
     response, text = ask(gateway, chat(stream=True, stop=["]", "}"]))
     assert response.status == 200 and text_of(text) == "".join(stub.WORDS) and not other.seen
@@ -117,20 +118,20 @@ def another_provider_goes_on(gateway, half, other, following):
     # Nobody can go on with the call of a tool, nor with a request that makes no sense.
     for more in ({"tools": [{"function": {"name": "f"}}]}, {"n": [1]}):
         response, text = ask(gateway, chat(stream=True, **more))
-        assert b"stopped in the middle" in text and len(following.seen) == 1
+        assert b"failed mid-response" in text and len(following.seen) == 1
 
 
 @setting(("half", stub.dies_in_the_middle, {}),
-         ("next", stub.dies_in_the_middle, {"toml": ["rank = 1", "continues = true"]}),
-         ("wrong", stub.wrong, {"toml": ["rank = 2", "continues = true"]}))
+         ("next", stub.dies_in_the_middle, {"toml": ["priority = 1", "supports_prefill = true"]}),
+         ("wrong", stub.wrong, {"toml": ["priority = 2", "supports_prefill = true"]}))
 def a_stream_breaks_twice(gateway, half, following, wrong):
     response, text = ask(gateway, chat(stream=True))
     assert response.status == 200 and text.count(b"data: ") == 5
-    assert b"next has stopped in the middle" in text.split(b"data: ")[5]
+    assert b"next failed mid-response" in text.split(b"data: ")[5]
     assert json.loads(wrong.seen[0][2])["messages"][1]["content"] == "It isIt is"
 
 
-@setting(("early", stub.dies_before_a_word, {}), ("fine", stub.fine, {"toml": ["rank = 1"]}))
+@setting(("early", stub.dies_before_a_word, {}), ("fine", stub.fine, {"toml": ["priority = 1"]}))
 def a_stream_without_a_word_begins_anew(gateway, *_):
     assert text_of(ask(gateway, chat(stream=True))[1]) == "".join(stub.WORDS)
 
@@ -141,20 +142,20 @@ def an_error_that_all_have_is_passed_on(gateway, _):
     assert response.status == 500 and b"out of video memory" in text
 
 
-@setting(("silent", stub.silent, {}), ("fine", stub.fine, {"toml": ["rank = 1"]}),
-         settings='silence = "1s"')
+@setting(("silent", stub.silent, {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
+         settings='idle_timeout = "1s"')
 def a_silent_provider_is_given_up(gateway, silent, fine):
     response, _ = ask(gateway, chat())
     assert response.status == 200 and len(silent.seen) == len(fine.seen) == 1
 
 
-@setting(("silent", stub.silent, {}), settings='deadline = "1s"')
+@setting(("silent", stub.silent, {}), settings='request_timeout = "1s"')
 def the_deadline_is_kept(gateway, _):
     response, text = ask(gateway, chat(), timeout=10)
-    assert response.status == 504 and b"the gateway's deadline" in text, text
+    assert response.status == 504 and b"gateway.request_timeout" in text, text
 
 
-@setting(("a", stub.slow(0.1), {"toml": ["slots = 2"]}))
+@setting(("a", stub.slow(0.1), {"toml": ["max_concurrency = 2"]}))
 def busy_machines_have_a_queue(gateway, a):
     results = []
     threads = [threading.Thread(target=lambda: results.append(ask(gateway, chat())[0].status))
@@ -166,18 +167,18 @@ def busy_machines_have_a_queue(gateway, a):
     assert results == [200] * 12 and a.most == 2
 
 
-@setting(("a", stub.slow(5), {"toml": ["slots = 1"]}), settings="queue = 1")
+@setting(("a", stub.slow(5), {"toml": ["max_concurrency = 1"]}), settings="max_queue = 1")
 def a_full_queue_refuses(gateway, a):
-    assert until(lambda: "is there" in gateway.said())
+    assert until(lambda: "gateway.provider_up" in gateway.said())
     for _ in range(2):
         threading.Thread(target=lambda: ask(gateway, chat()), daemon=True).start()
     assert until(lambda: b'"waited_ms"' in ask(gateway, None, "/status", "GET")[1])
     response, text = ask(gateway, chat())
-    assert response.status == 429 and b"1 requests wait already" in text
+    assert response.status == 429 and b"the queue is full (max_queue = 1)" in text
     a.ending.set()
 
 
-@setting(("a", stub.endless, {"toml": ["slots = 1"]}))
+@setting(("a", stub.endless, {"toml": ["max_concurrency = 1"]}))
 def who_hangs_up_frees_the_machine(gateway, a):
     connection = http.client.HTTPConnection("127.0.0.1", gateway.port, timeout=10)
     connection.request("POST", CHAT, json.dumps(chat(stream=True)))
@@ -198,13 +199,13 @@ def who_hangs_up_before_the_answer_is_noticed(gateway, a):
     assert until(lambda: a.running == 1)
     connection.close()
     assert until(lambda: b"enr_gateway_cancelled_total 1" in ask(gateway, None, "/metrics", "GET")[1])
-    assert b'enr_gateway_busy{provider="a"} 0' in ask(gateway, None, "/metrics", "GET")[1]
+    assert b'enr_gateway_requests_in_flight{provider="a"} 0' in ask(gateway, None, "/metrics", "GET")[1]
 
 
 @setting(("local", stub.fine, {"stub": {"models": ["llama3"]}}),
          ("cloud", stub.fine, {"stub": {"models": ["big-1"]},
-                               "toml": ['kind = "Cloud"', 'stand_in = "big-1"',
-                                        'key_file = "cloud.key"', "price = 500"]}),
+                               "toml": ['kind = "Cloud"', 'fallback_model = "big-1"',
+                                        'key_file = "cloud.key"', "price_per_1k_tokens = 500"]}),
          files={"cloud.key": "sk-very-secret\n"})
 def the_cloud_is_the_last_resort(gateway, local, cloud):
     assert ask(gateway, chat("llama3"))[0].getheader("X-Enr-Provider") == "local"
@@ -237,7 +238,7 @@ def instance(model, runner):
                                                 "i2": instance("tiny", "r2")}}}},
              "toml": ['kind = "Exo"']}))
 def the_machine_with_the_model_answers(gateway, *_):
-    assert until(lambda: gateway.said().count("is there") == 2)
+    assert until(lambda: gateway.said().count("gateway.provider_up") == 2)
     for model, machine in [("tiny", "ollama"), ("llama3", "exo")] * 5:
         assert ask(gateway, chat(model))[0].getheader("X-Enr-Provider") == machine
     response, text = ask(gateway, chat("nothing"))
@@ -271,14 +272,14 @@ def keys_are_needed(gateway, a):
 
 @setting(("a", stub.fine, {}))
 def wrong_requests_get_errors(gateway, a):
-    cases = [(b"{", 400, "no JSON"), (b"[" * 100000, 400, "no JSON"), (b"{}", 400, "'model'"),
-             (b'{"model": 5}', 400, "'model'"), (b"\xff\xfe", 400, "no JSON"), (b"", 400, "no JSON")]
+    cases = [(b"{", 400, "not valid JSON"), (b"[" * 100000, 400, "not valid JSON"), (b"{}", 400, "'model'"),
+             (b'{"model": 5}', 400, "'model'"), (b"\xff\xfe", 400, "not valid JSON"), (b"", 400, "not valid JSON")]
     for body, status, words in cases:
         response, text = ask(gateway, body)
         error = json.loads(text)["error"]
         assert response.status == status and words in error["message"], (body[:9], text)
     assert ask(gateway, chat(), "/v1/nothing")[0].status == 404
-    assert ask(gateway, None, CHAT, "GET")[0].status == 404
+    assert ask(gateway, None, CHAT, "GET")[0].status == 405
     assert ask(gateway, None, CHAT, "DELETE")[0].status == 405
     assert ask(gateway, chat(), headers={"Origin": "http://evil.example"})[0].status == 403
     assert ask(gateway, chat(), headers={"Origin": "http://localhost:3000"})[0].status == 200
@@ -308,7 +309,7 @@ def hostile_clients_disturb_nobody(gateway, _):
         one.close()
 
 
-@setting(("a", stub.fine, {}), settings='record_file = "decisions"', files={"node.key": "7" * 64})
+@setting(("a", stub.fine, {}), settings='decision_log = "decisions"', files={"node.key": "7" * 64})
 def decisions_are_recorded_and_signed(gateway, _):
     ask(gateway, chat())
     path = os.path.join(gateway.folder, "decisions")
@@ -325,8 +326,8 @@ def decisions_are_recorded_and_signed(gateway, _):
     assert forged.returncode == 1 and "line 1: the signature does not match" in forged.stdout
 
 
-@setting(("slow", stub.slow(20), {}), ("fine", stub.fine, {"toml": ["rank = 1"]}),
-         settings='hedge = "500ms"')
+@setting(("slow", stub.slow(20), {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
+         settings='hedge_delay = "500ms"')
 def a_slow_provider_gets_company(gateway, slow, fine):
     for stream in (False, True):
         start = time.monotonic()
@@ -334,10 +335,10 @@ def a_slow_provider_gets_company(gateway, slow, fine):
         assert response.getheader("X-Enr-Provider") == "fine" and time.monotonic() - start < 10
         assert (b"[DONE]" in text) == stream
     assert len(slow.seen) == len(fine.seen) == 2
-    assert b'enr_gateway_busy{provider="slow"} 0' in ask(gateway, None, "/metrics", "GET")[1]
+    assert b'enr_gateway_requests_in_flight{provider="slow"} 0' in ask(gateway, None, "/metrics", "GET")[1]
 
 
-@setting(("a", stub.fine, {"toml": ["price = 1000"]}))
+@setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}))
 def counters_only_rise(gateway, _):
     def counters():
         text = ask(gateway, None, "/metrics", "GET")[1].decode()
@@ -354,7 +355,7 @@ def counters_only_rise(gateway, _):
     assert before and all(after[name] >= before[name] for name in before) and after != before
 
 
-@setting(("a", stub.fine, {"toml": ["price = 1000"]}), settings="cache_size = 1")
+@setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}), settings="cache_size_mb = 1")
 def answers_are_given_again(gateway, a):
     for stream in (False, True):
         first, again = ask(gateway, chat(stream=stream)), ask(gateway, chat(stream=stream))
@@ -383,10 +384,10 @@ def budgets_are_kept():
     ada, bo = ({"Authorization": f"Bearer key-of-{name}"} for name in ("ada", "bo"))
     try:
         for expected in ([200, 200, 429], [429, 429, 429]):  # 8 credits each, also after a restart
-            gateway = Gateway(home, [("a", provider, "price = 1000")], 'keys_file = "keys"',
+            gateway = Gateway(home, [("a", provider, "price_per_1k_tokens = 1000")], 'keys_file = "keys"',
                               {"keys": "ada key-of-ada 10\nbo key-of-bo\n"})
             assert [ask(gateway, chat(), headers=ada)[0].status for _ in range(3)] == expected
-            assert b"has spent all of 10 credits" in ask(gateway, chat(), headers=ada)[1]
+            assert b"has exhausted its budget of 10 credits" in ask(gateway, chat(), headers=ada)[1]
             assert ask(gateway, chat(), headers=bo)[0].status == 200
             assert gateway.stop() == 0
         with open(os.path.join(home, "gateway.spent"), encoding="utf-8") as file:
@@ -436,7 +437,7 @@ def a_node_runs_its_gateway():
     home = os.path.join(folder, "node")
     _, node = new_node(home, "init")
     provider = Stub(stub.slow(2))
-    gateway = Gateway(home, [("studio", provider, "slots = 1")], node=node, command="node")
+    gateway = Gateway(home, [("studio", provider, "max_concurrency = 1")], node=node, command="node")
 
     def status():
         return enr("status", "--config", os.path.join(home, "enr.toml"))
@@ -446,7 +447,7 @@ def a_node_runs_its_gateway():
         for thread in threads:
             thread.start()
         assert until(lambda: "studio              Working hard: m\n" in status()), status()
-        assert "A request for m is queued. Everybody who has the model is busy." in status()
+        assert "A request for m waits. All providers of the model are busy." in status()
         for thread in threads:
             thread.join()
         assert gateway.stop() == 0
@@ -476,7 +477,7 @@ def who_works_is_paid():
         name = enr("status", "--config", other).split("\n")[0]
         processes[0].terminate()
         processes[0].wait()
-        gateway = Gateway(payer, [("worker", provider, "price = 1000", f'node = "{name}"')],
+        gateway = Gateway(payer, [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')],
                           node=node, command="node")
         processes.append(gateway.process)
         for _ in range(5):
@@ -499,7 +500,7 @@ OWED = "number 5\nowe 0123456789abcdef0123456789abcdef 7\n"
          files={"gateway.owed": OWED + "nonsense\n"})
 def debts_outlive_the_gateway(gateway, _):
     path = os.path.join(gateway.folder, "gateway.owed")
-    assert until(lambda: ":3: this line is damaged" in gateway.said())
+    assert until(lambda: ":3: malformed line" in gateway.said())
     assert gateway.stop() == 0
     with open(path, encoding="utf-8") as file:
         assert "owe 0123456789abcdef0123456789abcdef 7\n" in file.read()
@@ -516,15 +517,15 @@ def debts_outlive_the_gateway(gateway, _):
 def nobody_is_paid_twice():
     """The node first tries nothing, then refuses, and then may have paid, until it knows."""
     unknown = (200, {"status": "unknown", "price": 0})
-    answers = [(503, {"error": {"code": "no_leader"}}), (200, {"status": "refused", "price": 0}), unknown,
-               (503, {"error": {"code": "no_leader"}}), unknown, (200, {"status": "paid", "price": 8}),
+    answers = [(503, NO_LEADER), (200, {"status": "refused", "price": 0}), unknown,
+               (503, NO_LEADER), unknown, (200, {"status": "paid", "price": 8}),
                (200, {"status": "paid", "price": 8})]
     node = Stub(lambda handler, _: handler.send(*answers[len(node.seen) - 1]))
     provider, name = Stub(), "0123456789abcdef" * 2
 
     def start():
         return Gateway(os.path.join(folder, "twice"),
-                       [("worker", provider, "price = 1000", f'node = "{name}"')],
+                       [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')],
                        files={"api.token": "x" * 32},
                        node=stub.NODE + f'http_address = "127.0.0.1:{node.port}"\n')
     gateway = start()

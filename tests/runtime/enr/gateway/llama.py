@@ -39,10 +39,10 @@ def answers(port):
 os.makedirs(folder, exist_ok=True)
 server, dead = Server(), Stub(dies_at_once, models=["tiny"])
 gateway = Gateway(os.path.join(folder, "gateway"), [
-    ("dead", dead), ("llama", server, 'kind = "LlamaCpp"', "rank = 1")])
+    ("dead", dead), ("llama", server, 'kind = "LlamaCpp"', "priority = 1")])
 try:
     for _ in range(600):
-        if "llama is there" in gateway.said():
+        if "llama is healthy" in gateway.said():
             break
         time.sleep(0.1)
     direct, through = answers(server.port), answers(gateway.port)
