@@ -1,39 +1,40 @@
-/* Sends requests to providers and passes their answers on. If a provider fails before the client
-   has received anything, another one is asked. Two providers can work on a request at the same
-   time. The client receives the first answer. */
+/* Sends requests to providers and forwards their responses. After a failure the request is
+   retried with another provider. With hedging, two attempts run concurrently and the first
+   response wins. */
 #include "enr/gateway/inner.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-/* ---- results, which the rules learn from ---- */
+/* ---- feedback to the circuit breaker and the latency estimate ---- */
 
-/* The result of an attempt. DROPPED tells nothing about the provider. */
-typedef enum End { SENT, GOOD, BAD, DROPPED } End;
+/* An event in the life of an attempt. DROPPED counts as neither success nor failure. */
+typedef enum Outcome { SENT, SUCCEEDED, FAILED, DROPPED } Outcome;
 
-typedef struct Lesson {
+typedef struct Feedback {
     Provider *provider;
     uint64_t now, taken, tokens, credits;
-    End end; /* SENT if the attempt begins */
-} Lesson;
+    Outcome end;
+} Feedback;
 
-static void learn(dol_Context *ctx, void *data)
+static void apply_feedback(dol_Context *ctx, void *data)
 {
-    Lesson *lesson = data;
-    gateway_balancer_Provider *seen = &lesson->provider->seen;
+    Feedback *feedback = data;
+    gateway_balancer_Provider *seen = &feedback->provider->seen;
     gateway_breaker_Breaker *breaker = &seen->breaker;
-    switch (lesson->end) {
+    switch (feedback->end) {
     case SENT: *breaker = gateway_breaker_Breaker_sent(ctx, breaker); break;
-    case BAD:
-        *breaker = gateway_breaker_Breaker_failed(ctx, breaker, &(prelude_Timestamp){lesson->now});
+    case FAILED:
+        *breaker =
+            gateway_breaker_Breaker_failed(ctx, breaker, &(prelude_Timestamp){feedback->now});
         break;
     case DROPPED: *breaker = gateway_breaker_Breaker_dropped(ctx, breaker); break;
-    case GOOD:
+    case SUCCEEDED:
         *breaker = gateway_breaker_Breaker_succeeded(ctx, breaker);
         seen->speed =
-            gateway_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){lesson->taken});
-        lesson->credits = gateway_estimate_cost(ctx, lesson->tokens,
-                                                lesson->provider->config->price_per_1k_tokens);
+            gateway_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){feedback->taken});
+        feedback->credits = gateway_estimate_cost(ctx, feedback->tokens,
+                                                  feedback->provider->config->price_per_1k_tokens);
         break;
     }
 }
@@ -67,33 +68,33 @@ static uint64_t used_tokens(const Attempt *attempt)
     return tokens;
 }
 
-/* Ends an attempt, and reports its result to the rules. */
-static void release(Attempt *attempt, End end)
+/* Ends an attempt, updates the provider's statistics and circuit breaker, and bills a success. */
+static void release(Attempt *attempt, Outcome end)
 {
     Provider *provider = attempt->provider;
     assert(provider && provider->seen.busy > 0 && end != SENT);
     Gateway *gateway = provider->gateway;
-    Lesson lesson = {provider, gateway_now(gateway), 0, 0, 0, end};
-    lesson.taken = lesson.now - attempt->asked;
+    Feedback feedback = {provider, gateway_now(gateway), 0, 0, 0, end};
+    feedback.taken = feedback.now - attempt->asked;
     transfer_stop(gateway, &attempt->transfer);
-    node_bytes_free(&attempt->answer);
+    node_bytes_free(&attempt->response);
     node_bytes_free(&attempt->body);
     attempt->provider = NULL;
     provider->seen.busy--;
-    provider->failures += end == BAD;
-    if (end == GOOD) {
-        lesson.tokens = used_tokens(attempt);
+    provider->failures += end == FAILED;
+    if (end == SUCCEEDED) {
+        feedback.tokens = used_tokens(attempt);
         provider->requests++;
-        provider->tokens += lesson.tokens;
+        provider->tokens += feedback.tokens;
     }
-    dol_call(gateway->rules, NULL, learn, &lesson);
-    if (lesson.credits)
-        billing_spend(gateway, attempt->request->client, provider, lesson.credits);
+    dol_call(gateway->rules, NULL, apply_feedback, &feedback);
+    if (feedback.credits)
+        billing_spend(gateway, attempt->request->client, provider, feedback.credits);
 }
 
 void attempts_stop(Request *request)
 {
-    for (int i = 0; i < GATEWAY_ATTEMPTS; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
         Provider *provider = request->attempts[i].provider;
         if (!provider)
             continue;
@@ -102,25 +103,25 @@ void attempts_stop(Request *request)
     }
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static void keep_tail(Attempt *attempt, const char *data, size_t len)
 {
-    size_t most = sizeof attempt->tail - 1;
-    if (len > most) {
-        data += len - most;
-        len = most;
+    size_t max = sizeof attempt->tail - 1;
+    if (len > max) {
+        data += len - max;
+        len = max;
     }
-    size_t keep = attempt->tail_len + len > most ? most - len : attempt->tail_len;
+    size_t keep = attempt->tail_len + len > max ? max - len : attempt->tail_len;
     memmove(attempt->tail, attempt->tail + attempt->tail_len - keep, keep);
     memcpy(attempt->tail + keep, data, len);
     attempt->tail_len = keep + len;
     attempt->tail[attempt->tail_len] = 0;
 }
 
-/* Whether another provider may succeed. This one is broken or overloaded, does not have the model
-   any more, or refuses the gateway's key. */
-static bool is_worth_another(long status)
+/* Returns whether another provider might succeed: the status means that this provider is broken
+   or overloaded, no longer has the model, or rejects the gateway's API key. */
+static bool is_retryable(long status)
 {
     return status >= 500 || status == 429 || status == 404 || status == 401 || status == 403 ||
            status == 408;
@@ -140,8 +141,8 @@ static void take_head(Attempt *attempt)
         snprintf(attempt->retry_after, sizeof attempt->retry_after, "%" PRId64, (int64_t)pause);
 }
 
-/* Takes the status and the headers of the answer from an attempt. */
-static void hand_over_head(const Attempt *attempt)
+/* Copies the attempt's response status and headers to the request. */
+static void adopt_headers(const Attempt *attempt)
 {
     Request *request = attempt->request;
     request->provider = attempt->provider;
@@ -150,17 +151,17 @@ static void hand_over_head(const Attempt *attempt)
     memcpy(request->retry_after, attempt->retry_after, sizeof request->retry_after);
 }
 
-/* Gives the complete answer of an attempt to the request. */
-static void hand_over(Attempt *attempt)
+/* Moves the attempt's complete response to the request. */
+static void adopt_response(Attempt *attempt)
 {
     Request *request = attempt->request;
-    hand_over_head(attempt);
-    node_bytes_free(&request->answer);
-    request->answer = attempt->answer;
-    attempt->answer = (node_Bytes){0};
+    adopt_headers(attempt);
+    node_bytes_free(&request->response);
+    request->response = attempt->response;
+    attempt->response = (node_Bytes){0};
 }
 
-/* Returns the length of the complete events at the beginning of a stream. */
+/* Returns the length of the longest prefix that consists of complete server-sent events. */
 static size_t complete_events(const node_Bytes *text)
 {
     const uint8_t *data = text->data;
@@ -171,35 +172,36 @@ static size_t complete_events(const node_Bytes *text)
     return 0;
 }
 
-/* Passes data of the attempt on to the client. Events are passed on when they are complete, so that
-   another provider, or an error, can follow them. */
-static void pass_on(Attempt *attempt, bool all)
+/* Forwards received data to the client. Unless `all` is set, a partial event is held back, so
+   that an error or another provider's events can follow without corrupting the stream. */
+static void forward(Attempt *attempt, bool all)
 {
     Request *request = attempt->request;
-    node_Bytes *from = &attempt->answer;
-    size_t len =
-        all || !request->stream || from->len > GATEWAY_AHEAD ? from->len : complete_events(from);
+    node_Bytes *from = &attempt->response;
+    size_t len = all || !request->stream || from->len > MAX_STREAM_BUFFER_BYTES
+                     ? from->len
+                     : complete_events(from);
     if (!len)
         return;
     request->buffered_bytes = http_stream_write(request->http, from->data, len);
-    if (request->copy.len < GATEWAY_AHEAD)
+    if (request->copy.len < MAX_STREAM_BUFFER_BYTES)
         node_bytes_append(&request->copy, from->data, len);
     node_bytes_consume(from, len);
 }
 
-/* Begins to send an incomplete answer to the client. From now on, another provider can only go on
-   with this answer. */
-static void begin_to_flow(Attempt *attempt)
+/* Commits the request to this attempt and starts streaming its response. After this point a
+   retry can only resume the response, not restart it. */
+static void start_streaming(Attempt *attempt)
 {
     Request *request = attempt->request;
     if (!request->streaming) {
-        hand_over_head(attempt);
+        adopt_headers(attempt);
         request_begin_stream(request);
     }
     request->from = attempt;
-    request->stage = FLOWING;
-    /* No transfer can be ended in a callback of libcurl, so attempts_sweep ends the others. */
-    for (int i = 0; i < GATEWAY_ATTEMPTS; i++)
+    request->stage = STREAMING;
+    /* libcurl forbids removing a transfer inside a callback, so attempts_sweep does it later. */
+    for (int i = 0; i < MAX_ATTEMPTS; i++)
         if (request->attempts[i].provider && &request->attempts[i] != attempt)
             request->attempts[i].lost = request->gateway->losers = true;
 }
@@ -210,7 +212,7 @@ void attempts_sweep(Gateway *gateway)
         return;
     gateway->losers = false;
     for (Request *request = gateway->first; request; request = request->next)
-        for (int i = 0; i < GATEWAY_ATTEMPTS; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             Provider *provider = request->attempts[i].provider;
             if (!provider || !request->attempts[i].lost)
                 continue;
@@ -223,93 +225,95 @@ static bool on_data(void *user, const char *data, size_t len)
 {
     Attempt *attempt = user;
     Request *request = attempt->request;
-    attempt->heard = gateway_now(request->gateway);
+    attempt->last_data_ms = gateway_now(request->gateway);
     if (attempt->lost)
         return true;
-    if (request->from == attempt && request->buffered_bytes > GATEWAY_AHEAD) {
+    if (request->from == attempt && request->buffered_bytes > MAX_STREAM_BUFFER_BYTES) {
         attempt->paused = true;
         return false;
     }
     if (!attempt->status)
         take_head(attempt);
-    node_bytes_append(&attempt->answer, data, len);
+    node_bytes_append(&attempt->response, data, len);
     keep_tail(attempt, data, len);
-    if (!request->from && !is_worth_another(attempt->status) &&
+    if (!request->from && !is_retryable(attempt->status) &&
         ((request->stream && gateway_is_stream(attempt->type)) ||
-         attempt->answer.len > GATEWAY_HELD))
-        begin_to_flow(attempt);
+         attempt->response.len > MAX_BUFFERED_RESPONSE_BYTES))
+        start_streaming(attempt);
     if (request->from == attempt)
-        pass_on(attempt, false);
+        forward(attempt, false);
     return true;
 }
 
-static void answer_complete(Attempt *attempt)
+static void complete_response(Attempt *attempt)
 {
     Request *request = attempt->request;
     Gateway *gateway = request->gateway;
-    bool flows = request->from == attempt;
-    if (flows)
-        pass_on(attempt, true);
+    bool streaming = request->from == attempt;
+    if (streaming)
+        forward(attempt, true);
     else
-        hand_over(attempt);
-    release(attempt, GOOD);
-    gateway->answered++;
+        adopt_response(attempt);
+    release(attempt, SUCCEEDED);
+    gateway->responses++;
     if (request->status == 200)
-        cache_put(gateway, request->key, request->type, flows ? &request->copy : &request->answer);
+        cache_put(gateway, request->key, request->type,
+                  streaming ? &request->copy : &request->response);
     request_end(request, request->status);
 }
 
 static bool is_running(const Request *request)
 {
-    for (int i = 0; i < GATEWAY_ATTEMPTS; i++)
+    for (int i = 0; i < MAX_ATTEMPTS; i++)
         if (request->attempts[i].provider && !request->attempts[i].lost)
             return true;
     return false;
 }
 
-/* Asks another provider after a failure. `why` is a text for the client and the log. */
-static void ask_another(Request *request, const Provider *failed, const char *name, const char *why)
+/* Retries the request after provider `failed` has failed, unless a hedged attempt is still
+   running. `why` goes into the error for the client if a stream cannot be resumed. */
+static void retry(Request *request, const Provider *failed, const char *name, const char *why)
 {
-    bool flows = request->stage == FLOWING;
-    if (flows) {
-        snprintf(request->broken_why, sizeof request->broken_why,
+    bool streaming = request->stage == STREAMING;
+    if (streaming) {
+        snprintf(request->stream_error, sizeof request->stream_error,
                  "provider %s failed mid-response: %s", name, why);
         request->from = NULL;
     }
-    if (flows && !(request->stream && request_resume(request, failed))) {
-        request_break(request, request->broken_why);
+    if (streaming && !(request->stream && request_resume(request, failed))) {
+        request_break(request, request->stream_error);
     } else if (!is_running(request)) {
         request->gateway->retried++;
         request_route(request);
     }
 }
 
-/* Handles the end of a transfer. `why` is the reason of its failure, or NULL. */
+/* Handles the end of a transfer. `why` describes the transport error or timeout, or is NULL. */
 static void finish(Attempt *attempt, const char *why)
 {
     Request *request = attempt->request;
     Provider *provider = attempt->provider;
-    bool flows = request->from == attempt;
+    bool streaming = request->from == attempt;
     char name[64];
     snprintf(name, sizeof name, "%.*s", (int)provider->config->name.len,
              provider->config->name.data);
-    /* A provider that dies closes the connection, which can look like a normal end. */
-    if (flows && !why && request->stream && !strstr(attempt->tail, "data: [DONE]"))
+    /* A crashed provider closes the connection, which can look like a normal end of the stream. */
+    if (streaming && !why && request->stream && !strstr(attempt->tail, "data: [DONE]"))
         why = "the stream ended without [DONE]";
-    /* It was to go on with a broken stream, but has not sent one. */
-    bool resumes = !flows && *request->broken_why;
-    if (!why && !resumes && !is_worth_another(attempt->status)) {
-        answer_complete(attempt);
+    /* The attempt was meant to resume an interrupted stream, but did not return a stream. */
+    bool resumes = !streaming && *request->stream_error;
+    if (!why && !resumes && !is_retryable(attempt->status)) {
+        complete_response(attempt);
     } else {
         const char *reason = why       ? why
                              : resumes ? "it did not continue the interrupted stream"
                                        : "it returned an error status";
         log_write(&provider->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
                   "A request to provider %s failed: %s", name, reason);
-        if (!flows && !why && !resumes)
-            hand_over(attempt); /* the client receives this error if all others fail, too */
-        release(attempt, why || attempt->status >= 500 ? BAD : DROPPED);
-        ask_another(request, provider, name, reason);
+        if (!streaming && !why && !resumes)
+            adopt_response(attempt); /* forwarded if no other provider succeeds */
+        release(attempt, why || attempt->status >= 500 ? FAILED : DROPPED);
+        retry(request, provider, name, reason);
     }
     requests_retry(provider->gateway, provider);
 }
@@ -318,7 +322,7 @@ static void on_end(void *user, CURLcode code)
 {
     Attempt *attempt = user;
     if (attempt->lost)
-        return; /* attempts_sweep will end it */
+        return; /* attempts_sweep releases it */
     if (!attempt->status && code == CURLE_OK)
         take_head(attempt);
     finish(attempt, code != CURLE_OK ? curl_easy_strerror(code) : NULL);
@@ -328,19 +332,19 @@ void attempts_tick(Request *request)
 {
     const Gateway *gateway = request->gateway;
     uint64_t now = gateway_now(gateway);
-    for (int i = 0; i < GATEWAY_ATTEMPTS; i++) {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
         Attempt *attempt = &request->attempts[i];
         if (attempt->paused)
-            attempt->heard = now;
-        if (attempt->provider && attempt->heard + gateway->config.idle_timeout.ms <= now)
+            attempt->last_data_ms = now;
+        if (attempt->provider && attempt->last_data_ms + gateway->config.idle_timeout.ms <= now)
             finish(attempt, "no data within gateway.idle_timeout");
     }
 }
 
-/* ---- the question ---- */
+/* ---- the request ---- */
 
-/* Returns the client's body, with the answer so far if there is one. If another model stands in,
-   its name replaces the model's. */
+/* Returns the body to send: the client's body, with the partial completion if a stream is being
+   resumed, and with the model name replaced if `model` is a fallback. */
 static const node_Bytes *body_for(Attempt *attempt, const char *model)
 {
     const Request *request = attempt->request;
@@ -351,17 +355,17 @@ static const node_Bytes *body_for(Attempt *attempt, const char *model)
     uint32_t at = resumes ? request->resumed_model_at : request->model_at;
     uint32_t after = gateway_string_end(body, at);
     node_bytes_append(&attempt->body, body->data, at);
-    gateway_add_string(&attempt->body, model, strlen(model));
+    gateway_append_json_string(&attempt->body, model, strlen(model));
     node_bytes_append(&attempt->body, body->data + after, body->len - after);
     return &attempt->body;
 }
 
-static Attempt *free_place(Request *request)
+static Attempt *unused_attempt(Request *request)
 {
     Attempt *attempt = request->attempts;
     while (attempt->provider)
         attempt++;
-    assert(attempt < request->attempts + GATEWAY_ATTEMPTS);
+    assert(attempt < request->attempts + MAX_ATTEMPTS);
     return attempt;
 }
 
@@ -369,7 +373,7 @@ bool attempt_start(Request *request, Provider *provider)
 {
     Gateway *gateway = request->gateway;
     assert(request->stage != ENDED);
-    Attempt *attempt = free_place(request);
+    Attempt *attempt = unused_attempt(request);
     uint64_t now = gateway_now(gateway),
              end = request->arrived + gateway->config.request_timeout.ms;
     char url[600];
@@ -383,17 +387,17 @@ bool attempt_start(Request *request, Provider *provider)
     *attempt = (Attempt){.request = request,
                          .provider = provider,
                          .asked = now,
-                         .heard = now,
+                         .last_data_ms = now,
                          .transfer = {.user = attempt, .on_data = on_data, .on_end = on_end}};
     const node_Bytes *body = body_for(attempt, provider_model(provider, request->model));
     snprintf(url, sizeof url, "%s%s", provider->url, request->path);
-    request->stage = ASKED;
+    request->stage = DISPATCHED;
     request->tried[provider - gateway->providers] = true;
     provider->seen.busy++;
-    dol_call(gateway->rules, NULL, learn, &(Lesson){.provider = provider, .end = SENT});
-    if (transfer_start(
-            gateway, &attempt->transfer,
-            &(Sending){url, (char *)body->data, body->len, end > now ? end - now : 1, headers}))
+    dol_call(gateway->rules, NULL, apply_feedback, &(Feedback){.provider = provider, .end = SENT});
+    if (transfer_start(gateway, &attempt->transfer,
+                       &(TransferOptions){url, (char *)body->data, body->len,
+                                          end > now ? end - now : 1, headers}))
         return true;
     release(attempt, DROPPED);
     return false;

@@ -1,7 +1,7 @@
-/* The keys and budgets of clients, and payments to the nodes that answer requests.
+/* API keys and budgets of clients, and payments to the nodes that serve requests.
 
-   What clients have spent is stored in a file every ten seconds. Payments are requests to the node
-   of this machine, which makes them from its own purse. */
+   Every ten seconds, the clients' spending is saved to gateway.spent, and the local node is
+   asked to pay the providers from its wallet. */
 #include "enr/gateway/inner.h"
 
 #include <errno.h>
@@ -10,10 +10,10 @@
 #include <string.h>
 
 enum {
-    MAX_BYTES = 1 << 20, /* size of a file */
-    EVERY = 10000,       /* ms between two payments, and between two writes of the file */
-    TIMEOUT = 60000,     /* most ms until the node answers */
-    GIVE_UP = 86400000   /* ms for which a payment is repeated */
+    MAX_BYTES = 1 << 20,         /* of a file or a response */
+    BILLING_INTERVAL_MS = 10000, /* between payments, and between saves */
+    PAYMENT_TIMEOUT_MS = 60000,  /* for the node's response */
+    MAX_RETRY_MS = 86400000      /* limit on retrying an unknown outcome */
 };
 
 static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
@@ -27,7 +27,7 @@ static bool is_local(const struct sockaddr_in6 *address)
            (IN6_IS_ADDR_V4MAPPED(&address->sin6_addr) && bytes[12] == 127);
 }
 
-/* Reads a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
+/* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
 static bool read_client(char *line, Client *client)
 {
     char credits[24] = "", more, *end = credits;
@@ -78,7 +78,7 @@ static void read_spent(Gateway *gateway)
     node_bytes_free(&text);
 }
 
-/* Notes that a node has earned credits. */
+/* Adds `credits` to the debt owed to `node`. */
 static void owe(Gateway *gateway, const char *node, uint64_t credits)
 {
     for (size_t i = 0; i < gateway->provider_count; i++)
@@ -92,7 +92,7 @@ static void owe(Gateway *gateway, const char *node, uint64_t credits)
               node, credits);
 }
 
-/* Reads a line of the file that write_owed writes. */
+/* Parses a line written by write_owed. Returns false if it is malformed. */
 static bool read_owed_line(Gateway *gateway, const char *line)
 {
     char node[NODE_NAME + 1], more;
@@ -123,7 +123,8 @@ static void read_owed(Gateway *gateway)
                       number);
     }
     node_bytes_free(&text);
-    gateway->doubtful = gateway->payments.len != 0; /* it may have been sent */
+    gateway->outcome_unknown =
+        gateway->payments.len != 0; /* may have been sent before the restart */
 }
 
 bool billing_begin(Gateway *gateway)
@@ -155,7 +156,7 @@ bool billing_begin(Gateway *gateway)
     return good;
 }
 
-/* ---- what is spent ---- */
+/* ---- spending ---- */
 
 void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits)
 {
@@ -185,11 +186,11 @@ static void write_spent(Gateway *gateway)
     node_bytes_free(&text);
 }
 
-/* ---- payments ----
+/* ---- payments ---- */
 
-   A payment is stored before the node is asked for it. The books know it by its number: if it is
-   ordered again, it still counts only once. So it is repeated until its end is known, even if this
-   process or the leader of the region has died meanwhile. */
+/* A payment is saved to gateway.owed before it is submitted, and the ledger deduplicates it by
+   its idempotency key. It can therefore be retried until its outcome is known, even across a
+   crash of this process or of the region's leader. */
 
 static bool on_data(void *user, const char *data, size_t len)
 {
@@ -199,8 +200,8 @@ static bool on_data(void *user, const char *data, size_t len)
     return true;
 }
 
-/* Stores the number of the latest payment, what it contains if it is under way, and what was earned
-   since. */
+/* Writes gateway.owed: the latest idempotency key ("number"), the pending payment ("pay") and
+   the debts not yet in a payment ("owe"). Returns false after logging an error. */
 static bool write_owed(Gateway *gateway)
 {
     char path[NODE_PATH];
@@ -227,7 +228,7 @@ static bool write_owed(Gateway *gateway)
     return good;
 }
 
-/* The payment was not made, so its credits belong to the next one. */
+/* Cancels the pending payment and returns its credits to the debts, for the next payment. */
 static void owe_again(Gateway *gateway)
 {
     char node[NODE_NAME + 1], *rest = NULL;
@@ -240,7 +241,7 @@ static void owe_again(Gateway *gateway)
     node_bytes_free(&gateway->payments);
 }
 
-/* Makes a payment of everything that is owed, and stores it. */
+/* Collects all debts into a new pending payment, and saves it. */
 static void begin_payment(Gateway *gateway)
 {
     uint64_t now = gateway_now(gateway);
@@ -254,9 +255,9 @@ static void begin_payment(Gateway *gateway)
     }
     if (!gateway->payments.len)
         return;
-    /* The books forget low numbers first, and the clock may have been set back. */
+    /* Keys must increase even if the clock is set back: the ledger evicts the lowest keys first. */
     gateway->number = now > gateway->number ? now : gateway->number + 1;
-    gateway->doubtful = false;
+    gateway->outcome_unknown = false;
     if (!write_owed(gateway))
         owe_again(gateway);
 }
@@ -289,10 +290,10 @@ static void on_end(void *user, CURLcode code)
     node_bytes_append(&gateway->receipt, "", 1);
     gateway->receipt.len--;
     const char *text = (const char *)gateway->receipt.data;
-    /* The node answers with an error only if it has not tried to pay. */
+    /* An HTTP error status means that the node did not submit the payment. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
     bool refused = code == CURLE_OK && status == 200 && has_status(&gateway->receipt, "refused");
-    if (refused || (!tried && !gateway->doubtful)) {
+    if (refused || (!tried && !gateway->outcome_unknown)) {
         log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_failed",
                   "The payment to the providers failed and will be retried: %.*s",
                   (int)strcspn(text, "\n"), status ? text : "the local node is not running");
@@ -300,16 +301,16 @@ static void on_end(void *user, CURLcode code)
         end_payment(gateway);
     } else if (has_status(&gateway->receipt, "paid")) {
         end_payment(gateway);
-    } else if (gateway_now(gateway) > gateway->number + GIVE_UP) {
+    } else if (gateway_now(gateway) > gateway->number + MAX_RETRY_MS) {
         log_write(
             &gateway->logger, LOG_LEVEL_ERROR, "gateway.payment_abandoned",
             "The outcome of a payment to the providers is still unknown after 24 hours. It will not be retried.");
         end_payment(gateway);
-    } else if (!gateway->doubtful) {
+    } else if (!gateway->outcome_unknown) {
         log_write(
             &gateway->logger, LOG_LEVEL_WARN, "gateway.payment_unknown",
             "The outcome of a payment to the providers is unknown. Retrying with the same idempotency key.");
-        gateway->doubtful = true;
+        gateway->outcome_unknown = true;
     }
 }
 
@@ -320,7 +321,7 @@ static void pay(Gateway *gateway)
     if (!gateway->payments.len)
         begin_payment(gateway);
     else
-        write_owed(gateway); /* more was earned meanwhile */
+        write_owed(gateway); /* save the debts incurred since the last try */
     node_data_path(&gateway->node, "api.token", path);
     if (!gateway->payments.len || !node_read_file(path, 100, &token))
         return;
@@ -334,14 +335,14 @@ static void pay(Gateway *gateway)
     gateway->payment.on_data = on_data;
     gateway->payment.on_end = on_end;
     transfer_start(gateway, &gateway->payment,
-                   &(Sending){url, (const char *)gateway->payments.data, gateway->payments.len,
-                              TIMEOUT, headers});
+                   &(TransferOptions){url, (const char *)gateway->payments.data,
+                                      gateway->payments.len, PAYMENT_TIMEOUT_MS, headers});
 }
 
 void billing_tick(Gateway *gateway)
 {
     uint64_t now = gateway_now(gateway);
-    if (gateway->settled + EVERY > now)
+    if (gateway->settled + BILLING_INTERVAL_MS > now)
         return;
     gateway->settled = now;
     write_spent(gateway);
@@ -351,13 +352,13 @@ void billing_tick(Gateway *gateway)
 
 void billing_end(Gateway *gateway)
 {
-    bool sent = gateway->doubtful || gateway->payment.easy;
+    bool sent = gateway->outcome_unknown || gateway->payment.easy;
     write_spent(gateway);
     transfer_stop(gateway, &gateway->payment);
     if (!sent)
         owe_again(gateway);
-    /* The gateway pays these debts when it starts again. If it could not start, it has no new
-       debts, and may not have read the old ones from the file. */
+    /* Debts are paid after the next start. A gateway that failed to start must not overwrite the
+       file, which it may not have read. */
     if (gateway->settled)
         write_owed(gateway);
     node_bytes_free(&gateway->payments);

@@ -31,8 +31,8 @@ static void drop(Cache *cache, Cached *one)
         place = &(*place)->next;
     *place = one->next;
     unlink_age(cache, one);
-    cache->bytes -= one->answer.len;
-    node_bytes_free(&one->answer);
+    cache->bytes -= one->response.len;
+    node_bytes_free(&one->response);
     free(one);
 }
 
@@ -52,14 +52,15 @@ void cache_end(Gateway *gateway)
 static Cached *find(const Cache *cache, const uint8_t *key)
 {
     Cached *one = *bucket_of(cache, key);
-    while (one && memcmp(one->key, key, CACHE_KEY) != 0)
+    while (one && memcmp(one->key, key, CACHE_KEY_BYTES) != 0)
         one = one->next;
     return one;
 }
 
-const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY])
+const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES])
 {
     Cache *cache = &gateway->cache;
+    assert(cache->buckets);
     Cached *one = find(cache, key);
     if (one && one->until < gateway_now(gateway)) {
         drop(cache, one);
@@ -73,25 +74,25 @@ const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY])
     return one;
 }
 
-void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY], const char *type,
-               const node_Bytes *answer)
+void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char *type,
+               const node_Bytes *response)
 {
     Cache *cache = &gateway->cache;
-    size_t most = (size_t)gateway->config.cache_size_mb << 20;
-    if (!cache->buckets || !answer->len || answer->len >= GATEWAY_AHEAD)
+    size_t max = (size_t)gateway->config.cache_size_mb << 20;
+    if (!cache->buckets || !response->len || response->len >= MAX_STREAM_BUFFER_BYTES)
         return;
     Cached *one = find(cache, key);
     if (one)
         drop(cache, one);
     one = node_alloc(1, sizeof *one);
-    memcpy(one->key, key, CACHE_KEY);
+    memcpy(one->key, key, CACHE_KEY_BYTES);
     snprintf(one->type, sizeof one->type, "%s", type);
-    node_bytes_append(&one->answer, answer->data, answer->len);
+    node_bytes_append(&one->response, response->data, response->len);
     one->until = gateway_now(gateway) + gateway->config.cache_ttl.ms;
     one->next = *bucket_of(cache, key);
     *bucket_of(cache, key) = one;
     make_newest(cache, one);
-    cache->bytes += answer->len;
-    while (cache->bytes > most)
+    cache->bytes += response->len;
+    while (cache->bytes > max)
         drop(cache, cache->oldest);
 }

@@ -1,11 +1,11 @@
-/* Reads the state of an exo cluster, the answer to GET /state: which models are in memory, and how
-   much memory is free. exo removes machines that are gone from its state. */
+/* Extracts the loaded models and the free memory from an exo cluster's response to GET /state.
+   exo omits machines that have left the cluster. */
 #include "enr/gateway/inner.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns true if this text is a value or a member name anywhere inside of `v`. */
+/* Returns whether `text` occurs as a string value or a member name anywhere in `v`. */
 static bool mentions(const JsonValue *v, const char *text)
 {
     if (v->kind == JSON_STRING)
@@ -17,8 +17,8 @@ static bool mentions(const JsonValue *v, const char *text)
     return false;
 }
 
-/* A model runs in parts on several machines, and each part has a runner. `runners` is an object
-   such as {"7f3a": {"RunnerReady": {}}}. Returns true if all runners of this instance are ready. */
+/* Returns whether all runners of a model instance are ready. exo shards a model across machines,
+   with one runner per shard. `runners` is an object such as {"7f3a": {"RunnerReady": {}}}. */
 static bool is_ready(const JsonValue *instance, const JsonValue *runners)
 {
     for (uint32_t i = 0; runners && runners->kind == JSON_OBJECT && i < runners->len; i++) {

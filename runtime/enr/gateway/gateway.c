@@ -1,4 +1,4 @@
-/* Starts and ends the gateway, and has the small functions that all of its files use. */
+/* Startup, the event loop and shutdown of the gateway, and helpers shared by its files. */
 #include "enr/gateway/inner.h"
 #include "enr/identity/rekey.h"
 
@@ -10,11 +10,11 @@
 #include <sys/time.h>
 
 enum {
-    TICK = 250,      /* ms between two calls of on_tick */
-    FAREWELL = 30000 /* ms that running requests get when the gateway is told to end */
+    TICK_MS = 250,
+    SHUTDOWN_GRACE_MS = 30000 /* time allowed for requests in flight */
 };
 
-/* ---- used by all files ---- */
+/* ---- shared helpers ---- */
 
 uint64_t gateway_now(const Gateway *gateway)
 {
@@ -60,7 +60,7 @@ void gateway_appendf(node_Bytes *text, const char *format, ...)
     node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
 }
 
-void gateway_add_string(node_Bytes *text, const char *value, size_t len)
+void gateway_append_json_string(node_Bytes *text, const char *value, size_t len)
 {
     node_bytes_append(text, "\"", 1);
     for (size_t i = 0; i < len; i++) {
@@ -86,11 +86,11 @@ uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
     return at + 1;
 }
 
-/* ---- files that the configuration names ---- */
+/* ---- files named in the configuration ---- */
 
 void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH])
 {
-    char text[NODE_FILE]; /* the configuration allows no longer names */
+    char text[NODE_FILE]; /* the configuration limits names to this size */
     snprintf(text, sizeof text, "%.*s", (int)name.len, name.data);
     node_data_path(&gateway->node, text, path);
 }
@@ -102,7 +102,7 @@ static bool load_rule(Gateway *gateway, gateway_Load *load)
     return !gateway->config.rule_file.len || load(path, &gateway->rule);
 }
 
-/* Reads the key of the node. A gateway without a node may have none. */
+/* Loads the node's key. A missing key is not an error, since a gateway can run without a node. */
 static bool read_identity(Gateway *gateway)
 {
     gateway->identity = node_alloc(1, sizeof *gateway->identity);
@@ -129,15 +129,15 @@ static bool open_record(Gateway *gateway)
     return gateway->record && read_identity(gateway);
 }
 
-/* ---- the loop ---- */
+/* ---- event loop ---- */
 
 static void publish(Gateway *gateway)
 {
     node_Bytes text = {0};
     status_json(gateway, &text);
     uv_mutex_lock(&gateway->lock);
-    node_Bytes old = gateway->shown;
-    gateway->shown = text;
+    node_Bytes old = gateway->status_snapshot;
+    gateway->status_snapshot = text;
     uv_mutex_unlock(&gateway->lock);
     node_bytes_free(&old);
 }
@@ -149,18 +149,19 @@ static void on_tick(uv_timer_t *timer)
     providers_tick(gateway);
     billing_tick(gateway);
     publish(gateway);
-    if (gateway->leaving && (!gateway->first || gateway_now(gateway) - gateway->leaving > FAREWELL))
+    if (gateway->shutdown_ms &&
+        (!gateway->first || gateway_now(gateway) - gateway->shutdown_ms > SHUTDOWN_GRACE_MS))
         uv_stop(&gateway->loop);
 }
 
-/* Waits for running requests. The second call ends the gateway at once. */
+/* Begins a graceful shutdown. A second call stops the loop immediately. */
 static void leave(Gateway *gateway)
 {
-    if (gateway->leaving || !gateway->first)
+    if (gateway->shutdown_ms || !gateway->first)
         uv_stop(&gateway->loop);
     else
         http_stop_accepting(gateway->server);
-    gateway->leaving = gateway_now(gateway);
+    gateway->shutdown_ms = gateway_now(gateway);
 }
 
 static void on_prepare(uv_prepare_t *prepare)
@@ -186,7 +187,7 @@ static void close_handle(uv_handle_t *handle, void *user)
         uv_close(handle, NULL);
 }
 
-/* ---- beginning and end ---- */
+/* ---- start and stop ---- */
 
 static bool begin(Gateway *gateway, gateway_Load *load)
 {
@@ -200,8 +201,8 @@ static bool begin(Gateway *gateway, gateway_Load *load)
     uv_prepare_init(&gateway->loop, &gateway->prepare);
     gateway->ticker.data = gateway->leave.data = gateway->prepare.data = gateway;
     uv_prepare_start(&gateway->prepare, on_prepare);
-    uv_timer_start(&gateway->ticker, on_tick, 0, TICK);
-    /* Gateways begin with different numbers, so that they do not take turns in step. */
+    uv_timer_start(&gateway->ticker, on_tick, 0, TICK_MS);
+    /* A random initial offset keeps the round-robin sequences of several gateways out of step. */
     randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
     node_show_address(&gateway->node.gateway, address, sizeof address);
     log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
@@ -224,7 +225,7 @@ static void end(Gateway *gateway)
     if (gateway->identity)
         sodium_memzero(gateway->identity, sizeof *gateway->identity);
     free(gateway->identity);
-    node_bytes_free(&gateway->shown);
+    node_bytes_free(&gateway->status_snapshot);
     uv_mutex_destroy(&gateway->lock);
     dol_context_free(gateway->settings);
     dol_context_free(gateway->rules);
@@ -241,7 +242,7 @@ static Gateway *new_gateway(const char *path)
     gateway->json = dol_context_new(NULL);
     if (!gateway->settings || !gateway->json || !gateway->rules || sodium_init() < 0 ||
         uv_loop_init(&gateway->loop) < 0 || uv_mutex_init(&gateway->lock) < 0)
-        abort(); /* there is no memory, as in node_alloc */
+        abort(); /* out of memory is fatal, as in node_alloc */
     signal(SIGPIPE, SIG_IGN);
     start_clock(gateway);
     node_config_EnrConfig settings;
@@ -276,7 +277,7 @@ int gateway_run(const char *config_path, gateway_Load *load)
     return good ? 0 : 2;
 }
 
-/* ---- the gateway in a thread of a node ---- */
+/* ---- running in a thread of a node ---- */
 
 static void run(void *user)
 {
@@ -306,8 +307,10 @@ void gateway_show(void *gateway, node_Bytes *text)
 {
     Gateway *from = gateway;
     uv_mutex_lock(&from->lock);
-    if (from->shown.len)
-        node_bytes_append(text, from->shown.data, from->shown.len);
+    if (from->status_snapshot.len)
+        node_bytes_append(text, from->status_snapshot.data, from->status_snapshot.len);
+    else
+        node_bytes_append(text, "null", 4);
     uv_mutex_unlock(&from->lock);
 }
 

@@ -1,5 +1,5 @@
-/* The gateway of a node: one address for the language models of many machines. It speaks the HTTP
-   interface of OpenAI, and lets the compiled specs/routing decide who answers. */
+/* The inference gateway: an OpenAI-compatible HTTP endpoint that balances requests across many
+   inference servers. The routing policy is in specs/gateway. */
 #ifndef ENR_GATEWAY_GATEWAY_H
 #define ENR_GATEWAY_GATEWAY_H
 
@@ -9,20 +9,19 @@
 
 typedef struct gateway_Gateway gateway_Gateway;
 
-/* Runs the gateway that a configuration describes until it gets SIGTERM or SIGINT. `load` is called
-   if the configuration names a rule of the user. Returns the exit status of the program: 0, or 2
-   after an error, which is reported on standard error. */
+/* Runs the configured gateway until SIGTERM or SIGINT. `load` is called if the configuration
+   sets rule_file. Returns the process's exit status: 0, or 2 after reporting an error on
+   standard error. */
 int gateway_run(const char *config_path, gateway_Load *load);
 
-/* Runs the gateway in a new thread. *gateway is NULL if the configuration describes none. Returns
-   false after reporting an error. */
+/* Starts the gateway in a new thread. Sets *gateway to NULL if the configuration has no
+   [gateway] section. `logger` is copied and may be NULL. Returns false after reporting an error. */
 bool gateway_start(const char *config_path, gateway_Load *load, const log_Logger *logger,
                    gateway_Gateway **gateway);
-/* Appends the status of the gateway as JSON. Any thread may call this. `gateway` is a
+/* Appends the latest status as JSON (gateway.status.GatewayStatus). Thread-safe. `gateway` is a
    gateway_Gateway. */
 void gateway_show(void *gateway, node_Bytes *text);
-/* Ends and frees a gateway. Requests that are running get half a minute to end. `gateway` may be
-   NULL. */
+/* Stops and frees a gateway, which may be NULL. Requests in flight get 30 seconds to finish. */
 void gateway_stop(gateway_Gateway *gateway);
 
 #endif

@@ -1,7 +1,8 @@
-/* Declarations that the files of the gateway share. All of them run in one thread.
+/* Internal declarations of the gateway. Everything runs on the thread of its event loop.
 
-   server.c reads a request from the client. request.c checks it and asks the compiled rules which
-   provider should answer. attempt.c sends it to that provider and passes the answer on. */
+   server.c receives a request from a client. request.c validates it and asks the routing rule
+   (specs/gateway/balancer.dol) for a provider. attempt.c sends it to that provider and forwards
+   the response. */
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
@@ -20,51 +21,51 @@
 #include <uv.h>
 
 enum {
-    GATEWAY_BODY = 32 << 20, /* most bytes in the body of a request */
-    GATEWAY_HELD = 8 << 20,  /* larger answers are passed on before they are complete */
-    GATEWAY_AHEAD = 1 << 20, /* most bytes of an answer that wait for the client */
+    MAX_BODY_BYTES = 32 << 20,             /* of a request body */
+    MAX_BUFFERED_RESPONSE_BYTES = 8 << 20, /* a longer response is streamed to the client */
+    MAX_STREAM_BUFFER_BYTES = 1 << 20,     /* backpressure limit for a slow client */
     MAX_JSON_DEPTH = 200,
-    GATEWAY_MODEL = 200, /* size of a model's name, with the NUL */
-    GATEWAY_TAIL = 2048  /* size of the buffer for the end of an answer */
+    MODEL_NAME_BYTES = 200, /* buffer size for a model name, with the NUL */
+    TAIL_BYTES = 2048       /* end of a response, retained for token counts */
 };
 
 typedef struct gateway_Gateway Gateway;
 typedef struct Provider Provider;
 
-/* ---- transfer.c: HTTP requests to other servers ---- */
+/* ---- transfer.c: outgoing HTTP requests ---- */
 
 typedef struct Transfer {
     CURL *easy; /* NULL if no transfer is running */
     struct curl_slist *headers;
     void *user;
-    /* Receives a part of the answer. If it returns false, it has taken nothing, and gets the same
-       part again after transfer_resume. */
+    /* Receives part of the response body. Returning false pauses the transfer; the same data is
+       delivered again after transfer_resume. */
     bool (*on_data)(void *user, const char *data, size_t len);
-    /* Is called at the end of the transfer, which can then be used again. */
+    /* Called when the transfer completes or fails. It may restart the transfer. */
     void (*on_end)(void *user, CURLcode code);
 } Transfer;
 
-typedef struct Sending {
+typedef struct TransferOptions {
     const char *url;
-    const char *body; /* must stay valid until the end; if NULL, the method is GET */
+    const char *body; /* borrowed until the transfer ends; NULL for a GET request */
     size_t len;
-    uint64_t deadline;          /* most ms for the whole transfer */
-    const char *const *headers; /* the last element is NULL */
-} Sending;
+    uint64_t deadline;          /* timeout for the whole transfer, in ms */
+    const char *const *headers; /* NULL-terminated */
+} TransferOptions;
 
-bool transfer_start(Gateway *gateway, Transfer *transfer, const Sending *sending);
-void transfer_resume(Transfer *transfer); /* on_data can take data again */
-/* Ends a transfer without calling on_end. */
+bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options);
+void transfer_resume(Transfer *transfer); /* after on_data has returned false */
+/* Aborts a transfer, if it is running, without calling on_end. */
 void transfer_stop(Gateway *gateway, Transfer *transfer);
-/* Returns the HTTP status of the answer, or 0 if there is no answer yet. */
+/* Returns the HTTP status of the response, or 0 if none has arrived yet. */
 long transfer_status(const Transfer *transfer);
 bool transfers_begin(Gateway *gateway);
 void transfers_end(Gateway *gateway);
 
-/* ---- provider.c ---- */
+/* ---- provider.c: health checks and model lists ---- */
 
 typedef struct Model {
-    char name[GATEWAY_MODEL];
+    char name[MODEL_NAME_BYTES];
     bool loaded;
     uint64_t size; /* in megabytes, or 0 if it is unknown */
 } Model;
@@ -72,37 +73,38 @@ typedef struct Model {
 typedef struct Provider {
     Gateway *gateway;
     const gateway_config_ProviderConfig *config;
-    gateway_balancer_Provider seen;     /* input of the rules, without the request's model */
-    char url[500], root[500];           /* with and without "/v1" at the end */
-    char fallback_model[GATEWAY_MODEL]; /* may be empty */
-    char *key;                          /* the header Authorization, or NULL */
+    /* The routing rule's view; request.c fills in the per-request fields. */
+    gateway_balancer_Provider seen;
+    char url[500], root[500];              /* base URL, and the same without a trailing "/v1" */
+    char fallback_model[MODEL_NAME_BYTES]; /* may be empty */
+    char *key;                             /* the complete Authorization header line, or NULL */
     Model *models;
     size_t model_count;
     Transfer probe;
-    node_Bytes answer; /* of the probe */
-    bool second;       /* the probe now asks which models are in memory */
-    bool known;        /* the first probe has ended, with or without success */
-    uint64_t asked;    /* time of the latest probe in ms */
+    node_Bytes response; /* response body of the health check */
+    bool second;         /* the health check is in its second step, which lists the loaded models */
+    bool known;          /* the first health check has finished */
+    uint64_t asked;      /* start of the latest health check, in ms */
     uint64_t requests, failures, tokens, credits;
-    uint64_t owed; /* credits that its node has earned and that are not part of a payment yet */
+    uint64_t owed; /* credits owed to the provider's node and not yet included in a payment */
 } Provider;
 
 bool providers_begin(Gateway *gateway);
 void providers_end(Gateway *gateway);
-void providers_tick(Gateway *gateway); /* starts the probes that are due */
-/* Returns the name of the model that answers a request for `name` there: the same name, that of the
-   stand-in, or NULL if there is none. */
+void providers_tick(Gateway *gateway); /* starts the health checks that are due */
+/* Returns the model with which the provider would serve a request for `name`: `name` itself, the
+   provider's fallback model, or NULL if it cannot serve the request. */
 const char *provider_model(const Provider *provider, const char *name);
-/* Returns the provider's own model of that name, or NULL. */
+/* Looks up `name` in the provider's model list, ignoring the fallback. Returns NULL if absent. */
 const Model *provider_find(const Provider *provider, const char *name);
 
-/* Returns true if an exo cluster in this state can use the model at once. */
+/* Returns whether the model is loaded and ready. `state` is exo's response to GET /state. */
 bool exo_has_loaded(const JsonValue *state, const char *model);
 /* Returns the free memory of all machines of an exo cluster in megabytes. */
 dol_Option_UInt64 exo_free_memory(const JsonValue *state);
 void provider_probe(Provider *provider);
 
-/* ---- money.c: what clients may spend, and what providers are paid ---- */
+/* ---- billing.c: client budgets and payments to providers ---- */
 
 typedef struct Client {
     char name[64], key[200];
@@ -110,28 +112,29 @@ typedef struct Client {
     uint64_t budget, spent; /* credits */
 } Client;
 
-/* Reads the keys of the clients and what they have spent. Returns false after reporting an
-   error. */
+/* Loads the API keys, each client's spending and the unpaid debts. Returns false after reporting
+   an error. */
 bool billing_begin(Gateway *gateway);
 void billing_end(Gateway *gateway);
 void billing_tick(Gateway *gateway);
-/* Accounts for the price of an answer. `client` is NULL if clients have no keys. */
+/* Charges the cost of a response to `client` and credits it to `provider`. `client` is NULL if
+   the gateway has no API keys. */
 void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits);
 
-/* ---- cache.c: stored answers for repeated requests ---- */
+/* ---- cache.c: LRU cache of responses, keyed by a hash of the path and body ---- */
 
-enum { CACHE_KEY = 32 };
+enum { CACHE_KEY_BYTES = 32 };
 
 typedef struct Cached {
-    struct Cached *newer, *older, *next; /* `next` is the next one in the same bucket */
-    uint8_t key[CACHE_KEY];
-    uint64_t until; /* time in ms */
+    struct Cached *newer, *older, *next; /* `next` chains the hash bucket */
+    uint8_t key[CACHE_KEY_BYTES];
+    uint64_t until; /* expiry time in ms */
     char type[100];
-    node_Bytes answer;
+    node_Bytes response;
 } Cached;
 
 typedef struct Cache {
-    Cached **buckets; /* NULL if the cache is turned off */
+    Cached **buckets; /* NULL if the cache is disabled */
     Cached *newest, *oldest;
     size_t bytes;
     uint64_t hits;
@@ -139,12 +142,12 @@ typedef struct Cache {
 
 void cache_begin(Gateway *gateway);
 void cache_end(Gateway *gateway);
-/* Returns the stored answer, which is valid until the next call of a cache function, or NULL. */
-const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY]);
-void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY], const char *type,
-               const node_Bytes *answer);
+/* Returns the cached response, or NULL. The result is valid until the next cache_ call. */
+const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES]);
+void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char *type,
+               const node_Bytes *response);
 
-/* ---- attempt.c: one provider works on one request ---- */
+/* ---- attempt.c: one request sent to one provider ---- */
 
 typedef struct Request Request;
 
@@ -152,89 +155,93 @@ typedef struct Attempt {
     Request *request;
     Provider *provider; /* NULL if this attempt is unused */
     Transfer transfer;
-    uint64_t asked, heard; /* times in ms: of the start, and of the latest data */
+    uint64_t asked,
+        last_data_ms; /* in ms: when the attempt started, and when it last received data */
     unsigned status;
     char type[100], retry_after[20];
     bool paused;
-    bool lost;         /* another provider has answered first */
-    node_Bytes body;   /* the changed body, if another model stands in */
-    node_Bytes answer; /* what has arrived, until it belongs to the request */
-    char tail[GATEWAY_TAIL];
+    bool lost;           /* a concurrent (hedged) attempt responded first */
+    node_Bytes body;     /* request body rewritten to name the fallback model, or empty */
+    node_Bytes response; /* received but not yet forwarded */
+    char tail[TAIL_BYTES];
     size_t tail_len;
 } Attempt;
 
-/* Sends a request to a provider. Returns false if there is no memory. */
+/* Sends a request to a provider. Returns false if out of memory. */
 bool attempt_start(Request *request, Provider *provider);
-void attempts_stop(Request *request);  /* stops all attempts of a request */
-void attempts_tick(Request *request);  /* gives up attempts that receive nothing */
-void attempts_sweep(Gateway *gateway); /* stops the attempts that have lost */
+void attempts_stop(Request *request);  /* aborts all attempts of the request */
+void attempts_tick(Request *request);  /* fails attempts that exceed idle_timeout */
+void attempts_sweep(Gateway *gateway); /* aborts the attempts marked `lost` */
 
-/* ---- request.c ---- */
+/* ---- request.c: validation, routing and queueing ---- */
 
 typedef enum Stage {
-    RECEIVED, /* not routed yet */
-    QUEUED,   /* all providers are busy */
-    ASKED,    /* providers work on it, and the client has received nothing */
-    FLOWING,  /* the client receives the answer while it arrives */
-    ENDED     /* no more data will arrive */
+    RECEIVED,   /* not routed yet */
+    QUEUED,     /* waiting for a free provider */
+    DISPATCHED, /* sent to a provider, whose response is not being forwarded yet */
+    STREAMING,  /* the response is being forwarded as it arrives */
+    ENDED       /* the response is complete or aborted */
 } Stage;
 
-enum { GATEWAY_ATTEMPTS = 2 /* most providers that work on a request at the same time */ };
+enum { MAX_ATTEMPTS = 2 /* per request at one time: the original and one hedge */ };
 
 struct Request {
-    struct Request *previous, *next; /* the list of all requests, the oldest first */
+    struct Request *previous, *next; /* list of all requests, oldest first */
     Gateway *gateway;
     http_Request *http;
     Stage stage;
     bool streaming;   /* http_stream_begin has been called */
-    const char *path; /* a static text such as "/chat/completions" */
+    const char *path; /* such as "/chat/completions"; owned by `http` */
     Client *client;
     node_Bytes body;
-    char model[GATEWAY_MODEL];
-    uint32_t model_at;      /* offset of the model's name in the body */
-    bool stream, forwarded; /* `forwarded`: it comes from another gateway */
-    bool hedged;            /* the gateway has looked for a second provider */
+    char model[MODEL_NAME_BYTES];
+    uint32_t model_at;      /* byte offset of the model name's opening quote in `body` */
+    bool stream, forwarded; /* `forwarded`: sent by another gateway */
+    bool hedged;            /* hedging was tried; it happens at most once */
     bool cached;
-    uint64_t tokens;            /* estimated length of the question and the answer */
-    uint64_t arrived, tried_at; /* times in ms; `tried_at`: of the latest decision */
+    uint64_t tokens;            /* estimated context length: prompt plus completion */
+    uint64_t arrived, tried_at; /* in ms: arrival, and latest routing decision */
     uint64_t turn;
-    bool *tried; /* whether each provider was asked */
-    uint8_t key[CACHE_KEY];
-    Attempt attempts[GATEWAY_ATTEMPTS];
-    /* The answer to the client: */
-    Attempt *from; /* the attempt whose answer is FLOWING */
+    bool *tried; /* per provider: already tried or excluded */
+    uint8_t key[CACHE_KEY_BYTES];
+    Attempt attempts[MAX_ATTEMPTS];
+    /* The response to the client: */
+    Attempt *from; /* the attempt being streamed, or NULL */
     const Provider *provider;
     unsigned status;
     char type[100], retry_after[20];
-    node_Bytes answer;
+    node_Bytes response;
     size_t buffered_bytes; /* written to the stream but not yet sent to the client */
-    node_Bytes copy;       /* the stream's beginning, at most a little more than GATEWAY_AHEAD */
-    /* Set when another provider must go on with a stream: */
-    char broken_why[300]; /* the reason for the client if nobody can */
-    node_Bytes resumed;   /* the body with the answer so far, or empty */
+    /* The stream so far, for caching and resuming; stops growing at MAX_STREAM_BUFFER_BYTES. */
+    node_Bytes copy;
+    /* Set when a provider fails mid-stream: */
+    char stream_error[300]; /* error sent if no provider can resume */
+    node_Bytes resumed;     /* `body` with the partial completion appended, or empty */
     uint32_t resumed_model_at;
 };
 
-/* Handles a request that has arrived completely. */
+/* Validates a fully received request, then serves it from the cache or routes it. */
 void request_begin(Request *request);
-/* Must be called when the answer in the request is complete. */
+/* Aborts the remaining attempts and completes the response: ends the stream, or sends the
+   buffered body with `status`. */
 void request_end(Request *request, unsigned status);
-/* Answers with an error in the format of OpenAI. */
+/* Responds with an error in OpenAI's format, or ends the stream with one if it has started. */
 __attribute__((format(printf, 4, 5))) void request_fail(Request *request, unsigned status,
                                                         const char *type, const char *format, ...);
 /* Starts a streamed response with the status and headers stored in the request. */
 void request_begin_stream(Request *request);
-/* Ends a stream of which the client has received a part with an event that contains the error. */
+/* Ends a started stream with an error event. A response that is not a stream of server-sent
+   events is aborted instead. */
 void request_break(Request *request, const char *why);
-/* Prepares a request for another provider after `before` has failed in the middle of its stream.
-   Returns false if nobody could go on with the text. */
+/* Prepares the request for another provider after `before` has failed mid-stream. Returns false
+   if the response cannot be resumed. */
 bool request_resume(Request *request, const Provider *before);
-/* Asks the rules which provider should answer, and follows their decision. */
+/* Asks the routing rule for a provider, then sends, queues or rejects the request. */
 void request_route(Request *request);
 void requests_tick(Gateway *gateway);
-/* Sends waiting requests to a provider as long as it has free slots. */
+/* Routes the queued requests that `provider` can serve, until it is at capacity. */
 void requests_retry(Gateway *gateway, const Provider *provider);
-uint32_t requests_waiting(const Gateway *gateway);
+uint32_t requests_queued(const Gateway *gateway);
 
 /* ---- server.c ---- */
 
@@ -254,8 +261,8 @@ bool status_json(Gateway *gateway, node_Bytes *text);
 struct gateway_Gateway {
     node_Config node;
     gateway_config_GatewayConfig config;
-    dol_Context *settings; /* owns the texts and lists of `config` */
-    dol_Context *rules;    /* for calls of specs/routing */
+    dol_Context *settings; /* owns the strings and lists of `config` */
+    dol_Context *rules;    /* for calls into specs/gateway */
     dol_Context *json;     /* scratch memory for gateway_append_json */
     log_Logger logger;
     gateway_Rule rule;
@@ -263,8 +270,8 @@ struct gateway_Gateway {
     uv_timer_t ticker;
     uv_prepare_t prepare;
     uv_signal_t signals[2];
-    uint64_t base, started; /* the clock: see gateway_now */
-    uint64_t leaving;       /* time in ms at which it was told to end, or 0 */
+    uint64_t base, started; /* wall clock and monotonic clock at startup, in ms */
+    uint64_t shutdown_ms;   /* when graceful shutdown began, in ms; or 0 */
 
     CURLM *multi;
     uv_timer_t curl_timer;
@@ -273,35 +280,36 @@ struct gateway_Gateway {
 
     Provider *providers;
     size_t provider_count;
-    gateway_balancer_Provider *asked; /* array for the input of the rules */
+    gateway_balancer_Provider *asked; /* scratch array for RoutingInput.providers */
     Client *clients;
     size_t client_count;
-    bool spent;       /* clients have spent credits that are not in the file yet */
-    uint64_t settled; /* time in ms at which billing_tick last did its work */
+    bool spent;       /* gateway.spent is out of date */
+    uint64_t settled; /* when billing last ran, in ms; or 0 */
     Transfer payment;
-    uint64_t number;     /* of the latest payment: the time in ms at which it began, or more */
-    node_Bytes payments; /* the payment under way: a line "NODE CREDITS" for each node */
-    bool doubtful;       /* an attempt has had no clear answer, so the payment may have been made */
-    node_Bytes receipt;  /* answer to `payment` */
+    /* Idempotency key of the latest payment, derived from its start time in ms. */
+    uint64_t number;
+    node_Bytes payments;  /* pending payment: one line "NODE CREDITS" per payee */
+    bool outcome_unknown; /* the outcome of the pending payment is unknown */
+    node_Bytes receipt;   /* the node's response to `payment` */
     Cache cache;
-    bool losers; /* some attempts have lost */
+    bool losers; /* attempts_sweep has work to do */
     Request *first, *last;
-    uint64_t turns, answered, refused, retried, cancelled;
+    uint64_t turns, responses, errors, retried, cancelled;
     FILE *record;
-    node_Identity *identity; /* signs the record; NULL if this machine has no key */
+    node_Identity *identity; /* signs the decision log; NULL without a node key */
 
-    /* Only used by gateway_start: */
+    /* For a gateway that runs in a thread of a node: */
     uv_thread_t thread;
     uv_async_t leave;
-    uv_mutex_t lock;  /* protects `shown` */
-    node_Bytes shown; /* the status as JSON, for other threads */
+    uv_mutex_t lock;            /* protects `shown` */
+    node_Bytes status_snapshot; /* snapshot of the JSON status, for other threads */
 };
 
-/* Returns the time in ms since 1970. It never goes back, even if the machine's clock is changed. */
+/* Returns Unix time in ms. It is monotonic even if the system clock is changed. */
 uint64_t gateway_now(const Gateway *gateway);
-/* Stores the path of a file beside enr.toml whose name is in the configuration. */
+/* Resolves a file name from the configuration against the directory of enr.toml. */
 void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH]);
-/* Whether a content type is that of a stream of events. */
+/* Returns whether a Content-Type denotes server-sent events. */
 static inline bool gateway_is_stream(const char *type)
 {
     return !strncmp(type, "text/event-stream", 17);
@@ -313,9 +321,10 @@ __attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, con
                                                            ...);
 /* Returns the value of a non-negative JSON number, or 0 if `v` is NULL or anything else. */
 uint64_t gateway_json_unsigned(const JsonValue *v);
-void gateway_add_string(node_Bytes *text, const char *value, size_t len); /* as JSON */
-/* Returns the offset behind the string that begins at `at`, in JSON that was parsed successfully.
- */
+/* Quoted and escaped. */
+void gateway_append_json_string(node_Bytes *text, const char *value, size_t len);
+/* Returns the offset just past the string whose opening quote is at `at`. `text` must be valid
+   JSON. */
 uint32_t gateway_string_end(const node_Bytes *text, uint32_t at);
 
 #endif

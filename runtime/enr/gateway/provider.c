@@ -1,4 +1,5 @@
-/* Asks the providers regularly for their models, and notices which of them do not answer. */
+/* Periodic health checks. Each check fetches the provider's model list and, for exo and Ollama,
+   the models that are loaded. */
 #include "enr/gateway/inner.h"
 
 #include <errno.h>
@@ -6,14 +7,14 @@
 #include <string.h>
 
 enum {
-    PROBE_MS = 5000,      /* most ms that a provider takes to list its models */
-    UNWELL_MS = 2000,     /* pause between the probes of a provider that does not answer */
-    MAX_ANSWER = 8 << 20, /* most bytes in the answer to a probe */
+    PROBE_TIMEOUT_MS = 5000,
+    UNHEALTHY_INTERVAL_MS = 2000, /* maximum interval between checks of an unhealthy provider */
+    MAX_RESPONSE_BYTES = 8 << 20,
 };
 
-/* ---- names ---- */
+/* ---- model names ---- */
 
-/* Ollama calls a model "llama3:latest" that its clients call "llama3". */
+/* Ollama lists a model as "llama3:latest" but also accepts "llama3". */
 static bool is_name(const Provider *provider, const char *own, const char *asked)
 {
     size_t len = strlen(asked);
@@ -36,11 +37,11 @@ const char *provider_model(const Provider *provider, const char *name)
     return *provider->fallback_model ? provider->fallback_model : NULL;
 }
 
-/* ---- what they answer ---- */
+/* ---- parsing responses ---- */
 
 static void add_model(Model **models, size_t *count, const char *name, bool loaded, uint64_t size)
 {
-    if (!*name || strlen(name) >= GATEWAY_MODEL)
+    if (!*name || strlen(name) >= MODEL_NAME_BYTES)
         return;
     Model *more = node_alloc(*count + 1, sizeof *more);
     if (*count)
@@ -59,12 +60,12 @@ static const char *text_of(const JsonValue *v, const char *key)
     return found && found->kind == JSON_STRING ? found->text : "";
 }
 
-/* Reads {"data": [{"id": "llama3"}, …]}. exo also tells the size of each model, and a gateway
-   whether the model is in memory. */
-static bool take_list(Provider *provider, const JsonValue *answer)
+/* Replaces the model list from a response {"data": [{"id": "llama3"}, …]}. exo adds the size of
+   each model, and another gateway adds whether it is loaded. */
+static bool take_list(Provider *provider, const JsonValue *response)
 {
     gateway_config_ProviderKind kind = provider->config->kind;
-    const JsonValue *list = json_get(answer, "data");
+    const JsonValue *list = json_get(response, "data");
     Model *models = NULL;
     size_t count = 0;
     if (!list || list->kind != JSON_ARRAY)
@@ -84,27 +85,27 @@ static bool take_list(Provider *provider, const JsonValue *answer)
     return true;
 }
 
-/* Reads which models are in memory. */
-static bool take_loaded(Provider *provider, const JsonValue *answer)
+/* Marks the loaded models, from exo's GET /state or Ollama's GET /api/ps. */
+static bool take_loaded(Provider *provider, const JsonValue *response)
 {
     bool exo = provider->config->kind == gateway_config_ProviderKind_Exo;
-    const JsonValue *list = json_get(answer, exo ? "instances" : "models");
+    const JsonValue *list = json_get(response, exo ? "instances" : "models");
     if (!list || (list->kind != JSON_ARRAY && list->kind != JSON_OBJECT))
         return false;
     for (size_t k = 0; k < provider->model_count; k++) {
         Model *model = &provider->models[k];
-        model->loaded = exo && exo_has_loaded(answer, model->name);
+        model->loaded = exo && exo_has_loaded(response, model->name);
         for (uint32_t i = 0; !exo && list->kind == JSON_ARRAY && i < list->len; i++)
             model->loaded |= !strcmp(text_of(&list->items[i], "name"), model->name);
     }
     if (exo)
-        provider->seen.memory = exo_free_memory(answer);
+        provider->seen.memory = exo_free_memory(response);
     return true;
 }
 
-/* ---- probes ---- */
+/* ---- health checks ---- */
 
-static void set_well(Provider *provider, bool well, const char *why)
+static void set_health(Provider *provider, bool well, const char *why)
 {
     dol_String name = provider->config->name;
     const log_Logger *logger = &provider->gateway->logger;
@@ -122,8 +123,8 @@ static void set_well(Provider *provider, bool well, const char *why)
 static bool on_data(void *user, const char *data, size_t len)
 {
     Provider *provider = user;
-    if (provider->answer.len + len <= MAX_ANSWER)
-        node_bytes_append(&provider->answer, data, len);
+    if (provider->response.len + len <= MAX_RESPONSE_BYTES)
+        node_bytes_append(&provider->response, data, len);
     return true;
 }
 
@@ -138,19 +139,20 @@ static void on_end(void *user, CURLcode code)
     JsonError error;
     transfer_stop(gateway, &provider->probe);
     Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *answer = code == CURLE_OK && status == 200 && arena
-                                  ? json_parse(arena, (char *)provider->answer.data,
-                                               provider->answer.len, MAX_JSON_DEPTH, &error)
-                                  : NULL;
-    bool good = answer && (provider->second               ? take_loaded(provider, answer)
-                           : provider->config->models.len ? true
-                                                          : take_list(provider, answer));
+    const JsonValue *response = code == CURLE_OK && status == 200 && arena
+                                    ? json_parse(arena, (char *)provider->response.data,
+                                                 provider->response.len, MAX_JSON_DEPTH, &error)
+                                    : NULL;
+    bool good = response && (provider->second               ? take_loaded(provider, response)
+                             : provider->config->models.len ? true
+                                                            : take_list(provider, response));
     arena_free(arena);
     snprintf(why, sizeof why, "%s",
              code != CURLE_OK ? curl_easy_strerror(code)
              : status != 200  ? "GET /models returned an error status"
                               : "GET /models did not return a model list");
-    /* Some servers have no list of models. They are well if the configuration lists the models. */
+    /* Some servers do not implement GET /models. If the configuration lists their models, any
+       HTTP response counts as healthy. */
     bool well = good || provider->second || (code == CURLE_OK && provider->config->models.len);
     gateway_config_ProviderKind kind = provider->config->kind;
     bool more =
@@ -160,7 +162,7 @@ static void on_end(void *user, CURLcode code)
         if (ask(provider))
             return;
     }
-    set_well(provider, well, why);
+    set_health(provider, well, why);
     if (well)
         requests_retry(gateway, provider);
 }
@@ -178,9 +180,9 @@ static bool ask(Provider *provider)
     provider->probe.user = provider;
     provider->probe.on_data = on_data;
     provider->probe.on_end = on_end;
-    provider->answer.len = 0;
+    provider->response.len = 0;
     return transfer_start(provider->gateway, &provider->probe,
-                          &(Sending){url, NULL, 0, PROBE_MS, headers});
+                          &(TransferOptions){url, NULL, 0, PROBE_TIMEOUT_MS, headers});
 }
 
 void provider_probe(Provider *provider)
@@ -197,13 +199,14 @@ void providers_tick(Gateway *gateway)
     uint64_t now = gateway_now(gateway), every = gateway->config.check_interval.ms;
     for (size_t i = 0; i < gateway->provider_count; i++) {
         Provider *provider = &gateway->providers[i];
-        uint64_t pause = provider->seen.well || every < UNWELL_MS ? every : UNWELL_MS;
+        uint64_t pause =
+            provider->seen.well || every < UNHEALTHY_INTERVAL_MS ? every : UNHEALTHY_INTERVAL_MS;
         if (now - provider->asked >= pause)
             provider_probe(provider);
     }
 }
 
-/* ---- beginning and end ---- */
+/* ---- start and stop ---- */
 
 static bool read_key(const Gateway *gateway, Provider *provider)
 {
@@ -259,7 +262,7 @@ bool providers_begin(Gateway *gateway)
         if (!read_key(gateway, provider) || !dol_call(gateway->rules, NULL, set_initial, provider))
             return false;
         for (uint32_t k = 0; k < config->models.len; k++) {
-            char name[GATEWAY_MODEL];
+            char name[MODEL_NAME_BYTES];
             snprintf(name, sizeof name, "%.*s", (int)config->models.data[k].len,
                      config->models.data[k].data);
             add_model(&provider->models, &provider->model_count, name, true, 0);
@@ -278,7 +281,7 @@ void providers_end(Gateway *gateway)
             sodium_memzero(provider->key, strlen(provider->key));
         free(provider->key);
         free(provider->models);
-        node_bytes_free(&provider->answer);
+        node_bytes_free(&provider->response);
     }
     free(gateway->providers);
     free(gateway->asked);

@@ -1,4 +1,4 @@
-/* Checks requests, sends them to the providers that the rules choose, and keeps them in a queue
+/* Validates requests, sends them to the provider that the routing rule chooses, and queues them
    while all providers are busy. */
 #include "enr/gateway/inner.h"
 
@@ -8,11 +8,11 @@
 #include <string.h>
 
 enum {
-    BYTES_PER_TOKEN = 4, /* in English; texts in other languages have more tokens */
-    RETRY_MS = 1000      /* time between two decisions about a request in the queue */
+    BYTES_PER_TOKEN = 4, /* typical of English; other languages need more tokens */
+    RETRY_MS = 1000      /* interval at which a queued request is routed again */
 };
 
-/* ---- answers of the gateway itself ---- */
+/* ---- responding to the client ---- */
 
 static void set_headers(const Request *request)
 {
@@ -33,7 +33,7 @@ static void on_sent(void *data, size_t buffered_bytes)
 {
     Request *request = data;
     request->buffered_bytes = buffered_bytes;
-    if (request->from && request->from->paused && buffered_bytes < GATEWAY_AHEAD / 2) {
+    if (request->from && request->from->paused && buffered_bytes < MAX_STREAM_BUFFER_BYTES / 2) {
         request->from->paused = false;
         transfer_resume(&request->from->transfer);
     }
@@ -56,10 +56,10 @@ void request_end(Request *request, unsigned status)
         http_stream_end(request->http);
     } else {
         set_headers(request);
-        http_respond(request->http, status, request->type, request->answer.data,
-                     request->answer.len);
+        http_respond(request->http, status, request->type, request->response.data,
+                     request->response.len);
     }
-    node_bytes_free(&request->answer);
+    node_bytes_free(&request->response);
 }
 
 void request_break(Request *request, const char *why)
@@ -86,8 +86,8 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     char why[500];
     assert(request->stage != ENDED);
     if (request->streaming) {
-        request_break(request,
-                      *request->broken_why ? request->broken_why : "internal error in the gateway");
+        request_break(request, *request->stream_error ? request->stream_error
+                                                      : "internal error in the gateway");
         return;
     }
     va_list args;
@@ -100,14 +100,14 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     http_fail(request->http, status, type, "%s", why);
 }
 
-/* ---- what the request wants ---- */
+/* ---- parsing the request ---- */
 
 static bool read_body(Request *request, const JsonValue *body)
 {
     const JsonValue *model = json_get(body, "model"), *stream = json_get(body, "stream");
-    const JsonValue *most = json_get(body, "max_completion_tokens");
+    const JsonValue *max = json_get(body, "max_completion_tokens");
     if (body->kind != JSON_OBJECT || !model || model->kind != JSON_STRING || !model->len ||
-        model->len >= GATEWAY_MODEL) {
+        model->len >= MODEL_NAME_BYTES) {
         request_fail(request, 400, "invalid_request_error",
                      "'model' must be the name of a model; GET /v1/models lists them");
         return false;
@@ -115,23 +115,24 @@ static bool read_body(Request *request, const JsonValue *body)
     memcpy(request->model, model->text, model->len + 1);
     request->model_at = model->offset;
     request->stream = stream && stream->kind == JSON_TRUE;
-    uint64_t answer = gateway_json_unsigned(most ? most : json_get(body, "max_tokens"));
-    request->tokens = request->body.len / BYTES_PER_TOKEN + (answer < UINT32_MAX ? answer : 0);
+    uint64_t completion = gateway_json_unsigned(max ? max : json_get(body, "max_tokens"));
+    request->tokens =
+        request->body.len / BYTES_PER_TOKEN + (completion < UINT32_MAX ? completion : 0);
     return true;
 }
 
-/* ---- the decision ---- */
+/* ---- calling the routing rule ---- */
 
-typedef struct Asking {
+typedef struct RoutingCall {
     Request *request;
     gateway_balancer_RoutingInput question;
     gateway_balancer_Decision decision;
     dol_String words;
-} Asking;
+} RoutingCall;
 
-static void fill_question(Asking *asking)
+static void fill_input(RoutingCall *call)
 {
-    Request *request = asking->request;
+    Request *request = call->request;
     Gateway *gateway = request->gateway;
     uint64_t now = gateway_now(gateway), draw;
     randombytes_buf(&draw, sizeof draw);
@@ -148,7 +149,7 @@ static void fill_question(Asking *asking)
         seen->size = model ? model->size : 0;
         seen->tried = request->tried[i];
     }
-    asking->question =
+    call->question =
         (gateway_balancer_RoutingInput){.at = {now},
                                         .strategy = gateway->config.strategy,
                                         .shared = gateway->config.shared,
@@ -163,15 +164,14 @@ static void fill_question(Asking *asking)
 
 static void decide(dol_Context *ctx, void *data)
 {
-    Asking *asking = data;
-    const Gateway *gateway = asking->request->gateway;
-    asking->decision = gateway_decide(ctx, gateway->rule, &asking->question);
-    if (!asking->decision.provider.some)
-        asking->words = gateway_balancer_in_words(ctx, &asking->question, &asking->decision);
+    RoutingCall *call = data;
+    const Gateway *gateway = call->request->gateway;
+    call->decision = gateway_decide(ctx, gateway->rule, &call->question);
+    if (!call->decision.provider.some)
+        call->words = gateway_balancer_in_words(ctx, &call->question, &call->decision);
     if (gateway->record) {
         gateway_Digits digits;
-        gateway_balancer_Record record = {.question = asking->question,
-                                          .decision = asking->decision};
+        gateway_balancer_Record record = {.question = call->question, .decision = call->decision};
         if (gateway->identity)
             gateway_seal(ctx, gateway->identity, &digits, &record);
         dol_String line = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
@@ -181,16 +181,16 @@ static void decide(dol_Context *ctx, void *data)
     }
 }
 
-/* ---- who answers ---- */
+/* ---- acting on the decision ---- */
 
-static void refuse(Request *request, const Asking *asking)
+static void refuse(Request *request, const RoutingCall *call)
 {
-    bool unknown = asking->decision.reason == gateway_balancer_Reason_NobodyHasTheModel;
-    bool wrong = asking->decision.reason == gateway_balancer_Reason_ContextTooLong;
-    /* The client receives the error of the last provider, which tells more than the gateway knows.
-       Errors about the gateway's own key are not passed on. */
+    bool unknown = call->decision.reason == gateway_balancer_Reason_NobodyHasTheModel;
+    bool wrong = call->decision.reason == gateway_balancer_Reason_ContextTooLong;
+    /* The last provider's error is more informative than a generic one, so it is forwarded. 401
+       and 403 are not: they concern the gateway's API key, not the client's. */
     if (request->status && request->status != 401 && request->status != 403 &&
-        request->answer.len && !*request->broken_why) {
+        request->response.len && !*request->stream_error) {
         request_end(request, request->status);
         return;
     }
@@ -199,7 +199,7 @@ static void refuse(Request *request, const Asking *asking)
                  : wrong ? 400
                          : 503,
                  unknown || wrong ? "invalid_request_error" : "server_error", "%.*s",
-                 (int)asking->words.len, asking->words.data);
+                 (int)call->words.len, call->words.data);
 }
 
 static bool all_known(const Gateway *gateway)
@@ -212,31 +212,31 @@ static bool all_known(const Gateway *gateway)
 
 static void wait_in_queue(Request *request)
 {
-    uint32_t most = request->gateway->config.max_queue;
-    if (request->stage != QUEUED && requests_waiting(request->gateway) >= most)
+    uint32_t max = request->gateway->config.max_queue;
+    if (request->stage != QUEUED && requests_queued(request->gateway) >= max)
         request_fail(request, 429, "rate_limit_error",
                      "all providers are busy and the queue is full (max_queue = %" PRIu32
                      "); retry later",
-                     most);
+                     max);
     else
         request->stage = QUEUED;
 }
 
-/* Returns NULL, or the reason why there is no decision. */
-static const char *ask_rules(Asking *asking)
+/* Runs the routing rule. Returns NULL on success, or an error message for the client. */
+static const char *run_rule(RoutingCall *call)
 {
-    const Request *request = asking->request;
+    const Request *request = call->request;
     const Gateway *gateway = request->gateway;
     dol_context_reset(gateway->rules);
-    fill_question(asking);
-    if (!dol_call(gateway->rules, NULL, decide, asking)) {
+    fill_input(call);
+    if (!dol_call(gateway->rules, NULL, decide, call)) {
         dol_String why = dol_error_json(gateway->rules);
         log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
                   "The routing rule failed: %.*s", (int)why.len, why.data);
         return "the routing rule failed; see the gateway's log";
     }
-    dol_Option_UInt64 chosen = asking->decision.provider;
-    /* A wrong rule of the user must not send a request to the same providers for ever. */
+    dol_Option_UInt64 chosen = call->decision.provider;
+    /* A faulty custom rule must not cause endless retries of the same provider. */
     return chosen.some && (chosen.value >= gateway->provider_count || request->tried[chosen.value])
                ? "the routing rule chose a provider that does not exist or was already tried"
                : NULL;
@@ -252,7 +252,7 @@ void request_route(Request *request)
 {
     Gateway *gateway = request->gateway;
     assert(request->stage != ENDED);
-    Asking asking = {.request = request};
+    RoutingCall call = {.request = request};
     uint64_t seconds = gateway->config.request_timeout.ms / 1000;
     request->tried_at = gateway_now(gateway);
     if (request->tried_at - request->arrived >= gateway->config.request_timeout.ms) {
@@ -262,49 +262,49 @@ void request_route(Request *request)
         return;
     }
     if (!all_known(gateway)) {
-        /* The gateway has just started. If it decided now, it might choose the last resort, only
-           because that has listed its models first. */
+        /* Wait for every provider's first health check. Otherwise a fallback provider could be
+           chosen merely because its check finished first. */
         wait_in_queue(request);
         request->tried_at = 0;
         return;
     }
-    const char *why = ask_rules(&asking);
+    const char *why = run_rule(&call);
     if (why)
         request_fail(request, 500, "server_error", "%s", why);
-    else if (asking.decision.provider.some)
-        send_to(request, asking.decision.provider.value);
-    else if (asking.decision.reason == gateway_balancer_Reason_AllBusy)
+    else if (call.decision.provider.some)
+        send_to(request, call.decision.provider.value);
+    else if (call.decision.reason == gateway_balancer_Reason_AllBusy)
         wait_in_queue(request);
     else
-        refuse(request, &asking);
+        refuse(request, &call);
 }
 
-/* Asks a second provider because the first one is slow. */
+/* Hedges a slow request by also sending it to a second provider, if one is available. */
 static void hedge(Request *request)
 {
-    Asking asking = {.request = request};
+    RoutingCall call = {.request = request};
     request->hedged = true;
-    if (!ask_rules(&asking) && asking.decision.provider.some)
-        send_to(request, asking.decision.provider.value);
+    if (!run_rule(&call) && call.decision.provider.some)
+        send_to(request, call.decision.provider.value);
 }
 
-/* ---- from the beginning to the end ---- */
+/* ---- new requests ---- */
 
-/* Returns whether the cache has the answer. */
-static bool answer_from_cache(Request *request)
+/* Computes the request's cache key, and responds from the cache on a hit. Returns true on a hit. */
+static bool respond_from_cache(Request *request)
 {
     crypto_generichash_state hash;
     Gateway *gateway = request->gateway;
     if (!gateway->cache.buckets)
         return false;
-    crypto_generichash_init(&hash, NULL, 0, CACHE_KEY);
+    crypto_generichash_init(&hash, NULL, 0, CACHE_KEY_BYTES);
     crypto_generichash_update(&hash, (const uint8_t *)request->path, strlen(request->path) + 1);
     crypto_generichash_update(&hash, request->body.data, request->body.len);
-    crypto_generichash_final(&hash, request->key, CACHE_KEY);
+    crypto_generichash_final(&hash, request->key, CACHE_KEY_BYTES);
     const Cached *cached = cache_get(gateway, request->key);
     if (!cached)
         return false;
-    node_bytes_append(&request->answer, cached->answer.data, cached->answer.len);
+    node_bytes_append(&request->response, cached->response.data, cached->response.len);
     memcpy(request->type, cached->type, sizeof request->type);
     request->cached = true;
     request_end(request, 200);
@@ -326,7 +326,7 @@ void request_begin(Request *request)
                      arena ? error.message : "out of memory", arena ? error.offset : 0);
     arena_free(arena);
     request->turn = request->gateway->turns++;
-    if (!good || answer_from_cache(request))
+    if (!good || respond_from_cache(request))
         return;
     if (client && client->limited && client->spent >= client->budget)
         request_fail(request, 429, "insufficient_quota",
@@ -336,9 +336,9 @@ void request_begin(Request *request)
         request_route(request);
 }
 
-/* ---- those that wait ---- */
+/* ---- the queue ---- */
 
-uint32_t requests_waiting(const Gateway *gateway)
+uint32_t requests_queued(const Gateway *gateway)
 {
     uint32_t count = 0;
     for (const Request *request = gateway->first; request; request = request->next)
@@ -361,7 +361,7 @@ void requests_tick(Gateway *gateway)
     uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge_delay.ms;
     for (Request *request = gateway->first; request; request = request->next) {
         attempts_tick(request);
-        if (request->stage == ASKED && timeout && !request->hedged &&
+        if (request->stage == DISPATCHED && timeout && !request->hedged &&
             request->tried_at + timeout <= now)
             hedge(request);
         if (request->stage == QUEUED && request->tried_at + RETRY_MS <= now)

@@ -1,18 +1,18 @@
-/* When a provider dies in the middle of a stream, another one can sometimes go on with the text. It
-   gets the client's question together with the answer so far. */
+/* Resumes a stream on another provider after a mid-stream failure. The new provider receives the
+   original request with the partial completion as a prefill. */
 #include "enr/gateway/inner.h"
 
 #include <string.h>
 
-/* ---- what the client has received ---- */
+/* ---- the partial completion ---- */
 
 static const JsonValue *is_text(const JsonValue *v)
 {
     return v && v->kind == JSON_STRING && v->len ? v : NULL;
 }
 
-/* Adds the text of an event to `said`. Returns false if the event contains more than text, such as
-   the call of a tool. */
+/* Appends the text of an event to `said`. Returns false if the event rules out resuming: it is
+   malformed, ends the completion, or has content other than text, such as a tool call. */
 static bool take_event(const JsonValue *event, node_Bytes *said)
 {
     static const char *const others[] = {"tool_calls", "function_call", "reasoning_content",
@@ -34,8 +34,8 @@ static bool take_event(const JsonValue *event, node_Bytes *said)
     return !is_text(json_get(choice, "finish_reason"));
 }
 
-/* Collects the text of a stream of complete events. Returns false if another provider cannot go on
-   with it. */
+/* Concatenates the text of all events in `stream`. Returns false if the stream cannot be
+   resumed. */
 static bool take_stream(Arena *arena, const node_Bytes *stream, node_Bytes *said)
 {
     static const char start[] = "data:";
@@ -52,9 +52,9 @@ static bool take_stream(Arena *arena, const node_Bytes *stream, node_Bytes *said
     return true;
 }
 
-/* ---- the question with the answer so far ---- */
+/* ---- the request with the prefill ---- */
 
-/* Returns the offset of the bracket that closes the array at `at`. The JSON is correct. */
+/* Returns the offset of the bracket that closes the array at `at`. `text` must be valid JSON. */
 static uint32_t array_end(const node_Bytes *text, uint32_t at)
 {
     for (uint32_t depth = 0;; at++) {
@@ -67,7 +67,7 @@ static uint32_t array_end(const node_Bytes *text, uint32_t at)
     }
 }
 
-/* Whether the answer to this request is one plain text. */
+/* Returns whether the request asks for a single plain-text completion. */
 static bool wants_text(const JsonValue *body)
 {
     static const char *const others[] = {"tools",    "functions", "response_format",
@@ -82,7 +82,8 @@ static bool wants_text(const JsonValue *body)
            (count->kind == JSON_NUMBER && !strcmp(count->text, "1"));
 }
 
-/* Writes the client's body with an addition at `at`, and `first` as its first members. */
+/* Builds request->resumed: the client's body with `addition` inserted at offset `at`, and the
+   members in `first` inserted after the opening brace. */
 static void write_body(Request *request, uint32_t at, const node_Bytes *addition, const char *first)
 {
     const node_Bytes *body = &request->body;
@@ -99,12 +100,13 @@ static void write_body(Request *request, uint32_t at, const node_Bytes *addition
                                 (request->model_at >= at ? (uint32_t)addition->len : 0);
 }
 
-/* Adds the answer so far to the question. Returns false if this is impossible. */
-static bool add_answer(Request *request, const JsonValue *body, const node_Bytes *said)
+/* Appends the partial completion to the messages or the prompt. Returns false if the body has
+   neither in the expected form. */
+static bool add_prefill(Request *request, const JsonValue *body, const node_Bytes *said)
 {
     const JsonValue *messages = json_get(body, "messages"), *prompt = json_get(body, "prompt");
     node_Bytes text = {0}, addition = {0};
-    gateway_add_string(&text, (const char *)said->data, said->len);
+    gateway_append_json_string(&text, (const char *)said->data, said->len);
     bool chat = !strcmp(request->path, "/chat/completions");
     bool good = chat ? messages && messages->kind == JSON_ARRAY && messages->len
                      : prompt && prompt->kind == JSON_STRING;
@@ -112,7 +114,7 @@ static bool add_answer(Request *request, const JsonValue *body, const node_Bytes
         gateway_appendf(&addition, ",{\"role\":\"assistant\",\"content\":");
         node_bytes_append(&addition, text.data, text.len);
         gateway_appendf(&addition, "}");
-        /* Without these two members, vLLM and SGLang begin a new message. */
+        /* Without these two members, vLLM and SGLang start a new message. */
         write_body(request, array_end(&request->body, messages->offset), &addition,
                    "\"add_generation_prompt\":false,\"continue_final_message\":true,");
     } else if (good) {
@@ -124,9 +126,9 @@ static bool add_answer(Request *request, const JsonValue *body, const node_Bytes
     return good;
 }
 
-/* ---- who can go on ---- */
+/* ---- eligible providers ---- */
 
-static bool can_continue(const Provider *provider)
+static bool supports_prefill(const Provider *provider)
 {
     gateway_config_ProviderKind kind = provider->config->kind;
     return provider->config->supports_prefill.some ? provider->config->supports_prefill.value
@@ -134,14 +136,15 @@ static bool can_continue(const Provider *provider)
                                                          kind == gateway_config_ProviderKind_Ollama;
 }
 
-/* Excludes the providers that would begin anew, or use another model. */
+/* Excludes the providers that would use a different model than `before` and, for a chat, those
+   that do not support prefill. */
 static void exclude(Request *request, const Provider *before, bool chat)
 {
     Gateway *gateway = request->gateway;
     const char *model = provider_model(before, request->model);
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const char *other = provider_model(&gateway->providers[i], request->model);
-        if ((chat && !can_continue(&gateway->providers[i])) || !model || !other ||
+        if ((chat && !supports_prefill(&gateway->providers[i])) || !model || !other ||
             strcmp(model, other) != 0)
             request->tried[i] = true;
     }
@@ -149,16 +152,17 @@ static void exclude(Request *request, const Provider *before, bool chat)
 
 bool request_resume(Request *request, const Provider *before)
 {
+    assert(request->streaming && request->stream);
     JsonError error;
     node_Bytes said = {0};
     Arena *arena = arena_new(0, NULL, NULL);
-    bool good = arena && request->copy.len < GATEWAY_AHEAD &&
+    bool good = arena && request->copy.len < MAX_STREAM_BUFFER_BYTES &&
                 strcmp(request->path, "/embeddings") != 0 &&
                 take_stream(arena, &request->copy, &said);
     if (good && said.len) {
         const JsonValue *body = json_parse(arena, (char *)request->body.data, request->body.len,
                                            MAX_JSON_DEPTH, &error);
-        good = body && wants_text(body) && add_answer(request, body, &said);
+        good = body && wants_text(body) && add_prefill(request, body, &said);
         if (good)
             exclude(request, before, !strcmp(request->path, "/chat/completions"));
     }

@@ -1,13 +1,13 @@
-/* The rule that chooses who answers: specs/routing, or a function of the user. */
+/* The routing rule: the default in specs/gateway/balancer.dol, or a custom DOL function. */
 #ifndef ENR_GATEWAY_RULE_H
 #define ENR_GATEWAY_RULE_H
 
 #include <node/node.h> /* generated */
 
-/* A value of the type fun(Question) -> Decision. Without code it is the rule of specs/routing. */
+/* A DOL function of type fun(RoutingInput) -> Decision. A zeroed value selects the default rule. */
 typedef dol_Fun gateway_Rule;
 
-/* Must be called inside of a dol_call, like every compiled function. */
+/* Runs the rule. Must be called inside dol_call. */
 static inline gateway_balancer_Decision
 gateway_decide(dol_Context *ctx, gateway_Rule rule, const gateway_balancer_RoutingInput *question)
 {
@@ -17,7 +17,7 @@ gateway_decide(dol_Context *ctx, gateway_Rule rule, const gateway_balancer_Routi
                      : gateway_balancer_decide(ctx, question);
 }
 
-/* Loads the rule of a user from a DOL file. Returns false after reporting an error. */
+/* Loads a custom rule from a DOL file. Returns false after reporting an error. */
 typedef bool gateway_Load(const char *path, gateway_Rule *rule);
 
 #endif

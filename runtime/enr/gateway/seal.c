@@ -2,7 +2,7 @@
 
 static const char purpose[] = "decision";
 
-/* Returns what is signed: the packed record without its seal. */
+/* Returns the bytes to sign: the packed record without its seal. */
 static dol_String sealed_part(dol_Context *ctx, const gateway_balancer_Record *record)
 {
     gateway_balancer_Record bare = {.question = record->question, .decision = record->decision};

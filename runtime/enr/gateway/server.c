@@ -25,7 +25,7 @@ static void send_error(http_Request *http, unsigned status, const char *code, co
                                        : "invalid_request_error";
     gateway_openai_ErrorResponse response = {
         .error = {.message = dol_str(message), .type = dol_str(type), .code = status}};
-    gateway->refused++;
+    gateway->errors++;
     http_respond_json(http, status, &gateway_openai_ErrorResponse_type, &response);
 }
 
@@ -68,7 +68,7 @@ static void free_request(void *data, bool completed)
     node_bytes_free(&request->body);
     node_bytes_free(&request->copy);
     node_bytes_free(&request->resumed);
-    node_bytes_free(&request->answer);
+    node_bytes_free(&request->response);
     free(request->tried);
     free(request);
 }
@@ -119,7 +119,7 @@ static unsigned connection_limit(void)
 bool server_begin(Gateway *gateway)
 {
     const http_Options options = {.address = gateway->node.gateway,
-                                  .max_body_bytes = GATEWAY_BODY,
+                                  .max_body_bytes = MAX_BODY_BYTES,
                                   .timeout_s = CLIENT_TIMEOUT_S,
                                   .max_connections = connection_limit(),
                                   .disconnect_check_ms = DISCONNECT_CHECK_MS,

@@ -3,16 +3,16 @@
 
 #include <stdlib.h>
 
-enum { CONNECTING = 3000 /* most ms until a connection is established */ };
+enum { CONNECT_TIMEOUT_MS = 3000 };
 
-/* A socket of libcurl. */
+/* A socket that libcurl has asked the loop to watch. */
 typedef struct Socket {
     uv_poll_t poll;
     curl_socket_t fd;
     Gateway *gateway;
 } Socket;
 
-/* ---- callbacks of libcurl ---- */
+/* ---- libcurl callbacks ---- */
 
 static void end_transfers(Gateway *gateway)
 {
@@ -108,28 +108,29 @@ static void drop(Transfer *transfer)
     transfer->headers = NULL;
 }
 
-bool transfer_start(Gateway *gateway, Transfer *transfer, const Sending *sending)
+bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options)
 {
+    assert(transfer->on_data && transfer->on_end && options->deadline > 0);
     transfer_stop(gateway, transfer);
     CURL *easy = transfer->easy = curl_easy_init();
     if (!easy)
         return false;
-    for (const char *const *header = sending->headers; *header; header++) {
+    for (const char *const *header = options->headers; *header; header++) {
         struct curl_slist *longer = curl_slist_append(transfer->headers, *header);
         transfer->headers = longer ? longer : transfer->headers;
     }
-    curl_easy_setopt(easy, CURLOPT_URL, sending->url);
+    curl_easy_setopt(easy, CURLOPT_URL, options->url);
     curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
-    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECTING);
-    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)sending->deadline);
-    if (sending->body) {
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, sending->body);
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)sending->len);
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)options->deadline);
+    if (options->body) {
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, options->body);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)options->len);
     }
     if (curl_multi_add_handle(gateway->multi, easy) == CURLM_OK)
         return true;

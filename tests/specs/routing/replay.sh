@@ -15,9 +15,9 @@ enr route --replay "$scratch/forged" >"$scratch/out" 2>&1
 verdict "another reason than the true one is noticed" $?
 enr route --replay "$record" --with "$srcdir/docs/examples/routing/thrifty.dol" >"$scratch/out" 2>&1 &&
     diff - "$scratch/out" <<'O'
-line 3: cloud stands in, because nobody of a lower rank can answer.
-  now: Everybody who has llama3 has failed lately, and rests.
-provider                          recorded         now
+line 3: cloud is the fallback, because no preferred provider is available.
+  now: No provider of llama3 is healthy.
+who answers                       recorded         now
 studio                                   1           1
 cloud                                    2           1
 (none)                                   0           1

@@ -80,7 +80,7 @@ def errors(client, _):
         client.chat.completions.create(model="unknown", messages=[])
         assert False
     except openai.NotFoundError as error:
-        assert "Nobody has the model unknown." in str(error)
+        assert "No provider has the model unknown." in str(error)
 
 
 @against(stub.wrong, stub.silent, stub.dies_at_once, stub.slow(0.5))

@@ -1,4 +1,4 @@
-"""What the gateway does with providers and clients of every kind. Prints "ok NAME" and "not ok NAME"."""
+"""End-to-end tests of the gateway against stub providers. Prints "ok NAME" and "not ok NAME"."""
 import http.client
 import json
 import os
@@ -43,7 +43,7 @@ def until(condition, seconds=10):
 
 
 def setting(*providers, settings="", files=None):
-    """Runs a test with stubs and a gateway, and ends them."""
+    """Registers a test that runs with the given stub providers and a gateway in front of them."""
     def decorate(test):
         def run():
             made = [(name, Stub(answer, **more.get("stub", {})), *more.get("toml", []))
@@ -75,7 +75,7 @@ def bodies_pass_untouched(gateway, a):
 
 
 @setting(("dead", stub.dies_at_once, {}), ("fine", stub.fine, {}), settings='strategy = "RoundRobin"')
-def another_one_answers(gateway, dead, fine):
+def fails_over_to_another_provider(gateway, dead, fine):
     for i in range(6):
         response, _ = ask(gateway, chat())
         assert response.status == 200 and response.getheader("X-Enr-Provider") == "fine"
@@ -84,14 +84,14 @@ def another_one_answers(gateway, dead, fine):
 
 @setting(("half", stub.dies_in_the_middle, {}),
          ("fine", stub.fine, {"toml": ["priority = 1"]}))
-def half_an_answer_is_not_passed_on(gateway, half, fine):
+def a_truncated_response_is_retried(gateway, half, fine):
     response, text = ask(gateway, chat())
     assert response.status == 200 and json.loads(text) and len(half.seen) == len(fine.seen) == 1
 
 
 @setting(("half", stub.dies_in_the_middle, {}),
          ("fine", stub.fine, {"toml": ["priority = 1"]}))
-def a_broken_stream_says_so(gateway, half, fine):
+def a_broken_stream_ends_with_an_error(gateway, half, fine):
     response, text = ask(gateway, chat(stream=True))
     events = [line[6:] for line in text.decode().split("\n") if line.startswith("data: ")]
     assert response.status == 200 and len(events) == 3 and not fine.seen
@@ -99,7 +99,7 @@ def a_broken_stream_says_so(gateway, half, fine):
 
 
 def text_of(events):
-    """What a client of OpenAI makes of a stream."""
+    """Returns the completion that an OpenAI client would assemble from a stream."""
     assert events.endswith(b"data: [DONE]\n\n"), events
     chunks = [json.loads(line[6:]) for line in events.split(b"\n") if line.startswith(b"data: {")]
     return "".join(chunk["choices"][0]["delta"]["content"] for chunk in chunks)
@@ -108,14 +108,14 @@ def text_of(events):
 @setting(("half", stub.dies_in_the_middle, {}),
          ("other", stub.fine, {"toml": ["priority = 1"]}),
          ("next", stub.goes_on, {"toml": ["priority = 2", "supports_prefill = true"]}))
-def another_provider_goes_on(gateway, half, other, following):
+def another_provider_resumes_a_stream(gateway, half, other, following):
     response, text = ask(gateway, chat(stream=True, stop=["]", "}"]))
     assert response.status == 200 and text_of(text) == "".join(stub.WORDS) and not other.seen
     body = json.loads(following.seen[0][2])
     assert body["messages"] == [{"role": "user", "content": "Is it broken?"},
                                 {"role": "assistant", "content": "It is"}]
     assert body["stop"] == ["]", "}"] and body["continue_final_message"] is True
-    # Nobody can go on with the call of a tool, nor with a request that makes no sense.
+    # A request with tools, or with an invalid `n`, cannot be resumed.
     for more in ({"tools": [{"function": {"name": "f"}}]}, {"n": [1]}):
         response, text = ask(gateway, chat(stream=True, **more))
         assert b"failed mid-response" in text and len(following.seen) == 1
@@ -132,31 +132,31 @@ def a_stream_breaks_twice(gateway, half, following, wrong):
 
 
 @setting(("early", stub.dies_before_a_word, {}), ("fine", stub.fine, {"toml": ["priority = 1"]}))
-def a_stream_without_a_word_begins_anew(gateway, *_):
+def an_empty_stream_is_restarted(gateway, *_):
     assert text_of(ask(gateway, chat(stream=True))[1]) == "".join(stub.WORDS)
 
 
 @setting(("wrong", stub.wrong, {}))
-def an_error_that_all_have_is_passed_on(gateway, _):
+def the_last_provider_error_is_forwarded(gateway, _):
     response, text = ask(gateway, chat())
     assert response.status == 500 and b"out of video memory" in text
 
 
 @setting(("silent", stub.silent, {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
          settings='idle_timeout = "1s"')
-def a_silent_provider_is_given_up(gateway, silent, fine):
+def idle_timeout_triggers_a_retry(gateway, silent, fine):
     response, _ = ask(gateway, chat())
     assert response.status == 200 and len(silent.seen) == len(fine.seen) == 1
 
 
 @setting(("silent", stub.silent, {}), settings='request_timeout = "1s"')
-def the_deadline_is_kept(gateway, _):
+def request_timeout_is_enforced(gateway, _):
     response, text = ask(gateway, chat(), timeout=10)
     assert response.status == 504 and b"gateway.request_timeout" in text, text
 
 
 @setting(("a", stub.slow(0.1), {"toml": ["max_concurrency = 2"]}))
-def busy_machines_have_a_queue(gateway, a):
+def requests_queue_for_busy_providers(gateway, a):
     results = []
     threads = [threading.Thread(target=lambda: results.append(ask(gateway, chat())[0].status))
                for _ in range(12)]
@@ -179,12 +179,12 @@ def a_full_queue_refuses(gateway, a):
 
 
 @setting(("a", stub.endless, {"toml": ["max_concurrency = 1"]}))
-def who_hangs_up_frees_the_machine(gateway, a):
+def a_disconnect_frees_the_provider(gateway, a):
     connection = http.client.HTTPConnection("127.0.0.1", gateway.port, timeout=10)
     connection.request("POST", CHAT, json.dumps(chat(stream=True)))
     assert connection.getresponse().read(1000)
     time.sleep(0.5)
-    # The gateway takes no more than the client and a few buffers hold.
+    # Backpressure: the gateway reads only a few buffers ahead of the client.
     assert a.sent < 40 << 20, a.sent
     connection.close()
     assert until(lambda: a.hung_up == 1)
@@ -193,7 +193,7 @@ def who_hangs_up_frees_the_machine(gateway, a):
 
 
 @setting(("a", stub.slow(30), {}))
-def who_hangs_up_before_the_answer_is_noticed(gateway, a):
+def a_disconnect_before_the_response_is_detected(gateway, a):
     connection = http.client.HTTPConnection("127.0.0.1", gateway.port, timeout=10)
     connection.request("POST", CHAT, json.dumps(chat()))
     assert until(lambda: a.running == 1)
@@ -215,13 +215,13 @@ def the_cloud_is_the_last_resort(gateway, local, cloud):
     _, headers, body = cloud.seen[0]
     assert body == b'{"x": "llama3", "model": "big-1", "n": 1}'
     assert headers["Authorization"] == "Bearer sk-very-secret"
-    # 8 tokens at 500 credits for a thousand.
+    # 8 tokens at 500 credits per 1,000 tokens.
     assert b'enr_gateway_credits_total{provider="cloud"} 4\n' in ask(gateway, None, "/metrics", "GET")[1]
     assert "secret" not in gateway.said()
 
 
 def instance(model, runner):
-    """A model that runs on one machine of an exo cluster."""
+    """Returns exo's description of a model instance with one shard."""
     return {"MlxRingInstance": {"shardAssignments": {
         "modelId": model, "runnerToShard": {runner: {"PipelineShardMetadata": {"deviceRank": 0}}}}}}
 
@@ -237,16 +237,16 @@ def instance(model, runner):
                                   "instances": {"i1": instance("llama3", "r1"),
                                                 "i2": instance("tiny", "r2")}}}},
              "toml": ['kind = "Exo"']}))
-def the_machine_with_the_model_answers(gateway, *_):
+def the_provider_with_the_loaded_model_is_preferred(gateway, *_):
     assert until(lambda: gateway.said().count("gateway.provider_up") == 2)
     for model, machine in [("tiny", "ollama"), ("llama3", "exo")] * 5:
         assert ask(gateway, chat(model))[0].getheader("X-Enr-Provider") == machine
     response, text = ask(gateway, chat("nothing"))
-    assert response.status == 404 and b"Nobody has the model nothing." in text
+    assert response.status == 404 and b"No provider has the model nothing." in text
 
 
 @setting(("a", stub.fine, {}))
-def a_dead_machine_is_noticed_and_returns(gateway, a):
+def health_checks_detect_failure_and_recovery(gateway, a):
     def presence():
         return json.loads(ask(gateway, None, "/status", "GET")[1])["providers"][0]["presence"]
     assert until(lambda: presence() == "Present and waiting")
@@ -262,7 +262,7 @@ def a_dead_machine_is_noticed_and_returns(gateway, a):
 
 
 @setting(("a", stub.fine, {}), settings='keys_file = "keys"',
-         files={"keys": "# who may\nada key-of-ada\n"})
+         files={"keys": "# clients\nada key-of-ada\n"})
 def keys_are_needed(gateway, a):
     assert ask(gateway, chat())[0].status == 401
     assert ask(gateway, chat(), headers={"Authorization": "Bearer key-of-bo"})[0].status == 401
@@ -271,7 +271,7 @@ def keys_are_needed(gateway, a):
 
 
 @setting(("a", stub.fine, {}))
-def wrong_requests_get_errors(gateway, a):
+def invalid_requests_get_errors(gateway, a):
     cases = [(b"{", 400, "not valid JSON"), (b"[" * 100000, 400, "not valid JSON"), (b"{}", 400, "'model'"),
              (b'{"model": 5}', 400, "'model'"), (b"\xff\xfe", 400, "not valid JSON"), (b"", 400, "not valid JSON")]
     for body, status, words in cases:
@@ -289,7 +289,7 @@ def wrong_requests_get_errors(gateway, a):
 
 
 @setting(("a", stub.fine, {}))
-def hostile_clients_disturb_nobody(gateway, _):
+def hostile_clients_do_not_affect_others(gateway, _):
     idle = []
     try:
         for _ in range(10000):
@@ -328,7 +328,7 @@ def decisions_are_recorded_and_signed(gateway, _):
 
 @setting(("slow", stub.slow(20), {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
          settings='hedge_delay = "500ms"')
-def a_slow_provider_gets_company(gateway, slow, fine):
+def slow_requests_are_hedged(gateway, slow, fine):
     for stream in (False, True):
         start = time.monotonic()
         response, text = ask(gateway, chat(stream=stream))
@@ -339,7 +339,7 @@ def a_slow_provider_gets_company(gateway, slow, fine):
 
 
 @setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}))
-def counters_only_rise(gateway, _):
+def counters_are_monotonic(gateway, _):
     def counters():
         text = ask(gateway, None, "/metrics", "GET")[1].decode()
         if shutil.which("promtool"):
@@ -356,19 +356,19 @@ def counters_only_rise(gateway, _):
 
 
 @setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}), settings="cache_size_mb = 1")
-def answers_are_given_again(gateway, a):
+def responses_are_cached(gateway, a):
     for stream in (False, True):
         first, again = ask(gateway, chat(stream=stream)), ask(gateway, chat(stream=stream))
         assert first[1] == again[1] and again[0].getheader("X-Enr-Cache") == "hit"
         assert first[0].getheader("Content-Type") == again[0].getheader("Content-Type")
     ask(gateway, chat(temperature=1))
     assert len(a.seen) == 3
-    # Only the first answer tells its 8 tokens, and the third one.
+    # Only the two uncached, non-streamed responses report usage: 8 tokens each.
     assert b'enr_gateway_credits_total{provider="a"} 16\n' in ask(gateway, None, "/metrics", "GET")[1]
     a.answer = stub.wrong
     assert [ask(gateway, chat("m", n=2))[0].status for _ in range(2)] == [500, 500]
     a.answer = stub.fine
-    for i in range(40):  # 40 answers of 50 kB are more than a megabyte
+    for i in range(40):  # 40 responses of 50 kB overflow the 1 MB cache
         a.answer = lambda handler, request: handler.send(200, stub.whole(request, "x" * 50000))
         ask(gateway, chat(seed=i))
     asked = len(a.seen)
@@ -378,7 +378,7 @@ def answers_are_given_again(gateway, a):
     assert len(a.seen) == asked + 1
 
 
-def budgets_are_kept():
+def budgets_are_enforced():
     provider = Stub()
     home = os.path.join(folder, "budgets")
     ada, bo = ({"Authorization": f"Bearer key-of-{name}"} for name in ("ada", "bo"))
@@ -426,7 +426,7 @@ def enr(*words):
 
 
 def new_node(home, *command):
-    """What `enr init` or `enr join` says, and the configuration that it writes."""
+    """Runs `enr init` or `enr join`, and returns its output and the configuration that it wrote."""
     said = enr(*command, "--data-dir", home, "--address", f"127.0.0.1:{stub.free_port()}", "--http",
                f"127.0.0.1:{stub.free_port()}")
     with open(os.path.join(home, "enr.toml"), encoding="utf-8") as file:
@@ -456,8 +456,8 @@ def a_node_runs_its_gateway():
         provider.stop()
 
 
-def who_works_is_paid():
-    """Another node answers for the gateway, and gets credits of the node that runs it."""
+def providers_are_paid():
+    """The gateway's node pays the node that serves the requests."""
     payer, worker = os.path.join(folder, "payer"), os.path.join(folder, "worker")
     config = os.path.join(payer, "enr.toml")
 
@@ -482,7 +482,7 @@ def who_works_is_paid():
         processes.append(gateway.process)
         for _ in range(5):
             assert ask(gateway, chat())[0].status == 200
-        # 5 answers of 8 tokens, a credit each.
+        # 5 responses of 8 tokens, at one credit per token.
         assert until(lambda: f"{name}  40\n" in enr("balance", "--config", config), 60), \
             enr("balance", "--config", config) + gateway.said()
     finally:
@@ -514,8 +514,8 @@ def debts_outlive_the_gateway(gateway, _):
         assert file.read() == OWED  # a gateway that cannot start changes nothing
 
 
-def nobody_is_paid_twice():
-    """The node first tries nothing, then refuses, and then may have paid, until it knows."""
+def payments_are_idempotent():
+    """A failed payment is retried with a new key, and one of unknown outcome with the same key."""
     unknown = (200, {"status": "unknown", "price": 0})
     answers = [(503, NO_LEADER), (200, {"status": "refused", "price": 0}), unknown,
                (503, NO_LEADER), unknown, (200, {"status": "paid", "price": 8}),
@@ -541,7 +541,7 @@ def nobody_is_paid_twice():
         numbers = [path.split("=")[1] for path, _, _ in node.seen]
         assert len(set(numbers[:3])) == 3 and set(numbers[2:]) == {numbers[2]}, numbers
         assert ask(gateway, chat())[0].status == 200
-        assert gateway.stop() == 0  # what it owes is paid when it starts again
+        assert gateway.stop() == 0  # its debts are paid after the restart
         gateway = start()
         assert until(lambda: len(node.seen) == 7, 12) and node.seen[6][2] == node.seen[0][2]
         assert int(node.seen[6][0].split("=")[1]) > int(numbers[2])
@@ -553,8 +553,8 @@ def nobody_is_paid_twice():
 
 
 if os.environ.get("DOLC_TEST_SLOW", "yes") == "yes":  # payments are made every ten seconds
-    tests += [who_works_is_paid, nobody_is_paid_twice]
-tests += [budgets_are_kept, two_gateways_serve_as_one, a_node_runs_its_gateway]
+    tests += [providers_are_paid, payments_are_idempotent]
+tests += [budgets_are_enforced, two_gateways_serve_as_one, a_node_runs_its_gateway]
 wanted = sys.argv[2:]
 for test in tests:
     name = test.__name__.replace("_", " ")
