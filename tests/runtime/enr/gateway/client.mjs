@@ -1,4 +1,4 @@
-// The official client of OpenAI for JavaScript: node client.mjs BASE_URL
+// Tests the gateway with the official OpenAI client: node client.mjs BASE_URL
 import assert from "node:assert";
 import OpenAI from "openai";
 

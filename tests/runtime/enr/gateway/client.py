@@ -1,4 +1,4 @@
-"""The official client of OpenAI against the gateway. Prints "ok NAME" and "not ok NAME"."""
+"""Tests the gateway with the official OpenAI client for Python. Prints "ok NAME" and "not ok NAME"."""
 import os
 import sys
 import threading
@@ -14,7 +14,7 @@ tests = []
 
 
 def against(*answers):
-    """Runs a test with the client and stubs that answer so."""
+    """Registers a test that runs with one stub provider for each given handler."""
     def decorate(test):
         def run():
             stubs = [Stub(answer) for answer in answers]
@@ -98,7 +98,7 @@ def a_stream_that_breaks_is_an_error(client, *_):
             words.append(chunk.choices[0].delta.content)
         assert False
     except openai.APIError as error:
-        assert "stopped in the middle" in str(error)
+        assert "failed mid-response" in str(error)
     assert words == stub.WORDS[:2]
 
 
@@ -108,10 +108,10 @@ def cancellation(client, provider):
     next(iter(stream))
     stream.close()
     for _ in range(200):
-        if provider.hung_up:
+        if provider.disconnects:
             break
         time.sleep(0.05)
-    assert provider.hung_up == 1
+    assert provider.disconnects == 1
 
 
 @against(stub.slow(0.05))

@@ -13,8 +13,8 @@ import traceback
 import stub
 from stub import Gateway, Stub
 
-folder = sys.argv[1]
-os.makedirs(folder, exist_ok=True)
+directory = sys.argv[1]
+os.makedirs(directory, exist_ok=True)
 CHAT = "/v1/chat/completions"
 NO_LEADER = {"error": {"code": "no_leader", "message": "the region has no leader"}}
 
@@ -48,7 +48,7 @@ def setting(*providers, settings="", files=None):
         def run():
             made = [(name, Stub(answer, **more.get("stub", {})), *more.get("toml", []))
                     for name, answer, more in providers]
-            gateway = Gateway(os.path.join(folder, test.__name__), made, settings, files)
+            gateway = Gateway(os.path.join(directory, test.__name__), made, settings, files)
             try:
                 test(gateway, *[one[1] for one in made])
                 assert gateway.stop() == 0
@@ -187,7 +187,7 @@ def a_disconnect_frees_the_provider(gateway, a):
     # Backpressure: the gateway reads only a few buffers ahead of the client.
     assert a.sent < 40 << 20, a.sent
     connection.close()
-    assert until(lambda: a.hung_up == 1)
+    assert until(lambda: a.disconnects == 1)
     a.answer = stub.fine
     assert ask(gateway, chat())[0].status == 200
 
@@ -312,7 +312,7 @@ def hostile_clients_do_not_affect_others(gateway, _):
 @setting(("a", stub.fine, {}), settings='decision_log = "decisions"', files={"node.key": "7" * 64})
 def decisions_are_recorded_and_signed(gateway, _):
     ask(gateway, chat())
-    path = os.path.join(gateway.folder, "decisions")
+    path = os.path.join(gateway.directory, "decisions")
     with open(path, encoding="utf-8") as file:
         line = file.readline()
     record = json.loads(line)
@@ -380,7 +380,7 @@ def responses_are_cached(gateway, a):
 
 def budgets_are_enforced():
     provider = Stub()
-    home = os.path.join(folder, "budgets")
+    home = os.path.join(directory, "budgets")
     ada, bo = ({"Authorization": f"Bearer key-of-{name}"} for name in ("ada", "bo"))
     try:
         for expected in ([200, 200, 429], [429, 429, 429]):  # 8 credits each, also after a restart
@@ -403,7 +403,7 @@ def two_gateways_serve_as_one():
             self.port = stub.free_port()
     stubs = [Stub(models=["x"]), Stub(models=["y"])]
     places = [Place(), Place()]
-    gateways = [Gateway(os.path.join(folder, f"gateway{i}"), [
+    gateways = [Gateway(os.path.join(directory, f"gateway{i}"), [
         ("own", stubs[i]), ("other", places[1 - i], 'kind = "Gateway"')], port=places[i].port)
         for i in range(2)]
     try:
@@ -434,7 +434,7 @@ def new_node(home, *command):
 
 
 def a_node_runs_its_gateway():
-    home = os.path.join(folder, "node")
+    home = os.path.join(directory, "node")
     _, node = new_node(home, "init")
     provider = Stub(stub.slow(2))
     gateway = Gateway(home, [("studio", provider, "max_concurrency = 1")], node=node, command="node")
@@ -458,7 +458,7 @@ def a_node_runs_its_gateway():
 
 def providers_are_paid():
     """The gateway's node pays the node that serves the requests."""
-    payer, worker = os.path.join(folder, "payer"), os.path.join(folder, "worker")
+    payer, worker = os.path.join(directory, "payer"), os.path.join(directory, "worker")
     config = os.path.join(payer, "enr.toml")
 
     def run(home):
@@ -499,14 +499,14 @@ OWED = "number 5\nowe 0123456789abcdef0123456789abcdef 7\n"
 @setting(("worker", stub.fine, {"toml": ['node = "0123456789abcdef0123456789abcdef"']}),
          files={"gateway.owed": OWED + "nonsense\n"})
 def debts_outlive_the_gateway(gateway, _):
-    path = os.path.join(gateway.folder, "gateway.owed")
+    path = os.path.join(gateway.directory, "gateway.owed")
     assert until(lambda: ":3: malformed line" in gateway.said())
     assert gateway.stop() == 0
     with open(path, encoding="utf-8") as file:
         assert "owe 0123456789abcdef0123456789abcdef 7\n" in file.read()
     with open(path, "w", encoding="utf-8") as file:
         file.write(OWED)
-    toml = os.path.join(gateway.folder, "enr.toml")
+    toml = os.path.join(gateway.directory, "enr.toml")
     with open(toml, "a", encoding="utf-8") as file:
         file.write("nonsense\n")
     assert subprocess.run(["enr", "gateway", "--config", toml], stderr=subprocess.DEVNULL).returncode == 2
@@ -524,7 +524,7 @@ def payments_are_idempotent():
     provider, name = Stub(), "0123456789abcdef" * 2
 
     def start():
-        return Gateway(os.path.join(folder, "twice"),
+        return Gateway(os.path.join(directory, "twice"),
                        [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')],
                        files={"api.token": "x" * 32},
                        node=stub.NODE + f'http_address = "127.0.0.1:{node.port}"\n')

@@ -1,4 +1,4 @@
-"""The gateway in front of a real server, with a model of random weights: llama.py FOLDER MODEL."""
+"""Tests the gateway with llama.cpp and a model with random weights: llama.py DIRECTORY MODEL."""
 import os
 import subprocess
 import sys
@@ -7,23 +7,23 @@ import time
 import openai
 from stub import Gateway, Stub, dies_at_once, free_port
 
-folder, model = sys.argv[1:]
+directory, model = sys.argv[1:]
 
 
 class Server:
-    """llama-server of llama.cpp."""
+    """Runs llama.cpp's llama-server."""
 
     def __init__(self):
         self.port = free_port()
-        with open(os.path.join(folder, "server"), "w", encoding="utf-8") as log:
+        with open(os.path.join(directory, "server"), "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
                 ["llama-server", "-m", model, "--host", "127.0.0.1", "--port", str(self.port),
                  "--threads", "1", "--alias", "tiny"], stdout=log, stderr=log)
 
 
 def answers(port):
-    """What the model says with and without a stream. It draws no lots, and forgets what it has computed
-    for the last question, as that would change its numbers a little."""
+    """Returns the model's completion with and without streaming. Sampling and the prompt cache
+    are disabled, so that the result is deterministic."""
     ask = {"model": "tiny", "temperature": 0, "max_tokens": 24,
            "extra_body": {"cache_prompt": False},
            "messages": [{"role": "user", "content": "hello"}]}
@@ -36,9 +36,9 @@ def answers(port):
             whole.usage.total_tokens, len(pieces) > 5)
 
 
-os.makedirs(folder, exist_ok=True)
+os.makedirs(directory, exist_ok=True)
 server, dead = Server(), Stub(dies_at_once, models=["tiny"])
-gateway = Gateway(os.path.join(folder, "gateway"), [
+gateway = Gateway(os.path.join(directory, "gateway"), [
     ("dead", dead), ("llama", server, 'kind = "LlamaCpp"', "priority = 1")])
 try:
     for _ in range(600):

@@ -1,7 +1,7 @@
 # RUN
 # SLOW
 # NEEDS: python3
-# The official clients of OpenAI, for Python and for JavaScript, against the gateway.
+# Tests the gateway with the official OpenAI clients for Python and JavaScript.
 set -u
 enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 packages=${DOLC_OPENAI:-$scratch/packages}

@@ -1,4 +1,4 @@
-"""Providers that answer as they are told, and a gateway in front of them."""
+"""Scriptable stub providers, and a helper that runs a gateway in front of them."""
 import json
 import os
 import signal
@@ -54,7 +54,7 @@ class Handler(BaseHTTPRequestHandler):
             is_json = self.headers["Content-Type"] != "text/plain"
             stub.answer(self, json.loads(body) if is_json else body)
         except (BrokenPipeError, ConnectionResetError):
-            stub.hung_up += 1
+            stub.disconnects += 1
         finally:
             with stub.lock:
                 stub.running -= 1
@@ -122,7 +122,7 @@ def slow(seconds):
 
 
 def in_pieces(handler, request):
-    """Cuts events, UTF-8 characters and chunks wherever it hurts."""
+    """Splits the stream in the middle of events and of UTF-8 characters."""
     handler.begin_stream()
     data = b"".join(event(word) for word in ["Grüße", " 🙂", "!"]) + b"data: [DONE]\n\n"
     for i in range(0, len(data), 7):
@@ -166,7 +166,7 @@ def dies_before_a_word(handler, _):
 
 
 def goes_on(handler, request):
-    """Goes on with the answer of the last message."""
+    """Continues the partial completion in the last message."""
     said = request["messages"][-1]["content"]
     handler.begin_stream()
     for word in WORDS:
@@ -191,16 +191,16 @@ class Server(ThreadingHTTPServer):
     request_queue_size = 128
 
     def handle_error(self, request, client_address):
-        """Clients that hang up are part of the tests."""
+        """Ignores errors: the tests disconnect clients on purpose."""
 
 
 class Stub:
-    """A provider; `answer` decides what it does with a request."""
+    """A stub provider. `answer` is the function that handles its inference requests."""
 
     def __init__(self, answer=fine, models=("m",), pages=None):
         self.answer, self.models, self.pages = answer, list(models), pages or {}
         self.connections, self.seen, self.lock, self.ending = [], [], threading.Lock(), threading.Event()
-        self.running = self.most = self.hung_up = self.sent = 0
+        self.running = self.most = self.disconnects = self.sent = 0
         self.silent_probe = False
         self.port = 0
         self.start()
@@ -238,10 +238,10 @@ region = 0
 class Gateway:
     """`enr gateway` in front of stubs. A provider is (name, stub, more lines of TOML)."""
 
-    def __init__(self, folder, providers, settings="", files=None, port=None, command="gateway",
+    def __init__(self, directory, providers, settings="", files=None, port=None, command="gateway",
                  node=NODE):
-        os.makedirs(folder, exist_ok=True)
-        self.folder, self.port = folder, port or free_port()
+        os.makedirs(directory, exist_ok=True)
+        self.directory, self.port = directory, port or free_port()
         text = f"""{node}
 [gateway]
 address = "127.0.0.1:{self.port}"
@@ -252,11 +252,11 @@ check_interval = "500ms"
             text += f'\n[[gateway.providers]]\nname = "{name}"\n'
             text += f'url = "http://127.0.0.1:{stub.port}/v1"\n' + "\n".join(more) + "\n"
         for name, content in {"enr.toml": text, **(files or {})}.items():
-            with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+            with open(os.path.join(directory, name), "w", encoding="utf-8") as file:
                 file.write(content)
-        self.log = open(os.path.join(folder, "log"), "w+", encoding="utf-8")
+        self.log = open(os.path.join(directory, "log"), "w+", encoding="utf-8")
         self.process = subprocess.Popen(
-            ["enr", command, "--config", os.path.join(folder, "enr.toml")], stderr=self.log)
+            ["enr", command, "--config", os.path.join(directory, "enr.toml")], stderr=self.log)
         self.wait()
 
     def wait(self):

@@ -35,7 +35,7 @@ writer.add_eos_token_id(2)
 def add(name, *shape):
     values = np.ones(shape) if len(shape) == 1 else random.normal(0, 0.3, shape)
     if name == "output":
-        values[:3 + len(BYTES)] = 0  # it shall write letters, not halves of characters
+        values[:3 + len(BYTES)] = 0  # suppress byte tokens, which could be partial characters
     writer.add_tensor(name + ".weight", values.astype(np.float32))
 
 
