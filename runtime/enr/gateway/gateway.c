@@ -309,8 +309,6 @@ void gateway_show(void *gateway, node_Bytes *text)
     uv_mutex_lock(&from->lock);
     if (from->status_snapshot.len)
         node_bytes_append(text, from->status_snapshot.data, from->status_snapshot.len);
-    else
-        node_bytes_append(text, "null", 4);
     uv_mutex_unlock(&from->lock);
 }
 

@@ -18,8 +18,8 @@ int gateway_run(const char *config_path, gateway_Load *load);
    [gateway] section. `logger` is copied and may be NULL. Returns false after reporting an error. */
 bool gateway_start(const char *config_path, gateway_Load *load, const log_Logger *logger,
                    gateway_Gateway **gateway);
-/* Appends the latest status as JSON (gateway.status.GatewayStatus). Thread-safe. `gateway` is a
-   gateway_Gateway. */
+/* Appends the latest status as JSON (gateway.status.GatewayStatus). Thread-safe. Appends nothing
+   before the first snapshot. `gateway` is a gateway_Gateway. */
 void gateway_show(void *gateway, node_Bytes *text);
 /* Stops and frees a gateway, which may be NULL. Requests in flight get 30 seconds to finish. */
 void gateway_stop(gateway_Gateway *gateway);
