@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -355,6 +356,25 @@ def counters_are_monotonic(gateway, _):
     assert before and all(after[name] >= before[name] for name in before) and after != before
 
 
+@setting(("a", stub.fine, {}))
+def metrics_are_documented(gateway, _):
+    text = ask(gateway, None, "/metrics", "GET")[1].decode()
+    served = set(re.findall(r"^# TYPE (\w+) (\w+)$", text, re.M))
+    path = os.path.join(os.path.dirname(__file__), "../../../../docs/enr/reference/metrics.md")
+    with open(path, encoding="utf-8") as file:
+        listed = set(re.findall(r"^\| `(enr_gateway_\w+)` \| (\w+) ", file.read(), re.M))
+    assert served and served == listed, served ^ listed
+
+
+@setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}))
+def tokens_come_from_the_last_usage_object(gateway, a):
+    usage = {"details": {"total_tokens": 99}, "total_tokens": 7}
+    body = {"x": {"usage": {"total_tokens": 50}}, "text": '"usage": {', "usage": usage}
+    a.answer = lambda handler, _: handler.send(200, body)
+    assert ask(gateway, chat())[0].status == 200
+    assert b'enr_gateway_tokens_total{provider="a"} 7\n' in ask(gateway, None, "/metrics", "GET")[1]
+
+
 @setting(("a", stub.fine, {"toml": ["price_per_1k_tokens = 1000"]}), settings="cache_size_mb = 1")
 def responses_are_cached(gateway, a):
     for stream in (False, True):
@@ -447,7 +467,7 @@ def a_node_runs_its_gateway():
         for thread in threads:
             thread.start()
         assert until(lambda: "studio              Working hard: m\n" in status()), status()
-        assert "A request for m waits. All providers of the model are busy." in status()
+        assert "A request for m is queued. All providers of the model are busy." in status()
         for thread in threads:
             thread.join()
         assert gateway.stop() == 0
@@ -473,7 +493,7 @@ def providers_are_paid():
         new_node(worker, *join, "--no-start")
         processes.append(run(worker))
         other = os.path.join(worker, "enr.toml")
-        assert until(lambda: "is a voter" in enr("status", "--config", other), 40)
+        assert until(lambda: "a voter." in enr("status", "--config", other), 40)
         name = enr("status", "--config", other).split("\n")[0]
         processes[0].terminate()
         processes[0].wait()
