@@ -135,9 +135,9 @@ bool billing_begin(Gateway *gateway)
     read_owed(gateway);
     if (!gateway->config.keys_file.len) {
         if (!local)
-            fputs(
-                "enr: gateway.address: a non-loopback address requires API keys; set gateway.keys_file\n",
-                stderr);
+            fputs("enr: gateway.address: a non-loopback address requires API keys; "
+                  "set gateway.keys_file\n",
+                  stderr);
         return local;
     }
     gateway_data_path(gateway, gateway->config.keys_file, path);
@@ -302,14 +302,14 @@ static void on_end(void *user, CURLcode code)
     } else if (has_status(&gateway->receipt, "paid")) {
         end_payment(gateway);
     } else if (gateway_now(gateway) > gateway->number + MAX_RETRY_MS) {
-        log_write(
-            &gateway->logger, LOG_LEVEL_ERROR, "gateway.payment_abandoned",
-            "The outcome of a payment to the providers is still unknown after 24 hours. It will not be retried.");
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.payment_abandoned",
+                  "The outcome of a payment to the providers is still unknown after 24 hours. "
+                  "It will not be retried.");
         end_payment(gateway);
     } else if (!gateway->outcome_unknown) {
-        log_write(
-            &gateway->logger, LOG_LEVEL_WARN, "gateway.payment_unknown",
-            "The outcome of a payment to the providers is unknown. Retrying with the same idempotency key.");
+        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_unknown",
+                  "The outcome of a payment to the providers is unknown. "
+                  "Retrying with the same idempotency key.");
         gateway->outcome_unknown = true;
     }
 }

@@ -17,7 +17,7 @@ enr route --replay "$record" --with "$srcdir/docs/examples/routing/thrifty.dol" 
     diff - "$scratch/out" <<'O'
 line 3: cloud is the fallback, because no preferred provider is available.
   now: No provider of llama3 is healthy.
-who answers                       recorded         now
+provider                          recorded         now
 studio                                   1           1
 cloud                                    2           1
 (none)                                   0           1

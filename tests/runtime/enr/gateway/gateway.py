@@ -493,7 +493,7 @@ def providers_are_paid():
         new_node(worker, *join, "--no-start")
         processes.append(run(worker))
         other = os.path.join(worker, "enr.toml")
-        assert until(lambda: "a voter." in enr("status", "--config", other), 40)
+        assert until(lambda: "is a voter" in enr("status", "--config", other), 40)
         name = enr("status", "--config", other).split("\n")[0]
         processes[0].terminate()
         processes[0].wait()
