@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-/* When the cache has so many entries or bytes, it is emptied before the next entry is added. */
+/* When either limit is reached, the cache is cleared before the next entry is added. */
 enum { MAX_ENTRIES = 16, MAX_BYTES = 1 << 14 };
 
 typedef struct Entry {
@@ -64,7 +64,7 @@ const ledger_messages_Batch *core_entries_read(core_Entries *entries, dol_Contex
     const Entry *entry = add(entries, bytes);
     if (entry)
         return &entry->batch;
-    /* The caller's context has to report the error, so it tries for itself. */
+    /* Decode again in the caller's context, so that the error is reported there. */
     ledger_messages_Batch *batch = dol_alloc(ctx, sizeof *batch);
     dol_unpack(ctx, &ledger_messages_Batch_type, bytes, batch);
     return batch;

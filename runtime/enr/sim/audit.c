@@ -1,11 +1,11 @@
-/* Compares the books of the nodes with what the simulator knows. */
+/* Audits the nodes' ledgers against the simulator's ground truth. */
 #include "enr/sim/inner.h"
 
 #include <stdlib.h>
 
 struct sim_Auditor {
     dol_Context *ctx;
-    dol_System *system; /* a system of the type chaos.audit.Auditor */
+    dol_System *system; /* an instance of chaos.audit.Auditor */
 };
 
 typedef struct Look {
@@ -13,7 +13,8 @@ typedef struct Look {
     enr_core_Credits found;
 } Look;
 
-/* Whether a node has books, and has read further than those in the pictures of its region. */
+/* Whether a node has a replica that has applied more of the log than the status reports of its
+   region show. */
 static bool is_ahead(const node_node_Node *state, dol_List_node_status_NodeStatus others)
 {
     const ledger_replica_LedgerReplica *replica =

@@ -1,4 +1,4 @@
-/* The queue of future events, ordered by time, and a hash of their bytes. */
+/* The simulator's event queue, ordered by time, and a fast hash function. */
 #include "enr/sim/inner.h"
 
 #include <stdlib.h>
@@ -6,23 +6,23 @@
 enum {
     SLOT_BITS = 24,
     SOON = 50 * SIM_MS,
-    USUAL = 384 /* bytes of nearly all frames */
+    USUAL = 384 /* large enough for nearly all frames */
 };
 #define SLOTS ((size_t)1 << SLOT_BITS)
 
-/* Stands for an event in the heap, so that less has to be moved. */
+/* A small handle for an event, so that heap operations move fewer bytes. */
 typedef struct sim_Ticket {
     sim_Time at;
-    uint64_t number; /* how many events were added before it, followed by the bits of its slot */
+    uint64_t number; /* sequence number in the high bits, slot index in the low bits */
 } sim_Ticket;
 
-/* It has no jumps, because the processor could not predict them. */
+/* Branch-free, because the result is unpredictable. */
 static inline bool before(sim_Ticket a, sim_Ticket b)
 {
     return a.at - (a.number < b.number) < b.at;
 }
 
-/* Puts a ticket into the gap at `i`, or further up. */
+/* Sift-up: stores a ticket in the hole at `i` or in one of its ancestors. */
 static inline void rise(sim_Ticket *heap, size_t i, sim_Ticket ticket)
 {
     for (; i && before(ticket, heap[(i - 1) / 2]); i = (i - 1) / 2)
@@ -34,7 +34,7 @@ static void remove_first(sim_Heap *from)
 {
     sim_Ticket *heap = from->tickets;
     size_t len = --from->len, i = 0;
-    /* The last ticket belongs near the bottom, so the gap moves all the way down first. */
+    /* The last ticket usually belongs near the bottom, so move the hole down to a leaf first. */
     for (size_t child; (child = 2 * i + 1) < len; i = child) {
         child += before(heap[child + 1], heap[child]); /* heap[len] is still the last ticket */
         heap[i] = heap[child];
@@ -76,7 +76,7 @@ sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node
         grow(events);
     uint32_t slot = events->unused[count_events(events)];
     sim_Heap *heap = at < events->latest + SOON ? &events->soon : &events->later;
-    /* Times begin with 1 in the heap, so that `before` can subtract. */
+    /* Times in the heap start at 1, so that `before` can subtract without underflow. */
     rise(heap->tickets, heap->len++,
          (sim_Ticket){at + (at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
     events->slots[slot] = (sim_Event){.at = at, .kind = kind, .node = node};

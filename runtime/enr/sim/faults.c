@@ -1,5 +1,5 @@
-/* Faults: the actions of specs/chaos/scenarios.dol. Each fault counts its effects. This shows when
-   the fault of a scenario has done nothing. */
+/* Fault injection: the actions of specs/chaos/scenarios.dol. Each fault counts its effects, so that
+   a scenario can detect a fault that had none. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
@@ -8,8 +8,8 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SLOW = 200 * SIM_MS, /* the greatest delay of an event on a slow machine */
-    BUSY = 50 * SIM_MS,  /* the same on a machine whose processor is busy with other work */
+    SLOW = 200 * SIM_MS, /* maximum event delay on a slow machine */
+    BUSY = 50 * SIM_MS,  /* maximum event delay under CPU contention */
     SCARCE = 100,        /* when memory is scarce, one in this many calls on a node fails */
     DRAINS = 10          /* attempts to empty a wallet, a second apart */
 };
@@ -19,9 +19,9 @@ static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_Fau
     return node->faults[kind] ? &world->faults[node->faults[kind]] : NULL;
 }
 
-/* ---- beginning and end ---- */
+/* ---- injection and healing ---- */
 
-/* Tells a node the free resources of its machine, which depend on its faults. */
+/* Reports a machine's free resources to its node, taking active faults into account. */
 static void measure(sim_World *world, sim_Node *node)
 {
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
@@ -35,7 +35,7 @@ static void measure(sim_World *world, sim_Node *node)
         sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
-/* Kills a node and damages its log. Returns whether all of that has happened. */
+/* Kills a node and corrupts its log. Returns whether both steps succeeded. */
 static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
 {
     bool done = sim_is_alive(node);
@@ -136,7 +136,7 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node)
 bool sim_starves(sim_World *world, const sim_Node *node)
 {
     sim_Fault *scarce = fault_at(world, node, KIND(ExhaustMemory));
-    /* Chance alone might spare a node, so the first call always fails. */
+    /* The first call always fails, so that the fault is certain to have an effect. */
     if (!scarce || (scarce->effects && sim_below(&world->disks, SCARCE)))
         return false;
     scarce->effects++;
@@ -161,15 +161,14 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
 
 void sim_reboot(sim_World *world, sim_Node *node)
 {
-    /* A slow machine does not delay this, or the node would go on with books that are wrong. */
+    /* Not delayed on a slow machine, because the node must not continue with a corrupt replica. */
     sim_schedule(world, world->now, SIM_REBOOT, node)->late = true;
 }
 
 /* ---- credits ---- */
 
-/* Lets the region's nexus write an order that is allowed only in tests. The simulator does not know
-   whether the order reaches the log, so it is repeated. Its number prevents it from being applied
-   twice. */
+/* Submits a test-only request to the region's nexus. The simulator cannot tell whether the request
+   commits, so it retries; the request number makes the retries idempotent. */
 void sim_drain(sim_World *world, const sim_Event *event)
 {
     sim_Node *node = &world->nodes[event->node];
@@ -203,7 +202,7 @@ void sim_drain(sim_World *world, const sim_Event *event)
     }
 }
 
-/* ---- false messages ---- */
+/* ---- Byzantine messages ---- */
 
 void sim_invert(enr_core_ResourceGradient *gradient)
 {
@@ -228,7 +227,7 @@ bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
     return true;
 }
 
-/* Colluding nodes claim that another node, which does not collude, is silent. */
+/* Colluding nodes spread a false suspicion about an honest node. */
 static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
                     dol_List_mesh_messages_MemberUpdate *updates)
 {

@@ -1,5 +1,5 @@
-/* Consensus groups: the voters of each region keep its log together. Their messages travel over the
-   same network as frames, and their disks lose whatever was not synced. */
+/* Simulated Raft groups: the voters of each region replicate its log. Raft messages use the same
+   simulated network as frames, and a crash can lose any write that was not synced. */
 #include "enr/core/voter.h"
 #include "enr/sim/inner.h"
 
@@ -8,8 +8,8 @@
 
 enum {
     SYNC = 2 * SIM_MS,
-    RETRY = SIM_SECOND, /* delay before a failed write is repeated */
-    NODE_BITS = 16      /* the low bits of a member's id tell its node */
+    RETRY = SIM_SECOND, /* delay before a failed write is retried */
+    NODE_BITS = 16      /* the low bits of a member id identify its node */
 };
 
 typedef struct Buffer {
@@ -17,14 +17,14 @@ typedef struct Buffer {
     size_t len, cap;
 } Buffer;
 
-/* A write to a disk that has not been confirmed yet. */
+/* A disk write that has not completed yet. */
 typedef struct Write {
     uint64_t number;
     bool replace;
-    Buffer bytes; /* its memory is used again for later writes */
+    Buffer bytes; /* the buffer is reused for later writes */
 } Write;
 
-/* A log on a node's disk that belongs to a region which the node has left. */
+/* The on-disk log of a region that the node has left. */
 typedef struct OldLog {
     uint32_t region;
     Buffer log;
@@ -34,14 +34,14 @@ typedef struct OldLog {
 typedef struct RaftMember {
     core_Voter voter;
     uint32_t region; /* the region that the member and the log belong to */
-    uint32_t losses; /* how often the node has lost its logs; each time it gets a new id */
+    uint32_t losses; /* number of log losses; each one gives the member a new id */
     sim_Time due;    /* time of its next tick event */
-    uint64_t term;   /* the latest that the node was told */
+    uint64_t term;   /* the latest reported to the node */
     uint64_t applied;
     bool leads;
     bool busy;  /* settle() is running */
-    bool given; /* the member began with the books of the node, and will return them first */
-    uint64_t founders[SIM_VOTERS]; /* first voters of a new group, which the node shall begin */
+    bool given; /* the member started from the node's replica, its first snapshot */
+    uint64_t founders[SIM_VOTERS]; /* initial voters of a group that the node is to create */
     size_t founder_count;
     Buffer log; /* the content of the disk that survives a crash */
     uint64_t
@@ -74,7 +74,7 @@ static void drop(Buffer *buffer)
     *buffer = (Buffer){0};
 }
 
-/* Makes room for one more element of an array. */
+/* Grows an array, if necessary, to fit one more element. */
 static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
 {
     if (count < *cap)
@@ -150,7 +150,7 @@ static void drop_logs(RaftMember *raft)
         drop(&raft->old[--raft->old_count].log);
 }
 
-/* ---- what a voter asks for; `user` is its node ---- */
+/* ---- voter callbacks; `user` is the node ---- */
 
 static uint64_t id_of(const sim_Node *node)
 {
@@ -197,8 +197,8 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     return good;
 }
 
-/* Handles the result of passing an entry to the node. Returns false if there was no memory for the
-   entry. The node's books are wrong from then on, so it restarts and reads its log again. */
+/* Handles the result of applying an entry to the node. Returns false if the node ran out of memory.
+   Its replica is then invalid, so it restarts and replays its log. */
 static bool take(sim_World *world, sim_Node *node, bool good)
 {
     bool lost = !good && core_out_of_memory(world->core);
@@ -219,7 +219,7 @@ static bool do_work(void *user, const ConsensusReady *work)
         dol_String bytes = {(const char *)message->bytes.data, message->bytes.size};
         sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
     }
-    /* After a move, the node has no use for the books of its old region. */
+    /* A node that has moved ignores the ledger of its old region. */
     bool follows = raft->region == node->region;
     if (work->restored && follows && !raft->given) {
         dol_String snapshot = {(const char *)work->snapshot.data, work->snapshot.size};
@@ -240,7 +240,8 @@ static bool do_work(void *user, const ConsensusReady *work)
     return follows;
 }
 
-/* Most messages fit into a datagram. Logs are short, so that short runs use snapshots, too. */
+/* Most messages fit in a datagram. The log limit is low, so that even short runs exercise
+   snapshots. */
 static const core_VoterDriver driver = {.id_of = id_named,
                                         .name_of = name_of,
                                         .objects = objects,
@@ -262,7 +263,7 @@ static void see_to_tick(sim_World *world, const sim_Node *node, RaftMember *raft
     sim_schedule(world, at, SIM_TICK, node);
 }
 
-/* Stops the member. Its disk keeps its content. */
+/* Stops the member, leaving its disk intact. */
 static void leave_group(sim_World *world, RaftMember *raft)
 {
     core_voter_end(&raft->voter);
@@ -310,9 +311,9 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
     return answer == CONSENSUS_OK;
 }
 
-/* Begins the group of a new region with the books that the node has. If there is no memory for
-   them, the node gets them from the other founders. An earlier message of another founder may have
-   made a member without voters, which has stored nothing of value. */
+/* Creates the group of a new region from the node's replica. If there is no memory for the
+   snapshot, the node obtains it from the other founders. An earlier message from another founder
+   may have created a member without voters, which is safe to discard. */
 static void found(sim_World *world, sim_Node *node, RaftMember *raft)
 {
     size_t count = raft->founder_count;
@@ -329,7 +330,7 @@ static void found(sim_World *world, sim_Node *node, RaftMember *raft)
         join_group(world, node, raft->founders, count, snapshot);
 }
 
-/* Does all pending work of the member, and carries out what the node requests meanwhile. */
+/* Processes the member's pending work, and any requests that the node makes in the meantime. */
 static void settle(sim_World *world, sim_Node *node)
 {
     RaftMember *raft = raft_of(world, node);
@@ -347,7 +348,7 @@ static void settle(sim_World *world, sim_Node *node)
         see_to_tick(world, node, raft);
 }
 
-/* After a call on a node, its member has something to do only if the node has asked for it. */
+/* After a call on a node, its member has work only if the node made a request. */
 static void settle_requests(sim_World *world, sim_Node *node)
 {
     const RaftMember *raft = raft_of(world, node);
@@ -366,7 +367,7 @@ static void proposal(sim_World *world, sim_Node *node, const mesh_messages_Group
         core_voter_request(&raft->voter, what, entry);
 }
 
-/* ---- beginning and end ---- */
+/* ---- lifecycle ---- */
 
 static bool begin(sim_World *world)
 {
@@ -395,7 +396,7 @@ static void start(sim_World *world, sim_Node *node)
 {
     RaftMember *raft = raft_of(world, node);
     if (sim_digest(raft->log.data, raft->log.len) != raft->mark) {
-        /* The node no longer knows what it has confirmed, so it has to join as a new member. */
+        /* The node has lost the record of its votes and acks, so it must rejoin as a new member. */
         drop_logs(raft);
         raft->losses++;
     }
@@ -443,7 +444,7 @@ static void happen(sim_World *world, const sim_Event *event)
             raft->due = SIM_NEVER;
         if (core_voter_due(&raft->voter) * SIM_MS <= world->now)
             break;
-        see_to_tick(world, node, raft); /* messages have put it off */
+        see_to_tick(world, node, raft); /* messages have postponed the tick */
         return;
     default: assert(false && "an event of a single writer"); break;
     }
@@ -453,7 +454,7 @@ static void happen(sim_World *world, const sim_Event *event)
 
 static sim_Node *leader(sim_World *world, uint32_t region)
 {
-    /* Several nodes may claim to lead; the one with the latest term does. */
+    /* If several nodes claim leadership, the highest term wins. */
     sim_Node *found = NULL;
     uint64_t term = 0;
     for (uint32_t i = 0; i < world->count; i++) {

@@ -1,4 +1,4 @@
-/* Declarations that the files of sim share. */
+/* Internal declarations of the simulator. */
 #ifndef ENR_SIM_INNER_H
 #define ENR_SIM_INNER_H
 
@@ -12,7 +12,7 @@ typedef enum sim_Kind {
     SIM_DRAIN,  /* a wallet is emptied */
     SIM_REBOOT, /* a node that reboots is stopped or restarted */
     SIM_GROUP,  /* a message of a consensus group arrives */
-    SIM_TICK,   /* time passes for a member of a group */
+    SIM_TICK,   /* a Raft member's tick */
     SIM_STORED, /* a disk has finished a write */
     SIM_LEDGER, /* single writer: entries of the log reach a voter */
     SIM_LEADER, /* single writer: a voter learns who leads */
@@ -31,38 +31,38 @@ typedef struct sim_Event {
     size_t len;
 } sim_Event;
 
-/* A binary heap of tickets, the earliest one first. */
+/* A binary min-heap of tickets, ordered by time. */
 typedef struct sim_Heap {
     struct sim_Ticket *tickets;
     size_t len;
 } sim_Heap;
 
-/* The events that have not happened yet. Those of one time happen in the order in which they were
-   added. All zeros is an empty queue. */
+/* The queue of pending events. Events with equal times run in insertion order. A zeroed struct is
+   an empty queue. */
 typedef struct sim_Events {
-    /* Most events are frames, which arrive soon. Most of those that wait are timers. With a heap
-       for each, the frames need not pass the timers. */
+    /* Most events are short-lived frames, but most queued events are timers. Separate heaps keep
+       the heap for frames small. */
     sim_Heap soon, later;
-    sim_Time latest; /* of the event that was taken last */
+    sim_Time latest; /* time of the last event taken */
     sim_Event *slots;
-    uint32_t *unused; /* a stack of the slots that hold no event */
-    size_t cap;       /* of each of these arrays */
+    uint32_t *unused; /* a stack of free slots */
+    size_t cap;       /* capacity of each array above */
     uint64_t added;
-    void *spare; /* a list of free blocks for bytes */
+    void *spare; /* free list of payload blocks */
 } sim_Events;
 
-/* Adds an event. The caller may set its other members until it adds the next one. */
+/* Adds an event. The caller may set its other fields until the next event is added. */
 sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node);
-/* Adds an event again that was taken, for a later time. */
+/* Requeues an event for a later time. */
 void sim_postpone(sim_Events *events, const sim_Event *event, sim_Time at);
-/* Takes the earliest event. Returns false if there is none up to the time `until`. */
+/* Removes the earliest event. Returns false if no event is due by `until`. */
 bool sim_take(sim_Events *events, sim_Time until, sim_Event *event);
-/* Copies bytes for an event. sim_drop_bytes frees them after it has happened. */
+/* Copies the payload of an event. Free the copy with sim_drop_bytes after the event has run. */
 unsigned char *sim_keep_bytes(sim_Events *events, dol_String bytes);
 void sim_drop_bytes(sim_Events *events, const sim_Event *event);
 void sim_events_free(sim_Events *events);
 
-/* The implementation of the log of each region: by a consensus group, or by a single writer. */
+/* The log backend of the regions: either Raft groups or a single writer. */
 typedef struct sim_ConsensusMode {
     const char *name;
     bool (*begin)(sim_World *world);                 /* called when all nodes have started */
@@ -71,13 +71,13 @@ typedef struct sim_ConsensusMode {
     void (*proposal)(sim_World *world, sim_Node *node, const mesh_messages_GroupRequest *proposal,
                      dol_String entry);
     void (*happen)(sim_World *world, const sim_Event *event);
-    /* Called after every call on a node, to carry out what the node has asked for. */
+    /* Called after every call on a node, to execute the node's requests. */
     void (*settle)(sim_World *world, sim_Node *node);
     sim_Node *(*leader)(sim_World *world, uint32_t region);
     /* Whether the region's log can be written now and this node can reach the writers. */
     bool (*writes)(sim_World *world, const sim_Node *node);
-    /* Flips a random bit in the log of a node that does not run. Returns false if it has no log.
-       NULL if nodes have no disks. */
+    /* Flips a random bit in the log of a stopped node. Returns false if the node has no log. NULL
+       if the backend has no disks. */
     bool (*flip_bit)(sim_World *world, const sim_Node *node);
     void (*end)(sim_World *world);
 } sim_ConsensusMode;
@@ -89,12 +89,12 @@ extern const sim_ConsensusMode sim_consensus;
 
 enum { SIM_VOTERS = 5 };
 
-/* A purchase that has not ended. */
+/* A purchase in progress. */
 typedef struct sim_Purchase {
     sim_Time at;
     uint32_t buyer, seller;
     uint64_t amount;
-    double most;     /* the greatest multiple of the base price that the buyer pays */
+    double most;     /* maximum price multiplier that the buyer accepts */
     uint32_t serial; /* increases each time this element of `deals` is reused */
     bool inside;     /* buyer and seller were on the same side of a partition */
     uint32_t next;   /* if this element is free: index of the next free one */
@@ -107,8 +107,8 @@ typedef struct sim_Fault {
     bool over;
 } sim_Fault;
 
-/* Hashes of the entries in the log of a region, by index, to check whether all nodes have read the
-   same. */
+/* Hashes of a region's log entries, by index, used to check that all nodes apply the same
+   entries. */
 typedef struct sim_Log {
     uint64_t id; /* the number of the region in the specifications */
     uint64_t *hashes;
@@ -123,14 +123,14 @@ struct sim_World {
     sim_Events events;
     sim_Node *nodes;
     const sim_ConsensusMode *consensus_mode;
-    void *kept; /* private data of the keeper */
+    void *kept; /* private data of the log backend */
     enr_types_NodeRecord *records;
     uint32_t count;
     sim_Random network, customers, births, disks, traders;
     sim_Counts counts;
     sim_Fault *faults; /* the first element is unused, since index 0 means no fault */
     uint32_t fault_count, fault_cap;
-    sim_Log *logs; /* one for each region, in the order in which the regions began */
+    sim_Log *logs; /* one per region, in order of creation */
     uint32_t region_count;
     uint64_t contradictions;
     sim_Traffic traffic[2];
@@ -142,7 +142,7 @@ struct sim_World {
     uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
 };
 
-/* Adds an event that is void if the node restarts before it. */
+/* Adds an event that is discarded if the node restarts first. */
 static inline sim_Event *sim_schedule(sim_World *world, sim_Time at, sim_Kind kind,
                                       const sim_Node *node)
 {
@@ -167,10 +167,10 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
-/* A quick hash, to find out whether bytes are still the same. It is 0 if there are none. It depends
-   on the machine's order of bytes, so it must not influence a run otherwise. */
+/* A fast hash for detecting changed bytes; 0 for empty input. It depends on the host's byte order,
+   so it must only be compared for equality. */
 uint64_t sim_digest(const void *bytes, size_t len);
-/* A node has read an entry of a region's log. */
+/* Records that a node has applied an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
 /* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */
 void sim_reboot(sim_World *world, sim_Node *node);
@@ -180,7 +180,7 @@ void sim_buy(sim_World *world, sim_Node *node);
 void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request,
                economy_calls_PaymentResult end);
 void sim_abandon(sim_World *world, const sim_Node *buyer);
-/* Adds what the node may have spent and earned in purchases that have not ended. */
+/* Adds the amounts that the node may have spent and earned in purchases still in progress. */
 void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
                     uint64_t *earned);
 
@@ -198,7 +198,7 @@ void sim_configure_services(sim_World *world, sim_Node *node);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
 
 typedef struct sim_Auditor sim_Auditor;
-void sim_auditor_free(sim_Auditor *auditor); /* NULL is fine */
+void sim_auditor_free(sim_Auditor *auditor); /* accepts NULL */
 
 uint64_t sim_clock(const sim_World *world, const sim_Node *node); /* in ms */
 /* Must be called after every call on a node. Reports a failure and schedules the node's next
@@ -211,11 +211,11 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
 bool sim_reaches(const sim_Node *a, const sim_Node *b); /* in both directions */
 sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
 
-/* Finds the first voters of a region, as one of its nodes reports them, and returns their
-   number. */
+/* Finds the initial voters of a region, as reported by one of its nodes, and returns their
+   count. */
 uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTERS]);
-/* These two end the program if there is no memory. */
-void *sim_alloc(size_t count, size_t size); /* zeros */
-void *sim_resize(void *block, size_t size); /* like realloc; cheaper than zeros for a new block */
+/* Allocators that terminate the process when out of memory. */
+void *sim_alloc(size_t count, size_t size); /* zero-initialized */
+void *sim_resize(void *block, size_t size); /* like realloc; does not zero the memory */
 
 #endif

@@ -1,19 +1,19 @@
-/* The workload of the market: now and then, every node gives an order to the market of its region,
-   or withdraws its last one. The simulator records what has been traded. */
+/* The market workload: at random intervals, each node places an order in its region's market or
+   cancels its previous order. The simulator records the trades. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
 
 enum {
     LOWEST = 8,
-    PRICES = 5,          /* prices are LOWEST or up to PRICES - 1 more */
+    PRICES = 5,          /* prices range from LOWEST to LOWEST + PRICES - 1 */
     MAX_UNITS = 5,       /* so that one sale does not refill a wallet that a fault has emptied */
-    RESOURCES = 2,       /* only some of the resources are traded, so that orders meet */
-    LONGEST = 60 * 1000, /* ms that an order waits */
-    FICKLE = 5           /* one in this many orders is withdrawn */
+    RESOURCES = 2,       /* few resource types are traded, so that orders match */
+    LONGEST = 60 * 1000, /* lifetime of an order in ms */
+    FICKLE = 5           /* one in this many orders is cancelled */
 };
 
-/* The numbers of these requests have the highest bit, which purchases never have. */
+/* Market request ids have the top bit set, which distinguishes them from purchases. */
 #define MARKET (UINT64_C(1) << 63)
 
 static uint64_t request_of(const sim_Node *node)
@@ -58,8 +58,8 @@ void sim_trade(sim_World *world, sim_Node *node)
     sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
-/* The buyer has paid the price; the seller has paid the fee and the tax out of it. The pool may
-   return the tax. */
+/* The buyer pays the price, and the seller pays the fee and the tax out of it. The pool may refund
+   the tax. */
 static void note_fill(sim_World *world, sim_Node *node, const enr_accounts_Fill *fill)
 {
     sim_Node *other = sim_find(world, fill->with.value);
@@ -75,13 +75,13 @@ static void note_fill(sim_World *world, sim_Node *node, const enr_accounts_Fill 
     world->counts.fills++;
 }
 
-/* Whether a node may have traded with an order. */
+/* Whether a node may have been the counterparty of an order. */
 static bool concerns(const sim_Bid *bid, const sim_Node *owner, const sim_Node *node)
 {
     return bid->worst && (node->region == bid->region || node->region == owner->region);
 }
 
-/* Nobody knows whether the order was carried out, and with whom. */
+/* It is unknown whether the order was filled, and by which counterparty. */
 static void leave_open(sim_World *world, const sim_Node *owner)
 {
     for (uint32_t i = 0; i < world->count; i++)
@@ -94,7 +94,7 @@ static void leave_open(sim_World *world, const sim_Node *owner)
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
                 const economy_calls_PaymentResult *end)
 {
-    if (!request) /* another node has traded with an order that waited; its receipt counts */
+    if (!request) /* a resting order was filled; the taker's receipt records the trade */
         return true;
     if (!(request & MARKET))
         return false;
@@ -127,7 +127,7 @@ void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spe
             *earned += owner->bid.worst;
         }
     }
-    /* Whoever leads a region gets its fees. */
+    /* The fees of a region go to its nexus. */
     if (sim_has_led(node))
         *earned += world->counts.fees;
 }

@@ -1,13 +1,13 @@
-/* How frames travel: they can be delayed, lost, damaged or duplicated. */
+/* The simulated network, which can delay, drop, corrupt and duplicate frames. */
 #include "enr/sim/inner.h"
 
 #define MILLION 1000000u
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SIGNATURE = 64,        /* bytes of a signature; frames have only its length */
-    QUEUE = 500 * SIM_MS,  /* the longest time that a frame waits for a saturated line */
-    OVERFLOW_PARTS = 50000 /* parts per million that a saturated line drops */
+    SIGNATURE = 64,        /* signature size in bytes; only the size is simulated */
+    QUEUE = 500 * SIM_MS,  /* maximum queueing delay on a saturated link */
+    OVERFLOW_PARTS = 50000 /* drop rate of a saturated link, in parts per million */
 };
 
 bool sim_reaches(const sim_Node *a, const sim_Node *b)
@@ -54,7 +54,7 @@ static sim_Fault *cut_at(sim_World *world, const sim_Node *node, sim_Direction d
     return cut && (cut->strength == SIM_BOTH_WAYS || cut->strength == direction) ? cut : NULL;
 }
 
-/* Whether a frame is lost on its way. Counts the effect of the fault that causes this. */
+/* Whether a frame is dropped. A drop counts as an effect of the fault that caused it. */
 static bool loses(sim_World *world, const sim_Node *from, const sim_Node *to)
 {
     sim_Fault *drop = sim_suffers(world, KIND(DropPackets), from, to);
@@ -94,7 +94,7 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
     sim_Counts *counts = &world->counts;
     counts->frames++;
     counts->bytes += bytes.len + SIGNATURE;
-    /* Messages of the groups travel on streams, and may be longer. */
+    /* Raft messages use streams, so they may exceed the datagram size. */
     if (kind == SIM_FRAME && bytes.len + SIGNATURE > counts->largest)
         counts->largest = bytes.len + SIGNATURE;
     if (loses(world, from, to)) {

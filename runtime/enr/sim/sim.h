@@ -1,7 +1,7 @@
-/* sim: a network of nodes in one thread, with one seed and one virtual clock. The same plan and the
-   same calls give the same run, bit for bit, on every machine. The network delays, loses and
-   duplicates frames; nodes are killed, paused and restarted. Each node's own state contains what
-   the node believes. The simulator knows what is true, and judges the nodes by it. */
+/* A deterministic simulator: a network of nodes in one thread, with one seed and one virtual clock.
+   The same configuration and the same calls produce the same run, bit for bit, on every machine.
+   The network delays, drops and duplicates frames; nodes are killed, paused and restarted. The
+   simulator tracks the ground truth and checks the nodes' state against it. */
 #ifndef ENR_SIM_SIM_H
 #define ENR_SIM_SIM_H
 
@@ -10,7 +10,7 @@
 #include <assert.h>
 #include <stdio.h>
 
-typedef uint64_t sim_Time; /* microseconds since the beginning of the run */
+typedef uint64_t sim_Time; /* microseconds since the start of the run */
 #define SIM_MS 1000u
 #define SIM_SECOND 1000000u
 #define SIM_NEVER UINT64_MAX
@@ -18,26 +18,26 @@ typedef uint64_t sim_Time; /* microseconds since the beginning of the run */
 
 /* Properties of the network. Probabilities are in parts per million. */
 typedef struct sim_Link {
-    sim_Time latency, jitter; /* the least delay, and the greatest random addition to it */
+    sim_Time latency, jitter; /* minimum delay, and maximum random extra delay */
     uint32_t loss, twice;
 } sim_Link;
 
 typedef struct sim_Config {
     uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
     uint64_t seed;
-    uint64_t balance;     /* credits of each node at the beginning */
+    uint64_t balance;     /* initial balance of each node */
     uint64_t reserve;     /* credits in the pool of each region */
     sim_Time pay_every;   /* mean time between two purchases of one node; 0 for none */
-    sim_Time trade_every; /* the same for orders to the market of its region */
+    sim_Time trade_every; /* mean time between two market orders of one node */
     sim_Link link;
-    uint32_t skew;             /* greatest error of a clock at the beginning, in ms */
-    uint32_t drift;            /* greatest error of a clock's speed, in parts per million */
+    uint32_t skew;             /* maximum initial clock offset, in ms */
+    uint32_t drift;            /* maximum clock drift, in parts per million */
     bool one_writer;           /* no consensus groups, even if the build has them */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
 } sim_Config;
 
-/* Returns the plan of `enr sim` without options, for a network of this size. Each region needs a
-   node. A network of more than three nodes also has a pillar. */
+/* Returns the default configuration of `enr sim` for a network of this size. Each region needs at
+   least one node. A network of more than three nodes also has a poteau-mitan. */
 sim_Config sim_default_config(uint32_t nodes, uint32_t regions);
 
 /* The kinds of faults: the actions of specs/chaos/scenarios.dol. */
@@ -54,45 +54,44 @@ typedef struct sim_Random {
 
 typedef struct sim_World sim_World;
 
-/* The latest order of a node for the market of its region. */
+/* A node's latest order in the market of its region. */
 typedef struct sim_Bid {
-    uint64_t order; /* its number, or 0 if there is none to withdraw */
-    uint64_t worst; /* the most credits that it may have cost or earned any node */
+    uint64_t order; /* the order's id, or 0 if there is none to cancel */
+    uint64_t worst; /* maximum amount that any node may have paid or earned */
     uint32_t region, serial;
     bool open; /* the node has not answered yet */
 } sim_Bid;
 
-/* Purchases since the network was last partitioned: in the main part, in the part that was cut off,
-   or by one node. */
+/* Purchase counts since the latest partition began, for the main side, the isolated side, or a
+   single node. */
 typedef struct sim_Traffic {
     uint64_t inside_done, inside_failed, without_replica, outside_refused;
     uint64_t outside_broken; /* see Traffic in specs/chaos/observation.dol */
-    uint64_t with_rights;    /* paid with credits in the books of other regions */
-    sim_Time slowest;        /* the longest wait of one `without_books`, unless for lower prices */
+    uint64_t with_rights;    /* paid from a prefunded balance in another region */
+    sim_Time slowest;        /* maximum latency without a quorum, excluding price deferrals */
 } sim_Traffic;
 
 typedef struct sim_Node {
     sim_World *world;
     core_Node *mesh;    /* NULL if the node does not run */
-    core_Node *remains; /* the state in which it stopped with the latest books, or NULL */
+    core_Node *remains; /* its most up-to-date state at a stop, or NULL */
     char name[16];
-    uint32_t region; /* regions are counted in the order in which they began */
+    uint32_t region; /* region index, in order of creation */
     uint32_t index;
-    uint32_t side;                    /* the partition that cuts it off, or 0 */
+    uint32_t side;                    /* the partition that isolates it, or 0 */
     uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
-    sim_Time paused_until;            /* it does not react to events before then */
+    sim_Time paused_until;            /* the node is paused until this time */
     sim_Time wake;                    /* time of the next event for its timers, or SIM_NEVER */
-    uint64_t wanted;                  /* what core_next_deadline has returned last */
-    int64_t skew, drift; /* error of its clock in ms, and of its speed in parts per million */
-    uint64_t lives;      /* how often it has been started */
-    sim_Time served;     /* when it last bought or sold something */
-    /* Credits that it has certainly spent and earned, and those of purchases whose end is
-       unknown. */
+    uint64_t wanted;                  /* the last result of core_next_deadline */
+    int64_t skew, drift;              /* clock offset in ms, and drift in parts per million */
+    uint64_t lives;                   /* how often it has been started */
+    sim_Time served;                  /* when it last bought or sold something */
+    /* Credits definitely spent and earned, and the amounts of purchases with an unknown result. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
     uint64_t surcharges; /* the part of `spent` that went to the pool, which may return it */
     sim_Bid bid;
     sim_Traffic traffic;
-    bool has_led; /* in an earlier life */
+    bool has_led; /* before a restart */
     bool touched; /* a fault has emptied its wallet */
     sim_Time died;
     bool reboots;               /* it is down and will restart by itself */
@@ -105,28 +104,27 @@ enum { SIM_RESULT_KINDS = economy_calls_PaymentResult_Traded + 1 };
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
-    uint64_t asked;                       /* purchases that have begun */
-    uint64_t ended[SIM_RESULT_KINDS];     /* purchases by how they ended */
+    uint64_t asked;                       /* purchases started */
+    uint64_t ended[SIM_RESULT_KINDS];     /* purchases by result */
     uint64_t abandoned;                   /* purchases whose buyer died */
     uint64_t overcharged;                 /* purchases that cost more than the buyer's limit */
     uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
     uint64_t service_starts;
 } sim_Counts;
 
-/* Functions that are called when a region has a new leader (node) in a term, and when a node
-   fails. */
+/* Callbacks for when a region elects a leader and when a node fails. */
 typedef struct sim_Listener {
     void *user;
     void (*leader)(void *user, sim_World *world, uint32_t region, uint32_t node, uint64_t term);
     void (*fault)(void *user, sim_World *world, uint32_t node, dol_String why);
 } sim_Listener;
 
-/* Returns NULL if there is no memory or a node could not start. In the second case *why is the
-   reason, which the caller must free. */
+/* Returns NULL if memory is exhausted or a node fails to start. In the latter case, *why is set to
+   an error message that the caller must free. */
 sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why);
 void sim_free(sim_World *world);
 
-/* Runs all events until this time, which then is the current time. */
+/* Runs all events up to the given time, and advances the clock to that time. */
 void sim_run(sim_World *world, sim_Time until);
 sim_Time sim_now(const sim_World *world);
 
@@ -147,11 +145,12 @@ void sim_heal(sim_World *world, uint32_t fault);
 /* Returns how often a fault has had an effect: a frame lost, a node killed, a write refused. */
 uint64_t sim_effects(const sim_World *world, uint32_t fault);
 
-/* Returns a picture of each running node, in the memory of the running call of `ctx`. Of the voters
-   of a region, only one that has read furthest is sure to show the wallets. */
+/* Returns the status of each running node, allocated in the current call of `ctx`. In each region,
+   only one of the most up-to-date voters is guaranteed to include the wallets. */
 dol_List_node_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx);
-/* Shows an auditor the books of stopped nodes that had read further than those in `pictures`. A
-   nexus may have confirmed credits to another region just before it stopped. */
+/* Passes to an auditor the replicas of stopped nodes that are more up to date than `statuses`. This
+   is needed because a nexus may have acknowledged a transfer to another region just before it
+   stopped. */
 void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Auditor *auditor,
                       dol_List_node_status_NodeStatus statuses);
 
@@ -172,37 +171,38 @@ uint32_t sim_regions(const sim_World *world);
 /* Returns the number that a region has in the specifications. */
 uint64_t sim_region_id(const sim_World *world, uint32_t region);
 
-/* Returns who writes the log of a region: "a consensus group for each region" or, in a build
-   without consensus groups or if the plan says so, "one writer for each region". */
+/* Returns a description of the log backend: "a consensus group for each region", or "one writer for
+   each region" if the build or the configuration has no consensus groups. */
 const char *sim_consensus_mode(const sim_World *world);
 
-/* Returns the credits that exist according to the simulator: those made and not destroyed. */
+/* Returns the expected credit supply: credits minted minus credits destroyed. */
 uint64_t sim_supply(const sim_World *world);
-/* Returns the credits in the books of all regions and in transfers between them. */
+/* Returns the total credits in all ledgers and in inter-region transfers in flight. */
 uint64_t sim_circulating(sim_World *world);
 
-/* Sets *amount to what a node owned in the books of all regions when sim_circulating was last
-   called. Returns false if no books contained it. */
+/* Sets *amount to a node's total balance over all ledgers at the last call of sim_circulating.
+   Returns false if the node was in no ledger. */
 bool sim_owned(sim_World *world, const sim_Node *node, uint64_t *amount);
 
-/* Whether the purchases and sales of a node explain this balance. Taxes, and purchases whose end is
-   unknown, allow some tolerance. */
+/* Whether a balance is consistent with the node's purchases and sales, with a tolerance for taxes
+   and for purchases with an unknown result. */
 bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance);
 /* Whether the log of the node's region can be written now and the node can reach the writers. */
 bool sim_can_write(sim_World *world, const sim_Node *node);
 const sim_Traffic *sim_traffic(const sim_World *world, bool cut_off);
-/* Returns the number of log entries that two nodes have read differently. */
+/* Returns the number of log entries on which two nodes diverged. */
 uint64_t sim_contradictions(const sim_World *world);
 
 /* Returns a hash of all running nodes. Equal runs have equal hashes. */
 uint64_t sim_hash(sim_World *world);
 
-/* ---- lies, which real nodes can tell, too ---- */
+/* ---- Byzantine behaviour, shared with real nodes ---- */
 
 enum { SIM_RUMOURS = 16 };
-/* Turns a gradient into its opposite. */
+/* Inverts a gradient. */
 void sim_invert(enr_core_ResourceGradient *gradient);
-/* Adds a false fact to a list, which then is in `room`. Returns false if the list is too long. */
+/* Appends a false membership update to a list, using `room` as the list's new storage. Returns
+   false if the list is too long. */
 bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
                 const mesh_messages_MemberUpdate *rumour,
                 mesh_messages_MemberUpdate room[SIM_RUMOURS]);
@@ -217,7 +217,7 @@ static inline uint64_t sim_draw(sim_Random *random)
     return z ^ (z >> 31);
 }
 
-/* It is inline because a division by a constant is much quicker. */
+/* Inline, so that the compiler can optimize the division by a constant. */
 static inline uint64_t sim_below(sim_Random *random, uint64_t n)
 {
     assert(n > 0);

@@ -1,19 +1,19 @@
-/* The workload: every node buys from other nodes now and then, and the simulator records the
-   results. */
+/* The payment workload: each node buys from other nodes at random intervals, and the simulator
+   records the results. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 enum {
-    DEAREST = 3,                       /* the greatest price, as a multiple of the base price */
+    DEAREST = 3,                       /* maximum price, as a multiple of the base price */
     CROSS_REGION = 10,                 /* one in this many purchases is made in another region */
     PATIENT = 5,                       /* one in this many purchases waits for low prices */
-    MAX_CREDITS = 20,                  /* greatest amount of a purchase */
-    IN_TIME = SIM_SECOND + 50 * SIM_MS /* the limit for a refusal */
+    MAX_CREDITS = 20,                  /* maximum amount of a purchase */
+    IN_TIME = SIM_SECOND + 50 * SIM_MS /* maximum latency of a refusal */
 };
 
-/* The number of a request consists of the position in `deals`, from 1, and of the deal's serial. */
+/* A request id encodes the 1-based index in `deals` and the deal's serial number. */
 static uint64_t request_of(const sim_World *world, const sim_Purchase *deal)
 {
     return (uint64_t)deal->serial << 32 | (uint64_t)(deal - world->deals + 1);
@@ -117,9 +117,9 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal,
         traffic->inside_failed++;
 }
 
-/* Whether a purchase may have been paid although it has not ended so. Within a region, a buyer who
-   gets no answer has at most reserved credits. Between regions he may have sent a voucher, and
-   after a division he may be wrong about the region of the seller. */
+/* Whether a purchase may have been paid although its result is not Paid. Within a region, a buyer
+   that gets no reply has at most reserved credits. Across regions it may have sent a transfer, and
+   after a split its view of the seller's region may be stale. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
                         economy_calls_PaymentResult end)
 {
@@ -152,7 +152,7 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_call
     } else if (may_be_paid(world, deal, end)) {
         leave_open(world, deal);
     }
-    /* While the books cannot be written, a quick refusal is the best possible service. */
+    /* While the ledger has no quorum, a prompt refusal is the correct result. */
     if ((end.tag == economy_calls_PaymentResult_Refused ||
          end.tag == economy_calls_PaymentResult_Unknown) &&
         world->now - deal->at <= IN_TIME && !world->consensus_mode->writes(world, buyer))

@@ -6,7 +6,7 @@
 
 #define PAUSE chaos_scenarios_ChaosAction_action_type_PauseNode
 
-/* Returns what the clock of a node shows `ms` milliseconds after the beginning. */
+/* Returns the reading of a node's clock `ms` milliseconds after the start of the run. */
 static uint64_t clock_at(const sim_Node *node, int64_t ms)
 {
     return SIM_EPOCH + (uint64_t)(ms + node->skew + ms * node->drift / 1000000);
@@ -34,7 +34,7 @@ bool sim_is_alive(const sim_Node *node)
     return node->mesh != NULL;
 }
 
-/* ---- what nodes do ---- */
+/* ---- node effects ---- */
 
 static void on_send(void *user, dol_String to, dol_String frame)
 {
@@ -90,7 +90,7 @@ static bool starves(void *user)
     return sim_starves(node->world, node);
 }
 
-/* Returns the index of the region with this number in the specifications. It may be a new one. */
+/* Returns the index of the region with the given id, adding the region if it is new. */
 static uint32_t find_region(sim_World *world, uint64_t id)
 {
     uint32_t i = 0;
@@ -107,8 +107,8 @@ static uint32_t find_region(sim_World *world, uint64_t id)
     return i;
 }
 
-/* Notices that a node has moved to another region. Like a real node, it remembers this when it
-   restarts. */
+/* Records that a node has moved to another region. As on a real node, the move survives a
+   restart. */
 static void see_to_region(sim_World *world, sim_Node *node)
 {
     uint64_t id = core_state(node->mesh)->mesh.record.region.value;
@@ -273,7 +273,8 @@ static bool begin(sim_World *world, sim_Node *node)
     return true;
 }
 
-/* Whether a node has books, and had not read further in them when it stopped before. */
+/* Whether a node has a replica that is at least as up to date as the one saved at an earlier
+   stop. */
 static bool has_later_replica(const sim_Node *node)
 {
     const node_node_Node *is = core_state(node->mesh);
@@ -315,7 +316,7 @@ void sim_start(sim_World *world, sim_Node *node)
     }
 }
 
-/* ---- beginning and end ---- */
+/* ---- lifecycle ---- */
 
 sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
 {
@@ -440,7 +441,7 @@ sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **
     world->plan = *plan;
     if (listener)
         world->listener = *listener;
-    /* Each purpose has its own random numbers, so that a change in one does not affect the
+    /* Each purpose has its own random stream, so that a change in one does not perturb the
        others. */
     sim_Random seeds = {plan->seed};
     world->network.state = sim_draw(&seeds);
@@ -489,7 +490,7 @@ void sim_free(sim_World *world)
     free(world);
 }
 
-/* ---- facts known to the simulator ---- */
+/* ---- ground truth ---- */
 
 const char *sim_consensus_mode(const sim_World *world)
 {

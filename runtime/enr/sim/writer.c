@@ -1,5 +1,5 @@
-/* A single writer for each region, which replaces the consensus group. The simulator keeps the log,
-   so it is never lost. Voters read it over the network, and the first voter that runs is the
+/* A log backend with a single writer per region instead of a Raft group. The simulator stores the
+   log, so it is never lost. Voters read it over the network, and the first running voter is the
    writer. */
 #include "enr/sim/inner.h"
 
@@ -83,8 +83,8 @@ static bool begin(sim_World *world)
     return true;
 }
 
-/* Records a voter's complaint about the writer. If most voters have complained, replaces the
-   writer. */
+/* Records a voter's complaint about the writer, and replaces the writer once a majority of the
+   voters has complained. */
 static void ignore(sim_World *world, const sim_Node *node)
 {
     Region *region = region_at(world, node->region);
@@ -139,7 +139,7 @@ static void read_on(sim_World *world, sim_Node *node)
                     core_committed(node->mesh, sim_clock(world, node), region->read[voter], bytes);
         bool lost = !good && core_out_of_memory(world->core);
         sim_after(world, node, good);
-        if (lost) { /* the node has missed an entry, so its books are wrong and it must restart */
+        if (lost) { /* the node missed an entry, so its replica is invalid and it must restart */
             sim_reboot(world, node);
             return;
         }
@@ -212,7 +212,7 @@ static void happen(sim_World *world, const sim_Event *event)
 static void settle(sim_World *world, sim_Node *node)
 {
     (void)world;
-    (void)node; /* wishes were carried out at once */
+    (void)node; /* requests are executed immediately */
 }
 
 static sim_Node *leader(sim_World *world, uint32_t number)

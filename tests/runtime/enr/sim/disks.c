@@ -12,7 +12,7 @@
 #define FILL chaos_scenarios_ChaosAction_action_type_FillDisk
 enum { SEEDS = 5 };
 
-/* A nexus that cannot write gives up its office, and does not get it back while that lasts. */
+/* A nexus that cannot write to its disk steps down, and is not re-elected while the fault lasts. */
 static void test_full_disk(void **state)
 {
     (void)state;
@@ -92,7 +92,7 @@ static void work(core_Voter *voter, core_Node *node, uint64_t now)
         continue;
 }
 
-/* Confirms the writes one by one, from *next on. */
+/* Completes the writes in order, starting at *next. */
 static void catch_up(core_Voter *voter, core_Node *node, uint64_t now, size_t *next)
 {
     const Disk *disk = voter->user;
@@ -100,8 +100,9 @@ static void catch_up(core_Voter *voter, core_Node *node, uint64_t now, size_t *n
         consensus_stored(voter->member, disk->writes[(*next)++]);
 }
 
-/* A log that is halved by each snapshot is written twice in all: once entry by entry, and once as
-   the sum of its halves. A snapshot after each entry would write it a thousand times. */
+/* Bounds write amplification. If each snapshot halves the log, the data is written twice in total:
+   once as entries, and once in snapshots. A snapshot after every entry would write it a thousand
+   times. */
 static void test_backlog(void **state)
 {
     (void)state;

@@ -1,7 +1,6 @@
-/* Tests the spreading of news (specs/mesh/gossip.dol) alone, without the rest of a node. It
-   measures in how many rounds news reaches all nodes when one frame in ten is lost. There are only
-   a few runs. With the argument "all", there are so many that the limits mean something: 1,000 of
-   each size, and 100 of the largest. */
+/* Tests gossip (specs/mesh/gossip.dol) in isolation, by measuring how many rounds an update needs
+   to reach all nodes at 10% packet loss. The default is a few runs. The argument "all" makes the
+   percentiles meaningful, with 1,000 runs per size and 100 for the largest size. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -32,7 +31,7 @@ typedef struct Net {
     sim_Random losses;
 } Net;
 
-static const enr_types_NodeId subject = {{"n0042", 5}}; /* the news is about this node */
+static const enr_types_NodeId subject = {{"n0042", 5}}; /* the subject of the update */
 
 static void create_agent(dol_Context *ctx, void *state)
 {
@@ -69,7 +68,7 @@ static void learn(Net *net, Node *node)
     assert_true(begins);
 }
 
-/* Lets every node that has news send it. Returns whether there was such a node. */
+/* Runs one gossip round on every node with a queued update. Returns whether any node had one. */
 static bool tell(Net *net)
 {
     bool any = false;
@@ -95,7 +94,7 @@ static bool tell(Net *net)
     return any;
 }
 
-/* Delivers the frames between two rounds. Returns how many nodes have learned the news. */
+/* Delivers the frames of a round. Returns how many nodes learned the update. */
 static uint32_t deliver(Net *net)
 {
     uint32_t learned = 0;
@@ -110,7 +109,7 @@ static uint32_t deliver(Net *net)
     return learned;
 }
 
-/* Tells one node the news. Returns the number of rounds after which every node knows it. */
+/* Injects the update at one node. Returns the number of rounds until every node has it. */
 static uint32_t run(Net *net, uint64_t seed)
 {
     uint32_t last = 0, reached = 1;
@@ -130,7 +129,7 @@ static uint32_t run(Net *net, uint64_t seed)
     return last;
 }
 
-/* Checks the 99th percentile of the rounds, and that each run reaches everybody. */
+/* Checks the 99th percentile of the round count, and that every run reaches all nodes. */
 static void measure(uint32_t count, uint64_t few, uint64_t many, uint32_t limit)
 {
     Net net;

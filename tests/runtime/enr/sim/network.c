@@ -36,7 +36,7 @@ static uint64_t seeds(void)
 enum { TERMS = 1000, NODES = 24 };
 static uint32_t leaders[3][TERMS];
 
-/* In one term, a region has one nexus. */
+/* A region has at most one nexus per term. */
 static void on_leader(void *user, sim_World *world, uint32_t region, uint32_t node, uint64_t term)
 {
     (void)user;
@@ -155,8 +155,8 @@ static void test_takeover(void **state)
 
 /* ---- credits ---- */
 
-/* Checks that the credits in circulation equal the supply, and that each node owns what follows
-   from its purchases. */
+/* Checks that the credits in circulation equal the supply, and that each balance is consistent with
+   the node's purchases. */
 static void audit(sim_World *world)
 {
     assert_int_equal(sim_circulating(world), sim_supply(world));
@@ -168,14 +168,14 @@ static void audit(sim_World *world)
     }
 }
 
-/* Runs a network for two minutes while nodes die, and compares its books with the purchases. */
+/* Runs a network for two minutes while nodes die, and audits the ledgers against the purchases. */
 static sim_World *run_with_deaths(sim_Config plan)
 {
     plan.link.loss = 100000;
     sim_World *world = begin_with(plan);
     for (uint32_t i = 0; i < 60; i++) {
         sim_run(world, sim_now(world) + 2 * SIM_SECOND);
-        sim_circulating(world); /* a node that dies now may have read more than all others */
+        sim_circulating(world); /* a node killed now may have the most up-to-date replica */
         uint32_t node = (uint32_t)(plan.seed + 7 * i) % sim_count(world);
         if (i % 10 == 3)
             sim_inject_fault(world, KIND(KillNode), &node, 1, 0, 0, SIM_NEVER);
@@ -202,7 +202,7 @@ static void test_credits(void **state)
     }
 }
 
-/* Each trade must be paid exactly once, whoever dies. */
+/* Each trade must be paid exactly once, whichever nodes die. */
 static void test_market(void **state)
 {
     (void)state;
@@ -256,7 +256,7 @@ static void test_pause(void **state)
 
 /* ---- measurements ---- */
 
-/* Returns the mean network entropy that the nodes measure on such lines after five minutes. */
+/* Returns the mean network entropy that the nodes measure after five minutes on the given links. */
 static double measured_entropy(uint32_t loss, sim_Time jitter)
 {
     sim_Config plan = plan_of_24;
@@ -276,9 +276,9 @@ static double measured_entropy(uint32_t loss, sim_Time jitter)
     return sum / NODES;
 }
 
-/* A hop costs 0.1. If a tenth of all frames is lost, 19 % of the probes get no answer, at 5.0 for a
-   certain loss. The times of answers vary by 0 to 400 ms for both ways: half of that has a mean
-   deviation of 67 ms, at 0.01 for each. */
+/* A hop contributes 0.1. At 10% packet loss, 19% of the probes fail, and loss has weight 5.0.
+   Jitter is 0 to 400 ms in each direction, so the one-way estimate has a mean deviation of 67 ms,
+   with weight 0.01 per ms. */
 static void test_link_stats(void **state)
 {
     (void)state;
@@ -287,9 +287,9 @@ static void test_link_stats(void **state)
     assert_in_range((int)(100 * measured_entropy(0, 400 * SIM_MS)), 50, 110);
 }
 
-/* In a quiet network, 12 pairs send 24 frames a second. Digests, reports and claims add less than
-   10. That stays so while the clocks drift apart by several seconds. Without pairs, the probes
-   alone would be 48 frames. */
+/* In an idle network, 12 probe pairs send 24 frames per second, and digests, reports and aggregates
+   add fewer than 10. This must remain true while the clocks drift apart by several seconds. Without
+   pairing, the probes alone would take 48 frames. */
 static void test_pairs_survive_drift(void **state)
 {
     (void)state;
@@ -306,9 +306,9 @@ static void test_pairs_survive_drift(void **state)
     sim_free(world);
 }
 
-/* ---- lies ---- */
+/* ---- Byzantine nodes ---- */
 
-/* Gives a frame to a node, as if it came from another one. The time is that of the node's clock. */
+/* Delivers a frame to a node as if another node had sent it, at the receiver's local time. */
 static void forge(sim_World *world, uint32_t from, const sim_Node *to, core_ChannelId channel,
                   const void *message)
 {
@@ -323,7 +323,7 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, core_Chan
     core_context_free(core);
 }
 
-/* Gives an order for 5 units at 10 credits to the market of a node's region. */
+/* Places an order for 5 units at 10 credits in the market of a node's region. */
 static void offer(sim_World *world, const sim_Node *node, bool buys)
 {
     economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
@@ -345,7 +345,7 @@ static uint64_t owned(sim_World *world, const sim_Node *node)
     return amount;
 }
 
-/* A bid waits in the books of a region whose nexus dies, and the next nexus fills it. */
+/* A resting bid survives the death of the nexus, and is filled under the next nexus. */
 static void test_order_survives(void **state)
 {
     (void)state;
@@ -372,7 +372,7 @@ static void test_order_survives(void **state)
     sim_free(world);
 }
 
-/* Tells everybody that a node leads region 1 in a far later term than its nexus. */
+/* Gossips to all nodes that a node leads region 1, with a much higher term than the real nexus. */
 static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarnation)
 {
     mesh_messages_MemberUpdate claim = {.record = {.id = {dol_str(named->name)},
@@ -393,14 +393,14 @@ static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarn
 
 static sim_Node *follower_in(sim_World *world, uint32_t region)
 {
-    uint32_t i = 1; /* node 0 is the pillar */
+    uint32_t i = 1; /* node 0 is the poteau-mitan */
     while (sim_node(world, i)->region != region || sim_node(world, i) == nexus_of(world, region))
         i++;
     return sim_node(world, i);
 }
 
-/* After a partition, rumours say that living voters are lost. This test repeats such a rumour, and
-   the nexus must keep the voter. */
+/* After a partition, stale gossip declares live voters dead. This test repeats such gossip, and the
+   nexus must not remove the voter. */
 static void test_false_loss(void **state)
 {
     (void)state;
@@ -427,7 +427,8 @@ static void test_false_loss(void **state)
     sim_free(world);
 }
 
-/* A node denies that it leads its region, and all follow their nexus again. */
+/* A node refutes false gossip that it leads its region, and all nodes follow the real nexus
+   again. */
 static void test_forged_claim(void **state)
 {
     (void)state;
@@ -441,7 +442,8 @@ static void test_forged_claim(void **state)
     sim_free(world);
 }
 
-/* A node insists on that. The voters of its region deny it, so nobody believes it for long. */
+/* A node keeps falsely claiming leadership. The region's voters deny the claim, so the other nodes
+   soon ignore it. */
 static void test_insistence(void **state)
 {
     (void)state;
@@ -449,7 +451,8 @@ static void test_insistence(void **state)
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1), *named = follower_in(world, 1);
     uint32_t victim = named->index;
-    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER); /* so it cannot deny it */
+    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0,
+                     SIM_NEVER); /* so that it cannot refute the claim */
     for (uint64_t i = 1; i <= 120; i++) {
         forge_claim(world, named, 100 * i);
         assert_true(i > 10 || !all_follow_another(world, named));
@@ -467,12 +470,12 @@ static void test_insistence(void **state)
     sim_free(world);
 }
 
-/* A nexus sends credits that nobody has paid. No voter of its region confirms them, so the other
-   region does not accept them. */
+/* A nexus sends a transfer that nobody paid for. No voter of its region attests to it, so the
+   destination region rejects it. */
 static void test_forged_transfer(void **state)
 {
     (void)state;
-    enum { UNUSED = 50 }; /* a number that no voucher has */
+    enum { UNUSED = 50 }; /* an unused transfer number */
     sim_World *world = begin(1, 0);
     sim_run(world, 30 * SIM_SECOND);
     ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Transfer};
@@ -492,7 +495,7 @@ static void test_forged_transfer(void **state)
     sim_free(world);
 }
 
-/* A node tells a leaf to found a region in which the leaf has a million credits. */
+/* A node sends a leaf a forged handoff for a new region in which the leaf has a million credits. */
 static void forge_region(sim_World *world, const sim_Node *from, const sim_Node *leaf)
 {
     enr_types_NodeId consensus_mode = {dol_str(leaf->name)};
@@ -512,8 +515,8 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
     forge(world, from->index, leaf, CORE_CHANNEL_ledger, &message);
 }
 
-/* A nexus and a friend invent a region. That is one voter too few; with three of five, nobody could
-   notice it. */
+/* A nexus and one colluding voter forge a new region, but are one voter short of a quorum. Three
+   colluding voters out of five would be undetectable. */
 static void test_forged_region(void **state)
 {
     (void)state;

@@ -1,6 +1,6 @@
-/* Payments while the network is cut in two, and while voters lose their logs. The simulator records
-   who has bought what, and compares that with the books. SEEDS=1000 runs more networks, FIRST=1001
-   others, and an argument chooses tests: SEEDS=10000 partition test_halves. */
+/* Tests payments during network partitions and while voters lose their logs. The simulator records
+   every purchase and audits the ledgers against that record. SEEDS=1000 runs more seeds, FIRST=1001
+   sets the first seed, and an argument selects tests: SEEDS=10000 partition test_halves. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +15,7 @@
 #define CUT chaos_scenarios_ChaosAction_action_type_PartitionNetwork
 #define KILL chaos_scenarios_ChaosAction_action_type_KillNode
 enum { NODES = 24, SAVING = 40 * SIM_SECOND, SEEDS = 4 };
-/* The limits. A node counts in whole milliseconds of its own clock, which drifts. */
+/* Time limits. They allow for a node's clock, which drifts and has millisecond resolution. */
 enum { REFUSAL = SIM_SECOND + 2 * SIM_MS, AGREEMENT = 5 * SIM_SECOND };
 
 static uint64_t seeds(void)
@@ -47,7 +47,7 @@ static sim_World *begin(uint64_t seed)
     return begin_with(seed, 1000, 5 * SIM_SECOND);
 }
 
-/* Checks that no credit was made, lost or spent twice. */
+/* Checks that no credit was created, lost or spent twice. */
 static void audit(sim_World *world)
 {
     assert_int_equal(sim_circulating(world), sim_supply(world));
@@ -67,14 +67,14 @@ static void run_and_audit(sim_World *world, sim_Time time)
     }
 }
 
-/* Returns the index of the latest entry in the books of a node, or 0 if it keeps none. */
+/* Returns the index of the last entry that a node has applied, or 0 if it has no replica. */
 static uint64_t applied(const sim_Node *node)
 {
     const node_node_Node *state = core_state(node->mesh);
     return state->ledger.replica.some ? state->ledger.replica.value.applied : 0;
 }
 
-/* Heals the network, and returns how long it takes until all books have what was written before. */
+/* Heals the partition, and returns the time until all replicas have applied the earlier entries. */
 static sim_Time heal(sim_World *world, uint32_t fault)
 {
     uint64_t written[3] = {0};
@@ -99,9 +99,8 @@ static sim_Time longer(sim_Time a, sim_Time b)
     return a > b ? a : b;
 }
 
-/* Cuts 8 random nodes off for 10 to 70 s; after 30 s, lost voters are replaced. If the log of a
-   payer's region can be written in his part, he can buy. Otherwise he learns within a second that
-   he cannot. */
+/* Isolates 8 random nodes for 10 to 70 s; dead voters are replaced after 30 s. A payer can buy if
+   its region has a quorum on its side of the partition. Otherwise it is refused within a second. */
 static void test_halves(void **state)
 {
     (void)state;
@@ -135,7 +134,7 @@ static void test_halves(void **state)
         run_and_audit(world, 30 * SIM_SECOND);
         sim_free(world);
     }
-    print_message("%lu paid, %lu failed; %lu refused, each within %lu ms; the books agreed within "
+    print_message("%lu paid, %lu failed; %lu refused, each within %lu ms; replicas agreed within "
                   "%lu ms\n",
                   (unsigned long)done, (unsigned long)failed, (unsigned long)refused,
                   (unsigned long)(refusal / SIM_MS), (unsigned long)(agreement / SIM_MS));
@@ -144,14 +143,14 @@ static void test_halves(void **state)
     assert_true(refusal <= REFUSAL && agreement <= AGREEMENT);
 }
 
-/* A node that lives on its rights. */
+/* A node that spends only its prefunded remote balances. */
 typedef struct Saver {
     sim_Node *node;
     bool short_of_rights;    /* it has used 90 % of them */
-    sim_Traffic first, last; /* when it knew that it is cut off, and before it was short */
+    sim_Traffic first, last; /* after detecting the partition, before running low */
 } Saver;
 
-/* Cuts all nodes of a region off, except for two. Returns the number of the fault. */
+/* Partitions all but two nodes of a region from the network. Returns the fault's id. */
 static uint32_t leave_two(sim_World *world, uint32_t region, Saver savers[2])
 {
     uint32_t cut[NODES], count = 0, left = 0;
@@ -187,9 +186,9 @@ static void live_on_rights(sim_World *world, Saver savers[2], uint64_t rights, s
     }
 }
 
-/* Two nodes lose the way to the rest of their region, and only they buy. They spend what they have
-   put aside in the books of the other regions, and what they earn there, but never more. Until
-   90 % of it is used, 99.5 % of their purchases succeed. */
+/* Two nodes are partitioned from the rest of their region, and are the only buyers. They spend
+   their prefunded balances and earnings in other regions, but never more. Until 90% of that is
+   spent, 99.5% of their purchases succeed. */
 static void test_rights(void **state)
 {
     (void)state;
@@ -218,9 +217,9 @@ static void test_rights(void **state)
     assert_true(refused * 200 <= paid + refused);
 }
 
-/* Each node is alone for so long that all others seem lost. Then three voters of a region meet.
-   They elect a nexus before they have heard of each other's return. It must not conclude that it is
-   the only voter left, and it must soon know better. */
+/* Each node is isolated until it has declared all others dead. Then three voters of a region are
+   reconnected, and elect a nexus before gossip reports them alive. The nexus must not conclude that
+   it is the only remaining voter, and its membership view must recover soon. */
 static void test_all_alone(void **state)
 {
     (void)state;
@@ -250,7 +249,7 @@ static void test_all_alone(void **state)
     }
 }
 
-/* ---- cuts in one direction ---- */
+/* ---- asymmetric partitions ---- */
 
 static uint32_t nexus_of(sim_World *world, uint32_t region)
 {
@@ -272,7 +271,7 @@ static uint32_t follower(sim_World *world, uint32_t skipped)
     return 0;
 }
 
-/* A voter that nobody hears still reads the log, and one that hears nobody does not. */
+/* A voter that cannot send still receives the log; a voter that cannot receive does not. */
 static void test_directions(void **state)
 {
     (void)state;
@@ -281,7 +280,7 @@ static void test_directions(void **state)
         sim_run(world, 30 * SIM_SECOND);
         uint32_t voter = follower(world, 0);
         uint32_t fault = sim_inject_fault(world, CUT, &voter, 1, way, 0, SIM_NEVER);
-        sim_run(world, sim_now(world) + 50 * SIM_MS); /* frames that were on their way */
+        sim_run(world, sim_now(world) + 50 * SIM_MS); /* frames still in flight */
         uint64_t before = applied(sim_node(world, voter));
         run_and_audit(world, 5 * SIM_SECOND);
         assert_true(sim_effects(world, fault) > 0);
@@ -290,7 +289,7 @@ static void test_directions(void **state)
     }
 }
 
-/* A nexus that cannot hear or cannot speak is replaced within 8 s, and the others go on buying. */
+/* A nexus that cannot receive or cannot send is replaced within 8 s, and purchases continue. */
 static void test_one_way(void **state)
 {
     (void)state;
@@ -353,7 +352,7 @@ static void test_damage(void **state)
             assert_true(sim_now(world) < 40 * SIM_SECOND);
             sim_run(world, sim_now(world) + 10 * SIM_MS);
         }
-        sim_run(world, sim_now(world) + 10 * SIM_MS); /* until the disk has the books */
+        sim_run(world, sim_now(world) + 10 * SIM_MS); /* until the snapshot is on disk */
         damage(world, first);
         run_and_audit(world, 10 * SIM_SECOND);
         sim_inject_fault(world, KILL, others, 2, 0, 0, SIM_NEVER);
@@ -363,8 +362,8 @@ static void test_damage(void **state)
     }
 }
 
-/* Three of five voters lose their logs at once. They may have been the only ones who knew of a
-   payment, so the other two must not go on. */
+/* Three of five voters lose their logs at once. They may have had the only copies of a committed
+   payment, so the other two must not continue. */
 static void test_too_much_damage(void **state)
 {
     (void)state;

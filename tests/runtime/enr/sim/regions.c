@@ -1,6 +1,5 @@
-/* Regions of a running network are divided when they are too large, and join when they are too
-   small. Only the simulator says what is true: who lives, who has bought what, and how many credits
-   there are. */
+/* Tests that regions split when they are too large and merge when they are too small. All checks
+   use the simulator's ground truth about live nodes, purchases and the credit supply. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -48,8 +47,9 @@ static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32
     return world;
 }
 
-/* Checks that no credit was made or lost, and that each node owns what follows from its purchases.
-   While regions change, a payment may be on its way between their books for some seconds. */
+/* Checks that no credit was created or lost, and that each balance is consistent with the node's
+   purchases. During a split or merge, a payment may be in flight between ledgers for several
+   seconds. */
 static void audit(sim_World *world, sim_Time *odd)
 {
     assert_int_equal(sim_circulating(world), sim_supply(world));
@@ -92,7 +92,7 @@ static uint32_t check_order(sim_World *world, sim_Time lately)
             sim_run(world, sim_now(world) + SIM_SECOND);
         }
         assert_true(sim_now(world) - node->served < lately);
-        members[node->region] += i > 0; /* node 0 is the pillar */
+        members[node->region] += i > 0; /* node 0 is the poteau-mitan */
     }
     for (uint32_t i = 0; i < MAX_REGIONS; i++) {
         assert_in_range(members[i], 0, MAX_LEAVES + 1);
@@ -101,7 +101,7 @@ static uint32_t check_order(sim_World *world, sim_Time lately)
     return regions;
 }
 
-/* A region of 69 nodes is divided at once, although its nexus dies at any moment of that. */
+/* A region of 69 nodes splits promptly, even if its nexus dies at any point during the split. */
 static void test_division(void **state)
 {
     (void)state;
@@ -110,7 +110,7 @@ static void test_division(void **state)
         sim_World *world = begin(68, 1, seed, seed % 2 ? 10000 : 100000, 5 * SIM_SECOND);
         sim_run(world, 10 * SIM_SECOND + seed * 400 * SIM_MS);
         uint32_t victim = sim_leader(world, 0)->index;
-        audit(world, odd); /* it has read more of its log than anybody else */
+        audit(world, odd); /* it may have the most up-to-date replica */
         sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0, SIM_NEVER);
         for (sim_Time end = sim_now(world) + 60 * SIM_SECOND; sim_now(world) < end;) {
             sim_run(world, sim_now(world) + SIM_SECOND);
@@ -125,8 +125,9 @@ static void test_division(void **state)
     }
 }
 
-/* Nodes buy so often that many reservations are open while their region is divided. These move with
-   the wallets. So many vouchers follow them that the books refuse some at first. */
+/* Nodes buy so often that many reservations are open during the split. The reservations migrate
+   with the wallets, and cause so many inter-region transfers that the ledger initially refuses
+   some. */
 static void test_busy_division(void **state)
 {
     (void)state;
@@ -142,8 +143,8 @@ static void test_busy_division(void **state)
     }
 }
 
-/* Most nodes of a region die, one after the other. After an hour, the others join another region.
-   Those that return find their credits there. */
+/* Most nodes of a region die, one at a time. After an hour, the region merges into another region,
+   where the nodes that return find their credits. */
 static void test_join(void **state)
 {
     (void)state;
@@ -163,7 +164,7 @@ static void test_join(void **state)
         node_status_NodeStatus node_status;
         sim_run(world, sim_now(world) + 10 * SIM_SECOND);
         audit(world, odd);
-        /* The pool is shared out every hour. */
+        /* The pool is redistributed every hour. */
         assert_true(core_status(sim_leader(world, 0)->mesh, &node_status));
         if (sim_now(world) < 59 * (sim_Time)MINUTE)
             assert_int_equal(node_status.subsidised.len, 0);

@@ -1,5 +1,5 @@
 /* Prints the final state of a short run for each seed, and fails if a second run in the same
-   process ends in another state. In each run a nexus dies, the network is cut, and two nodes lack
+   process ends in another state. In each run a nexus dies, the network splits, and two nodes lack
    memory.
 
    usage: seeds COUNT */

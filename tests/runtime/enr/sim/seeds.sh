@@ -2,20 +2,25 @@
 # SLOW
 # NEEDS: gcc clang
 # A seed gives the same state twice in one process, and with gcc and clang at -O0 and -O2. The node,
-# libdol and the simulator are all compiled anew. SEEDS=100 tries fewer than 1,000 seeds.
+# libdol and the simulator are all recompiled. SEEDS=100 tries fewer than 1,000 seeds.
 set -u
 count=${SEEDS:-1000}
 engine=$builddir/runtime/enr/consensus/libconsensus.a
-set -- "$srcdir/tests/runtime/enr/sim/seeds.c" "$builddir/enr.gen/node/node.c" "$srcdir"/runtime/dol/*.c \
-    "$srcdir/runtime/enr/core/entry_cache.c" "$srcdir/runtime/enr/core/core.c"
-for file in "$srcdir"/runtime/enr/sim/*.c; do
-    [ "${file##*/}" = group.c ] || set -- "$@" "$file"
+set -- "$srcdir/tests/runtime/enr/sim/seeds.c" "$builddir/enr.gen/node/node.c" \
+    "$srcdir"/runtime/dol/*.c
+for file in "$srcdir"/runtime/enr/core/*.c "$srcdir"/runtime/enr/sim/*.c; do
+    case ${file##*/} in
+    group.c | voter.c) ;; # these need the consensus engine
+    *) set -- "$@" "$file" ;;
+    esac
 done
 [ -f "$engine" ] &&
-    set -- -DSIM_CONSENSUS "$@" "$srcdir/runtime/enr/sim/group.c" "$srcdir/runtime/enr/core/voter.c" "$engine"
+    set -- -DSIM_CONSENSUS "$@" "$srcdir/runtime/enr/sim/group.c" \
+        "$srcdir/runtime/enr/core/voter.c" "$engine"
 
 for compiler in "gcc -O0" "gcc -O2" "clang -O0" "clang -O2"; do
-    if $compiler -std=c11 -w -ffp-contract=off -I"$builddir/enr.gen" -I"$srcdir/runtime" "$@" \
+    if $compiler -std=c11 -D_GNU_SOURCE -w -ffp-contract=off \
+        -I"$builddir/enr.gen" -I"$srcdir/runtime" "$@" \
         -lm -lpthread -ldl -o "$scratch/seeds" && "$scratch/seeds" "$count" >"$scratch/states" &&
         { [ -f "$scratch/first" ] || cp "$scratch/states" "$scratch/first"; } &&
         diff "$scratch/first" "$scratch/states"; then

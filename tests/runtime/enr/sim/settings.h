@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the number in a variable of the environment, or `usual` if it is not set. */
+/* Returns the integer value of an environment variable, or `usual` if it is not set. */
 static inline uint64_t setting(const char *name, uint64_t usual)
 {
     const char *text = getenv(name);
@@ -20,7 +20,7 @@ static inline uint64_t setting(const char *name, uint64_t usual)
     exit(2);
 }
 
-/* Lets only the test with this name run. */
+/* Restricts the run to the named test. */
 static inline void choose_test(const struct CMUnitTest *tests, size_t count, const char *name)
 {
     for (size_t i = 0; i < count; i++)

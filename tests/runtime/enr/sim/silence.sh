@@ -1,17 +1,17 @@
 # RUN
 # SLOW
-# Tests how fast news and silence spread: with the module for news alone and many runs, and with whole
-# nodes, of which one that leads its region dies.
+# Tests the speed of gossip and of failure detection: first with many runs of the gossip module
+# alone, then with complete nodes in a network whose nexus is killed.
 set -u
-verdict() { # name, whether it is so
+verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
 
-"$builddir/tests/runtime/enr/sim/gossip" all >"$scratch/news" 2>&1
-verdict "news reaches everybody in time" $?
-grep '^[0-9]* nodes:' "$scratch/news" | sed 's/^/# /'
+"$builddir/tests/runtime/enr/sim/gossip" all >"$scratch/gossip" 2>&1
+verdict "gossip reaches all nodes in time" $?
+grep '^[0-9]* nodes:' "$scratch/gossip" | sed 's/^/# /'
 
-# Prints the greatest time in seconds that a report of enr sim names.
+# Prints the maximum time in seconds on the matching lines of `enr sim` reports.
 slowest() { # words before the time, file...
     words=$1
     shift
@@ -39,7 +39,7 @@ kill_nexus() { # nodes, second of the death, seeds, limit for suspicion in s
 kill_nexus 24 30 20 5
 kill_nexus 1000 10 2 8
 
-# Prints how often living nodes are suspected when frames are lost and nodes pause.
+# Prints how often live nodes are suspected when frames are lost and nodes pause.
 alarms() { # label, arguments of enr sim...
     label=$1
     shift

@@ -1,4 +1,5 @@
-/* Tests of a single node, without a simulator: each test gives it frames and entries by hand. */
+/* Tests of a single node without the simulator: each test passes it frames and log entries
+   directly. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -12,7 +13,7 @@
 
 /* ---- an entry of the log ---- */
 
-static size_t blocks = SIZE_MAX; /* how many more blocks of memory there are */
+static size_t blocks = SIZE_MAX; /* allocations left before one fails */
 
 static void *scarce(void *user, size_t size)
 {
@@ -32,7 +33,7 @@ static void ignore(void *user, dol_String to, dol_String frame)
     (void)user, (void)to, (void)frame;
 }
 
-/* Packs an entry with many orders, each of which the nexus has to answer. */
+/* Encodes an entry with many requests, each of which needs a reply from the nexus. */
 static dol_String entry_with_orders(core_Context *core, uint64_t index)
 {
     enum { ORDERS = 200 };
@@ -51,8 +52,8 @@ static dol_String entry_with_orders(core_Context *core, uint64_t index)
     return core_pack(core, &ledger_messages_Batch_type, &batch);
 }
 
-/* If a nexus fails while it answers, its books contain the entry all the same. So they agree with
-   those of the other voters. */
+/* If a nexus runs out of memory while it sends replies, its replica still contains the entry, and
+   so agrees with the other replicas. */
 static void test_failed_answers(void **state)
 {
     (void)state;
@@ -78,7 +79,7 @@ static void test_failed_answers(void **state)
         blocks = SIZE_MAX;
         applied += !good && core_state(node)->ledger.replica.value.applied == index;
     }
-    assert_in_range(applied, 1, tries - 2); /* sometimes there is too little memory for the books */
+    assert_in_range(applied, 1, tries - 2); /* some attempts fail before the entry is applied */
     core_node_free(node);
     core_context_free(core);
 }
@@ -89,8 +90,9 @@ static void count_frame(void *user, dol_String to, dol_String frame)
     ++*(unsigned *)user;
 }
 
-/* A nexus confirms a voucher only if its books have accepted it, because the other region then
-   forgets the credits. These books refuse more than that region can have. */
+/* A nexus acknowledges a transfer only if its ledger accepted it, because the source region then
+   discards the credits. Here the ledger refuses an amount larger than the source region can
+   have. */
 static void test_refused_transfer(void **state)
 {
     (void)state;
@@ -139,8 +141,8 @@ static bool is_letter(void *user, dol_String by, dol_String text,
     return proof[0] == (uint8_t)by.data[0];
 }
 
-/* A claim without the signature of its nexus is not examined. So nobody can accuse a nexus of what
-   it never said. */
+/* An aggregate without its nexus's signature is not audited, so a nexus cannot be framed with a
+   forged aggregate. */
 static void test_invented_claim(void **state)
 {
     (void)state;
@@ -173,13 +175,13 @@ static void test_invented_claim(void **state)
     core_context_free(core);
 }
 
-/* ---- probes, voters and orders ---- */
+/* ---- probes, voters and requests ---- */
 
-/* The first of two nodes, "bo" and "cy", and what it has done. */
+/* A node under test with the peers "bo" and "cy", and a record of its effects. */
 typedef struct Single {
     core_Context *core;
     core_Node *node;
-    char receiver; /* the first letter of the node to which it has sent its latest frame */
+    char receiver; /* first letter of the recipient of the latest frame */
     unsigned entries, orders;
 } Single;
 
@@ -238,7 +240,7 @@ static void tell_update(Single *bo, uint64_t now, const char *name,
                                      .as.Gossip = {{&update, 1, 0}}});
 }
 
-/* A probe is repeated for its own target, although the positions of the members have changed. */
+/* A probe is retried to its original target, even if the member indices have changed. */
 static void test_join_during_probe(void **state)
 {
     Single *bo = *state;
@@ -252,7 +254,7 @@ static void test_join_during_probe(void **state)
     assert_int_equal(bo->receiver, 'c');
 }
 
-/* After a long cut, the group may have elected a leader with voters that still seem lost. */
+/* After a long partition, the group may elect a leader with voters that are still marked dead. */
 static void test_lost_voter_is_probed(void **state)
 {
     Single *bo = *state;
@@ -264,7 +266,8 @@ static void test_lost_voter_is_probed(void **state)
     assert_int_equal(bo->receiver, 'c');
 }
 
-/* A voter does not wait until a regular probe finds out whether its nexus is behind a cut, too. */
+/* A voter probes its nexus immediately, instead of waiting for a scheduled probe to detect the
+   partition. */
 static void test_nexus_is_probed(void **state)
 {
     Single *bo = *state;
@@ -274,7 +277,7 @@ static void test_nexus_is_probed(void **state)
     assert_int_equal(bo->receiver, 'c');
 }
 
-/* A voter names its nexus to a node that asks who votes. */
+/* A voter includes its nexus in the reply to a query for the voters. */
 static void test_enquiry_is_answered(void **state)
 {
     Single *bo = *state;
@@ -296,7 +299,8 @@ static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
              .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
 }
 
-/* A voter that hears nothing from its group also asks a nexus that was elected without it. */
+/* A voter that is out of contact with its group also queries a nexus that was elected without
+   it. */
 static void test_new_nexus_is_asked(void **state)
 {
     Single *bo = *state;
@@ -313,7 +317,8 @@ static void test_no_leadership_by_hearsay(void **state)
     assert_false(core_state(bo->node)->mesh.leadership.nexus.some);
 }
 
-/* An order after a pause is written at once. Those that follow it closely share an entry. */
+/* A request after an idle period is proposed immediately. Requests that follow closely are batched
+   into one entry. */
 static void test_shared_entry(void **state)
 {
     Single *bo = *state;
@@ -368,8 +373,8 @@ static void read_entry(dol_Context *ctx, void *data)
     r->batch = core_entries_read(r->entries, ctx, r->bytes);
 }
 
-/* The cache gives each entry its own orders: when the caller uses its buffer again, after the cache
-   was emptied, and after an entry that was not valid. */
+/* The cache returns the correct requests for each entry: when the caller reuses its buffer, after
+   the cache was cleared, and after an invalid entry. */
 static void test_entry_cache(void **state)
 {
     Single *bo = *state;

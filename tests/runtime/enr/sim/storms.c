@@ -1,6 +1,6 @@
-/* Random networks under heavy load and random faults that overlap. No credit may be made or lost at
-   any time, and when the faults are over, every region must work again. SEEDS=1000 runs more
-   networks, and FIRST=1001 others. */
+/* Tests random networks under heavy load and overlapping random faults. No credit may ever be
+   created or lost, and every region must recover after the faults end. SEEDS=1000 runs more seeds,
+   and FIRST=1001 sets the first seed. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,15 +18,15 @@ enum { SEEDS = 3, NODES = 60 };
    a minute after that. */
 enum { STORM = 60, LONGEST = 40, CALM = STORM + LONGEST + 30, OBJECTS = 60 };
 
-/* Each front brings one fault at a time. */
+/* Each `front` is an independent source of faults, with one fault active at a time. */
 typedef struct Front {
     sim_FaultKind kinds[2];
-    uint32_t one_in; /* of the nodes that it hits; of the nexuses it hits half */
+    uint32_t one_in; /* number of nodes affected; half as many for nexuses */
     uint32_t fault;  /* or 0 */
     uint64_t until;
 } Front;
 
-/* The first shape is a region that will be divided, and the last has regions with three voters. */
+/* The first topology has a region that will split, and the last has regions with three voters. */
 static sim_World *begin(uint64_t seed, sim_Random *random)
 {
     static const struct {
@@ -66,7 +66,7 @@ static void strike(sim_World *world, Front *front, uint64_t second, sim_Random *
         sim_inject_fault(world, kind, nodes, count, direction, 0, front->until * SIM_SECOND);
 }
 
-/* Returns what is wrong with the books, or NULL. */
+/* Returns a description of a ledger inconsistency, or NULL. */
 static const char *audit(sim_World *world)
 {
     if (sim_circulating(world) != sim_supply(world))
@@ -76,7 +76,7 @@ static const char *audit(sim_World *world)
     return sim_counts(world)->faults ? "a call of a node has failed" : NULL;
 }
 
-/* Returns what is wrong after the storm, or NULL. */
+/* Returns a description of a failure to recover from the faults, or NULL. */
 static const char *damage(sim_World *world)
 {
     for (uint32_t i = 0; i < sim_count(world); i++) {
@@ -92,7 +92,7 @@ static const char *damage(sim_World *world)
     return NULL;
 }
 
-/* Returns what has gone wrong in a run, or NULL. */
+/* Returns a description of the run's failure, or NULL if it passed. */
 static const char *link_stats(sim_World *world, sim_Random *random)
 {
     Front fronts[] = {{{KIND(PartitionNetwork), KIND(PartitionNetwork)}, 3, 0, 0},
