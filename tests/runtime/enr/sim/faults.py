@@ -9,6 +9,7 @@ Prints a line for each fault, and a summary. Exit status: 0 if at least 95 % wer
 """
 import argparse
 import concurrent.futures
+import glob
 import os
 import re
 import shutil
@@ -16,11 +17,11 @@ import subprocess
 import sys
 import time
 
-ROOTS = ["node", "picture", "audit", "scrutiny", "settings", "watch"]
-ROUTING = ["agent", "breaker", "choice", "estimate", "presence"]
-MESH = ["entries", "mesh", "voter"]
-SIM = ["audit", "events", "faults", "market", "network", "trade", "world", "writer", "group"]
-ENR = ["chaos", "criteria", "faults", "main", "page", "report", "route", "sim", "trial", "user"]
+# The sources of `enr` in a build without the daemon, relative to runtime/enr.
+ENR = ["cli/cmd_chaos", "cli/cmd_criteria", "cli/cmd_route", "cli/cmd_sim", "cli/faults",
+       "cli/json_writer", "cli/main", "cli/user_module", "chaos/report", "chaos/report_html",
+       "chaos/runner"]
+LIBRARIES = [".libs/libutil-core.a", ".libs/libdol.a", "runtime/enr/consensus/libconsensus.a"]
 TESTS = ["single", "network", "partition", "regions"]
 LIMIT = 300  # seconds for one judge
 # The tests have few seeds here, and the scenarios one.
@@ -57,6 +58,10 @@ def run(command, **options):
                           errors="replace", check=False, **options)
 
 
+def object_of(source):
+    return source.replace("/", "-")[:-2] + ".o"
+
+
 class Bench:
     """A copy of the sources, in which one fault at a time is planted."""
 
@@ -65,14 +70,26 @@ class Bench:
         self.work = os.path.join(os.path.abspath(arguments.work), f"bench{number}")
         shutil.rmtree(self.work, ignore_errors=True)
         os.makedirs(self.work)
-        for part in ["specs", "runtime/enr/core", "runtime/enr/sim", "runtime/enr", "runtime/enr/gateway",
-                     "runtime/enr/consensus", "runtime/dol", "tests/runtime/enr/sim", "stdlib"]:
-            shutil.copytree(os.path.join(arguments.source, part), os.path.join(self.work, part))
+        for part in ["specs", "runtime", "tests/runtime/enr/sim", "stdlib"]:
+            shutil.copytree(os.path.join(arguments.source, part), os.path.join(self.work, part),
+                            ignore=shutil.ignore_patterns("target"))
+        self.shared = self.find("runtime/enr/core/*.c") + self.find("runtime/enr/sim/*.c")
+        self.programs = {name: [f"tests/runtime/enr/sim/{name}.c"] for name in TESTS}
+        self.programs["enr"] = [f"runtime/enr/{name}.c" for name in ENR]
+        self.specs_are_faulty = False  # whether node.o contains a planted fault
         self.compile_specs()
-        self.compile_c([f"runtime/enr/core/{name}.c" for name in MESH] +
-                       [f"runtime/enr/sim/{name}.c" for name in SIM] +
-                       [f"runtime/enr/{name}.c" for name in ENR] +
-                       [f"tests/runtime/enr/sim/{name}.c" for name in TESTS])
+        self.compile_c(self.shared + [file for files in self.programs.values() for file in files])
+
+    def find(self, pattern):
+        paths = glob.glob(os.path.join(glob.escape(self.work), pattern))
+        return sorted(os.path.relpath(path, self.work) for path in paths)
+
+    def root_modules(self):
+        """Returns the DOL files that the makefile passes to dolc, in the same order."""
+        with open(os.path.join(self.work, "runtime/enr/local.mk"), encoding="utf-8") as file:
+            makefile = file.read().replace("\\\n", " ")
+        names = re.search(r"^enr_modules = (.*)", makefile, flags=re.M)[1].split()
+        return [f"specs/{name}.dol" for name in names] + self.find("specs/*/subsystem.dol")
 
     def must(self, command, **options):
         done = run(command, cwd=self.work, **options)
@@ -80,29 +97,24 @@ class Bench:
             raise RuntimeError(" ".join(command[:4]) + ": " + done.stdout[-2000:])
 
     def compile_specs(self):
-        files = [f"specs/mesh/{name}.dol" for name in ROOTS]
-        files += [f"specs/routing/{name}.dol" for name in ROUTING]
+        files = self.root_modules()
         self.must([os.path.join(self.build, "dolc"), "compile", *files, "-I", "specs", "--target",
                    "c", "--single-file", "-o", "gen"], env={**os.environ, "DOLC_STDLIB": "stdlib"})
         # A compiler that is quick matters more here than quick code.
         quick = shutil.which("tcc")
         self.must([*([quick] if quick else ["cc", "-O0"]), "-w", "-c", "-Iruntime", "-Igen",
-                   "gen/mesh/node.c", "-o", "node.o"])
+                   "gen/node/node.c", "-o", "node.o"])
 
     def compile_c(self, files):
         defines = ["-DSIM_CONSENSUS", "-D_GNU_SOURCE", '-DENR_VERSION="0"', '-DENR_DATADIR="."',
                    '-DENR_INCLUDEDIR="."']
         for file in files:
             self.must(["cc", "-O1", "-w", "-c", "-Iruntime", "-Igen", *defines, file, "-o",
-                       file.replace("/", "-")[:-2] + ".o"])
+                       object_of(file)])
 
     def link(self, program):
-        objects = ["node.o"] + [f"runtime-mesh-{name}.o" for name in MESH]
-        objects += [f"runtime-sim-{name}.o" for name in SIM]
-        objects += ([f"runtime-enr-{name}.o" for name in ENR] if program == "enr"
-                    else [f"tests-sim-{program}.o"])
-        libraries = [os.path.join(self.build, name)
-                     for name in [".libs/libdol.a", "runtime/enr/consensus/libconsensus.a"]]
+        objects = ["node.o"] + [object_of(file) for file in self.shared + self.programs[program]]
+        libraries = [os.path.join(self.build, name) for name in LIBRARIES]
         self.must(["cc", "-o", program, *objects, "-rdynamic", *libraries, "-lcmocka", "-lpthread",
                    "-ldl", "-lm"])
 
@@ -133,9 +145,11 @@ class Bench:
         with open(path, "w", encoding="utf-8") as file:
             file.write(good.replace(fault.old, fault.new))
         try:
-            if fault.file.endswith(".dol"):
+            in_specs = fault.file.endswith(".dol")
+            if in_specs or self.specs_are_faulty:
                 self.compile_specs()
-            else:
+            self.specs_are_faulty = in_specs
+            if not in_specs:
                 self.compile_c([fault.file])
             linked = set()
             for judge in [fault.judge] + [judge for judge in JUDGES if judge != fault.judge]:
