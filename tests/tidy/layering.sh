@@ -1,7 +1,8 @@
 # RUN
 # SOURCE-ONLY
-# Lower folders of compiler/ must not include files of higher ones. libdol's reader of times is the
-# compiler's as well.
+# NEEDS: python3
+# No directory may include or import a higher layer. The rules for compiler/ are below; layering.py
+# has those for runtime/ and specs/.
 set -u
 cd "$srcdir/compiler" || exit 2
 base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
@@ -27,3 +28,4 @@ for folder in solver source syntax sema hir fmt doc eval breaking prove testing 
         echo "ok layering of $folder"
     fi
 done
+python3 "$srcdir/tests/tidy/layering.py" "$srcdir"

@@ -62,7 +62,7 @@ static bool balance_at(const up_Process *node, const char *owner, uint64_t *cred
 {
     client_Response status = up_status(node);
     const JsonValue *section = client_member(status.json, "node");
-    const JsonValue *account = client_member(client_member(section, "owned"), owner);
+    const JsonValue *account = client_member(client_member(section, "balances"), owner);
     bool found = account != NULL;
     *credits = client_u64(account, "amount");
     *applied = client_u64(section, "applied");

@@ -422,7 +422,7 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
         if (!machine->alive || machine->paused || !real_enter(real, machine))
             continue;
         client_Response status = up_status(machine->node);
-        const JsonValue *balances = client_member(client_member(status.json, "node"), "owned");
+        const JsonValue *balances = client_member(client_member(status.json, "node"), "balances");
         const JsonValue *account = client_member(balances, owner->name);
         found = account && client_is_true(status.json, "is_leader");
         if (found)

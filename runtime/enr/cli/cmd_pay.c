@@ -156,7 +156,9 @@ static const char *drain_blocker(const JsonValue *status)
         return "is still the leader of its region";
     if (client_is_true(status, "is_voter"))
         return "is still a voter";
-    return strcmp(client_string(node_status, "busy"), "0") ? "still has pending requests" : NULL;
+    return strcmp(client_string(node_status, "pending_requests"), "0")
+               ? "still has pending requests"
+               : NULL;
 }
 
 static int wait_until_drained(enr_Request *request)
@@ -217,7 +219,7 @@ static const char rekey_usage[] =
    false if the node has no ledger replica and so does not know its balance. */
 static bool transferable_credits(const JsonValue *status, uint64_t *credits)
 {
-    const JsonValue *balances = client_member(client_member(status, "node"), "owned");
+    const JsonValue *balances = client_member(client_member(status, "node"), "balances");
     const JsonValue *account = client_member(balances, client_string(status, "name"));
     uint64_t balance = account ? client_u64(account, "amount") : 0;
     *credits = balance ? (balance - 1) / 51 * 50 + (balance - 1) % 51 * 50 / 51 : 0;

@@ -27,7 +27,7 @@ enum { REQUEST_TIMEOUT_S = 60 };
    node has no replica or no such account. */
 static const char *credits_of(const JsonValue *status, const char *name)
 {
-    const JsonValue *owned = client_member(client_member(status, "node"), "owned");
+    const JsonValue *owned = client_member(client_member(status, "node"), "balances");
     const JsonValue *credits = client_member(owned, name);
     return credits ? client_string(credits, "amount") : NULL;
 }
@@ -57,7 +57,7 @@ static int print_status(const JsonValue *status)
                     *events = client_array(status, "events");
     const char *name = client_string(status, "name"), *credits = credits_of(status, name);
     printf("%s\n", name);
-    if (client_is_true(node_status, "leaving"))
+    if (client_is_true(node_status, "draining"))
         puts("  It is draining ('enr drain').");
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
                          : client_is_true(status, "is_voter") ? "is a voter"
@@ -112,7 +112,7 @@ static int print_members(const JsonValue *status)
 
 static int print_balance(const JsonValue *status)
 {
-    const JsonValue *owned = client_member(client_member(status, "node"), "owned");
+    const JsonValue *owned = client_member(client_member(status, "node"), "balances");
     if (!owned || !owned->len)
         return enr_error(
             "this node has no ledger replica; run the command on a voter (see 'enr status')");
@@ -125,7 +125,7 @@ static int print_balance(const JsonValue *status)
 static int print_gates(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "node");
-    const JsonValue *closed = client_array(node_status, "shut"),
+    const JsonValue *closed = client_array(node_status, "closed_gates"),
                     *isolated = client_array(node_status, "isolated");
     for (uint32_t i = 0; i < closed->len; i++)
         printf("%-34sgate closed: this node does not trade with it\n", closed->items[i].text);

@@ -65,7 +65,7 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         node_ReportedState *reported = &node->reported[i];
-        if (update_listed(&reported->shut, &node_status->shut, peer))
+        if (update_listed(&reported->shut, &node_status->closed_gates, peer))
             log_gate(node, peer->name, reported->shut);
         if (node_status->holdings.some &&
             update_listed(&reported->isolated, &node_status->isolated, peer))

@@ -131,8 +131,8 @@ static bool may_have_credits(const node_Node *node, const char *name)
     node_status_NodeStatus node_status;
     if (!core_status(node->mesh, &node_status))
         return false;
-    const dol_List owned = {node_status.owned.entries, node_status.owned.len,
-                            node_status.owned.cap};
+    const dol_List owned = {node_status.balances.entries, node_status.balances.len,
+                            node_status.balances.cap};
     for (uint32_t i = 0; i < owned.len; i++) {
         const dol_Map_enr_types_NodeId_enr_core_Credits_entry *entry =
             dol_get(owned, i, sizeof *entry);

@@ -220,8 +220,8 @@ void node_sql_export_entry(node_SqlExport *sql, uint64_t index, dol_String entry
 
 bool node_sql_export_update(node_SqlExport *sql, const node_status_NodeStatus *node_status)
 {
-    const dol_List owned = {node_status->owned.entries, node_status->owned.len,
-                            node_status->owned.cap};
+    const dol_List owned = {node_status->balances.entries, node_status->balances.len,
+                            node_status->balances.cap};
     if (sql->busy)
         return false;
     for (uint32_t i = 0; i < owned.len; i++) {

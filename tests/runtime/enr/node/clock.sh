@@ -44,13 +44,13 @@ for i in 1 2 3; do until_says $i '"nexus":"'; done
 LD_PRELOAD=$library FAKETIME=+365d FAKETIME_DONT_FAKE_MONOTONIC=1 \
     enr node --config "$root_dir/node4/enr.toml" 2>>"$root_dir/node4/journal" &
 pids="$pids $!"
-until_says 4 '"leaving":true'
+until_says 4 '"draining":true'
 verdict "a node with a wrong clock drains itself" $?
 grep -q ' clock.skewed: ' "$root_dir/node4/journal"
 verdict "it logs the reason" $?
 enr drain off --config "$root_dir/node4/enr.toml"
 sleep 1
-until_says 4 '"leaving":true'
+until_says 4 '"draining":true'
 verdict "'enr drain off' has no effect while the clock is wrong" $?
 pays 1 2 && pays 4 1
 verdict "payments go on" $?

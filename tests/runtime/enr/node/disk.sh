@@ -47,7 +47,7 @@ def expect(name, good):
 
 names = []
 while len(names) < 2:
-    names = list(ask("GET", "/v1/status")["node"]["owned"])
+    names = list(ask("GET", "/v1/status")["node"]["balances"])
     time.sleep(0.2)
 payee = next(name for name in names if name != ask("GET", "/v1/status")["name"])
 body = f"{payee} 1\n" * PAYMENTS

@@ -49,7 +49,7 @@ def credits_of(i):
     copies = [ledger(NORTH), ledger(SOUTH)]
     if not all(copies) or any(copy["in_flight"] for copy in copies):
         return None
-    return sum(copy["owned"].get(names[i], {}).get("amount", 0) for copy in copies)
+    return sum(copy["balances"].get(names[i], {}).get("amount", 0) for copy in copies)
 
 
 def pay(payer, payee):
@@ -111,7 +111,7 @@ try:
     expect("it begins without credits", lambda: ledger(EAST)["credits"]["amount"] == 0)
     names.append(ask(6, "GET", "/v1/status")["name"])
     expect("its node can be paid by others", lambda: pay(0, 6) == "paid")
-    expect("it has the credits", lambda: ledger(EAST)["owned"].get(names[6], {}).get("amount", 0) >= PRICE)
+    expect("it has the credits", lambda: ledger(EAST)["balances"].get(names[6], {}).get("amount", 0) >= PRICE)
     expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("status") == "paid")
     expect("nobody there can send more than has come", lambda: ask(
         6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("status") == "refused")

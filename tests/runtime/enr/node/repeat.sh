@@ -50,7 +50,7 @@ def leader():
 
 
 def balances(i):
-    owned = ask(i, "GET", "/v1/status").get("node", {}).get("owned", {})
+    owned = ask(i, "GET", "/v1/status").get("node", {}).get("balances", {})
     return [owned.get(name, {}).get("amount") for name in names]
 
 

@@ -249,7 +249,7 @@ static void test_pause(void **state)
         node_status_NodeStatus node_status;
         assert_true(core_status(sim_node(world, i)->mesh, &node_status));
         assert_int_equal(node_status.isolated.len, 0); /* its credits were never frozen */
-        assert_int_equal(node_status.shut.len, 0);
+        assert_int_equal(node_status.closed_gates.len, 0);
     }
     sim_free(world);
 }
@@ -567,7 +567,7 @@ static void test_return(void **state)
     for (uint32_t i = 0; i < sim_count(world); i++) {
         assert_true(core_status(sim_node(world, i)->mesh, &node_status));
         assert_int_equal(node_status.isolated.len, 0);
-        assert_int_equal(node_status.shut.len, 0);
+        assert_int_equal(node_status.closed_gates.len, 0);
     }
     sim_circulating(world);
     assert_true(sim_owned(world, node, &after));

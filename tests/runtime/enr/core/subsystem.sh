@@ -1,0 +1,45 @@
+# RUN
+# LONG
+# Follows "a subsystem of enr" in CONTRIBUTING.md on a copy of the sources: adds the example's files
+# and one row to each table, and runs the result in the simulator.
+set -u
+[ -f "$builddir/tests/runtime/enr/node/format" ] || { echo "enr node is not in this build"; exit 77; }
+verdict() { # name, exit code
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; exit 1; fi
+}
+cd "$scratch" || exit 2
+mkdir enr && cp -R "$srcdir/specs" specs || exit 2
+for directory in core sim; do cp -R "$srcdir/runtime/enr/$directory" enr/; done
+chmod -R u+w .
+
+mkdir specs/greeter && cp "$srcdir/docs/examples/greeter/subsystem.dol" specs/greeter/
+line() { grep -F "$1" "$srcdir/CONTRIBUTING.md" | sed 's/^ *//'; }
+sed -i -e "/^use scheduler/i $(line 'use greeter.subsystem')" -e "\$i $(line 'has greeter:')" \
+    specs/node/subsystems.dol
+line 'SUBSYSTEM(greeter' >>enr/core/subsystems.def
+
+modules=$(printf 'print:\n\t@echo $(enr_modules)\n' | make -s -C "$builddir" -f Makefile -f - \
+    --no-print-directory print | tail -n 1)
+# shellcheck disable=SC2046,SC2086
+dolc compile $(printf 'specs/%s.dol ' $modules) specs/*/subsystem.dol -I specs --target c \
+    --single-file -o gen
+verdict "the specifications compile" $?
+
+cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
+rm enr/core/voter.c enr/sim/group.c # the single-writer mode needs no consensus engine
+$cc -w -c gen/node/node.c enr/core/*.c &&
+    $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o \
+        "$builddir/.libs/libdol.a" -lm &&
+    [ "$(./greeter)" = "4 3" ]
+verdict "a node is greeted by its four peers, and forgets the peer that dies" $?
+
+$cc -Wall -Werror -fsyntax-only "$srcdir/docs/examples/greeter/driver.c" \
+    "$srcdir/runtime/enr/node/subsystem.c"
+verdict "the driver compiles" $?
+
+known=$srcdir/tests/runtime/enr/node/format.txt
+$cc -w -o format "$srcdir/tests/runtime/enr/node/format.c" "$srcdir/runtime/enr/common/bytes.c" \
+    ./*.o "$builddir/.libs/libdol.a" -lcmocka -lm && ./format print >format.txt &&
+    head -n "$(wc -l <"$known")" format.txt | cmp - "$known" &&
+    grep -q '^== channel 4: greeter' format.txt
+verdict "the formats of all other channels are unchanged" $?

@@ -1,0 +1,44 @@
+# RUN
+# WAITS
+# NEEDS: python3
+# A node stops even if a service ignores SIGTERM, and its recording replays with the scheduler.
+set -u
+enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
+verdict() { # name, exit code
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
+}
+eventually() { # command...: retries for up to a minute
+    for _ in $(seq 600); do
+        "$@" && return 0
+        sleep 0.1
+    done
+    return 1
+}
+export HOME="$scratch"
+enr init >/dev/null || exit 1
+config=$HOME/.enr/enr.toml
+sed -i "s/:7946/:$DOLC_TEST_PORT/; s/:7947/:$((DOLC_TEST_PORT + 1))/" "$config"
+cat >>"$config" <<END
+
+[[services]]
+name = "stubborn"
+command = ["sh", "-c", "trap '' TERM; echo \$\$ >$scratch/pid; exec sleep 600"]
+port = 5353
+END
+enr node --record "$scratch/recording" 2>"$scratch/log" &
+node=$!
+trap 'kill -9 $node $(cat "$scratch/pid" 2>/dev/null) 2>/dev/null' EXIT
+eventually test -s "$scratch/pid"
+verdict "the service starts" $?
+python3 - "$((DOLC_TEST_PORT + 1))" <<'END'
+import json, sys, urllib.request
+opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+[service] = json.load(opener.open(f"http://127.0.0.1:{sys.argv[1]}/v1/services"))["services"]
+assert service["name"] == "stubborn" and service["runs_here"] and len(service["addresses"]) == 1
+END
+verdict "the API lists the replica" $?
+kill $node
+eventually grep -q service.killed "$scratch/log" && wait $node && ! kill -0 "$(cat "$scratch/pid")" 2>/dev/null
+verdict "the node kills the service and exits" $?
+enr replay "$scratch/recording" >"$scratch/replay"
+verdict "the recording replays to the same state" $?

@@ -1,0 +1,105 @@
+"""Checks the dependencies between the directories of runtime/ and between the modules of specs/.
+
+usage: layering.py SRCDIR
+"""
+import graphlib
+import pathlib
+import re
+import sys
+
+# Each directory of runtime/, and the directories that it may include besides itself.
+DAEMON = "util dol common consensus core config identity http net storage"
+C_LAYERS = {
+    "util": "",
+    "dol": "",
+    "wasm": "dol",
+    "common": "util dol",
+    "consensus": "",
+    "client": "util",
+    "core": "dol consensus",
+    "sim": "dol consensus core",
+    "http": "util dol common",
+    "config": "util dol common core identity",
+    "identity": "util dol common core config",
+    "net": "util dol common core config identity",
+    "storage": "util dol common core",
+    "gateway": "util dol common core config identity http",
+    "node": DAEMON,
+    "payments": DAEMON + " node",
+    "scheduler": DAEMON + " node",
+    "api": DAEMON + " node payments",
+    # The chaos runner starts its clusters and reports errors through the command line's helpers.
+    "chaos": DAEMON + " node sim client cli",
+    "cli": DAEMON + " node sim client gateway chaos",
+}
+
+# Each directory of specs/, and the directories that it may import besides itself. A directory that
+# is not listed is a subsystem, which may import what the scheduler may.
+DOL_LAYERS = {
+    "enr": "",
+    "mesh": "enr",
+    "ledger": "enr mesh",
+    "economy": "enr mesh ledger",
+    "scheduler": "enr mesh",
+    "gateway": "enr mesh scheduler",
+}
+DOL_ON_TOP = {"node", "chaos", "demo"}
+# The other modules of specs/enr/ are about credits and prices.
+MESH_MAY_IMPORT = {"enr.types", "enr.nexus"}
+
+
+def c_violations(root):
+    compiler = {path.name for path in (root / "compiler").iterdir() if path.is_dir()}
+    for path in sorted((root / "runtime").rglob("*.[ch]")):
+        parts = path.relative_to(root / "runtime").parts
+        layer = parts[1] if parts[0] == "enr" else parts[0]
+        allowed = C_LAYERS.get(layer, C_LAYERS["scheduler"]).split() + [layer]
+        for first, second in re.findall(r'^#include "(\w+)/(\w+)', path.read_text(), re.M):
+            if first in compiler or (second if first == "enr" else first) not in allowed:
+                yield f"{path.relative_to(root)} includes {first}/{second}"
+
+
+def dol_imports(root):
+    files = {".".join(path.relative_to(root / "specs").with_suffix("").parts): path
+             for path in (root / "specs").rglob("*.dol")}
+    return {module: set(re.findall(r"^(?:pub )?use (\w+\.\w+)", path.read_text(), re.M)) & set(files)
+            for module, path in files.items()}
+
+
+def dol_violations(imports):
+    for module, used in sorted(imports.items()):
+        layer = module.split(".")[0]
+        allowed = DOL_LAYERS.get(layer, DOL_LAYERS["scheduler"]).split() + [layer]
+        for other in sorted(used):
+            if layer == "mesh" and other.startswith("enr."):
+                ok = other in MESH_MAY_IMPORT
+            elif layer in DOL_ON_TOP:
+                ok = layer == "chaos" or not other.startswith("chaos.")
+            else:
+                ok = other.split(".")[0] in allowed
+            if not ok:
+                yield f"{module} imports {other}"
+
+
+def cycles(imports):
+    try:
+        graphlib.TopologicalSorter(imports).prepare()
+    except graphlib.CycleError as error:
+        yield " <- ".join(error.args[1])
+
+
+def report(name, findings):
+    findings = list(findings)
+    print("not ok" if findings else "ok", name)
+    for finding in findings:
+        print("  " + finding)
+
+
+root = pathlib.Path(sys.argv[1])
+imports = dol_imports(root)
+report("layering of runtime/", c_violations(root))
+report("layering of specs/", dol_violations(imports) if len(imports) > 50 else ["modules are missing"])
+report("specs/ has no import cycles", cycles(imports))
+planted = {"mesh.a": {"economy.b", "enr.core"}, "economy.b": {"mesh.a"}}
+found = len(list(dol_violations(planted))), len(list(cycles(planted)))
+report("planted violations are found", [] if found == (2, 1) else [str(found)])
