@@ -47,7 +47,7 @@ TERMS = {
 
 # CSS properties, and old public names, which appear in the errors that name their replacements.
 ALLOWED = re.compile(r"""border(-\w+)*\s*[:=]|border-box|books\.(log|mark|sqlite|\*|\$|\{)
-                         |["'`]stand_in["'`]|["'`]pillar["'`]""", re.X)
+                         |["'`.]stand_in["'`]|["'`]pillar["'`]""", re.X)
 
 
 def findings(text):

@@ -5,7 +5,7 @@ import OpenAI from "openai";
 const client = new OpenAI({baseURL: process.argv[2], apiKey: "x", maxRetries: 0, timeout: 20000});
 const ask = {model: "m", messages: [{role: "user", content: "Is it broken?"}]};
 const text = "It is not broken.";
-const tools = [{type: "function", function: {name: "weather", parameters: {type: "object"}}}];
+const tools = [{type: "function", function: {name: "forecast", parameters: {type: "object"}}}];
 
 const tests = {
     async chat() {
@@ -20,7 +20,7 @@ const tests = {
     },
     async tools() {
         const answer = await client.chat.completions.create({...ask, tools});
-        assert.equal(answer.choices[0].message.tool_calls[0].function.name, "weather");
+        assert.equal(answer.choices[0].message.tool_calls[0].function.name, "forecast");
     },
     async embeddings() {
         const answer = await client.embeddings.create(

@@ -61,9 +61,9 @@ def streaming_in_pieces(client, _):
 
 @against(stub.fine)
 def tools(client, _):
-    tool = {"type": "function", "function": {"name": "weather", "parameters": {"type": "object"}}}
+    tool = {"type": "function", "function": {"name": "forecast", "parameters": {"type": "object"}}}
     call = client.chat.completions.create(**ASK, tools=[tool]).choices[0].message.tool_calls[0]
-    assert (call.function.name, call.function.arguments) == ("weather", '{"city": "Bern"}')
+    assert (call.function.name, call.function.arguments) == ("forecast", '{"city": "Bern"}')
 
 
 @against(stub.fine)

@@ -59,7 +59,7 @@ class Handler(BaseHTTPRequestHandler):
             with stub.lock:
                 stub.running -= 1
 
-    def hang_up(self):
+    def disconnect(self):
         self.close_connection = True
         self.connection.shutdown(socket.SHUT_RDWR)
 
@@ -115,7 +115,7 @@ def fine(handler, request):
 def slow(seconds):
     def answer(handler, request):
         if handler.server.stub.ending.wait(seconds):
-            handler.hang_up()
+            handler.disconnect()
         else:
             fine(handler, request)
     return answer
@@ -140,7 +140,7 @@ def silent(handler, _):
 
 
 def dies_at_once(handler, _):
-    handler.hang_up()
+    handler.disconnect()
 
 
 def dies_in_the_middle(handler, request):
@@ -156,13 +156,13 @@ def dies_in_the_middle(handler, request):
         handler.end_headers()
         handler.wfile.write(data[:40])
         handler.wfile.flush()
-    handler.hang_up()
+    handler.disconnect()
 
 
 def dies_before_a_word(handler, _):
     handler.begin_stream()
     handler.chunk(event("") + event("It")[:40])
-    handler.hang_up()
+    handler.disconnect()
 
 
 def goes_on(handler, request):
