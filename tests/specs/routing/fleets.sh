@@ -22,7 +22,7 @@ compute "completion($runs, 0.5, $seed)" "completion($runs, 0.7, $seed)" "complet
     "worst_share(RoundRobin, $runs, $seed)" "worst_share(LeastLoaded, $runs, $seed)" \
     "worst_share(LatencyAware, $runs, $seed)" "calls($runs, 1, 0.3, $seed)" "calls($runs, 50, 0.3, $seed)" \
     "repeated($runs, $seed)" "races($races, $seed)" \
-    "kept($runs, 0.1, $seed)" "affinity(ModelAffinity, $runs, $seed)" "affinity(RoundRobin, $runs, $seed)" \
+    "affinity(ModelAffinity, $runs, $seed)" "affinity(RoundRobin, $runs, $seed)" \
     "estimate_error(1000, $seed)" "jobs($runs, 0.3, $seed)" "writes($runs, $seed)" \
     "inference($runs, 1.0, $seed)" "served($runs, $seed)" "fanned($runs, $seed)"
 
@@ -46,15 +46,14 @@ holds "with 30 % loss a machine is found within 250 ms" 7 '$1 == 0 && $2 >= 0.95
 holds "50 callers at once fill the machines" 8 '$1 == 0 && $2 > 20 * runs && $2 <= 28 * runs'
 holds "a recurring failure affects fewer jobs" 9 '$1 > 0 && $3 < $1 && $2 <= $1'
 holds "the work of a singleton never counts twice" 10 '$1 > 0 && $2 == 0 && $3 > 0 && $4 == 0'
-holds "a service survives the failure of four of five machines" 11 '$1 == 0 && $2 <= runs / 10'
-holds "model affinity finds the model in memory, and keeps the balance" 12 '$1 >= 0.375 * $2 && $3 <= 1.25'
-holds "round robin finds the model loaded in one of eight cases" 13 '$1 >= 0.1 * $2 && $1 <= 0.15 * $2'
-holds "the expected time is right within 20 %" 14 '$1 <= 0.2'
-holds "a job runs on one machine at a time, and its result counts once" 15 \
+holds "model affinity finds the model in memory, and keeps the balance" 11 '$1 >= 0.375 * $2 && $3 <= 1.25'
+holds "round robin finds the model loaded in one of eight cases" 12 '$1 >= 0.1 * $2 && $1 <= 0.15 * $2'
+holds "the expected time is right within 20 %" 13 '$1 <= 0.2'
+holds "a job runs on one machine at a time, and its result counts once" 14 \
     '$1 == 5 * runs && $2 == 0 && $3 == 0 && $4 + $5 == $1 && $6 == 0'
-holds "no replica writes after a newer primary has written" 16 '$1 > 0 && $2 > 0 && $3 == 0'
-holds "models find nearly as much memory as in one big machine" 17 '$2 >= 0.95 * $3 && $2 < $1'
-holds "no request fails later than 5 s after a crash, and a new machine gets work" 18 '$1 > 0 && $3 == 0 && $4 > 0'
-holds "excess jobs are forwarded between neighbors" 19 \
+holds "no replica writes after a newer primary has written" 15 '$1 > 0 && $2 > 0 && $3 == 0'
+holds "models find nearly as much memory as in one big machine" 16 '$2 >= 0.95 * $3 && $2 < $1'
+holds "no request fails later than 5 s after a crash, and a new machine gets work" 17 '$1 > 0 && $3 == 0 && $4 > 0'
+holds "excess jobs are forwarded between neighbors" 18 \
     '$1 == 20 * runs && $2 == 0 && $3 >= 5 * runs'
 cat "$scratch/compiled"

@@ -20,7 +20,7 @@ on() { # machine, shell command
     HOME=$scratch/home$1 ip netns exec "$id-$1" sh -c "$2"
 }
 run() { # machine, command of the document
-    grep -qxF -- "$2" "$scratch/commands" || echo "not ok '$2' stands in the document"
+    grep -qxF -- "$2" "$scratch/commands" || echo "not ok '$2' is the document"
     printf '%s\n' "$2" >>"$scratch/done"
     command=$(printf '%s\n' "$2" | sed "s/\bNODE\b/$NODE/; s/\bBUYER\b/$BUYER/; s/\bSELLER\b/$SELLER/
         s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bDIR\b|$DIR|; s|\bFILE\b|$FILE|")

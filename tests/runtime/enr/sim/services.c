@@ -39,7 +39,7 @@ static void assert_settled(sim_World *world, uint32_t replicas)
 
 static sim_Node *first_replica(sim_World *world)
 {
-    for (uint32_t i = 0; i < NODES; i++)
+    for (uint32_t i = 0; i < sim_count(world); i++)
         if (sim_is_alive(sim_node(world, i)) && sim_node(world, i)->runs_service)
             return sim_node(world, i);
     fail_msg("%s", "no replica runs");
@@ -81,9 +81,65 @@ static void test_instant_restart(void **state)
     }
 }
 
+/* Five nodes keep two replicas while 10 % of all frames are lost. A replica's host dies every 20
+   seconds, until one node is left. */
+static void test_repeated_deaths_under_loss(void **state)
+{
+    enum { RUNS = 20 };
+    uint32_t surplus = 0;
+    (void)state;
+    for (uint64_t seed = 1; seed <= RUNS; seed++) {
+        char *why;
+        sim_Config config = sim_default_config(5, 1);
+        config.seed = seed;
+        config.service_replicas = 2;
+        config.link.loss = 100000;
+        config.pay_every = 0;
+        sim_World *world = sim_new(&config, NULL, &why);
+        assert_non_null(world);
+        for (uint32_t alive = 5; alive > 0; alive--) {
+            uint32_t wanted = alive < 2 ? alive : 2;
+            run_for(world, 20);
+            assert_true(sim_service_replicas(world) >= wanted);
+            surplus += sim_service_replicas(world) - wanted;
+            sim_kill(world, first_replica(world));
+        }
+        sim_free(world);
+    }
+    assert_in_range(surplus, 0, RUNS / 10);
+}
+
+static const scheduler_failure_history_FailureHistory *history_of(const sim_Node *node)
+{
+    return &core_state(node->mesh)->subsystems.scheduler.failures;
+}
+
+static void test_failure_history_survives_a_restart(void **state)
+{
+    const dol_Type *type = &scheduler_failure_history_FailureHistory_type;
+    const scheduler_subsystem_Call exited = {.tag = scheduler_subsystem_Call_Exited,
+                                             .as.Exited = {dol_str("dns")}};
+    sim_World *world = start_network(1);
+    sim_Node *node = first_replica(world);
+    (void)state;
+    node->runs_service = false;
+    sim_call(world, node, CORE_CHANNEL_scheduler, &exited);
+    assert_int_equal(history_of(node)->counts.len, 1);
+    uint64_t before = dol_hash(type, history_of(node));
+    run_for(world, 5);
+    sim_kill(world, node);
+    sim_start(world, node);
+    assert_int_equal(history_of(node)->counts.len, 0);
+    run_for(world, 5);
+    assert_int_equal(dol_hash(type, history_of(node)), before);
+    sim_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_dead_replica_is_replaced),
-                                       cmocka_unit_test(test_instant_restart)};
+                                       cmocka_unit_test(test_instant_restart),
+                                       cmocka_unit_test(test_repeated_deaths_under_loss),
+                                       cmocka_unit_test(test_failure_history_survives_a_restart)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
