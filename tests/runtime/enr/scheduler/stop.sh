@@ -17,7 +17,7 @@ eventually() { # command...: retries for up to a minute
 export HOME="$scratch"
 enr init >/dev/null || exit 1
 config=$HOME/.enr/enr.toml
-sed -i "s/:7946/:$DOLC_TEST_PORT/; s/:7947/:$((DOLC_TEST_PORT + 1))/" "$config"
+sed -i "s/\"[^\"]*:7946/\"127.0.0.1:$DOLC_TEST_PORT/; s/:7947/:$((DOLC_TEST_PORT + 1))/" "$config"
 cat >>"$config" <<END
 
 [[services]]
@@ -25,7 +25,7 @@ name = "stubborn"
 command = ["sh", "-c", "trap '' TERM; echo \$\$ >$scratch/pid; exec sleep 600"]
 port = 5353
 END
-enr node --record "$scratch/recording" 2>"$scratch/log" &
+ENR_RECORD=$scratch/recording enr node 2>"$scratch/log" &
 node=$!
 trap 'kill -9 $node $(cat "$scratch/pid" 2>/dev/null) 2>/dev/null' EXIT
 eventually test -s "$scratch/pid"
