@@ -44,6 +44,9 @@ xargs grep -nE '[ '"$tab"']+$' <"$scratch/text" | verdict "no trailing blanks"
 xargs grep -nE '/(home|root|Users)/[a-z]|//[a-z]+:[0-9]+/' <"$scratch/text" |
     grep -v '^\./tests/tidy/tidy\.sh:' | verdict "no paths or hosts of one machine"
 
+grep -rnE --include='*.c' '\\"[a-z_]+\\": |strstr\(.*\\"(paid|refused)' runtime |
+    verdict "no JSON is written with printf or read with strstr"
+
 # Only the driver prints and ends the process.
 find compiler -name '*.[cy]' -o -name '*.re' | grep -vE '^compiler/(driver/|syntax/(lexer|parser)\.c)' |
     xargs grep -nwE '(printf|puts|putchar|perror|fprintf|fputs|exit|_exit)\(' |

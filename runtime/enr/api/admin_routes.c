@@ -9,7 +9,7 @@ static void post_drain(http_Request *request, void *user)
     const char *on = http_query(request, "on");
     if (on && strcmp(on, "true") != 0 && strcmp(on, "false") != 0) {
         http_fail(request, 400, "invalid_parameter",
-                  "parameter \"on\": expected true or false, got \"%s\"", on);
+                  "parameter \"on\" must be true or false, not \"%s\"", on);
         return;
     }
     api->node->drained = !on || !strcmp(on, "true");

@@ -28,7 +28,7 @@ static void post_verify(http_Request *request, void *user)
         return;
     if (!node_from_hex(hex, strlen(hex), signature, sizeof signature)) {
         http_fail(request, 400, "invalid_parameter",
-                  "parameter \"signature\": expected the %d hexadecimal digits that /v1/sign "
+                  "parameter \"signature\" must be the %d hexadecimal digits that /v1/sign "
                   "returns, got \"%s\"",
                   2 * NODE_SIGNATURE, hex);
         return;

@@ -119,7 +119,7 @@ static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)
         return;
     if (is_self(api, payee))
         http_fail(request, 400, "self_payment",
-                  "parameter \"to\": a node cannot pay itself; name another node");
+                  "parameter \"to\" names this node, which cannot pay itself; name another node");
     else
         node_pay(api->node, dol_str(payee->name), amount, reserve, api_defer(api, request));
 }
@@ -224,15 +224,16 @@ static void get_price(http_Request *request, void *user)
                           quote.value.tax.amount);
         else
             http_fail(request, 400, "invalid_parameter",
-                      "parameter \"amount\": the price of %" PRIu64
+                      "parameter \"amount\" is too large: the price of %" PRIu64
                       " credits overflows; use a smaller amount",
                       amount);
     } else if (buyer->stream) {
         node_quote(api->node, buyer, seller, amount, api_defer(api, request));
     } else {
-        http_fail(request, 503, "not_connected",
-                  "parameter \"from\": node %s is not connected; try again when it is running",
-                  buyer->name);
+        http_fail(
+            request, 503, "not_connected",
+            "parameter \"from\" names %s, which is not connected; try again when it is running",
+            buyer->name);
     }
 }
 
@@ -254,7 +255,7 @@ static bool read_resource(http_Request *request, enr_types_ResourceType *resourc
             return true;
         }
     http_fail(request, 400, "invalid_parameter",
-              "parameter \"resource\": expected cpu, memory, gpu, storage or bandwidth, got \"%s\"",
+              "parameter \"resource\" must be cpu, memory, gpu, storage or bandwidth, not \"%s\"",
               text);
     return false;
 }

@@ -25,6 +25,7 @@ static const char usage[] =
     "  -s, --seed N            random seed (default: 1)\n"
     "      --loss PERCENT      frame loss rate (default: 1)\n"
     "      --trade N           each node places a market order about every N seconds\n"
+    "      --service N         have the scheduler keep N replicas of a service running\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --cost              print the CPU time and memory used to standard error\n"
     "  -q, --quiet             print only the summary\n"
@@ -64,7 +65,7 @@ static const struct {
                                     "unable to send to the others"}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service;
     bool quiet, help, no_consensus, cost;
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
@@ -117,7 +118,8 @@ static int read_options(int argc, char **argv, Options *o)
         PARTITION_OUT,
         NO_CONSENSUS,
         COST,
-        TRADE
+        TRADE,
+        SERVICE
     };
     static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
                                           {"regions", required_argument, NULL, 'r'},
@@ -125,6 +127,7 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"seed", required_argument, NULL, 's'},
                                           {"loss", required_argument, NULL, LOSS},
                                           {"trade", required_argument, NULL, TRADE},
+                                          {"service", required_argument, NULL, SERVICE},
                                           {"kill", required_argument, NULL, KILL},
                                           {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
                                           {"partition-in", required_argument, NULL, PARTITION_IN},
@@ -146,6 +149,7 @@ static int read_options(int argc, char **argv, Options *o)
         case 's': code = read_integer("seed", UINT64_MAX, &o->seed); break;
         case LOSS: code = read_integer("loss", 100, &o->loss); break;
         case TRADE: code = read_integer("trade", 1000000, &o->trade); break;
+        case SERVICE: code = read_integer("service", 10000, &o->service); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
@@ -328,6 +332,10 @@ static bool report(Simulation *run)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",
                counts->offers, counts->fills, counts->traded, counts->fees);
+    if (sim_config(world)->service_replicas)
+        printf("service   %" PRIu32 " of %" PRIu32 " replicas running, %" PRIu64 " started\n",
+               sim_service_replicas(world), sim_config(world)->service_replicas,
+               counts->service_starts);
     printf("credits   %" PRIu64 " issued, %" PRIu64 " in the ledger%s\n", issued, found,
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
@@ -412,6 +420,7 @@ int cmd_sim(int argc, char **argv)
     sim_Config config = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
     config.seed = o->seed;
     config.trade_every = o->trade * SIM_SECOND;
+    config.service_replicas = (uint32_t)o->service;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.one_writer = o->no_consensus;
     sim_Listener listener = {&run, on_leader, on_fault};

@@ -12,9 +12,8 @@
 enum { NODE_PATH = 4096, NODE_FILE = 256, NODE_SEEDS = 16 };
 
 typedef struct node_Config {
-    char directory[NODE_PATH -
-                   /* The data directory, which is the directory that contains enr.toml. */
-                   NODE_FILE];
+    /* The data directory, which contains enr.toml and everything that the node stores. */
+    char directory[NODE_PATH - NODE_FILE];
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
     struct sockaddr_in6 gateway; /* all zeros if the node has no gateway */

@@ -18,6 +18,8 @@ grep -q 'follow' "$scratch/first"
 verdict "a nexus is replaced" $?
 run enr | cmp -s - "$scratch/first"
 verdict "a fresh process produces the same run" $?
+enr sim --nodes 4 --service 3 --seconds 30 --kill n00@10 | grep -q '^service   3 of 3 replicas running, 4 started$'
+verdict "the scheduler replaces the replica on a killed node" $?
 enr sim --seconds 20 --kill n03@0+4 --corrupt-log nexus@8+2 --partition-in n05@12+3 \
     >"$scratch/more" &&
     [ "$(grep -cE 'is killed|restarts|logs corrupted|n05 is unable to receive' \
