@@ -4,9 +4,10 @@
 
 #include <string.h>
 
-/* An inlined call, which is replaced by the callee's return value. */
+/* A call that is being expanded in the contract. ACSL cannot call C functions, so each call is
+   replaced by the expression that the callee returns. */
 typedef struct Inlined {
-    const HExpr *call; /* NULL for the function itself */
+    const HExpr *call; /* NULL for the outermost function, whose contract is being written */
     const struct Inlined *outer;
     uint32_t depth;
 } Inlined;
@@ -20,7 +21,8 @@ typedef struct Contract {
 
 enum { MAX_CALLS = 8 };
 
-/* Both functions return false if the expression cannot be expressed in ACSL. */
+/* `truth` writes `e` as an ACSL predicate, and `term` writes it as an ACSL term. Both return false
+   if ACSL cannot express `e`. */
 static bool truth(const Contract *c, const Inlined *in, const HExpr *e);
 static bool term(const Contract *c, const Inlined *in, const HExpr *e);
 
@@ -73,7 +75,8 @@ static bool pair(const Contract *c, const Inlined *in, const HExpr *e, const cha
     return good;
 }
 
-/* Float sums are rejected, because their rounding has no concise form in ACSL. */
+/* Writes integer arithmetic. Returns false for floats, whose rounding has no concise form in
+   ACSL. */
 static bool arithmetic(const Contract *c, const Inlined *in, const HExpr *e)
 {
     static const char *const signs[] = {

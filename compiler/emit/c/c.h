@@ -21,14 +21,17 @@
 typedef enum CMarkKind { C_OPEN, C_GROUP, C_CLOSE, C_BREAK, C_ASSIGN } CMarkKind;
 /* A position in the current line that is relevant to line breaking. */
 typedef struct CMark {
-    size_t at;      /* position in the line, after an opening bracket or before a closing one */
-    uint32_t other; /* C_GROUP: index of the mark at its end; C_OPEN: the bracket around it */
+    size_t at; /* byte offset in the line; a bracket's mark is on the inner side of the bracket */
+    /* For C_GROUP, the index of the matching C_CLOSE mark. For C_OPEN, the index of the enclosing
+       open bracket plus 1, or 0 if there is none. */
+    uint32_t other;
     CMarkKind kind; /* an opening bracket is C_OPEN until it is closed, then C_GROUP */
-    bool aligned;   /* the lines in the group begin below its first item */
+    bool aligned;   /* continuation lines are aligned with the group's first item */
     int level;      /* C_BREAK: 0 for a comma, otherwise the precedence of the operator */
 } CMark;
-/* C code under construction. Lines of more than 100 columns are broken when they end. There is one
-   blank line after a function, and there are never two blank lines. A zeroed CText is empty. */
+/* A buffer of generated C code. When a line is complete, it is wrapped if it exceeds 100 columns.
+   The buffer also inserts a blank line after each function and collapses consecutive blank lines. A
+   zeroed CText is empty. */
 typedef struct CText {
     Out out;
     size_t line;  /* where the current line begins */
@@ -36,7 +39,7 @@ typedef struct CText {
     CMark *marks; /* the marks in the current line */
     uint32_t nmarks, capacity;
     uint32_t open; /* index of the innermost open bracket, plus 1; 0 if there is none */
-    Out broken;    /* the lines into which the last long line was broken */
+    Out broken;    /* scratch buffer in which a long line is wrapped */
 } CText;
 /* Appends C code. A long line may later be broken at commas, inside brackets and after " = ". Use
    c_put or %s for names and strings, which are copied verbatim and never broken. */
@@ -54,39 +57,43 @@ static inline void c_blanks(CText *o, size_t n)
 {
     out_repeat(&o->out, ' ', n);
 }
-/* Writes an operator, before which a long line may be broken. `level` is its precedence, P_... */
+/* Writes a binary operator and allows a line break before it. `level` is the operator's precedence,
+   one of the P_* constants. */
 void c_infix(CText *o, const char *operator, int level);
-void c_align(CText *o); /* aligns the items in the bracket that was just opened */
-/* Adds code that was written separately: whole lines, or a part of one line. */
+/* Call this right after writing an opening bracket. If the bracketed items must be wrapped,
+   continuation lines are then aligned with the first item. */
+void c_align(CText *o);
+/* Appends the contents of `text`, which must be either complete lines or a fragment of one line. */
 void c_add(CText *o, const CText *text);
 void c_add_lines(CText *o, const char *lines); /* adds whole lines as they are */
-void c_cut(CText *o, size_t len);              /* removes the lines from position `len` on */
+void c_cut(CText *o, size_t len);              /* truncates to `len` bytes, which must end a line */
 void c_free(CText *o);
 /* Appends complete lines to a file, with at most one blank line between the existing content and
    the new lines. */
 void c_join(Out *file, const char *lines, size_t len);
 
 typedef struct CType {
-    const char *name;     /* its name in C */
-    const char *arg;      /* its name as a type argument in the name of an instance */
-    const char *desc;     /* the name of its descriptor */
-    uint32_t unit;        /* the unit that defines it; NO_UNIT for instances and runtime types */
-    uint32_t words;       /* number of scalars in it; large types are passed by pointer */
+    const char *name; /* its name in C */
+    const char *arg;  /* its spelling within the name of a generic instance: the X in dol_List_X */
+    const char *desc; /* the name of its dol_Type descriptor */
+    uint32_t unit;    /* the unit that defines it; NO_UNIT for instances and runtime types */
+    uint32_t words;   /* number of scalars in it; large types are passed by pointer */
     uint32_t size, align; /* in bytes, on targets with 8-byte pointers and uint64_t */
     bool builtin;         /* the runtime declares it */
     bool by_pointer;      /* parameters of this type are pointers */
     bool is_enum;         /* variant without payload: a C enum */
-    bool points;          /* holds a string, list, map, set or function */
+    bool points;          /* contains pointers: it is or has a string, list, map, set or function */
 } CType;
 
 typedef struct CFunc {
     const char *name;
     uint32_t unit;
-    bool is_private; /* static, written in every unit that uses it */
+    bool is_private; /* static; every unit that uses the function gets its own copy */
     bool recursive;  /* it can call itself, directly or not, so its depth is counted */
-    bool wrapped;    /* has an outer function for depth, rollback or laws */
-    bool untyped;    /* its parameter is a const void * (constraints) */
-    bool called;     /* untyped, and called before its definition */
+    bool wrapped; /* its body is called through a wrapper for recursion depth, rollback or laws */
+    bool untyped; /* takes its argument as a const void *, so that libdol can call it */
+    /* an untyped function that generated code calls directly, so it needs a prototype */
+    bool called;
 } CFunc;
 
 /* Operations that a unit needs on a type, each a static inline function. */
@@ -98,39 +105,44 @@ typedef enum COpKind {
 } COpKind;
 typedef struct COp {
     COpKind kind;
-    HType *type, *other; /* other: key type of SORT_KEYS; number type of CHK_*, option type */
+    /* `type` is the type that the operation is generated for. `other` is the type of the key list
+       for COP_LIST_SORT_KEYS, the operand type for COP_CHK_*, the Option result type for pop and
+       for map insert and remove, and otherwise NULL. */
+    HType *type, *other;
 } COp;
 
 typedef struct CUnit {
     uint32_t id;
-    HModule *module;   /* NULL: all modules in one */
-    const char *base;  /* path without suffix: "enr/core" */
-    const char *cname; /* "enr_core" */
-    const char *guard; /* "ENR_CORE" */
-    uint32_t group;    /* first unit of its include cycle, which defines the types */
-    bool grouped;      /* the group has more than one unit */
-    bool *in_header;   /* by type id: defined by the header (or its group's) */
-    bool *in_source;   /* by type id: instance that only the source needs */
-    bool *descriptor;  /* by type id: the source needs the descriptor of an instance */
-    bool *includes;    /* by unit: headers that the source needs */
+    HModule *module;   /* NULL if the unit contains the whole program */
+    const char *base;  /* path of its files without the extension, such as "enr/core" */
+    const char *cname; /* prefix of its C names, such as "enr_core" */
+    const char *guard; /* prefix of its include guards, such as "ENR_CORE" */
+    /* Units whose headers include each other form a group, which shares one header of types. This
+       is the id of the group's first unit, after which that header is named. */
+    uint32_t group;
+    bool grouped;     /* the group has more than one unit */
+    bool *in_header;  /* by type id: generic instances that the header must define */
+    bool *in_source;  /* by type id: generic instances that the source file uses */
+    bool *descriptor; /* by type id: the source needs the descriptor of an instance */
+    bool *includes;   /* by unit: headers that the source needs */
     bool *header_includes;
-    bool *private_;    /* by function id: static functions that the source holds */
+    bool *private_;    /* by function id: static functions that the source file defines */
     VEC(HFunc *) todo; /* functions to be written; writing one may add more */
     VEC(COp) ops;
-    VEC(HFunc *) closures; /* closures whose code object is needed */
+    VEC(HFunc *) closures; /* closures for which the unit must define a dol_Code */
     CText literals;        /* static arrays of constants */
     uint32_t next_literal;
 } CUnit;
 
-/* Reserved words that begin with the same letter. */
+/* The entries of the table `reserved` in names.c that begin with one particular letter. */
 typedef struct CWords {
     uint16_t first, end; /* the range of the words in the table */
-    uint32_t lengths;    /* a bit for each length */
+    uint32_t lengths;    /* bit n is set if one of the words has length n */
 } CWords;
 
 typedef struct CHost {
-    const char *name;   /* name of the C function that calls it */
-    const char *member; /* its member in the table that the host fills in */
+    const char *name;   /* name of the generated C function that forwards to the host */
+    const char *member; /* name of its function pointer in the table that the host fills in */
 } CHost;
 
 typedef struct Cg {
@@ -144,11 +156,11 @@ typedef struct Cg {
     CUnit *units;
     uint32_t nunits;
     uint32_t *unit_of_module; /* by position in hp->modules */
-    Map by_name;              /* reserved C names: interned name -> the declaration that has it */
-    Map in_the_way;           /* declared names that collide with a c_derived name */
+    Map by_name;              /* global C names in use: interned name -> its Claim (see names.c) */
+    Map in_the_way; /* generated names (see c_derived) that collide with a name in the program */
     bool some_in_the_way;
     Map words;            /* cached results of c_word, by the address of the name */
-    Map local_names;      /* cached results of c_variable */
+    Map local_names;      /* cached C names of local variables; see plain_name in locals.c */
     CWords reserved[128]; /* by first letter */
     uint64_t derived[128];
     bool failed;
@@ -172,20 +184,23 @@ const char *c_word(Cg *g, const char *name);
 /* The C name of a variable. Different variables get different names: `int` becomes int_, and
    therefore `int_` becomes int__. */
 const char *c_variable(Cg *g, const char *name);
-/* Whether `name` is the word, followed by any number of `_`. */
+/* Whether `name` is `word` followed by zero or more underscores. */
 bool c_stem_is(const char *name, const char *word);
 /* Reserves a global name. Reports an error if it is taken already. */
 void c_claim(Cg *g, const char *cname, const char *dol_name, Span at);
-/* Reserves the names of the members of one structure; `names` are their names in DOL. */
+/* Reports an error if two members of the struct `owner` would get the same C name. `names` are the
+   DOL names of the `n` members. */
 void c_claim_members(Cg *g, const char *owner, const char *const *names, uint32_t n, Span at);
 bool c_is_taken(const Cg *g, const char *cname);
 void c_name_all(Cg *g);
-/* The name of something that is generated for `base`, such as G_valid, G_type or M_module. If the
-   program itself declares that name, '_' is appended. The suffix must be in the table `derived`. */
+/* Returns "base_suffix", the name of a generated helper such as G_valid, G_type or M_module. If the
+   program itself declares that name, '_' is appended. `suffix` must be listed in the table
+   `derived` in names.c. */
 const char *c_derived(Cg *g, const char *base, const char *suffix);
-/* Tag constant of a case. */
+/* Returns the name of the C enum constant for case `index` of the enumeration `t`. */
 const char *c_case(Cg *g, const HType *t, uint32_t index);
-/* Member of the payload union; C spelling of a payload field. */
+/* Returns the C name of field `index` in the payload of a case: the field's own name, or _0, _1 …
+   if the payload is a tuple. */
 const char *c_payload_field(Cg *g, const HCase *c, uint32_t index);
 
 /* ---- layout.c ---- */
@@ -198,32 +213,37 @@ const char *c_type(Cg *g, CUnit *u, HType *t);
 const char *c_result_type(Cg *g, CUnit *u, HType *t); /* "void" for Void */
 const char *c_desc(Cg *g, CUnit *u, HType *t);        /* the descriptor of a type */
 const char *c_func(Cg *g, CUnit *u, HFunc *f);
-bool c_is_single(const HType *t); /* record of one field: compared by that field */
+/* Whether `t` is a record with exactly one field. Such records are compared by comparing that
+   field. */
+bool c_is_single(const HType *t);
 static inline CType *c_info(const Cg *g, const HType *t)
 {
     return &g->types[t->id];
 }
 
 /* ---- text.c ---- */
-const char *c_trap_name(HTrap kind); /* "OVERFLOW" */
+const char *c_trap_name(HTrap kind); /* returns the suffix of a DOL_TRAP_* name: "OVERFLOW" */
 void c_comment(CText *o, const char *doc, unsigned indent);
 void c_string(CText *o, const char *s, size_t n); /* a C string literal, quotes included */
-const char *c_place(Cg *g, Span at);              /* "core.dol:12:5" */
+/* Returns a source location as a C string literal, such as "core.dol:12:5", quotes included. */
+const char *c_place(Cg *g, Span at);
 
 /* ---- walk.c ---- */
 typedef struct CWalk {
     void *user;
-    void (*expr)(void *user, const HExpr *e); /* before its operands */
+    void (*expr)(void *user, const HExpr *e); /* called for each expression, before its operands */
     void (*stmt)(void *user, const HStmt *s); /* may be NULL */
 } CWalk;
 void c_walk_block(const CWalk *w, const HBlock *b);
 void c_walk_expr(const CWalk *w, const HExpr *e);
 
 /* ---- types.c ---- */
-void c_emit_type(Cg *g, CText *o, HType *t);    /* the definition, guarded when an instance */
-void c_emit_entry(Cg *g, CText *o, HType *map); /* the struct of key and value */
+/* Writes the C definition of a type. The definition of a generic instance gets an #ifndef guard. */
+void c_emit_type(Cg *g, CText *o, HType *t);
+void c_emit_entry(Cg *g, CText *o, HType *map); /* defines the struct of a map's key-value pairs */
 void c_emit_forward(Cg *g, CText *o, HType *t); /* typedef struct X X; */
-/* Writes the row of a member in a table of fields. `member` is its path in the struct `owner`. */
+/* Writes the dol_Field initialiser that describes the field `f`. `member` is the field's designator
+   in the C struct named `owner`, such as "as.Paid.amount". */
 void c_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f, const char *member);
 /* Writes a descriptor's name without the suffix `_type`, which the macros in dol.h append. */
 void c_stem(CText *o, const char *desc);
@@ -232,7 +252,7 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t);
 /* ---- func.c: one function ---- */
 typedef enum LoopKind {
     LOOP_PLAIN,      /* a C loop in which `break` and `continue` work */
-    LOOP_STEPS_LAST, /* a C loop whose last statement is the step, so `continue` would skip it */
+    LOOP_STEPS_LAST, /* a C loop whose body ends with an exit test, which `continue` would skip */
     LOOP_RUNS,       /* two nested C loops, so `break` would leave only the inner one */
     LOOP_BLOCK,      /* a labelled block, which is not a loop in C */
     LOOP_SWITCH      /* a C switch, which `break` would leave */
@@ -241,7 +261,7 @@ typedef struct Loop {
     struct Loop *outer;
     uint32_t label;
     LoopKind kind;
-    bool break_used, continue_used; /* a goto needs the label */
+    bool break_used, continue_used; /* a `goto` jumps to the loop's break_N or continue_N label */
     const HLocal *counter;          /* LOOP_RUNS: the variable that counts the items */
     HRuns runs;
 } Loop;
@@ -255,10 +275,10 @@ typedef struct Fn {
     unsigned indent;
     HExpr **alias_of; /* see hir_aliases */
     Loop *loops;
-    uint32_t line; /* latest #line */
+    uint32_t line; /* line number of the most recent #line directive */
 } Fn;
 enum { LOCAL_READ = 1, LOCAL_CHANGED = 2 };
-void c_declare_function(Cg *g, CUnit *u, CText *o, HFunc *f); /* writes a line, the prototype */
+void c_declare_function(Cg *g, CUnit *u, CText *o, HFunc *f); /* writes the function's prototype */
 void c_emit_function(Cg *g, CUnit *u, CText *o, HFunc *f);
 bool c_gives_by_pointer(const HFunc *f); /* the last parameter is a pointer to the result */
 void c_param_type(Cg *g, CUnit *u, CText *o, HType *t, bool is_ref);
@@ -267,18 +287,21 @@ void c_param_type(Cg *g, CUnit *u, CText *o, HType *t, bool is_ref);
 void c_study_locals(Fn *fn);
 
 /* ---- runs.c: loops over lists ---- */
-/* Fills in l->runs with the lists that the loop indexes with its counter and does not change.
-   Returns false if there are none. */
+/* A run is a stretch of list items that are contiguous in memory. Fills in l->runs with the lists
+   that the loop can traverse run by run: those that it indexes with its counter and does not
+   modify. Returns false if there are none. */
 bool c_find_runs(Fn *fn, HStmt *range, Loop *l);
 void c_declare_runs(Fn *fn, const Loop *l);
-/* Returns the C name of the pointer to the current item of a run. */
+/* Returns the name of the C pointer variable that points to the current item of the list
+   l->runs.data[run]. */
 const char *c_run_name(const Fn *fn, const Loop *l, uint32_t run);
 /* If an enclosing loop has a pointer to item `index` of `list`, returns its C name, else NULL. */
 const char *c_run_item(const Fn *fn, const HExpr *list, const HExpr *index);
 
 /* ---- stmt.c ---- */
 void c_block(Fn *fn, const HBlock *b);
-bool c_leaves(const HBlock *b); /* a C compiler can see that the end of the block is unreachable */
+/* Whether control never reaches the end of the block, in a way that a C compiler can also see. */
+bool c_leaves(const HBlock *b);
 
 /* ---- expr.c ---- */
 enum { /* C precedence, low to high */
@@ -295,16 +318,23 @@ enum { /* C precedence, low to high */
        P_POST
 };
 void c_expr(Fn *fn, const HExpr *e, int level);
-void c_init(Fn *fn, const HExpr *e);                    /* as initialiser: braces without a type */
-void c_object(Fn *fn, const HExpr *place, bool change); /* an lvalue */
-void c_member(Fn *fn, const HExpr *place, bool change); /* the same, followed by '.' or '->' */
-void c_pointer(Fn *fn, const HExpr *e);                 /* const T *, to a place or a fresh value */
-void c_place_pointer(Fn *fn, const HExpr *place);       /* T *, for changes */
+/* Writes `e` as an initialiser: like c_expr, but a compound value is a brace list without a
+   cast. */
+void c_init(Fn *fn, const HExpr *e);
+/* Writes `place` as an lvalue. `change` must be true if the generated code modifies it. */
+void c_object(Fn *fn, const HExpr *place, bool change);
+void c_member(Fn *fn, const HExpr *place, bool change); /* like c_object, then writes '.' or '->' */
+/* Writes a `const T *` that points to the value of `e`, using a compound literal if `e` is no
+   lvalue. */
+void c_pointer(Fn *fn, const HExpr *e);
+/* Writes a `T *` through which the generated code may modify `place`. */
+void c_place_pointer(Fn *fn, const HExpr *place);
 void c_const_value(Cg *g, CText *o, const HType *t, uint64_t bits, int level);
 
 /* ---- prim.c ---- */
 void c_prim(Fn *fn, const HExpr *e, int level);
-const char *c_num(const HType *t); /* "u64", "f32": suffix of runtime functions */
+/* Returns the suffix of libdol's functions for a numeric type, such as "u64" or "f32". */
+const char *c_num(const HType *t);
 
 /* ---- ops.c ---- */
 /* Returns the name of the function for an operation, and records that the unit needs it. */
@@ -314,17 +344,20 @@ void c_emit_op(Cg *g, CUnit *u, CText *o, const COp *op);
 /* ---- parts.c ---- */
 /* Whether a type is a record, or an enumeration with payloads. Both are structs in C. */
 bool c_has_parts(const Cg *g, const HType *t);
-/* The member of an enumeration that holds a field of a case: "value", "as.Paid.amount". */
+/* Returns the C member designator of payload field `index` in case `case_` of the enumeration `t`,
+   such as "value" or "as.Paid.amount". */
 const char *c_payload(Cg *g, const HType *t, uint32_t case_, uint32_t index);
-/* Records that the unit needs COP_COPY or COP_EQUAL for the parts of such a type. */
+/* Records that the unit needs the operation `kind` (COP_COPY or COP_EQUAL) for the types of the
+   fields and payloads of `t`. */
 void c_need_parts(Cg *g, CUnit *u, COpKind kind, const HType *t);
 /* These write the bodies of the functions that copy *value, compare *a with *b, and check the
    payloads of the enumeration *value. */
 void c_copy_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_equal_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_valid_cases(Cg *g, CUnit *u, CText *o, const HType *t);
-/* Begins the statement that returns whether the record *value is valid, with a term for each field
-   that has constraints. Returns the number of terms. Without any, it writes nothing. */
+/* Writes `return a && b …` without the semicolon, with one validity check for each field of the
+   record *value that has constraints. Returns the number of checks; if that is 0, nothing was
+   written. */
 uint32_t c_valid_fields(Cg *g, CUnit *u, CText *o, const HType *t);
 
 /* ---- consts.c ---- */
@@ -344,8 +377,9 @@ void c_emit_host_functions(Cg *g, CUnit *u, CText *o);
 void c_declare_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t);
-/* Whether `f` only returns a member for a violation report. If so, the table refers to the member
-   directly and the function is not emitted. (A Bool member could also be a condition.) */
+/* Whether `f` merely returns a field whose value is shown in a violation report. Such a function is
+   not emitted, because the dol_Shown table can refer to the field directly. Getters of Bool fields
+   are excluded, because they may also serve as conditions. */
 bool c_is_member(const HFunc *f);
 
 /* ---- acsl.c ---- */
@@ -359,11 +393,12 @@ void c_declare_laws(Cg *g, CUnit *u, CText *o);
 void c_emit_laws(Cg *g, CUnit *u, CText *o);
 
 /* ---- traits.c ---- */
-void c_claim_traits(Cg *g); /* reserves the names of the tables */
+void c_claim_traits(Cg *g); /* reserves the C names of the vtables */
 /* Calls `visit` for each system and trait that has a vtable. */
 typedef void CTraitFn(void *user, const HSystem *s, const HTrait *t);
 void c_each_trait(Cg *g, CTraitFn *visit, void *user);
-const char *c_trait_table(Cg *g, const HSystem *s, const HTrait *t); /* the name of the table */
+/* Returns the name of the vtable with which system `s` implements trait `t`. */
+const char *c_trait_table(Cg *g, const HSystem *s, const HTrait *t);
 /* Returns the system's method for a signature of the trait, or NULL if there is none that can go in
    a vtable. */
 HFunc *c_trait_method(Cg *g, const HSystem *s, const char *signature);
@@ -376,8 +411,10 @@ void c_declare_system_call(Cg *g, CUnit *u, CText *o, HFunc *f);
 void c_emit_function_table(Cg *g, CUnit *u, CText *o);
 
 /* ---- header.c, module.c ---- */
-bool c_is_shown(const Cg *g, const CUnit *u, uint32_t func); /* public function of the unit */
-void c_emit_types(Cg *g, CText *o, const bool *wanted);      /* by type id */
+/* Whether the function with id `func` is a public function of the unit, declared in its header. */
+bool c_is_shown(const Cg *g, const CUnit *u, uint32_t func);
+/* Writes the definitions of the types for which `wanted`, indexed by type id, is true. */
+void c_emit_types(Cg *g, CText *o, const bool *wanted);
 void c_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_group_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_banner(Cg *g, const CUnit *u, CText *o);

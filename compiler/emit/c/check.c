@@ -10,7 +10,7 @@ static bool c_checked_here(const Cg *g, const CUnit *u, const HType *t)
            (t->kind == HT_RECORD || t->kind == HT_VARIANT);
 }
 
-/* Writes the constraints of a type into a comment, as in the source. */
+/* Writes a C comment that lists the constraints of a type as they appear in the DOL source. */
 static void describe(CText *o, const HType *t)
 {
     Out text = {0};
@@ -55,8 +55,8 @@ void c_declare_checkers(Cg *g, CUnit *u, CText *o)
     }
 }
 
-/* Returns the number of conditions of a constraint. A constraint without conjuncts has one: its own
-   function. */
+/* Returns the number of functions that must be called to check a constraint: one for each conjunct,
+   or just c->holds if the constraint is not split into conjuncts. */
 static uint32_t conditions(const HConstraint *c)
 {
     return c->conjuncts.len ? c->conjuncts.len : 1;
@@ -138,8 +138,8 @@ static void part_of_table(CText *o, const char *table, uint32_t first, uint32_t 
     out_u64(&o->out, count);
 }
 
-/* The getter for a Bool operand in a violation report has the signature of a condition, so it needs
-   a wrapper that stores the result. */
+/* Writes an adapter for a function that computes a Bool operand of a violation report. The function
+   returns its result, whereas dol_Shown expects a getter that stores it through a pointer. */
 static void bool_getter(Cg *g, CUnit *u, CText *o, HFunc *f)
 {
     const char *name = c_func(g, u, f);
@@ -149,8 +149,8 @@ static void bool_getter(Cg *g, CUnit *u, CText *o, HFunc *f)
              c_derived(g, name, "shown"), name);
 }
 
-/* If the function only returns a member of `this`, returns the path of fields to it, otherwise
-   NULL. */
+/* If `f` merely returns a (possibly nested) field of `this`, returns that field expression,
+   otherwise NULL. */
 static const HExpr *shown_path(const HFunc *f)
 {
     return f->is_getter ? f->body.stmts.data[0]->value : NULL;
@@ -196,7 +196,8 @@ static void shown_row(Cg *g, CUnit *u, CText *o, const HType *t, HFunc *f, const
     c_code(o, "),\n");
 }
 
-/* Writes the operands of all conditions, one after the other. */
+/* Writes the dol_Shown table of a type: the operands that violation reports display, for all
+   conjuncts of all its constraints in order. */
 static void shown_rows(Cg *g, CUnit *u, CText *o, const HType *t)
 {
     CText rows = {0};

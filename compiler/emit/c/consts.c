@@ -1,4 +1,5 @@
-/* Constants of modules as data. Nested lists and closures are static arrays. */
+/* Emits module constants as static C data. Nested lists, maps and captured values become separate
+   static objects. */
 #include "emit/c/c.h"
 
 #include "hir/order.h"
@@ -8,7 +9,7 @@
 
 static void value(Cg *g, CUnit *u, CText *o, const HExpr *e);
 
-/* Numbers are in the header, so that the C compiler can fold them. */
+/* Scalar constants are defined in the header, so that the C compiler can fold them. */
 bool c_const_in_header(const HConst *c)
 {
     return c->value && c->value->kind == HX_CONST && !c->owner;
@@ -157,7 +158,7 @@ static void value(Cg *g, CUnit *u, CText *o, const HExpr *e)
         if (e->global->value)
             value(g, u, o, e->global->value);
         return;
-    default: return; /* the const pass leaves nothing else */
+    default: return; /* constant evaluation produces no other kinds */
     }
 }
 
@@ -183,6 +184,8 @@ void c_define_const(Cg *g, CUnit *u, CText *o, HConst *c)
     c_code(o, c->owner ? "static " : "");
     c_printf(o, "const %s %s = ", c_type(g, u, c->type), g->consts[c->id]);
     c_add(o, &text);
-    c_code(o, c->owner ? ";\n" : ";\n\n"); /* defaults precede the table that refers to them */
+    /* A field's default value gets no blank line after it, because the field table that refers to
+       it follows. */
+    c_code(o, c->owner ? ";\n" : ";\n\n");
     c_free(&text);
 }

@@ -1,5 +1,5 @@
-/* Expressions. After the pass `sequence` at most one operand has an effect, so that the order in
-   which C evaluates the others does not matter. */
+/* Emits C expressions. The HIR pass `sequence` guarantees that at most one operand of an expression
+   has an effect, so C's unspecified order of evaluation does not matter. */
 #include "emit/c/c.h"
 
 #include <math.h>
@@ -84,7 +84,7 @@ static bool local_is_pointer(const Fn *fn, const HLocal *l)
     return l->kind == HL_PARAM && c_info(fn->g, l->type)->by_pointer;
 }
 
-static bool is_object(const HExpr *e) /* an lvalue in C */
+static bool is_object(const HExpr *e) /* whether `e` is emitted as a C lvalue */
 {
     return hir_is_place(e) || (e->kind == HX_GLOBAL && e->global->value) ||
            (e->kind == HX_FIELD && is_object(e->field.base)) ||
@@ -118,7 +118,7 @@ static void element(Fn *fn, const HExpr *e, bool change)
     c_code(fn->o, ")");
 }
 
-/* Writes a pointer to the value of an entry of a map that will be changed. */
+/* Writes a pointer through which the value of a map entry may be modified. */
 static void changed_slot(Fn *fn, const HExpr *e)
 {
     c_printf(fn->o, "%s(ctx, ", c_op(fn->g, fn->u, COP_MAP_VALUE, e->slot.base->type, NULL));
@@ -142,9 +142,8 @@ static void slot(Fn *fn, const HExpr *e)
     c_code(fn->o, ")->value");
 }
 
-/* Writes an existing pointer to a place: a pointer variable, a call that returns a pointer, or the
-   cursor of a run. Returns false if there is no such pointer, in which case the caller must write
-   the place itself. */
+/* Writes a pointer to the place `e` if one is available without `&`: a pointer variable, a call
+   that returns a pointer, or a loop's item pointer. Otherwise writes nothing and returns false. */
 static bool existing_pointer(Fn *fn, const HExpr *e, bool change)
 {
     if (e->kind == HX_LOCAL && local_is_pointer(fn, e->local))
@@ -172,7 +171,8 @@ void c_member(Fn *fn, const HExpr *e, bool change)
     c_code(fn->o, ".");
 }
 
-/* Whether c_object writes "*f(…)", as it does for elements and for values that change. */
+/* Whether c_object writes `e` by dereferencing a pointer, as it does for list elements and for map
+   values that are being modified. */
 static bool is_starred(const HExpr *e, bool change)
 {
     return e->kind == HX_ELEM || (e->kind == HX_SLOT && change);
@@ -254,8 +254,8 @@ static void arguments(Fn *fn, HExpr *const *args, uint32_t n, const bool *refs)
     }
 }
 
-/* Calls an incremental aggregate, whose result for a list libdol combines from its results for
-   slices of the list. */
+/* Writes a call of an incremental aggregate (sum, min, all …) as a call into libdol, which applies
+   the function to slices of the list and combines the results. */
 static void call_in_parts(Fn *fn, const HExpr *e)
 {
     static const char *const names[] = {
@@ -524,7 +524,7 @@ static void arithmetic(Fn *fn, const HExpr *e, int level)
     c_printf(fn->o, ", %s)", c_place(fn->g, e->span));
 }
 
-static bool is_plain(const Fn *fn, const HType *t) /* C can compare it */
+static bool is_plain(const Fn *fn, const HType *t) /* whether C's operators can compare it */
 {
     return t->kind <= HT_F64 || (t->kind == HT_VARIANT && c_info(fn->g, t)->is_enum);
 }
@@ -743,7 +743,7 @@ static void copy(Fn *fn, const HExpr *e, int level)
 static void and_or(Fn *fn, const HExpr *e, int level)
 {
     bool both = e->kind == HX_AND;
-    /* gcc and clang warn if && is in || without parentheses. */
+    /* An && operand of || is parenthesised, because gcc and clang warn otherwise. */
     const HExpr *left = e->logic.left, *right = e->logic.right;
     bool parens = level > (both ? P_AND : P_OR);
     if (parens)

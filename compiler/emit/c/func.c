@@ -25,8 +25,9 @@ static const char *param_name(Cg *g, const HLocal *l)
     return c_stem_is(name, "self") ? arena_printf(g->arena, "%s_", name) : name;
 }
 
-/* Whether the function returns its result through a pointer, as report operands and incremental
-   aggregates do. */
+/* Whether the function stores its result through a pointer parameter. This is true of the functions
+   that libdol calls back (getters for violation reports, incremental aggregates), unless they
+   return Bool. */
 bool c_gives_by_pointer(const HFunc *f)
 {
     return (f->kind == HF_CONSTRAINT || hir_works_in_parts(f)) && f->result->kind != HT_BOOL;
@@ -34,7 +35,7 @@ bool c_gives_by_pointer(const HFunc *f)
 
 /* ---- small functions ---- */
 
-enum { SMALL = 24 }; /* number of expressions */
+enum { SMALL = 24 }; /* maximum number of expressions in a function that gets an inline hint */
 
 typedef struct Size {
     uint32_t expressions;
@@ -63,7 +64,9 @@ static bool is_small(const HFunc *f)
 
 /* ---- signatures ---- */
 
-/* `locals` contains the variable names used in the body, or is NULL for a declaration. */
+/* Writes the signature of `f`, followed by `tail`. `inner` selects the static function that
+   contains the body of a wrapped function. `locals` has the C names of the variables, or is NULL
+   for a prototype. */
 static void signature(Cg *g, CUnit *u, CText *o, HFunc *f, bool inner, const char *const *locals,
                       const char *tail)
 {
@@ -152,7 +155,7 @@ typedef struct Wrapper {
     CText *o;
     HFunc *f;
     const char *const *locals;
-    bool value; /* it has a result */
+    bool value; /* the function returns a value in C */
 } Wrapper;
 
 static void wrapper_opens(const Wrapper *w, const HSystem *lawful)

@@ -1,5 +1,5 @@
-/* The header of a unit. It has types, constants, constraints, host functions and functions, in this
-   order. */
+/* Writes the header of a unit, which declares its types, constants, constraints, host functions and
+   functions, in that order. */
 #include "emit/c/c.h"
 
 #include "config.h"
@@ -50,7 +50,7 @@ static void close_header(CText *o)
     c_code(o, "#if defined __cplusplus\n}\n#endif\n#endif\n");
 }
 
-/* Large buffers are reused, because getting new pages takes longer than filling them. */
+/* Large buffers are reused, because faulting in new memory pages takes longer than filling them. */
 CText c_spare(Cg *g)
 {
     CText o = g->spare;

@@ -11,8 +11,8 @@ static bool has_hosts(const Cg *g, const CUnit *u)
     return false;
 }
 
-/* Returns the C name of a parameter. It differs from the names that generated functions use
-   themselves. */
+/* Returns the C name of parameter `i`. '_' is appended if the name would clash with `user`, `host`
+   or `result`, which the generated code uses. */
 static const char *param_name(Cg *g, const HHost *h, uint32_t i)
 {
     const char *name = c_variable(g, h->params.data[i].name);
@@ -95,7 +95,8 @@ static void key_args(Cg *g, CUnit *u, CText *o, const HHost *h)
     c_printf(o, ", %s", c_place(g, h->span));
 }
 
-/* Calls the host function. Its result comes from outside, so it is copied and checked. */
+/* Writes the C function that calls a host function. The host's result is not trusted, so the
+   generated code validates and copies it. */
 static void emit_call(Cg *g, CUnit *u, CText *o, HHost *h)
 {
     bool value = h->result->kind != HT_UNIT;

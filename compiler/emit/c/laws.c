@@ -1,4 +1,4 @@
-/* Laws of systems: a table for each system, and the code around its methods. */
+/* Emits the dol_Laws table of each system, which libdol uses to check the system's laws. */
 #include "emit/c/c.h"
 
 #include "hir/order.h"
@@ -44,8 +44,9 @@ static void emit_holds(Cg *g, CUnit *u, CText *o, const HSystem *s, const HLaw *
     c_code(o, "};\n");
 }
 
-/* Writes the table of state members that the law reads, if libdol can use it to restrict the values
-   that it checks. Returns the name of the table, or "NULL". */
+/* If libdol can narrow down the values for which it checks a law from the state fields that the law
+   reads, writes a table of those fields and returns its name. Otherwise returns the string
+   "NULL". */
 static const char *emit_reads(Cg *g, CText *o, const HSystem *s, const HLaw *l, const char *name)
 {
     HLawReads reads = {0};

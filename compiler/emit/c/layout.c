@@ -11,7 +11,7 @@ uint32_t c_unit_of(const Cg *g, const char *module)
 {
     for (uint32_t i = 0; i < g->hp->modules.len; i++)
         if (g->hp->modules.data[i]->name == module)
-            return g->unit_of_module[i]; /* the pointers are nearly always equal */
+            return g->unit_of_module[i]; /* fast path: names are nearly always the same pointer */
     for (uint32_t i = 0; i < g->hp->modules.len; i++)
         if (strcmp(g->hp->modules.data[i]->name, module) == 0)
             return g->unit_of_module[i];
@@ -50,8 +50,8 @@ static const char *upper_case(Cg *g, const char *name)
     return upper;
 }
 
-/* Makes the upper-case names of include guards. If two modules differ only in case, the later one
-   keeps its own spelling. */
+/* Names each unit's include guard after its C name in upper case. If two modules differ only in
+   case, the guard of the later one is not converted to upper case. */
 static void name_guards(Cg *g)
 {
     Map seen = {0};
@@ -207,8 +207,8 @@ static void measure(Cg *g, HType *t)
         break;
     default: set_extent(c, (Extent){scalar_size(t->kind), scalar_size(t->kind), 1, false}); return;
     }
-    /* Fields may be added to a declared type later, and that must not change the signatures of
-       public functions. */
+    /* Genes, systems and enumerations with payloads are passed by pointer whatever their size, so
+       that adding a field to one does not change the signatures of public functions. */
     bool grows = t->kind == HT_RECORD ? t->origin == HR_GENE || t->origin == HR_SYSTEM
                                       : t->kind == HT_VARIANT && t->variant_origin == HV_ENUM;
     c->by_pointer = !c->is_enum && (grows || c->words > 2);
@@ -379,7 +379,7 @@ static void need_in_headers(Cg *g)
     }
 }
 
-/* ---- headers that include each other share one that holds their types ---- */
+/* ---- include cycles: units whose headers include each other share a header of types ---- */
 
 static void reach(const Cg *g, uint32_t from, bool *seen)
 {

@@ -115,6 +115,8 @@ void c_study_locals(Fn *fn)
     bool any = false;
     for (uint32_t i = 0; i < n; i++)
         any |= fn->f->locals.data[i]->kind == HL_ALIAS;
-    for (uint32_t round = 0; any && round < 8; round++) /* chains of aliases are short */
+    /* Each round propagates LOCAL_CHANGED at least one step along a chain of aliases. Such chains
+       are short, so a fixed number of rounds is used. */
+    for (uint32_t round = 0; any && round < 8; round++)
         c_walk_block(&aliases, &fn->f->body);
 }

@@ -1,4 +1,5 @@
-/* The source file of a unit. Bodies are written first, because they show what else is needed. */
+/* Writes the .c file of a unit. Function bodies are generated first, because generating them
+   reveals which types, helpers and headers the file needs. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -50,8 +51,8 @@ static const char *const titles[S_COUNT] = {
     [S_TABLES] = "Functions by name",
 };
 
-/* All code is appended to one buffer as it is generated, and the slices are reordered into sections
-   at the end. */
+/* A byte range of Parts.text. All code is appended to that buffer as it is generated, and the
+   slices are sorted into sections at the end. */
 typedef struct Slice {
     size_t at, len;
 } Slice;
@@ -60,7 +61,7 @@ typedef struct Parts {
     VEC(Slice) slices[S_COUNT];
 } Parts;
 
-/* Adds what was written since the last call to the section. */
+/* Assigns the text that was written since the previous call to section `s`. */
 static void add_slice(Cg *g, Parts *p, Section s)
 {
     size_t at = p->text.start, len = p->text.out.len - at;
@@ -77,14 +78,15 @@ static void write_public(Cg *g, CUnit *u, CText *o)
     }
 }
 
-/* Whether the function is referenced only by the unit's descriptors. Such a function is defined
-   before the descriptors, so it needs no prototype. */
+/* Whether `f` belongs to a constraint of one of this unit's types. Such a function is defined
+   before the checkers and descriptors that refer to it, so it usually needs no prototype. */
 static bool is_condition(const Cg *g, const CUnit *u, const HFunc *f)
 {
     return f->kind == HF_CONSTRAINT && c_info(g, f->locals.data[0]->type)->unit == u->id;
 }
 
-/* Writes private functions, and those that they need. */
+/* Writes the private functions in u->todo from index *done on, including any that are added
+   meanwhile. */
 static void write_private(Cg *g, CUnit *u, Parts *p, uint32_t *done)
 {
     while (*done < u->todo.len) {
@@ -117,7 +119,7 @@ static void write_descriptors(Cg *g, CUnit *u, CText *o)
 static void write_ops(Cg *g, CUnit *u, Parts *p, uint32_t *done)
 {
     while (*done < u->ops.len) {
-        COp op = u->ops.data[(*done)++]; /* writing it may add others */
+        COp op = u->ops.data[(*done)++]; /* a copy, because c_emit_op may reallocate u->ops */
         c_emit_op(g, u, &p->text, &op);
     }
     add_slice(g, p, S_OPS);
@@ -144,8 +146,8 @@ static void write_closures(Cg *g, CUnit *u, Parts *p, uint32_t *done)
     }
 }
 
-/* Writes the descriptors of instances, which are declared before anything uses them. `done` records
-   the types that have already been written. */
+/* Writes a forward declaration and a definition for each descriptor of a generic instance that the
+   unit needs. `done`, indexed by type id, records which have already been written. */
 static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
@@ -160,8 +162,9 @@ static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
     }
 }
 
-/* Writes what the previous parts use, and what that uses in turn. For example, a function may need
-   the descriptor of an instance, which needs the functions of its constraints. */
+/* Writes the private functions, closures, operations and descriptors that the code so far refers
+   to, and repeats until nothing is missing. For example, a function may need the descriptor of a
+   generic instance, which in turn needs the functions of its constraints. */
 static void write_needed(Cg *g, CUnit *u, Parts *p)
 {
     uint32_t functions = 0, closures = 0, ops = 0;
@@ -221,9 +224,10 @@ static void write_part(Cg *g, CUnit *u, Parts *p, Section s, Writer *write)
     add_slice(g, p, s);
 }
 
-/* Compiler pragmas for the file. They also cover inline functions in headers, because gcc only
-   inlines functions that were compiled with the same options. Warnings about tautological
-   comparisons are disabled, because those comparisons come from the specification. */
+/* Pragmas for the top of each generated .c file. They precede the #include lines so that they also
+   apply to inline functions, because gcc inlines only functions that were compiled with the same
+   options. Warnings about tautological comparisons are disabled, because such comparisons come from
+   the user's DOL source. */
 static const char rules[] = "/* These settings give floats the same bits on every machine. */\n"
                             "#if defined __clang__\n"
                             "#pragma STDC FP_CONTRACT OFF\n"

@@ -202,7 +202,7 @@ static const char *const reserved_prefixes[] = {
     "UINT_FAST", "UINT_LEAST", "WCHAR_",  "WINT_",
 };
 
-/* Suffixes of the names that dolc generates in addition to those of the program. */
+/* Suffixes that c_derived appends to a name to form the name of a generated helper. */
 static const char *const derived[] = {
     "args",   "body",   "cases",  "code",      "conjuncts",  "constraints", "data",
     "env",    "fields", "call",   "functions", "holds",      "host",        "host_key",
@@ -217,7 +217,8 @@ enum { DERIVED = sizeof derived / sizeof *derived };
 _Static_assert(DERIVED <= 64, "a bit for each");
 enum { RESERVED = sizeof reserved / sizeof *reserved };
 
-/* Indexes the sorted words by their first letter, so that most names need no comparison. */
+/* Indexes the tables `reserved` and `derived` by first letter, so that most lookups need no string
+   comparison. */
 void c_index_words(Cg *g)
 {
     for (uint32_t i = 0; i < RESERVED; i++) {
@@ -242,7 +243,7 @@ static bool in_family(const char *name)
 /* Whether the name is a keyword or macro. */
 static bool is_reserved(const Cg *g, const char *name)
 {
-    /* '_' before an upper-case letter or another '_' belongs to the implementation. */
+    /* C reserves names that begin with "__", or with '_' and an upper-case letter. */
     if (name[0] == '_' && (name[1] == '_' || (name[1] >= 'A' && name[1] <= 'Z')))
         return true;
     if (*name >= 'A' && *name <= 'Z' && in_family(name))
@@ -355,8 +356,8 @@ static const char *const scalar_names[HT_COUNT] = {
     [HT_F64] = "double",    [HT_STRING] = "dol_String", [HT_FUN] = "dol_Fun",
 };
 
-/* Writes one word of a dotted name. If it is a scalar type as a type argument, it has its DOL
-   name. */
+/* Writes one component of a qualified name. In a type argument, a scalar type is written with its
+   DOL name, so "u64" becomes "UInt64". */
 static void add_word(Out *o, const char *s, size_t n, bool argument)
 {
     for (int k = 0; argument && k < HT_COUNT; k++) {
@@ -402,8 +403,8 @@ const char *c_mangle(Cg *g, const char *dotted)
 
 /* ---- names that dolc generates in addition to those of the program ---- */
 
-/* If `rest` is a suffix that dolc appends to names, perhaps with a number ("data_2"), returns the
-   suffix ("data"). Otherwise returns NULL: the name cannot collide with a generated one. */
+/* If `rest` is one of the suffixes in `derived`, optionally followed by a number ("data_2"),
+   returns that suffix ("data"). Otherwise returns NULL. */
 static const char *derived_suffix(const Cg *g, const char *rest)
 {
     uint64_t left = g->derived[(unsigned char)*rest & 127];
@@ -420,8 +421,9 @@ static const char *derived_suffix(const Cg *g, const char *rest)
     return NULL;
 }
 
-/* Records declared names that look like generated names. For example, a function "G.valid" has the
-   name that G's validator would get. */
+/* If the declared name `cname` looks like a generated name, records that in g->in_the_way so that
+   c_derived avoids it. For example, a function "G.valid" has the C name that G's validator would
+   get. */
 static void note_derived(Cg *g, const char *cname)
 {
     for (const char *p = strchr(cname, '_'); p; p = strchr(p + 1, '_')) {
@@ -506,7 +508,8 @@ static void claim_fields(Cg *g, const char *owner, const HField *fields, uint32_
     c_claim_members(g, owner, names, n, at);
 }
 
-/* Reserves a generated name of a type or module. Functions and constants must avoid it. */
+/* Reserves the generated name "owner_what" unless it is taken. A function or constant that would
+   have this name gets a '_' appended; see own_name. */
 static void claim_added(Cg *g, const char *owner, const char *what)
 {
     Sym s = sym(g, join(g, owner, what));
@@ -523,7 +526,8 @@ static void claim_all_added(Cg *g)
         if (c->builtin)
             continue;
         const Claim *other = map_get(&g->by_name, map_key(sym(g, c->desc)));
-        if (other && other->dol_name) /* a type has that name and cannot change it */
+        /* a declared type has the descriptor's name: report the clash */
+        if (other && other->dol_name)
             c_claim(g, c->desc, arena_printf(g->arena, "the descriptor of %s", t->name), t->span);
         claim_added(g, c->name, "type");
         if (t->kind == HT_RECORD && t->origin == HR_SYSTEM)
@@ -540,7 +544,8 @@ static void claim_all_added(Cg *g)
     }
 }
 
-/* Returns the C name of a function or constant, which avoids generated names. */
+/* Returns the C name of a function or constant, with '_' appended if it would clash with a
+   generated name. */
 static const char *own_name(Cg *g, const char *dol_name)
 {
     const char *name = c_mangle(g, dol_name);
@@ -713,8 +718,8 @@ static const char *short_name(Cg *g, const HHost *h)
     return c_word(g, dot ? dot + 1 : h->name);
 }
 
-/* Whether another member of the same table has this name. Every table begins with the member
-   `user`. */
+/* Whether `name` clashes with another member of the host table that contains `h`. That includes
+   `user`, the first member of every host table. */
 static bool is_ambiguous(Cg *g, const HHost *h, const char *name)
 {
     for (uint32_t i = 0; i < g->hp->hosts.len; i++) {
@@ -740,8 +745,8 @@ static void name_hosts(Cg *g)
     }
 }
 
-/* Reports modules whose generated names or files would clash: "a.b" and "a_b" give the same names,
-   "time" and "time_" the same files. */
+/* Reports modules whose generated names or files would clash. For example, "a.b" and "a_b" map to
+   the same C names, and "time" and "time_" map to the same file names. */
 static void name_modules(Cg *g)
 {
     Map names = {0}, files = {0};

@@ -32,7 +32,7 @@ static bool is_by_parts(const Cg *g, const COp *op)
 
 const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
 {
-    /* In the other operations, the second type follows from the first. */
+    /* Only these operations need `other`. The rest ignore it. */
     COp op = {kind, type,
               kind == COP_LIST_SORT_KEYS || is_checker(kind) || kind == COP_LIST_POP ||
                       kind == COP_MAP_INSERT || kind == COP_MAP_REMOVE
@@ -43,7 +43,7 @@ const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
         if (u->ops.data[i].kind == kind && u->ops.data[i].type == type &&
             (kind != COP_LIST_SORT_KEYS || u->ops.data[i].other == other))
             return name;
-    if (is_by_parts(g, &op)) /* their functions are defined before this one */
+    if (is_by_parts(g, &op)) /* queue the fields' operations first, so they are defined first */
         c_need_parts(g, u, kind, type);
     vec_push(g->arena, &u->ops, op);
     c_need_type(g, u, type);
@@ -56,12 +56,13 @@ typedef struct Writer {
     Cg *g;
     CUnit *u;
     CText *o;
-    const char *fn, *type, *elem; /* names: function, type, element or value */
+    const char *fn, *type, *elem; /* C names of the function, the type, and the type's elements */
     const COp *op;
 } Writer;
 
-/* Writes code with names from the tables: %T type, %E element, %R item of a run, %K key, %O other
-   type, %D descriptor, %I descriptor of the element. */
+/* Writes a code template, replacing these placeholders with C names: %T the type, %E its element or
+   value type, %R its stored item (the entry type for a map, otherwise %E), %K its key type, %O the
+   type op->other, %D the type's descriptor, %I the element type's descriptor. */
 static void write(const Writer *w, const char *text)
 {
     while (*(text = c_code_before_percent(w->o, text))) {
@@ -221,7 +222,8 @@ static void write_by_parts(const Writer *w)
     c_code(w->o, "}\n");
 }
 
-/* Writes the types of the parameters of a function value, and names a0, a1 … if `named` is set. */
+/* Writes the parameter types of a function type. If `named` is true, also names the parameters a0,
+   a1 and so on. */
 static void write_params(const Writer *w, bool named)
 {
     const HType *t = w->op->type;

@@ -3,7 +3,8 @@
    descriptors. */
 #include "emit/c/c.h"
 
-/* The parts of one case of a type. A record has one case. */
+/* The fields of one case of an enumeration, or the fields of a record, which counts as a single
+   case. */
 typedef struct Case {
     Cg *g;
     CUnit *u;
@@ -67,7 +68,8 @@ static void begin_statement(const Case *c, const char *pointer)
     c_code(c->o, "        ");
 }
 
-/* Begins a term of the condition that a function returns for this case. */
+/* Writes what precedes the next term of `return a && b …`: the guarded `return` for the first term,
+   and `&&` for the others. Increments *terms. */
 static void begin_term(const Case *c, const char *pointer, uint32_t *terms)
 {
     if ((*terms)++) {
@@ -168,7 +170,8 @@ static void valid_part(const Case *c, uint32_t i)
     }
 }
 
-/* Returns the number of terms. */
+/* Writes a validity check for each field of the case that has constraints. Returns the number of
+   checks. */
 static uint32_t valid_case(const Case *c)
 {
     uint32_t terms = 0;

@@ -20,7 +20,8 @@ static const HExpr *arg(const HExpr *e, uint32_t i)
     return e->prim.args.data[i];
 }
 
-/* Writes f(a, b, …). `how` is as in RuntimeCall. */
+/* Writes a call of `name` with the primitive's arguments. `how` may contain CALL_CONTEXT, which
+   prepends ctx, and CALL_PLACE, which appends the source location. */
 static void plain_call(Fn *fn, const HExpr *e, const char *name, int how)
 {
     bool context = how & CALL_CONTEXT;
@@ -54,8 +55,9 @@ static void wrapping(Fn *fn, const HExpr *e, const char *name, const char *op, i
         typed_call(fn, e, name, 0);
         return;
     }
-    /* A small constant, or a conditional between small constants, has type int in C and would
-       overflow like an int. */
+    /* Cast the left operand of a 64-bit operation to uint64_t unless it is a place. A small
+       constant, or a conditional between small constants, has a 32-bit type in C and would wrap too
+       early. */
     bool wide = k == HT_U32 || hir_is_place(arg(e, 0));
     c_code(fn->o, level > mine ? "(" : "");
     c_code(fn->o, wide ? "" : "(uint64_t)");
@@ -107,7 +109,8 @@ static void length(Fn *fn, const HExpr *e)
     c_code(fn->o, "len");
 }
 
-/* Calls an operation of an instance: op(ctx, place or value, other arguments by value). */
+/* Writes a call of a generated operation (see c_op). The first argument is passed by pointer if the
+   primitive modifies it. If `place` is true, the source location is appended. */
 static void op_call(Fn *fn, const HExpr *e, COpKind kind, HType *type, HType *other, bool place)
 {
     bool mutates = hir_prim(e->prim.op)->mutates;
@@ -124,7 +127,8 @@ static void op_call(Fn *fn, const HExpr *e, COpKind kind, HType *type, HType *ot
     c_code(fn->o, ")");
 }
 
-/* Calls a function of the runtime that takes any type: name(ctx, &type, pointers). */
+/* Writes a call of a libdol function that works on any type. It receives the descriptor of the
+   first argument, followed by a pointer to each argument. */
 static void generic_call(Fn *fn, const HExpr *e, const char *name, int how)
 {
     bool mutates = hir_prim(e->prim.op)->mutates;
@@ -225,7 +229,7 @@ void c_prim(Fn *fn, const HExpr *e, int level)
         (call.style == CALL_VALUES ? plain_call : generic_call)(fn, e, call.name, call.how);
         return;
     }
-    switch ((int)e->prim.op) { /* the cast allows missing cases; see runtime_call */
+    switch ((int)e->prim.op) { /* cast avoids -Wswitch: the other primitives were handled above */
     case HP_SQRT: float_call(fn, e, "sqrt"); return;
     case HP_FLOOR: float_call(fn, e, "floor"); return;
     case HP_CEIL: float_call(fn, e, "ceil"); return;

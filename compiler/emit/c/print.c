@@ -11,7 +11,7 @@
 
 enum { COLUMNS = 100, STEP = 4 };
 
-/* ---- notes ---- */
+/* ---- marks ---- */
 
 static void note(CText *o, CMarkKind kind)
 {
@@ -104,13 +104,15 @@ static void new_line(Layout *l, size_t indent)
     l->column = indent;
 }
 
-/* Returns the index of the next mark that is not in the group which begins at mark i. */
+/* Returns the index of the mark after mark `i`. If mark `i` opens a group, the whole group is
+   skipped. */
 static uint32_t next(const Layout *l, uint32_t i)
 {
     return l->marks[i].kind == C_GROUP ? l->marks[i].other + 1 : i + 1;
 }
 
-/* Returns the index of the first mark of this kind in [i, end) that is in no group, or `end`. */
+/* Returns the index of the first mark of this kind in [i, end), not looking inside groups. Returns
+   `end` if there is none. */
 static uint32_t find(const Layout *l, uint32_t i, uint32_t end, CMarkKind kind)
 {
     while (i < end && l->marks[i].kind != kind)
@@ -118,7 +120,8 @@ static uint32_t find(const Layout *l, uint32_t i, uint32_t end, CMarkKind kind)
     return i;
 }
 
-/* Returns the end of the first piece in [i, end): a mark of that level, or `end`. */
+/* Returns the index of the first break point with precedence `level` in [i, end), not looking
+   inside groups. Returns `end` if there is none. */
 static uint32_t piece_end(const Layout *l, uint32_t i, uint32_t end, int level)
 {
     while (i < end && !(l->marks[i].kind == C_BREAK && l->marks[i].level == level))
@@ -138,8 +141,9 @@ static int lowest_level(const Layout *l, uint32_t i, uint32_t end)
 
 static void fill(Layout *l, Part p, size_t indent, size_t after);
 
-/* If the left side of an assignment leaves too little room for the text up to `stop`, continues on
-   the next line. Returns the position of what is still to be written. */
+/* If the text up to offset `stop` contains " = " and does not fit on the current line, writes the
+   left side of the assignment and starts a new line. Returns the offset of the first byte that has
+   not been written. */
 static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t indent)
 {
     uint32_t i = find(l, p->first, p->end, C_ASSIGN);
@@ -151,7 +155,8 @@ static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t 
     return l->marks[i].at;
 }
 
-/* Returns the number of columns that must follow position `from` on the same line. */
+/* Returns the width of the unbreakable text that starts at offset `from`: up to the first mark of
+   `p`, or else up to the end of `p` plus `after` columns. */
 static size_t bound(const Layout *l, const Part *p, size_t from, size_t after)
 {
     return p->first < p->end ? columns(l, from, l->marks[p->first].at)
@@ -177,8 +182,8 @@ static size_t inner_indent(const Layout *l, const CMark *open, Part items, size_
     return fits ? l->column : indent + (size_t)2 * STEP;
 }
 
-/* Writes a part that is too long, and breaks the text in its groups. `after` is the number of
-   columns that follow on the last line. */
+/* Writes a part that has no top-level break points, wrapping inside each bracketed group that does
+   not fit. `after` is the number of columns to leave free on the last line. */
 static void open_groups(Layout *l, Part p, size_t indent, size_t after)
 {
     while (p.from < p.to) {
@@ -191,7 +196,8 @@ static void open_groups(Layout *l, Part p, size_t indent, size_t after)
         const CMark *open = &l->marks[i];
         size_t close = l->marks[open->other].at, end = close < p.to ? close + 1 : close;
         Part items = {open->at, close, i + 1, open->other};
-        bool follows = i > p.first && l->marks[i - 1].at + 1 == open->at; /* directly after " = " */
+        /* whether the bracket directly follows the previous mark, such as " = " */
+        bool follows = i > p.first && l->marks[i - 1].at + 1 == open->at;
         bool cast = follows && l->text[open->at - 1] == '(';
         p.from = break_behind_equals(l, &p, cast ? end : open->at, indent);
         p.first = open->other + 1;
@@ -207,10 +213,11 @@ static void open_groups(Layout *l, Part p, size_t indent, size_t after)
     }
 }
 
-/* Writes a part with several pieces, filling each line. */
+/* Splits a part at its break points of lowest precedence and writes the pieces, as many on each
+   line as fit. `after` is the number of columns to leave free on the last line. */
 static void fill(Layout *l, Part p, size_t indent, size_t after)
 {
-    bool first = true, broken = false; /* broken: the last piece took several lines */
+    bool first = true, broken = false; /* broken: the previous piece took several lines */
     int level = lowest_level(l, p.first, p.end);
     while (p.from < p.to) {
         uint32_t i = piece_end(l, p.first, p.end, level);
@@ -244,7 +251,7 @@ static void break_line(CText *o)
         return;
     while (text[indent] == ' ')
         indent++;
-    while (o->open) /* as if they were closed at the end of the line */
+    while (o->open) /* treat brackets that are still open as closed at the end of the line */
         note_close(o);
     o->broken.len = 0;
     Layout l = {text, o->marks, &o->broken, indent, wide == len};
@@ -260,9 +267,9 @@ static void break_line(CText *o)
 
 /* ---- lines ---- */
 
-/* A function is followed by one blank line, and there are never two blank lines. Returns the number
-   of blank lines to add between the existing code and a line that begins with `next`: -1, 0 or
-   1. */
+/* Enforces that a function is followed by a blank line and that blank lines are never consecutive.
+   For a line that begins with `next` and follows `text`, returns 1 if a blank line must be inserted
+   before it, -1 if it is a blank line that must be dropped, and otherwise 0. */
 static int missing_blank(const char *text, size_t len, char next)
 {
     if (next == '\n')

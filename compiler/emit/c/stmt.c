@@ -33,7 +33,7 @@ static void inner_block(Fn *fn, const HBlock *b)
     c_code(fn->o, "}");
 }
 
-/* ---- unreachable ends that C compilers can see ---- */
+/* ---- whether control can reach the end of a block ---- */
 
 static bool case_leaves(const HSwitchCase *c)
 {
@@ -148,7 +148,8 @@ static void loop_body(Fn *fn, Loop *l, const HBlock *b)
     c_code(fn->o, "}");
 }
 
-/* Returns the `if` in `loop { if c { break } … }`, which becomes a while loop. */
+/* If the loop has the form `loop { if c { break } … }`, returns the `if` statement, otherwise NULL.
+   Such a loop is emitted as a while loop. */
 static const HStmt *leading_break(const HStmt *s)
 {
     const HStmt *first = s->loop.body.stmts.len ? s->loop.body.stmts.data[0] : NULL;
@@ -184,7 +185,8 @@ static void negated(Fn *fn, const HExpr *cond)
     c_expr(fn, cond, P_UNARY);
 }
 
-/* Declares the loop's dol_Loop, if the loop reclaims memory. */
+/* If the loop reclaims memory between iterations, declares the dol_Loop variable that lists the
+   values that must survive. */
 static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
 {
     if (!s->reuse)
@@ -202,7 +204,8 @@ static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
     c_code(fn->o, ");\n");
 }
 
-/* Writes the last part of the head of a for loop. */
+/* Closes the header of a C loop. If the loop reclaims memory, first writes `before` and a call of
+   dol_again, which thus runs after each iteration. */
 static void end_of_head(Fn *fn, const HStmt *s, uint32_t label, const char *before)
 {
     if (s->reuse)
@@ -244,8 +247,8 @@ static void labelled_block(Fn *fn, const HStmt *s)
     close_loop(fn, &l);
 }
 
-/* Whether the bound needs no variable, because it is a constant or a variable that does not
-   change. */
+/* Whether the loop bound `e` is a constant or a variable that never changes, so that it need not be
+   saved in a temporary. */
 static bool is_fixed(const Fn *fn, const HExpr *e)
 {
     if (e->kind == HX_CONST)
@@ -388,7 +391,8 @@ static bool is_two_way(const Fn *fn, const HType *t)
     return t->kind == HT_BOOL || (t->kind == HT_VARIANT && t->variant_origin != HV_ENUM);
 }
 
-/* Writes the test that the subject is case 1 (Option, Bool) or case 0 (Result). */
+/* Writes a condition that is true if the subject of the switch is true, Some or Ok. The condition
+   is negated if `positive` is false. */
 static void two_way_test(Fn *fn, const HStmt *s, bool positive)
 {
     const HType *t = s->switch_.subject->type;

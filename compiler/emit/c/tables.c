@@ -1,4 +1,5 @@
-/* Tables for calls by name: each public function has a row and a function that calls it. */
+/* Emits the table through which a host calls functions by name. Each public function gets a
+   dol_Function entry and an adapter that unpacks an array of argument pointers. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -53,7 +54,8 @@ static void emit_row(Cg *g, CUnit *u, CText *o, HFunc *f, const char *name)
              c_derived(g, name, "invoke"));
 }
 
-/* Writes the head of: bool S_method_call(ctx, system, arguments…, pointer to the result) */
+/* Writes the signature `bool S_method_call(ctx, system, arguments…, result pointer)`, followed by
+   `tail`. */
 static void system_call_head(Cg *g, CUnit *u, CText *o, const HFunc *f, const char *tail)
 {
     c_printf(o, "bool %s(", c_derived(g, g->funcs[f->id].name, "call"));

@@ -13,8 +13,8 @@ static size_t harmless(const char *s, size_t n)
     return i;
 }
 
-/* Writes text into a comment. It must not end or nest the comment, form a trigraph, or continue a
-   line. */
+/* Writes text inside a C comment, altering any characters that would end or nest the comment, form
+   a trigraph, or continue the line. */
 static void comment_text(Out *o, const char *s, size_t n)
 {
     for (size_t i = 0; i < n; i++) {

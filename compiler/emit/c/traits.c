@@ -20,8 +20,8 @@ static bool in_name(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
-/* Returns the name in a signature: "add" of "is add(n: UInt64) -> UInt64". It is empty if there is
-   none. */
+/* Extracts the method name from a signature, such as "add" from "is add(n: UInt64) -> UInt64".
+   Returns an empty string if there is no name. */
 static const char *method_name(Cg *g, const char *signature)
 {
     size_t end = strcspn(signature, "("), start = end;
