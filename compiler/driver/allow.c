@@ -8,9 +8,9 @@ static const char marker[] = "dolc:allow(";
 
 /* --- #[allow(name, "reason")] */
 
-/* Returns the warning group that an argument names. Names cannot contain '-', so '_' stands for it.
-   Returns NULL for a string, which is the reason. Any other value is returned as a string, so that
-   it is reported as an unknown group. */
+/* Returns the warning group named by an argument of #[allow], with '_' replaced by '-', which
+   identifiers cannot contain. Returns NULL for a string literal, which is the reason. For any other
+   expression, returns its source text, which is later reported as an unknown group. */
 static const char *group_of(Session *s, const AttrArg *arg)
 {
     const Expr *v = arg->value;
@@ -116,8 +116,9 @@ static void allow_comment(Session *s, const Tokens *t, const Comment *c)
     diags_allow(s->diags, line_of(t, c), group, at);
 }
 
-/* The tokens of the file were already freed, so the few files with such a comment are lexed again.
-   The errors of the lexer are discarded, because they were reported the first time. */
+/* Collects the `dolc:allow` comments of a file. Its tokens have been freed by now, so a file that
+   contains the marker is lexed again. Lexer errors are discarded, because they have already been
+   reported. */
 static void allow_comments(Session *s, SourceFile *f)
 {
     if (!strstr(f->text, marker))

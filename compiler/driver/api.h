@@ -12,7 +12,7 @@ struct Dolc {
     Arena *arena; /* memory for the settings */
     Strings sources, search, warnings;
     const char *stdlib;
-    VEC(Overlay) texts; /* a NULL text means that the file is read from disk */
+    VEC(Overlay) texts; /* contents set by dolc_set_text; a NULL text means read from disk */
     volatile int cancel;
 
     Session *session; /* session of the latest check, or NULL */
@@ -30,6 +30,8 @@ void api_free_validators(Dolc *d);
 void api_out_of_memory(void *user, size_t wanted);
 void api_sort_diagnostics(Dolc *d);
 DolcDiagnostic api_diagnostic(Session *s, const Diag *g);
-char *api_text(Session *s, const char *format); /* NULL if the format is unknown */
+/* Renders the session's diagnostics in `format` as a malloc'd string. Returns NULL if the format is
+   unknown. */
+char *api_text(Session *s, const char *format);
 
 #endif

@@ -59,7 +59,8 @@ static void make(void *user)
     v->owner = d;
     v->type = t;
     vec_push(d->session->arena, &d->validators, v);
-    /* The amount of input is not known in advance, so compile regardless of the cost. */
+    /* The amount of input is not known in advance. Passing SIZE_MAX makes the JIT compile the
+       checker regardless of the cost. */
     v->quick = jit_checker_new(d->build.hir, t, SIZE_MAX);
     m->made = v;
 }
@@ -92,7 +93,8 @@ static void validate(void *user)
     }
     *s = *v->owner->session;
     s->arena = s->sources.arena = v->arena = arena_new(0, api_out_of_memory, v->owner);
-    s->sources.files.cap = s->sources.files.len; /* the spare capacity belongs to the owner */
+    /* Force the next push to reallocate, because the array is shared with the owner's session. */
+    s->sources.files.cap = s->sources.files.len;
     s->diags = diags_new(v->arena);
     diags_set_sources(s->diags, &s->sources);
     DataCheck check = {s, v->owner->build.hir, v->type};

@@ -4,7 +4,7 @@
 
 #include "driver/pipeline.h"
 
-/* Expands the patterns of --data to a list of files. */
+/* Replaces the glob patterns of --data in d->options with the files that they match. */
 void check_data_collect(Driver *d);
 /* Whether --data, --as and --data-format are consistent. Returns false after a usage error. */
 bool check_data_asked(Driver *d);

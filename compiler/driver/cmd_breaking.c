@@ -2,7 +2,8 @@
 
 #include "breaking/breaking.h"
 
-/* Checks the files of one version, in the session that both versions share. */
+/* Checks the old or new version of the specification at `path`, in the session that both versions
+   share. Returns NULL after errors. */
 static Program *side(Driver *d, const char *path)
 {
     Driver one = *d;

@@ -126,8 +126,8 @@ static const char *folder_of(Driver *d, const char *path)
     return slash ? arena_strndup(d->session->arena, path, (size_t)(slash - path)) : ".";
 }
 
-/* The native target writes one file, whose kind is determined by the suffix of -o. Returns the
-   file's directory. */
+/* If -o names a native output file (.o, .s, .bc, .ll or .so), stores its name in o->file. Returns
+   the output directory. */
 static const char *split_native(Driver *d, EmitOptions *o)
 {
     static const char *const kinds[] = {".o", ".s", ".bc", ".ll", ".so"};
@@ -141,8 +141,8 @@ static const char *split_native(Driver *d, EmitOptions *o)
     return output;
 }
 
-/* Handles `-o DIR/x.c`, which names a single source file and its header. Returns the directory, or
-   NULL after an error. */
+/* If -o has the form DIR/x.c, selects output to the single source file x.c and its header. Returns
+   the output directory, or NULL after an error. */
 static const char *split_c(Driver *d, EmitOptions *o)
 {
     const char *output = opt_value(&d->options, OPT_OUTPUT, "."), *end = output_suffix(output);
@@ -159,8 +159,8 @@ static const char *split_c(Driver *d, EmitOptions *o)
     return folder_of(d, output);
 }
 
-/* If there are several output files (with --emit or -g), `-o DIR/x.wasm` determines the name of the
-   module and the directory for all files. */
+/* If -o has the form DIR/x.wasm and there are several output files (because of --emit or -g), names
+   the module x and returns DIR. Otherwise returns the value of -o. */
 static const char *split_wasm(Driver *d, EmitOptions *o)
 {
     const char *output = opt_value(&d->options, OPT_OUTPUT, "."), *end = output_suffix(output);

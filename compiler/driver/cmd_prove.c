@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-/* As in every command, exit code 1 means errors in the input, and 2 a usage error. */
+/* The exit code for each verdict. Codes 1 and 2 are skipped, because in every command they mean
+   errors in the input and a usage error. */
 static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
                                            [VERDICT_REFUTED] = 3,
                                            [VERDICT_UNKNOWN] = 4,
@@ -59,7 +60,8 @@ static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
     return true;
 }
 
-/* Saves counterexamples as tests, once each: one call can refute several properties. */
+/* Saves each distinct counterexample as a test. The same counterexample can refute several
+   properties. */
 static int save_refuted(Driver *d, const Proof *p)
 {
     Arena *a = d->session->arena;

@@ -9,7 +9,7 @@ typedef struct Arguments {
     EvalValue *values;
     const char *text;
     size_t len;
-    uint32_t first; /* first parameter in --args: 1 if parameter 0 is a state */
+    uint32_t first; /* first parameter that --args supplies: 1 if parameter 0 is the receiver */
 } Arguments;
 
 static bool is_callable(const HFunc *f)
@@ -132,8 +132,8 @@ static bool arguments_text(Driver *d, Arguments *a)
 
 /* ---- the value that a method is called on ---- */
 
-/* Returns a constructor of the method's system without parameters, such as `provides new()`, or
-   NULL. */
+/* Returns a parameterless constructor, such as `provides new()`, of the system that `method`
+   belongs to. Returns NULL if there is none. */
 static HFunc *constructor(const HFunc *method)
 {
     const HSystem *s = method->system;
@@ -165,8 +165,9 @@ static bool read_state(Evaluation *e, const HFunc *f, const char *text, EvalValu
     return false;
 }
 
-/* Sets the first argument of a method, the state: from --state, or by calling `new()`. Returns
-   EXIT_FINE or the exit code of the command. */
+/* If `f` needs a receiver, stores it in a->values[0]. The receiver is read from --state, or else
+   created by the system's parameterless constructor. Returns EXIT_FINE, or the exit code after an
+   error. */
 static int make_state(Evaluation *e, const HFunc *f, Arguments *a)
 {
     Driver *d = e->driver;
@@ -190,8 +191,8 @@ static int make_state(Evaluation *e, const HFunc *f, Arguments *a)
     return EXIT_INPUT;
 }
 
-/* Prints the state after a method that may change it, as {"state": …} on standard error like the
-   effects. */
+/* If `f` is a system method that may modify the state, prints the new state to standard error as
+   {"state": …}. */
 static void print_state(Evaluation *e, const HFunc *f, const EvalValue *args)
 {
     if (f->kind != HF_SYSTEM || f->locals.data[0]->kind != HL_REF)

@@ -145,8 +145,8 @@ static uint64_t fingerprint(Driver *d)
     return sum;
 }
 
-/* Runs the tests in a new child process after each change, until interrupted. The function returns
-   in the child, which then continues as it would without --watch. */
+/* Runs the tests in a new child process after each change to the sources. The parent loops until it
+   is interrupted; each child returns the exit code of its test run. */
 static int watch(Driver *d)
 {
     const struct timespec pause = {0, 200000000};

@@ -9,12 +9,14 @@
 
 enum {
     CONTEXT = 3,
-    MAX_EDITS = 2000 /* beyond this, treat the whole middle as replaced: the search is quadratic */
+    /* The search takes quadratic time. Beyond this many edits, everything between the common prefix
+       and suffix is reported as one replacement. */
+    MAX_EDITS = 2000
 };
 
 typedef VEC(Text) Lines; /* each line includes its newline */
 
-/* The lines [a, a + an) were replaced by the lines [b, b + bn). */
+/* A change: `an` lines at index `a` of the old text became `bn` lines at index `b` of the new. */
 typedef struct Hunk {
     uint32_t a, an, b, bn;
 } Hunk;
@@ -42,7 +44,8 @@ typedef struct Search {
     int32_t **rows; /* rows[d][d + k] is the furthest x on diagonal k after d edits */
 } Search;
 
-/* Returns the furthest x on diagonal k with d edits, computed from the row for d - 1. */
+/* Returns the x at which the best path with `d` edits enters diagonal `k`, before any matching
+   lines are skipped. `row` contains the furthest x values for d - 1 edits. */
 static int32_t furthest(const int32_t *row, int32_t d, int32_t k)
 {
     if (d == 0)
@@ -72,7 +75,7 @@ static int32_t search(Search *s, Arena *arena)
     return -1;
 }
 
-/* Follows the edits back from the end, so that the last hunk is found first. */
+/* Backtracks through the finished search and appends the hunks to `found`, in reverse order. */
 static void trace(const Search *s, Arena *arena, int32_t edits, Hunks *found)
 {
     int32_t x = s->n, y = s->m;
@@ -115,7 +118,8 @@ static void put_range(Out *out, char sign, uint32_t from, uint32_t n)
         out_printf(out, ",%u", (unsigned)n);
 }
 
-/* Writes the hunks [first, last] of h, which are close together, as one group. */
+/* Writes h[first] to h[last], which are close enough to share context lines, under one "@@"
+   header. */
 static void put_group(Out *out, const Lines *a, const Lines *b, const Hunk *h, uint32_t first,
                       uint32_t last)
 {

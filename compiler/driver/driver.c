@@ -88,10 +88,11 @@ static bool set_warnings(Driver *d)
 bool driver_prepare(Driver *d)
 {
     d->session->allow_unfinished = opt_given(&d->options, OPT_UNFINISHED);
-    /* The project file is read first, so that warning options on the command line override it. */
     if (strcmp(opt_value(&d->options, OPT_FORMAT, ""), "tap") == 0 &&
         d->options.command != CMD_TEST)
         return driver_error(d, "--format tap is for the results of 'dolc test'") == EXIT_FINE;
+    /* inputs_collect reads the project file. It runs before set_warnings, so that warning options
+       on the command line override the project's. */
     return set_limits(d) && inputs_collect(d->session, &d->options, &d->inputs) && set_warnings(d);
 }
 
@@ -121,7 +122,7 @@ int driver_exit_code(const Driver *d)
 int driver_report(Driver *d)
 {
     const Renderer *r = renderer_find(opt_value(&d->options, OPT_FORMAT, "text"));
-    if (!r) /* `tap` reports only test results, and there are none yet */
+    if (!r) /* --format tap has no renderer for diagnostics */
         r = renderer_find("text");
     RenderOptions options = {.color = use_color(&d->options)};
     r->render(r->to_stdout ? &d->out : &d->err, d->session, &options);

@@ -25,17 +25,18 @@ bool driver_prepare(Driver *d);
 int driver_report(Driver *d);
 /* Returns the exit code that driver_report would return, without printing anything. */
 int driver_exit_code(const Driver *d);
-/* Parses an option's value as an integer from 1 to the given maximum. Returns false after an error.
-   Leaves *value unchanged if the option was not given. */
+/* Parses an option's value as an integer from 1 to `most` inclusive. Returns false after reporting
+   a usage error. Leaves *value unchanged if the option was not given. */
 bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
-/* Adds a line "dolc: …" to stderr. Returns EXIT_USAGE. */
+/* Reports a usage error: appends the line "dolc: …" to d->err and sets d->misused. Returns
+   EXIT_USAGE. */
 int driver_error(Driver *d, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* Parses an option's value as an integer from 1 to the given maximum. Returns false after an error.
-   Leaves *value unchanged if the option was not given. */
+/* Parses an option's value as an integer from 1 to `most` inclusive. Returns false after reporting
+   a usage error. Leaves *value unchanged if the option was not given. */
 bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
 
-/* --- one file each: cmd_NAME.c */
+/* The entry points of the commands. Each is defined in its own file, cmd_NAME.c. */
 #define COMMAND(id, name, args, help) int cmd_##id(Driver *d);
 #include "driver/commands.def"
 #undef COMMAND

@@ -4,12 +4,13 @@
 
 #include "driver/driver.h"
 
-/* Writes the program as C, with a main.c that runs the hand-written tests under cmocka, or that
-   calls its pure functions under libFuzzer. Returns the exit code. */
+/* Implements `dolc test --emit`. For cmocka and libfuzzer, compiles the program to C with a main.c
+   that runs the hand-written tests or fuzzes the pure functions. For random, writes DOL functions
+   that generate random values. Returns the exit code. */
 int emit_tests(Driver *d);
 
-/* The main programs in templates/. Each is written after a generated table of the functions that it
-   calls. */
+/* The C main programs in templates/. Each template expects to be preceded by a generated table of
+   the functions to call. */
 typedef enum Template { TEMPLATE_CMOCKA, TEMPLATE_LIBFUZZER, TEMPLATE_REPLAY } Template;
 void template_write(Out *o, Template t);
 

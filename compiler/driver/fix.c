@@ -38,8 +38,9 @@ static bool same_edit(const Edit *a, const FixEdit *b)
     return a->span.lo == b->span.lo && a->span.hi == b->span.hi && !strcmp(a->text, b->text);
 }
 
-/* Accepts either all edits of a fix or none of them. Two fixes may share an identical edit, such as
-   one `use` for two names. */
+/* Appends all edits of `fix` to `taken` and returns true, or appends none if any of them overlaps
+   an earlier edit or is outside the input files. An edit identical to an earlier one is no conflict
+   and is applied once, as when two fixes add the same `use`. */
 static bool take(Session *s, const Inputs *in, const Fix *fix, Edits *taken)
 {
     Edits fresh = {0};
@@ -119,7 +120,7 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
     return applied;
 }
 
-enum { MAX_ROUNDS = 20 }; /* one fix can enable another, so the rounds are bounded */
+enum { MAX_ROUNDS = 20 }; /* a fix can cause new diagnostics, so fixing might never end */
 
 static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)
 {

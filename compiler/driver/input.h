@@ -11,13 +11,13 @@ typedef struct Inputs {
                        NULL-terminated */
 } Inputs;
 
-/* An argument is a file, "-", or a directory. A directory stands for the sources listed in its
-   dol.toml, or else for all .dol files under it. Without arguments, the nearest dol.toml in the
-   current directory or its parents is used. inputs_collect returns false after reporting a
-   diagnostic. */
 /* Returns the directory of the running executable, or NULL if it is unknown. An uninstalled or
    relocated dolc finds its data files relative to this directory. */
 const char *program_folder(Arena *a);
+/* Fills in *in from the command-line arguments. An argument is a file, "-", or a directory. A
+   directory stands for the sources listed in its dol.toml, or else for all .dol files under it.
+   Without arguments, the nearest dol.toml in the current directory or its parents is used. Returns
+   false after reporting a diagnostic. */
 bool inputs_collect(Session *s, const Options *o, Inputs *in);
 
 #endif

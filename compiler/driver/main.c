@@ -34,8 +34,8 @@ static void out_of_memory(void *user, size_t wanted)
     _exit(EXIT_USAGE);
 }
 
-/* A full disk or a closed pipe is detected only when the buffer is flushed, and must make the
-   command fail. */
+/* Writes the buffered stdout and stderr text. Returns `code`, or EXIT_USAGE if stdout cannot be
+   written, for example because the disk is full. */
 static int flush_output(Driver *d, int code)
 {
     if (d->out.len)

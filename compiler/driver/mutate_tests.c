@@ -14,7 +14,8 @@ typedef enum Outcome {
 
 enum { TIMEOUT_SECONDS = 20, MAX_PROCESSES = 16 };
 
-/* A mutant can loop forever. The alarm then ends its process, and it counts as killed. */
+/* Forks a process that runs the tests against mutant `i`, and returns its pid. A mutant that loops
+   forever is ended by an alarm and counts as killed. */
 static pid_t start(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t i)
 {
     pid_t child = fork();

@@ -130,7 +130,7 @@ static bool read_long(Reader *r, const char *word)
 
 static bool read_short(Reader *r, const char *word)
 {
-    if (strcmp(word, "MD") == 0) /* the spelling of C compilers */
+    if (strcmp(word, "MD") == 0) /* accept -MD, as C compilers do */
         return take(r, OPT_DEPS, NULL);
     OptionId id = find_short(word[0]);
     if (id == OPT_COUNT) {

@@ -38,7 +38,7 @@ bool options_parse(Arena *a, int argc, char **argv, Options *o, const char **err
 bool opt_given(const Options *o, OptionId id);
 /* Returns the last value given for the option, or `otherwise`. */
 const char *opt_value(const Options *o, OptionId id, const char *otherwise);
-/* Writes the help text of a command, or that of dolc for CMD_COUNT. */
+/* Writes the help text of a command, or the general help if `command` is CMD_COUNT. */
 void options_help(Out *out, CommandId command);
 
 #endif

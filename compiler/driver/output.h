@@ -5,15 +5,17 @@
 #include "driver/pipeline.h"
 #include "emit/targets.h"
 
-const char *output_suffix(const char *path); /* ".c", or "" */
-/* Returns the path of an output file. `-o x.wasm` is the file itself if there is only one;
-   otherwise -o is the directory. */
+const char *output_suffix(const char *path); /* returns the extension, such as ".c", or "" */
+/* Returns the path to which `f` is written. `output`, the value of -o, normally names a directory.
+   It names the file itself if `f` is the only output (`only`), the extensions match, and it is not
+   an existing directory. */
 const char *output_path(Arena *a, const char *output, const EmitFile *f, bool only);
-/* Both return an exit code. */
+/* These write one or all generated files, creating directories as needed, and return an exit
+   code. */
 int output_file(Driver *d, const char *path, const EmitFile *f);
 int output_files(Driver *d, const char *output, const EmitFiles *files);
-/* Turns the functions of `b->expr_funs` into public functions of a separate module: with the prefix
-   "e" they are called e1, e2, … */
+/* Moves the functions in `b->expr_funs` into a new module named `module`, so that a back end
+   exports them. They are numbered: with the prefix "e", their names are e1, e2 and so on. */
 void output_name(Build *b, const char *module, const char *prefix);
 
 #endif

@@ -84,7 +84,9 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
         return false;
     session_stage(s, "prove");
     prove_program(b->hir, options, out);
-    if (diagnostics(s) == told) /* a cached run would not repeat the diagnostics */
+    /* Cache the proof only if it produced no diagnostics, because a cache hit would not repeat
+       them. */
+    if (diagnostics(s) == told)
         prove_cache_store(s, b->program, options, out);
     return true;
 }

@@ -16,8 +16,8 @@ typedef struct Project {
     Strings warnings;           /* flags for diags_set_warning */
 } Project;
 
-/* Reads `dir`/dol.toml with its tables [project] and [warnings]. Returns false after a
-   diagnostic. */
+/* Reads the tables [project] and [warnings] of `dir`/dol.toml into *p. Returns false after
+   reporting an error. */
 bool project_load(Session *s, const char *dir, Project *p);
 /* Returns `dir`/`name`, or just `name` if it is absolute or dir is ".". The result may be in the
    arena. */

@@ -33,8 +33,9 @@ typedef struct Place {
 Place render_place(Session *s, Span at);
 const char *severity_word(Severity s);
 
-/* render_snippet.c: writes the lines of a span with carets below them. `mark` is '^' or '-'.
-   `gutter` is the width of the largest line number. */
+/* render_snippet.c: writes the source lines of `p`, underlined with the character `mark` ('^' or
+   '-') and followed by `label`, which may be NULL. `gutter` is the width of the line number
+   column. */
 void render_snippet(Out *out, const Place *p, char mark, unsigned gutter, const char *color,
                     const char *label);
 typedef struct MarkedLine {
@@ -46,9 +47,9 @@ typedef struct MarkedLine {
 void render_line(Out *out, const MarkedLine *m, char mark, unsigned gutter, const char *color,
                  const char *label);
 
-/* render_edit.c: shows the lines after a fix, with '+' below the new parts. Lines from which the
-   fix only removes text are shown unchanged, with '-' below that text. Writes nothing if the label
-   and the lines already shown make the fix clear. */
+/* render_edit.c: shows the source lines as they would be after the fix, with '+' under the inserted
+   text. If the fix only removes text, shows the original lines with '-' under that text. Writes
+   nothing if the fix's label or the diagnostic's own snippet already shows the change. */
 void render_edits(Out *out, Session *s, const Diag *d, const Fix *f, unsigned gutter,
                   const char *color);
 

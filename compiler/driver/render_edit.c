@@ -70,7 +70,8 @@ static void note_inserted(Hunk *h, const char *text, const char *old, size_t old
         h->inserted[h->count++] = (Inserted){at + n.lo, at + n.hi};
 }
 
-/* Applies the edits that begin on the lines of the hunk. Returns their number. */
+/* Initialises `h` with the lines that e[0] changes, and applies e[0] and those following edits that
+   begin on the hunk's lines. Returns the number of edits consumed, at least 1. */
 static uint32_t fill(Hunk *h, Session *s, const FixEdit *e, uint32_t n)
 {
     Place p = render_place(s, e->span);
@@ -95,7 +96,8 @@ static uint32_t fill(Hunk *h, Session *s, const FixEdit *e, uint32_t n)
     return i ? i : 1;
 }
 
-/* Finds the new part of the line [lo, hi). Returns false if there is none. */
+/* Sets m->from and m->to to the inserted text within the line at bytes [lo, hi) of h->text. Returns
+   false if nothing was inserted on that line. */
 static bool new_part(const Hunk *h, size_t lo, size_t hi, MarkedLine *m)
 {
     bool found = false;

@@ -1,5 +1,5 @@
-/* Writes the format junit, the XML that CI servers collect, with a test case for each file that was
-   read. There is no standard; this follows the documentation of Jenkins and GitLab. */
+/* Writes diagnostics as JUnit XML for CI servers, with one test case for each source file. The
+   format has no standard; this follows the documentation of Jenkins and GitLab. */
 #include "driver/render.h"
 
 #include "util/utf8.h"
@@ -63,7 +63,7 @@ static void failure(Out *out, const Report *r, const Diag *d)
     out_str(out, "</failure>\n");
 }
 
-/* Warnings are listed, but the test case does not fail. */
+/* Writes a warning as <system-out>, so that it is visible but does not fail the test case. */
 static void warning(Out *out, const Report *r, const Diag *d)
 {
     Place p = render_place(r->session, d->span);

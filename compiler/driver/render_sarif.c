@@ -17,7 +17,8 @@ static void message(Out *out, const char *text)
     out_char(out, '}');
 }
 
-/* 3.4.3: writes a relative reference or a URI, both percent-encoded (RFC 3986). */
+/* Writes a path as a percent-encoded file: URI if it is absolute, otherwise as a relative reference
+   (SARIF section 3.4.3, RFC 3986). */
 static void uri(Out *out, const char *path)
 {
     Out text = {0};
@@ -36,8 +37,8 @@ static void uri(Out *out, const char *path)
     out_free(&text);
 }
 
-/* 3.30: writes a region. Columns are counted in the unit of columnKind, and the end is
-   exclusive. */
+/* Writes a region object (SARIF section 3.30). Columns count Unicode code points, and the end
+   column is exclusive. */
 static void region(Out *out, const Place *p)
 {
     out_printf(out, "{\"startLine\":%u,\"startColumn\":%u,\"endLine\":%u,\"endColumn\":%u}",
@@ -131,7 +132,8 @@ static void fixes(Out *out, Session *s, const Diag *d)
     out_char(out, ']');
 }
 
-/* A SARIF result has no field for notes, so they are appended to the message as sentences. */
+/* Writes the diagnostic's message with its notes as extra lines, because a SARIF result has no
+   field for notes. */
 static void full_message(Out *out, const Diag *d)
 {
     Out text = {0};
@@ -156,7 +158,7 @@ static void result(Out *out, Session *s, const Diag *d, uint32_t rule)
     related(out, s, d);
     fixes(out, s, d);
     if (d->facts)
-        out_printf(out, ",\"properties\":%s", d->facts); /* 3.8 */
+        out_printf(out, ",\"properties\":%s", d->facts); /* a property bag (SARIF section 3.8) */
     out_char(out, '}');
 }
 
@@ -194,7 +196,8 @@ static void rule(Out *out, DiagCode code)
                info->code, severity_word(info->severity));
 }
 
-/* 3.19.23: writes only the rules that results refer to. index[] gets their positions. */
+/* Writes the rules (SARIF section 3.19.23) for the diagnostic codes that occur in `list`, and
+   stores each rule's position in index[code]. */
 static void rules(Out *out, Diag *const *list, uint32_t n, uint32_t index[DIAG_COUNT])
 {
     uint32_t count = 0;
@@ -210,7 +213,8 @@ static void rules(Out *out, Diag *const *list, uint32_t n, uint32_t index[DIAG_C
     }
 }
 
-/* 3.20: writes an invocation object only to report that diagnostics were dropped. */
+/* If diagnostics were dropped because of --max-errors, writes an invocation object (SARIF section
+   3.20) that says how many. */
 static void invocation(Out *out, Session *s)
 {
     if (!diags_dropped(s->diags))

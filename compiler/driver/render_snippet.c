@@ -23,8 +23,8 @@ static bool is_boundary(char c)
     return ((unsigned char)c & 0xC0) != 0x80;
 }
 
-/* Returns the part of a line around the byte `at`, because a generated line can be megabytes
-   long. */
+/* Returns the part of a line to display: all of it, or an excerpt around byte `at` if it is long. A
+   generated line can be megabytes long. */
 static Line window(const char *text, uint32_t len, uint32_t at)
 {
     Line l = {text, len, false, false, 0};
@@ -130,7 +130,8 @@ void render_snippet(Out *out, const Place *p, char mark, unsigned gutter, const 
 {
     uint32_t last = p->to.line;
     uint32_t last_byte = p->to.byte;
-    if (last > p->from.line && last_byte == 0) { /* without the line after the newline */
+    /* the span ends with a newline: omit the next line */
+    if (last > p->from.line && last_byte == 0) {
         last--;
         source_line(p->file, last, &last_byte);
     }

@@ -29,7 +29,7 @@ static const char *place_text(const Tests *t, Span at)
                         (unsigned)p.from.column);
 }
 
-/* ---- for people ---- */
+/* ---- plain text ---- */
 
 static void summary(Out *out, const Tests *t)
 {
@@ -48,7 +48,7 @@ static void summary(Out *out, const Tests *t)
 
 /* ---- TAP: https://testanything.org/tap-version-14-specification.html ---- */
 
-/* In a description, '#' would begin a directive. */
+/* Writes a test description on one line, escaping '#', which would begin a TAP directive. */
 static void tap_text(Out *out, const char *s)
 {
     for (; *s; s++) {
@@ -57,7 +57,7 @@ static void tap_text(Out *out, const char *s)
     }
 }
 
-/* The lines between `---` and `...` are YAML, in which JSON strings are valid. */
+/* Writes a failure as a TAP YAML block. Strings are quoted as JSON, which is valid YAML. */
 static void tap_failure(Out *out, const Tests *t, const Diag *d)
 {
     out_str(out, "  ---\n  message: ");

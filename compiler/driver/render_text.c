@@ -30,7 +30,8 @@ static void location(Out *out, const Place *p, const Colors *c)
         out_printf(out, "%sdolc:%s ", c->bold, c->off);
 }
 
-/* Writes a message on one line. Otherwise a name with a newline could imitate another message. */
+/* Writes a message with its newlines escaped, so that a name containing a newline cannot forge
+   another diagnostic. */
 static void one_line(Out *out, const char *text)
 {
     for (const char *end; (end = strchr(text, '\n')); text = end + 1) {

@@ -16,7 +16,8 @@ static void put_text(Out *o, const char *text)
         out_str(o, "NULL");
 }
 
-/* Writes the calls as a C array, and returns their number. */
+/* Writes the replay program: a C array of the unconfirmed counterexample calls, followed by the
+   template that runs them. Returns the number of calls. */
 static uint32_t write_calls(const Proof *proof, Out *o)
 {
     uint32_t n = 0;
@@ -80,7 +81,9 @@ static Out run(Arena *a, const EmitFiles *files)
     return answer;
 }
 
-/* Compares the outcome of a call in compiled C with the trap that the evaluator reported. */
+/* Confirms the counterexample if its outcome in compiled C, the `n` bytes at `end`, is the trap
+   that the evaluator reported. Otherwise changes the verdict to unknown, unless the call could not
+   be replayed at all. */
 static void judge(Proof *proof, Property *c, const char *end, size_t n)
 {
     static const char *const unable[] = {"?", "input", "host", "out_of_memory"};

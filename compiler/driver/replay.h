@@ -9,7 +9,8 @@ typedef struct Replay {
     bool missing; /* there is no C compiler, or no libdol */
 } Replay;
 
-/* A ProveConfirm; `user` is a Replay. */
+/* A ProveConfirm callback whose `user` is a Replay. Runs the unconfirmed counterexamples of `proof`
+   as compiled C, and changes the verdict to unknown if one has a different outcome there. */
 void replay_confirm(void *user, Proof *proof);
 
 #endif

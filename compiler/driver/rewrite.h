@@ -4,9 +4,9 @@
 
 #include "driver/driver.h"
 
-/* Replaces the text of `f`, which was read from `path`, by `text`, and writes it back (to stdout
-   for "-"). With --check or --diff it only reports the change. It does nothing if the text is the
-   same. Returns the exit code. */
+/* Writes `text` to `path` as the new content of `f`, unless it is unchanged. If `path` is "-",
+   always writes it to stdout. With --check or --diff, only reports whether or how the file would
+   change. Returns the exit code. */
 int rewrite_settle(Driver *d, SourceFile *f, const char *path, const Out *text);
 
 #endif

@@ -24,8 +24,8 @@ static bool contains(const FixedFile *f, const char *part, size_t len)
     return false;
 }
 
-/* Adds the test unless it has already been saved. If a test for the same rule exists with a
-   different input, a number is appended to the name. */
+/* Appends the test to the file unless the file already contains it. If a different test has the
+   same name, a number is appended to the new test's name. */
 static void add_test(Session *s, const SavedTest *one, Arena *a, FixedFile *to)
 {
     Out name = {.arena = a}, test;

@@ -13,8 +13,8 @@ static void add_example(Tests *own, const DocExample *x, HFunc *run, const Sourc
     vec_push(own->session->arena, &own->all, one);
 }
 
-/* Runs the examples, which form a separate program with its own session, and moves the results to
-   `t`. */
+/* Runs the documentation examples, which form a separate program with its own session, and copies
+   the results into `t`. */
 static void run_examples(Driver *d, Tests *t, const DocExamples *examples)
 {
     Tests own = {.session = examples->session, .program = examples->program};

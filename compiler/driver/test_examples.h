@@ -5,7 +5,7 @@
 #include "driver/driver.h"
 #include "testing/test.h"
 
-/* Adds the results to `t`. */
+/* Runs the examples in the program's documentation and appends their results to `t`. */
 void test_examples(Driver *d, Tests *t);
 
 #endif
