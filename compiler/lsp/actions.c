@@ -7,7 +7,8 @@
 
 /* ---- one fix ------------------------------------------------------------------------------- */
 
-/* Writes the edits of a fix, grouped by file. A fix rarely has more than two. */
+/* Writes a fix as a WorkspaceEdit, with its edits grouped by file. The quadratic search is
+   harmless, because a fix rarely has more than two edits. */
 static void put_fix_edit(Request *r, Cursor *c, const Fix *fix)
 {
     Snapshot *s = c->snapshot;
@@ -87,7 +88,7 @@ static void put_fixes(Request *r, Cursor *c, uint32_t lo, uint32_t hi)
     }
 }
 
-/* ---- all of them --------------------------------------------------------------------------- */
+/* ---- all fixes at once --------------------------------------------------------------------- */
 
 typedef struct FixAll {
     Server *server;
@@ -155,8 +156,9 @@ static void put_files(Request *r, Cursor *c, const char *kind, const char *title
     json_close(r->out, '}');
 }
 
-/* Returns the files changed by certain fixes: in this file (`here`) or all files, and for the code
-   `only` or all codes. */
+/* Applies the FIX_CERTAIN fixes to in-memory copies and returns the changed files. If `here` is
+   true, only the current file is fixed. `only` selects one diagnostic code, or all if it is
+   DIAG_COUNT. */
 static FixedFiles fixed(Request *r, Cursor *c, DiagCode only, bool here)
 {
     Inputs one = {0};
@@ -182,8 +184,9 @@ static void put_organized(Request *r, Cursor *c)
     put_files(r, c, "source.organizeImports", "Sort imports and remove unused ones", &files);
 }
 
-/* Whether the client has asked for actions of this kind. A client that asks for "source.fixAll"
-   also wants "source.fixAll.x". */
+/* Whether the request's context.only asks for actions of this kind. Kinds are hierarchical, so
+   "source.fixAll" also selects "source.fixAll.x". Returns `unless_named` if the request has no such
+   filter. */
 static bool wanted(const Request *r, const char *kind, bool unless_named)
 {
     const JsonValue *only = json_at(r->params, "context.only");

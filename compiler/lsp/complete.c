@@ -7,7 +7,7 @@
 
 static const char placeholder[] = "completed_here";
 
-/* ---- the place ----------------------------------------------------------------------------- */
+/* ---- context of the cursor ----------------------------------------------------------------- */
 
 static bool is_word(char c)
 {
@@ -143,8 +143,9 @@ static void give_variants(Completion *k, const EnumInfo *e, unsigned rank)
         offer_def(k, sym_text(e->variants.data[i].name), e->variants.data[i].def, rank, NULL);
 }
 
-/* Offers what can follow the name of a type: its inline enumerations after '.', their variants
-   after '::', and its static members. */
+/* Offers what can follow the name of the type `d`: its variants and static members. For a field
+   with an inline enumeration, offers the enumeration after '.' (`dot`) and its variants after
+   '::'. */
 static void statics_of(Completion *k, const Def *d, bool dot)
 {
     if (d->kind == DEF_ENUM)
@@ -315,8 +316,8 @@ static Type *argument_type(const Expr *e, uint32_t offset)
     return i < t->def->fun->params.len ? t->def->fun->params.data[i]->type : NULL;
 }
 
-/* Returns the type that is expected at the cursor: that of the other operand, the parameter, the
-   variable, the field or the result. */
+/* Returns the type that the context expects at the cursor, or NULL. The context can be a field
+   initialiser, a comparison, a call argument, an assignment or the function's result. */
 static Type *expected_type(const Completion *k)
 {
     for (uint32_t i = k->path.len; i-- > 0;) {
@@ -437,7 +438,7 @@ static bool complete_record(Completion *k)
     return false;
 }
 
-/* ---- the rest ------------------------------------------------------------------------------ */
+/* ---- imports, attributes and dispatch ------------------------------------------------------ */
 
 static const UseDecl *use_at(const Completion *k)
 {
@@ -459,8 +460,8 @@ static bool spells(const Tokens *t, uint32_t i, const char *word)
            memcmp(token_at(t, &t->data[i]), word, n) == 0;
 }
 
-/* Whether the line begins with `use`. The lexer only recognises this keyword if something follows
-   it. */
+/* Whether the cursor's line begins with `use` or `pub use`. This compares the text, because the
+   lexer recognises `use` as a keyword only if something follows it. */
 static bool in_use_line(const Completion *k)
 {
     const Tokens *t = &k->x->tokens;
@@ -474,7 +475,8 @@ static bool in_use_line(const Completion *k)
     return i && t->data[i - 1].lo < at && spells(t, i - 1, "use");
 }
 
-/* Offers modules. After a part of a dotted name, it offers the rest of the name. */
+/* Offers module names. If a prefix such as `a.b.` has been typed, offers the remainder of each name
+   that starts with it. */
 static void complete_module(Completion *k)
 {
     const Document *d = k->c.document;
@@ -592,9 +594,9 @@ static bool lost_value(const Completion *k)
     return n.kind == NODE_EXPR && n.expr->kind == EX_ERROR && !first_on_line(k);
 }
 
-/* If the user has typed only a '.' or '::' since the last check, the document must be checked with
-   a placeholder name at the cursor. Doing that immediately avoids a wasted check without the
-   name. */
+/* If the cursor directly follows '.' or '::' and the workspace needs rechecking anyway, checks it
+   with a placeholder name at the cursor and returns that snapshot. This saves a check of the
+   incomplete text. Otherwise returns NULL. */
 static Snapshot *check_with_name(Completion *k)
 {
     const Token *before = token_before(k);
@@ -633,7 +635,8 @@ static Snapshot *complete(Completion *k)
     return own;
 }
 
-/* Reads the position and the word at the cursor, and gets a snapshot. The caller must free *own. */
+/* Fills in the position, the word at the cursor and the snapshot in *k. If a temporary snapshot was
+   made, stores it in *own, which the caller must free. Returns false if the request has failed. */
 static bool prepare(Completion *k, Snapshot **own)
 {
     Request *r = k->r;

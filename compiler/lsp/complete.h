@@ -7,12 +7,12 @@
 
 typedef struct Completion {
     Request *r;
-    Cursor c;            /* its snapshot may have been made for this request only */
+    Cursor c;            /* c.snapshot may be a temporary one, made for this request */
     const Syntax *x;     /* syntax of the current text */
     uint32_t at;         /* offset of the cursor in the document */
     uint32_t start, end; /* range of the word at the cursor */
     const char *prefix;  /* the part of the word before the cursor */
-    bool named;          /* the snapshot was made with a name inserted at the cursor */
+    bool named;          /* the text was rechecked with a placeholder name at the cursor */
     bool call_follows;   /* a '(' already follows the cursor */
     NodePath path;
     uint32_t count;
@@ -32,8 +32,9 @@ enum {
 
 typedef enum SnippetPlace { TOP = 1, MEMBER = 2, TRAIT = 4, BODY = 8 } SnippetPlace;
 
-/* Adds an item if its name matches the word at the cursor and was not offered before. `import` is
-   the edit that adds a missing `use`, or NULL. */
+/* The offer_* functions add a completion item if its name matches the word at the cursor and was
+   not offered before. A lower `rank` (RANK_*) sorts first. `import` is the edit that adds a missing
+   `use`, or NULL. */
 void offer_def(Completion *k, const char *name, const Def *d, unsigned rank, const FixEdit *import);
 void offer_builtin(Completion *k, const char *name, const char *signature, bool method);
 void offer_word(Completion *k, const char *word, const char *detail, unsigned kind, unsigned rank);

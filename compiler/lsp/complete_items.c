@@ -70,7 +70,8 @@ static bool fits(const char *name, const char *prefix)
     return true;
 }
 
-/* Returns false if the name does not match, was already offered, or there are too many items. */
+/* Records `name` as offered and returns true, unless it does not match the prefix, was already
+   offered, or would exceed MAX_ITEMS. */
 static bool wanted(Completion *k, const char *name)
 {
     Sym sym = intern_z(k->c.snapshot->session->names, name);

@@ -158,7 +158,8 @@ static void set_items(Server *srv, Report *r, const char *items)
         publish(srv, r->path, r->items);
 }
 
-/* Updates the reports of all files. Diagnostics are sorted by file and offset. */
+/* Updates the report of each file that has diagnostics. Sorting makes the diagnostics of one file
+   adjacent. */
 static void report_files(Server *srv, Workspace *p)
 {
     Snapshot *s = p->snapshot;
@@ -243,7 +244,7 @@ void report_workspace(Server *srv, Workspace *p)
     p->unreported = false;
 }
 
-/* ---- pulled -------------------------------------------------------------------------------- */
+/* ---- pull diagnostics ---------------------------------------------------------------------- */
 
 static void put_report(Json *j, const Report *r, const char *known)
 {

@@ -32,7 +32,7 @@ Syntax *document_syntax(Document *d)
     return d->syntax;
 }
 
-/* ---- the list ------------------------------------------------------------------------------ */
+/* ---- the list of open documents ------------------------------------------------------------ */
 
 static char *copy(const char *s, size_t n)
 {
@@ -207,7 +207,7 @@ void lsp_did_close(Request *r)
     workspaces_touch(srv, path);
 }
 
-/* ---- where a request points to ------------------------------------------------------------- */
+/* ---- documents and positions in requests --------------------------------------------------- */
 
 bool request_document(Request *r, Document **d)
 {

@@ -88,8 +88,8 @@ static void add_span(Arena *a, Spans *spans, Span at)
         vec_push(a, spans, at);
 }
 
-/* Adds the brackets around the offset, from the outermost to the innermost: each pair, and then the
-   text between them. */
+/* For each pair of brackets around the offset, from the outermost to the innermost, appends two
+   spans: one with the brackets and one without. */
 static void add_brackets(Arena *a, const Syntax *x, uint32_t at, Spans *spans)
 {
     for (uint32_t i = 0; i < x->tokens.len && x->tokens.data[i].lo < at; i++) {
@@ -115,8 +115,9 @@ static void add_token(Arena *a, const Syntax *x, uint32_t at, Spans *spans)
     }
 }
 
-/* Writes the ranges around the offset, the larger ones first. They come from two nested lists: the
-   nodes of the tree and the pairs of brackets. */
+/* Writes the SelectionRange for an offset: the smallest range around it, with each larger range as
+   the `parent` of the previous one. The ranges are those of the enclosing syntax nodes and bracket
+   pairs, merged by size. */
 static void selection(Request *r, const Document *d, const Syntax *x, uint32_t at)
 {
     NodePath path;

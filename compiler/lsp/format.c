@@ -1,5 +1,5 @@
-/* Formats whole documents and ranges, and formats on type. Documents with syntax errors are left
-   unchanged. */
+/* Handles formatting requests: for a whole document, for ranges, and as the user types. Documents
+   with syntax errors are left unchanged. */
 #include "lsp/server.h"
 
 #include "fmt/fmt.h"

@@ -1,4 +1,5 @@
-/* Inlay hints: inferred types, names of parameters before literals, and effects. */
+/* Inlay hints: inferred types, parameter names before literal arguments, effects of functions, and
+   proof verdicts. */
 #include "lsp/server.h"
 
 enum { HINT_TYPE = 1, HINT_PARAMETER = 2 };

@@ -7,7 +7,7 @@
 #include <string.h>
 
 typedef struct Card {
-    const char *code; /* code in DOL */
+    const char *code; /* DOL source, shown as a code block */
     const char *text;
     Span at;
 } Card;
@@ -31,7 +31,8 @@ static void put_card(Request *r, Cursor *c, const Card *card)
     out_free(&o);
 }
 
-/* Appends the fields of a gene or system to its head. */
+/* If `d` is a record gene or a system, returns its signature `head` followed by its fields in
+   braces. Otherwise returns `head`. */
 static const char *with_fields(Arena *a, Cursor *c, const Def *d, const char *head)
 {
     enum { MOST = 16 };
@@ -68,7 +69,7 @@ static void hover_def(Request *r, Cursor *c, const Ref *ref)
     bool markdown = r->server->client.markdown;
     const char *head = def_signature(a, c->snapshot->program, ref->def);
     const Law *law = ref->def->kind == DEF_LAW ? ref->def->law->decl : NULL;
-    if (law && !law->cost && c->snapshot->good) /* computed once for all laws */
+    if (law && !law->cost && c->snapshot->good) /* the first such hover computes all laws' costs */
         hir_note_law_costs(c->snapshot->program);
     Card card = {with_fields(a, c, ref->def, head),
                  def_documentation(a, c->snapshot->program, ref->def, markdown), ref->span};

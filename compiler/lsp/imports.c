@@ -1,6 +1,6 @@
-/* Sorts imports, for source.organizeImports. `use` declarations on consecutive lines are sorted by
-   their modules, and the names in each of them bytewise. A comment or an empty line separates
-   groups. */
+/* Sorts imports, for source.organizeImports. Each group of `use` declarations on consecutive lines
+   is sorted by module name, and the imported names within each declaration are sorted in byte
+   order. A comment or an empty line ends a group. */
 #include "lsp/server.h"
 
 #include "fmt/fmt.h"
@@ -53,7 +53,7 @@ static const char *sorted_names(Arena *a, const SourceFile *f, const UseDecl *us
     return made;
 }
 
-/* Whether b is on the line after a, with nothing else in between. */
+/* Whether `b` starts on the line after `a` ends, with only whitespace in between. */
 static bool together(const SourceFile *f, const UseDecl *a, const UseDecl *b)
 {
     uint32_t newlines = 0;

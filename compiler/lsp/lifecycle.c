@@ -92,7 +92,7 @@ static void read_folders(Request *r)
     workspaces_plan(r->server);
 }
 
-/* ---- what the server can do ---------------------------------------------------------------- */
+/* ---- server capabilities ------------------------------------------------------------------- */
 
 static void put_list(Json *j, const char *key, const char *const *items)
 {

@@ -168,7 +168,8 @@ void lsp_references(Request *r)
 
 enum { HIGHLIGHT_TEXT = 1, HIGHLIGHT_READ = 2, HIGHLIGHT_WRITE = 3 };
 
-/* Whether the name is written by an assignment or a declaration. In `a.b = e` only b is written. */
+/* Whether the name at `at` is the target of an assignment or a `let`. In `a.b = e`, only b is the
+   target. */
 static bool is_written(Arena *a, const Cursor *c, Span at)
 {
     NodePath path;

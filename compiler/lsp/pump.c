@@ -6,7 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-/* A longer header line is invalid, and a body larger than MAX_BODY is not read. */
+/* MAX_HEADER is the maximum length of a header line in bytes, and NESTING the maximum depth of
+   JSON. A body of more than MAX_BODY bytes is rejected without being read. */
 enum { MAX_HEADER = 4096, NESTING = 500 };
 static const size_t MAX_BODY = (size_t)256 << 20;
 
@@ -76,8 +77,8 @@ static void read_field(Header *h, const char *line)
     h->length = h->has_length ? strtoull(value, NULL, 10) : 0;
 }
 
-/* Reads the header lines up to an empty line. After an invalid line, it resumes with the next line
-   that contains a length, so that it finds the next message. Returns false at the end of the
+/* Reads header lines into *h, up to an empty line. Stops early with h->bad set at an invalid line,
+   so that the next call can resynchronise on the following message. Returns false at the end of the
    input. */
 static bool read_header(Pump *p, Header *h)
 {
@@ -163,7 +164,7 @@ static bool same_id(const JsonValue *a, const JsonValue *b)
            a->len == b->len && memcmp(a->text, b->text, a->len) == 0;
 }
 
-/* The caller must hold the lock. */
+/* Marks the queued or running request with this id as cancelled. The caller must hold p->lock. */
 static void cancel_request(Pump *p, const JsonValue *id)
 {
     for (Message *m = p->first; m; m = m->next)

@@ -1,5 +1,6 @@
-/* Receives and sends messages with their headers. A thread reads ahead, so that a request can be
-   cancelled while it waits or runs, and an analysis can be abandoned when the text has changed. */
+/* The transport of the language server: reads and writes JSON-RPC messages framed by Content-Length
+   headers. A separate thread reads ahead, so that a queued or running request can be cancelled, and
+   a check can be abandoned when the text has changed. */
 #ifndef DOLC_LSP_PUMP_H
 #define DOLC_LSP_PUMP_H
 
@@ -17,9 +18,11 @@ typedef struct Message {
 
 typedef struct Pump Pump;
 
-/* Reads from one descriptor and writes to the other. Returns NULL when no thread can be started. */
+/* Creates a pump that reads from the file descriptor `in` and writes to `out`. Returns NULL if the
+   reading thread cannot be started. */
 Pump *pump_new(int in, int out);
-/* Waits until the reading thread ends, which it does after `exit` or at the end of the input. */
+/* Waits for the reading thread to end, which it does after `exit` or at the end of the input, and
+   frees the pump. */
 void pump_free(Pump *p);
 /* Returns the next message and frees the previous one. Returns NULL at the end of the input or, if
    `wait` is false, when no message is queued. */
@@ -27,8 +30,8 @@ Message *pump_next(Pump *p, bool wait);
 bool pump_ended(Pump *p);
 /* Sends one message. Returns false when the client has closed the connection. */
 bool pump_send(Pump *p, const char *text, size_t len);
-/* Clears the cancellation flag and returns its address, for Session.cancel. The flag is set when
-   the current request is cancelled or, with `give_way`, when any other message arrives. */
+/* Returns a flag for Session.cancel. The flag is nonzero once the current request has been
+   cancelled or, if `give_way` is true, once any other message is queued. */
 const volatile int *pump_cancel(Pump *p, bool give_way);
 
 #endif

@@ -31,8 +31,8 @@ static void add_to_family(Renaming *n, Def *d)
         vec_push(n->r->arena, &n->family, d);
 }
 
-/* Adds the counterpart of `d` in `has state is enum { … }`, because the field and its enumeration
-   share a name. */
+/* In `has state is enum { … }`, the field and its enumeration share one name. If `d` is either of
+   them, adds the other to the declarations to be renamed. */
 static void add_inline_enum(Renaming *n, const Def *d)
 {
     const TypeInfo *info = d->kind == DEF_ENUM && d->parent ? d->parent->info : NULL;
@@ -80,7 +80,7 @@ static bool spells(const Snapshot *s, Span at, const char *name)
     return strlen(name) == len && memcmp(text, name, len) == 0;
 }
 
-/* Whether the file imports something as `name`. */
+/* Whether the file has an import with the alias `name`. */
 static bool imports_as(const SourceUnit *u, const char *name)
 {
     for (uint32_t i = 0; i < u->uses.len; i++) {
@@ -147,7 +147,7 @@ static void add_change(Renaming *n, const Use *u)
     Change change = {.at = u->at, .text = n->name};
     const Change *last = n->changes.len ? &n->changes.data[n->changes.len - 1] : NULL;
     if (last && last->at.lo == u->at.lo)
-        return; /* a field and its enumeration share a span */
+        return; /* a field and its inline enumeration share one name: edit it once */
     if (u->is_short) {
         bool field = u->def->kind == DEF_FIELD;
         const char *first = field ? n->name : n->old;
@@ -178,7 +178,7 @@ static bool collect(Renaming *n)
     return true;
 }
 
-/* ---- trying it out ------------------------------------------------------------------------- */
+/* ---- verifying the rename ------------------------------------------------------------------ */
 
 static const char *rewritten(Renaming *n, const SourceFile *f, uint32_t first, uint32_t last,
                              size_t *len)

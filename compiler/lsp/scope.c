@@ -32,7 +32,7 @@ static void pattern(Locals *l, Pat *p)
         give_pattern(l, n);
 }
 
-/* Adds the names that a statement before the offset has declared. */
+/* Reports the locals that the statement `e` declares to the callback l->f. */
 static void statement(Locals *l, const Expr *e)
 {
     if (e->kind == EX_LET) {

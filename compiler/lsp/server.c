@@ -217,7 +217,8 @@ static void handle(Server *srv, Message *m)
    runs to completion, so that a user who types continuously still sees errors. */
 enum { MAX_GIVEN_WAY = 4 };
 
-/* Updates one workspace. Returns false if there is nothing to do. */
+/* Does one step of background work: assigns a newly opened document to a workspace, or checks one
+   workspace and reports its diagnostics. Returns false if there is nothing to do. */
 static bool work_ahead(Server *srv)
 {
     for (uint32_t i = 0; srv->state == SERVER_INITIALIZED && i < srv->document_count; i++) {

@@ -14,7 +14,7 @@
 #include "syntax/token.h"
 #include "syntax/walk.h"
 
-/* ---- what is open -------------------------------------------------------------------------- */
+/* ---- open documents ------------------------------------------------------------------------ */
 
 /* The tokens and the syntax tree of one text, for features that need no name resolution. */
 typedef struct Syntax {
@@ -32,8 +32,8 @@ typedef struct Document {
     int64_t version;
     bool placed;          /* the document has been assigned to a workspace */
     bool is_toml;         /* it is a dol.toml, which no workspace checks */
-    Lines lines;          /* lines of text */
-    Syntax *syntax;       /* syntax of text; NULL until it is needed */
+    Lines lines;          /* index of the lines of `text` */
+    Syntax *syntax;       /* parse of `text`, made on demand by document_syntax */
     char *tokens_id;      /* result id of the semantic tokens that the client has */
     uint32_t *token_data; /* the semantic tokens that the client has */
     uint32_t token_count;
@@ -46,21 +46,21 @@ typedef struct Snapshot {
     Inputs inputs;
     Build build;
     Program *program; /* build.program */
-    bool good;        /* no errors so far; constants have not been evaluated yet */
+    bool good;        /* the check found no errors, and report_workspace has not yet run */
     Proof proof;      /* empty unless the `prove` setting is on */
-    Lines *lines;     /* indexed by SourceFile.id; computed if `starts` is set */
+    Lines *lines;     /* by SourceFile.id; filled in on demand by snapshot_lines */
     uint32_t line_count;
 } Snapshot;
 
 typedef enum WorkspaceKind {
-    WORKSPACE_TOML,   /* the files that the dol.toml in root names */
+    WORKSPACE_TOML,   /* the sources listed in the dol.toml of the directory `root` */
     WORKSPACE_FOLDER, /* all .dol files below root that belong to no WORKSPACE_TOML */
-    WORKSPACE_FILE    /* only the file root */
+    WORKSPACE_FILE    /* a single file, whose path is `root` */
 } WorkspaceKind;
 
 typedef struct Report { /* diagnostics of one file */
     char *path;
-    char *items; /* the JSON array */
+    char *items; /* the diagnostics as a JSON array */
     uint32_t id; /* changes whenever the items change */
     bool seen;   /* the current check has reported on this file */
 } Report;
@@ -74,7 +74,7 @@ typedef struct Workspace {
     bool was_checked;   /* a check was started at least once */
     Report *reports;
     uint32_t report_count, report_cap;
-    char *told; /* the last logged message that had no location, or NULL */
+    char *told; /* the diagnostics without a source location that were last logged, or NULL */
 } Workspace;
 
 /* ---- client and settings ------------------------------------------------------------------- */
@@ -89,7 +89,7 @@ typedef struct Client {
 typedef struct Settings {
     Arena *arena;
     Strings warnings, include;
-    const char *stdlib, *diagnostics; /* "push", "pull", "auto" */
+    const char *stdlib, *diagnostics; /* `diagnostics` is "push", "pull" or "auto" */
     bool allow_unfinished, prove;
     bool hint_types, hint_parameters, hint_effects;
 } Settings;
@@ -110,7 +110,7 @@ typedef struct Server {
     uint32_t workspace_count, workspace_cap;
     char **folders;
     uint32_t folder_count, folder_cap;
-    uint32_t next_id;          /* next id of requests to the client, progress tokens and results */
+    uint32_t next_id; /* counter for the ids of server requests, progress tokens and results */
     uint32_t configuration_id; /* id of the pending request for the configuration, or 0 */
     uint32_t given_way;        /* consecutive checks interrupted by a new message */
     bool gone;                 /* the client has closed the connection */
@@ -150,7 +150,7 @@ void request_fail(Request *r, int code, const char *fmt, ...) __attribute__((for
 
 /* --- server.c */
 int lsp_serve(const Options *o, int in, int out); /* returns the exit code */
-/* `params` must contain a complete JSON value. */
+/* Sends a notification to the client. `params` must contain a complete JSON value, or be NULL. */
 void send_notification(Server *srv, const char *method, const Json *params);
 uint32_t send_request(Server *srv, const char *method, const Json *params); /* returns its id */
 
@@ -168,20 +168,21 @@ void syntax_free(Syntax *x);
 /* --- workspaces.c */
 void workspaces_plan(Server *srv); /* rebuilds the list of workspaces */
 void workspaces_free(Server *srv);
-/* Frees the workspace of a file that was checked on its own. */
+/* If the file has a workspace of its own (WORKSPACE_FILE), clears its diagnostics and frees it. */
 void workspaces_close(Server *srv, const char *path);
 /* Marks the workspaces that contain this file as stale, because its text has changed. */
 void workspaces_touch(Server *srv, const char *path);
 void workspaces_touch_all(Server *srv);
-/* Returns an up-to-date snapshot, or NULL if the check was cancelled. */
+/* Returns the workspace's snapshot, rechecking it first if it is stale. Returns NULL if the check
+   was cancelled. If `give_way` is true, any incoming message cancels it. */
 Snapshot *workspace_snapshot(Server *srv, Workspace *p, bool give_way);
 /* Returns the workspace that checks a file, and creates it if necessary. Returns NULL if
    cancelled. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way);
 /* Returns the directory or dol.toml workspace that has already read the file, or NULL. */
 Workspace *workspace_reading(const Server *srv, const char *path);
-/* Checks `texts` in place of the open documents, with the settings of p. The caller frees the
-   snapshot. */
+/* Checks workspace `p` with the `n` entries of `texts` overriding the contents of those files.
+   Returns a new snapshot, which the caller must free; p->snapshot is not changed. */
 Snapshot *workspace_check(Server *srv, Workspace *p, const Overlay *texts, uint32_t n,
                           const volatile int *cancel);
 void snapshot_free(Snapshot *s);
@@ -192,11 +193,12 @@ SourceFile *snapshot_file(const Snapshot *s, const char *path); /* returns NULL 
 SourceUnit *snapshot_unit(const Snapshot *s, const SourceFile *f);
 Module *snapshot_module(const Snapshot *s, const SourceUnit *u, uint32_t offset);
 const Lines *snapshot_lines(Snapshot *s, const SourceFile *f);
-/* Returns the use or declaration of a name at the offset (in the session's offset space), or
-   NULL. */
+/* Returns the use or declaration of a name at `offset`, or NULL. As in a Span, the offset is
+   session-wide: SourceFile.base plus the offset in the file. */
 const Ref *snapshot_ref(const Snapshot *s, uint32_t offset);
-bool is_own_file(const Snapshot *s, const SourceFile *f); /* whether it belongs to the workspace and
-                                                             not to the standard library */
+/* Whether `f` is one of the workspace's own sources, rather than a library module that they
+   import. */
+bool is_own_file(const Snapshot *s, const SourceFile *f);
 
 typedef struct Cursor { /* the position that a request refers to */
     Document *document;
@@ -205,7 +207,7 @@ typedef struct Cursor { /* the position that a request refers to */
     SourceFile *file;
     SourceUnit *unit;
     Module *module;
-    uint32_t offset; /* offset in the session's space */
+    uint32_t offset; /* session-wide offset: file->base plus the offset in the file */
 } Cursor;
 
 /* The request_* functions set an error in the request and return false on failure. request_document
@@ -213,14 +215,16 @@ typedef struct Cursor { /* the position that a request refers to */
 bool request_document(Request *r, Document **d);
 /* Finds the document, and the byte offset of params.position in it. */
 bool request_offset(Request *r, Document **d, uint32_t *offset);
-/* Finds the document and its snapshot; the offset is the beginning of the file. */
+/* Fills in *c for the request's document, with c->offset at the start of the file. */
 bool request_file(Request *r, Cursor *c);
-/* Finds the document and its snapshot; the offset is params.position. */
+/* Fills in *c for the request's document, with c->offset at params.position. */
 bool request_cursor(Request *r, Cursor *c);
-bool request_position(Request *r, const JsonValue *v, Position *p); /* sets an error if false */
+/* Parses `v` as an LSP Position. */
+bool request_position(Request *r, const JsonValue *v, Position *p);
 /* Converts a range of the protocol to byte offsets in the document's text. */
 bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *lo, uint32_t *hi);
-/* Like request_cursor, for requests that contain an item from an earlier response. */
+/* Like request_cursor, but takes the file and position from `item`, a call hierarchy or type
+   hierarchy item of an earlier response. */
 bool request_item(Request *r, const JsonValue *item, Cursor *c);
 
 void put_position(Json *j, const char *key, Position p);

@@ -1,4 +1,5 @@
-/* Reads the capabilities of the client and the settings of its user. */
+/* Reads the user's settings from the client, and reacts to changes of settings and watched
+   files. */
 #include "lsp/server.h"
 
 #include <string.h>

@@ -145,8 +145,8 @@ static bool label_target(Label *l, Snapshot *s, const Expr *e, const Def **about
     return l->text.len > 0;
 }
 
-/* Finds the signature by the name of the function, because a call with the wrong number of
-   arguments may have no target. */
+/* Builds the label from the declaration of the name that ends at `callee_end`. This is the fallback
+   for calls that the checker could not resolve, for example because arguments are missing. */
 static bool label_name(Label *l, Snapshot *s, uint32_t callee_end, const Def **about)
 {
     const Ref *ref = snapshot_ref(s, callee_end);

@@ -298,7 +298,8 @@ static void put_symbol(Request *r, Snapshot *s, const Def *d)
 
 enum { MAX_SYMBOLS = 1000 };
 
-/* Program.refs also contains the declarations themselves, so they are found there. */
+/* Writes the declarations whose names match `query`, and returns `n` plus their number. They are
+   taken from Program.refs, which lists declarations as well as uses. */
 static uint32_t put_symbols(Request *r, Snapshot *s, const char *query, uint32_t n)
 {
     const Program *p = s->program;

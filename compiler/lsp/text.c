@@ -10,7 +10,8 @@ const char *const encoding_names[3] = {"utf-8", "utf-16", "utf-32"};
 
 /* ---- lines --------------------------------------------------------------------------------- */
 
-/* Returns the offset after the line that begins at `at`. *more: another line follows. */
+/* Returns the offset just past the line that begins at `at`, including its line terminator. Sets
+ *more to whether another line follows. */
 static uint32_t next_line(const char *text, uint32_t len, uint32_t at, bool *more)
 {
     while (at < len && text[at] != '\n' && text[at] != '\r')

@@ -1,5 +1,6 @@
-/* Lines and positions of the protocol. Lines end with \n, \r\n or \r. Characters are counted in the
-   code units that client and server have agreed on. */
+/* Converts between byte offsets and LSP positions, and between paths and URIs. Lines end with \n,
+   \r\n or \r. Columns are counted in code units of the encoding that client and server have
+   negotiated. */
 #ifndef DOLC_LSP_TEXT_H
 #define DOLC_LSP_TEXT_H
 

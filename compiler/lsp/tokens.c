@@ -1,5 +1,5 @@
-/* Semantic tokens: classifies the tokens of the lexer and layout, and names by their
-   declarations. */
+/* Semantic tokens for syntax highlighting. Names are classified by the declaration that they refer
+   to, and all other tokens by their lexical kind. */
 #include "lsp/server.h"
 
 #include <stdlib.h>
@@ -193,8 +193,8 @@ static void paint_text(Painter *p, uint32_t lo, uint32_t hi)
     paint(p, word, closed ? hi - 1 : hi, ST_COMMENT, MOD_DOCUMENTATION);
 }
 
-/* Writes tokens for a token of the lexer. Sentences and exegeses cover several words, which get
-   their own tokens. */
+/* Adds the semantic tokens for lexer token `i`. An exegesis is one lexer token but yields several
+   semantic tokens. `shift` converts offsets in p->x to offsets in the snapshot. */
 static void paint_token(Painter *p, uint32_t i, uint32_t shift)
 {
     const Token *t = &p->x->tokens.data[i];

@@ -57,7 +57,8 @@ void uses_find(Arena *a, const Snapshot *s, Uses *out)
 
 /* ---- after an edit ------------------------------------------------------------------------- */
 
-/* Maps `at`, the span of a reference to `d` before the edit, to its offset after the edit. */
+/* Returns the offset within its file that a reference to `d` has after the edit. `at` is its span
+   before the edit. */
 static uint32_t new_offset(const Edited *e, Span at, const Def *d)
 {
     const SourceFile *f = sources_find(&e->before->session->sources, at.lo);
@@ -129,8 +130,8 @@ static const char *other_meaning(Arena *a, const Snapshot *s, const Use *u)
                         source_linecol(f, u->at.lo).line, name ? name + 1 : f->path);
 }
 
-/* In code, there must be the same uses in the same order. In documentation, any word in backticks
-   can become a name, so the only requirement is that no use is lost. */
+/* In code, the edit must leave the same uses in the same order. In documentation, an existing word
+   in backticks may happen to match the new name, so new uses are allowed but none may be lost. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new)
 {
     for (uint32_t i = 0, k = 0;;) {

@@ -7,7 +7,7 @@
 typedef struct Use {
     Span at;
     Def *def;
-    bool is_short; /* `T { x }`: one name is both a field and a variable */
+    bool is_short; /* in the shorthand `T { x }`, where x names a field and a variable */
     bool in_docs;
 } Use;
 typedef VEC(Use) Uses;
@@ -18,7 +18,9 @@ void uses_find(Arena *a, const Snapshot *s, Uses *out);
 typedef struct Change {
     Span at;
     const char *text;
-    uint32_t variable; /* if `x` becomes `x: y`, the offset of the variable's name in `text` */
+    /* If the edit expands the shorthand `T { x }` to `T { x: y }`, the offset of y in `text`.
+       Otherwise 0. */
+    uint32_t variable;
 } Change;
 typedef VEC(Change) Changes;
 
@@ -27,8 +29,9 @@ typedef struct Edited {
     const Changes *changes; /* the edits that turn `before` into `after`, in source order */
 } Edited;
 
-/* Returns NULL if every use still refers to the same declaration, and there are no new uses.
-   Otherwise it returns a description of the first use that differs. */
+/* Compares the uses before (`old`) and after (`new`) an edit. Returns NULL if every use still
+   refers to the same declaration and the code has no new uses. Otherwise returns a message about
+   the first use that differs. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new);
 
 #endif

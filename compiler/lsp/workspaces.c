@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- the list ------------------------------------------------------------------------------ */
+/* ---- the list of workspaces ---------------------------------------------------------------- */
 
 static char *copy(const char *s)
 {
@@ -279,7 +279,7 @@ Snapshot *workspace_snapshot(Server *srv, Workspace *p, bool give_way)
     return fresh;
 }
 
-/* ---- which project ------------------------------------------------------------------------- */
+/* ---- finding the workspace of a file ------------------------------------------------------- */
 
 static bool reads(const Workspace *p, const char *path)
 {
@@ -347,8 +347,8 @@ static Workspace *add_above(Server *srv, const char *path)
     return p;
 }
 
-/* Checks the candidates first, because a changed dol.toml or directory may have changed which
-   workspace contains the file. */
+/* Each candidate workspace is brought up to date before it is tested for the file, because a change
+   to a dol.toml or directory may have moved the file to another workspace. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way)
 {
     Workspace *alone = workspace_at(srv, WORKSPACE_FILE, path);
