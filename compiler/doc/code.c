@@ -32,7 +32,7 @@ static Paint *paint_of(Site *s, const SourceFile *f)
     return p;
 }
 
-/* ---- classes ------------------------------------------------------------------------------- */
+/* ---- CSS classes --------------------------------------------------------------------------- */
 
 /* Returns the CSS class in dol-doc.css for a token: keyword, number, string, type or function.
    Returns NULL for tokens without highlighting. */
@@ -168,9 +168,9 @@ static void gap(Site *s, Margin *m, const char *text, uint32_t len, Inlines *to)
     }
 }
 
-/* Returns the declaration that a name in an example refers to, or NULL. Examples are not resolved
-   here, so this only recognises types, constants and called functions, if their name is
-   unambiguous. */
+/* Returns the declaration that token `i` of an example refers to, or NULL. The example has not been
+   type-checked at this point, so only unambiguous names of types, constants and called functions
+   are recognised. */
 static const Def *example_def(const Exegesis *x, const Tokens *t, uint32_t i)
 {
     const Token *k = &t->data[i];
@@ -206,7 +206,7 @@ static void paint_span(Site *s, const Page *from, Paint *p, const Exegesis *x, u
         const Ref meant = {{0, 0}, x ? (Def *)(uintptr_t)example_def(x, t, i) : NULL};
         lo = k->hi;
         while (r && i + 1 < t->len && t->data[i + 1].hi + shift <= r->span.hi &&
-               t->data[i + 1].hi <= hi) /* "a.b" may be a single name */
+               t->data[i + 1].hi <= hi) /* one reference can span several tokens: "a.b" */
             lo = t->data[++i].hi;
         name(s, from, &m, meant.def ? &meant : r, token_look(t, k), text + (start - base),
              lo - start, to);

@@ -56,7 +56,7 @@ typedef struct DocExample {
     const char *module; /* the module whose documentation contains the example */
     Span place;         /* the location of the opening fence */
     Def *run;           /* a function without parameters in DocExamples.program */
-    const void *text;   /* private */
+    const void *text;   /* opaque; used by doc_example_place */
 } DocExample;
 typedef struct DocExamples {
     Session *session; /* the session of the examples; the caller frees it */
@@ -64,7 +64,8 @@ typedef struct DocExamples {
     VEC(DocExample) all;
     uint32_t broken; /* number of examples that were skipped because of errors */
 } DocExamples;
-/* Builds a program from all examples that consist of statements. `p` must have no errors. */
+/* Builds a program from the examples in the documentation of `p`, which must have no errors. Only
+   examples that consist of statements, not declarations, are listed as runnable. */
 DocExamples doc_examples(Session *s, Program *p, const char *const *search);
 /* Maps a span in the compiled example back to its location in the documentation. */
 Span doc_example_place(const DocExample *x, Span at);

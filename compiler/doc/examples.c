@@ -30,8 +30,8 @@ typedef struct Collector {
 
 /* ---- the text after the fence -------------------------------------------------------------- */
 
-/* Reads the text after the fence, such as "dol,ignore why". Returns false if the block is not
-   checked. */
+/* Parses the info string of a fenced block, such as "dol,fail" or "dol,ignore why". Returns whether
+   the block is DOL code that must be checked. Sets *fails if it is expected to have errors. */
 static bool is_checked(Site *s, const Doc *doc, const Fence *f, bool *fails)
 {
     Line info = f->info;
@@ -60,7 +60,7 @@ static bool is_checked(Site *s, const Doc *doc, const Fence *f, bool *fails)
     return checked;
 }
 
-/* ---- its text ------------------------------------------------------------------------------ */
+/* ---- the source text of an example --------------------------------------------------------- */
 
 static void skip_blanks(const Fence *f, uint32_t *line, uint32_t *at)
 {
@@ -93,7 +93,7 @@ static const char *first_word(Arena *a, const Fence *f)
     while (at + n < f->lines[line].len &&
            ((p[n] >= 'a' && p[n] <= 'z') || p[n] == '#' || p[n] == '@'))
         n++;
-    bool longer = at + n < f->lines[line].len && in_word(p[n]); /* not `use` in `use_count()` */
+    bool longer = at + n < f->lines[line].len && in_word(p[n]); /* so `use_count` is not `use` */
     return arena_strndup(a, p, longer ? 0 : n);
 }
 
@@ -340,7 +340,7 @@ DocExamples doc_examples(Session *session, Program *program, const char *const *
     const DocOptions options = {.private_too = true};
     DocExamples out = {0};
     DiagBag *diags = session->diags;
-    session->diags = diags_new(session->arena); /* `dolc doc --check` reports these errors */
+    session->diags = diags_new(session->arena); /* discard: `dolc doc --check` reports them */
     Site s = {.session = session,
               .program = program,
               .arena = session->arena,

@@ -215,8 +215,8 @@ static uint32_t read_quote(Reader *r, const Line *lines, uint32_t n, uint32_t de
     return i;
 }
 
-/* Reads one item of a list: its first line, and the following lines that are indented as far or
-   continue a paragraph. */
+/* Parses one list item: its first line, and the following lines that are blank, are indented by at
+   least `width` columns, or continue a paragraph. Returns the number of lines consumed. */
 static uint32_t read_item(Reader *r, const Line *lines, uint32_t n, uint32_t width, uint32_t depth,
                           Blocks *to)
 {
@@ -272,7 +272,8 @@ static bool is_delimiter_row(Line l)
     return dash && memchr(l.text, '|', l.len);
 }
 
-/* Removes the next cell from the row. */
+/* Stores the next cell of a table row in *cell and advances *row past it. Returns false at the end
+   of the row. */
 static bool next_cell(Line *row, Line *cell)
 {
     if (!row->len)
@@ -478,7 +479,7 @@ const char *exegesis_summary(Site *s, const Doc *doc)
     return out;
 }
 
-/* ---- places -------------------------------------------------------------------------------- */
+/* ---- source locations ---------------------------------------------------------------------- */
 
 /* Doc.text has the same lines as the source, in the same order, but without their indentation and
    comment markers. The span is therefore found by searching the source for the lines. */

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* HTML cannot contain control characters, so they are written as visible symbols. */
+/* HTML cannot contain control characters, so all but newline and tab are replaced by U+FFFD. */
 void out_escaped(Out *o, const char *text, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
@@ -108,7 +108,7 @@ static void put_heading(Out *o, const Block *b)
     out_printf(o, "</%s>\n", tag);
 }
 
-/* A single paragraph in a cell needs no <p>. */
+/* Writes the contents of a table cell or list item. A lone paragraph is written without <p>. */
 static void put_cell(Out *o, const Blocks *cell)
 {
     if (cell->len == 1 && cell->data[0]->kind == BL_PARA)
@@ -133,7 +133,8 @@ static void put_list(Out *o, const Block *b)
     out_printf(o, "</%s>\n", tag);
 }
 
-/* On narrow screens the cells of a row are stacked, each labelled with its column title. */
+/* Writes a table. Cells get their column's title as data-label, which the style sheet shows on
+   narrow screens, where the cells of a row are stacked. */
 static void put_table(Out *o, const Block *b)
 {
     open_tag(o, "table", b);
@@ -168,7 +169,7 @@ static void put_graph(Out *o, const Graph *g)
         return;
     out_printf(o, "<figure class=\"graph\">%s</figure>\n", g->svg);
     if (g->note)
-        out_printf(o, "<p>%s</p>\n", g->note); /* needs no escaping */
+        out_printf(o, "<p>%s</p>\n", g->note); /* notes are plain string constants: no escaping */
 }
 
 static void put_block(Out *o, const Block *b)

@@ -50,11 +50,11 @@ void imports_blocks(Site *s, Page *p, Blocks *to)
     list_modules(s, p, "Imported by", &p->used_by, &list, to);
 }
 
-/* ---- all of them --------------------------------------------------------------------------- */
+/* ---- the graph of all modules -------------------------------------------------------------- */
 
 typedef struct Edges {
     uint32_t nodes;
-    bool *has; /* a matrix of nodes × nodes */
+    bool *has; /* adjacency matrix: has[from * nodes + to] */
 } Edges;
 
 /* Whether `to` is reachable from `from` without the direct edge, which makes that edge

@@ -19,7 +19,7 @@ typedef struct Scan {
 
 static void scan(Scan *s, uint32_t lo, uint32_t hi, uint32_t depth, Inlines *to);
 
-/* ---- places -------------------------------------------------------------------------------- */
+/* ---- source locations ---------------------------------------------------------------------- */
 
 static Span place_of(const Scan *s, uint32_t at, uint32_t len)
 {
@@ -73,7 +73,8 @@ static void put_text(Scan *s, uint32_t lo, uint32_t hi, Inlines *to)
 
 /* ---- code ---------------------------------------------------------------------------------- */
 
-/* Returns the position after the run of backticks that closes the one at `at`, or 0. */
+/* Returns the position just past the code span that opens with the backticks at `at`, or 0 if it is
+   not closed. */
 static uint32_t code_end(const Scan *s, uint32_t at, uint32_t hi)
 {
     uint32_t n = run_of(s, at, hi), end = reach(at, hi);
@@ -207,7 +208,9 @@ static void say(Scan *s, DiagCode code, uint32_t at, uint32_t len, const Def *d,
         diag_note(ses->diags, g, "write '\\[' if you do not want a link");
 }
 
-/* Returns the target of the link text [lo, hi), or NULL after reporting an error. */
+/* Resolves the link destination at [lo, hi), which is a URL or the name of a declaration, to an
+   href. Returns NULL if there is nothing to link to, and reports a diagnostic if the link is
+   broken. */
 static const char *target_of(Scan *s, uint32_t lo, uint32_t hi)
 {
     const Def *d, *other;
@@ -237,7 +240,8 @@ static const char *target_of(Scan *s, uint32_t lo, uint32_t hi)
     return NULL;
 }
 
-/* Whether [name] or [`name`] is a link, because the text in the brackets looks like a name. */
+/* Whether the brackets at `at` and `close` form a shortcut link, [name] or [`name`]. If so, sets
+   [*lo, *hi) to the range of the name. */
 static bool is_shortcut(const Scan *s, uint32_t at, uint32_t close, uint32_t *lo, uint32_t *hi)
 {
     *lo = at + 1;
@@ -306,8 +310,8 @@ static uint32_t scan_address(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 
 /* ---- emphasis ------------------------------------------------------------------------------ */
 
-/* Returns the position of the delimiter with `width` characters that closes the one at `at`, or
-   0. */
+/* Returns the position of the closing delimiter for the emphasis that opens at `at` with `width`
+   '*' or '_' characters. Returns 0 if there is none. */
 static uint32_t emphasis_end(const Scan *s, uint32_t at, uint32_t hi, uint32_t width)
 {
     char c = s->text[at];

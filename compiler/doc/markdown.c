@@ -15,7 +15,8 @@ static void put_inlines(Printer *p, const Inlines *list);
 
 /* ---- inlines ------------------------------------------------------------------------------- */
 
-/* Whether the line only contains digits so far. A '.' after them would begin a list. */
+/* Whether the current output line consists only of a number so far. Markdown would read a following
+   '.' or ')' as the start of an ordered list. */
 static bool is_number_so_far(const Printer *p)
 {
     const char *line = p->o->data;
@@ -57,7 +58,7 @@ static bool has_links(const Inlines *list)
     return false;
 }
 
-/* Writes code. In a table, even code must not contain a bare '|'. */
+/* Writes an inline code span. In a table cell, '|' must be escaped even inside code. */
 static void put_code(Printer *p, const char *text, size_t len)
 {
     size_t ticks = 0, run = 0;

@@ -19,7 +19,8 @@ Inlines *fact(Site *s, Block **list, Blocks *to, const char *what)
     return para;
 }
 
-/* Writes the users of a declaration, grouped by module. The module of the page comes first. */
+/* Writes links to the declarations that use `e`, grouped by module, starting with the module of
+   page `p`. */
 static void put_users(Site *s, Page *p, const Entry *e, Inlines *to)
 {
     bool any = false;

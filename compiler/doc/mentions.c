@@ -20,8 +20,8 @@ static uint32_t segment_before(const char *text, uint32_t at)
     return at;
 }
 
-/* In `a.b.Gene::Variant` the last segment mentions the variant, and each segment to the left of it
-   mentions the declaration that contains the next one. */
+/* Reports each segment of a qualified name separately. In `a.b.Gene::Variant`, `Variant` refers to
+   `d`, `Gene` to its parent, and so on from right to left. */
 void site_mention(Site *s, const char *text, uint32_t len, Span at, const Def *d)
 {
     uint32_t end = len > 2 && memcmp(text + len - 2, "()", 2) == 0 ? len - 2 : len;

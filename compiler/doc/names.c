@@ -155,8 +155,8 @@ static const Def *in_scope(const Asked *q, Sym name)
     return v.found ? v.found : m ? m->def : NULL;
 }
 
-/* Returns the declaration with this name, searching all modules. If several modules export the
-   name, sets *other to a second candidate. */
+/* Looks for a documented top-level declaration with this name in all modules, and returns the first
+   or NULL. If there are several, sets *other to another one. */
 static const Def *anywhere(const Asked *q, Sym name, const Def **other)
 {
     const Def *found = NULL;

@@ -125,8 +125,8 @@ static bool is_shown(const Site *s, const Def *d)
     return kind && d->name && (d->is_pub || s->options->private_too);
 }
 
-/* Declarations get their ids before all members, so that a member never takes the id of a
-   declaration. */
+/* Creates the entries of a page. Top-level declarations are added before any members, so that they
+   win if ids collide. */
 static void fill_page(Site *s, Page *p)
 {
     const Module *m = p->module;

@@ -26,7 +26,7 @@ struct Entry {
 /* The tokens of a file, for syntax highlighting. The file is lexed again in a separate session. */
 typedef struct Paint {
     Session *session;
-    SourceFile *file; /* the same text as `shown`, at other offsets */
+    SourceFile *file; /* a copy of `shown` in that session, so its offsets differ */
     const SourceFile *shown;
     Tokens tokens;
 } Paint;
@@ -37,7 +37,7 @@ struct Page {
     VEC(Entry *) entries; /* documented top-level declarations, in source order */
     ModuleList uses;      /* imported modules, sorted by name, without duplicates */
     ModuleList used_by;   /* documented modules that import it, by name */
-    Map ids;              /* maps lower-case ids to the Page, to keep them unique */
+    Map ids;              /* set of the lower-cased ids in use on the page; see page_id */
     Blocks blocks;
     const char *summary; /* first sentence of its exegesis, or "" */
 };
@@ -54,7 +54,7 @@ typedef struct Site {
     Map page_of;             /* maps a Module to its Page */
     VEC(Graph *) graphs;     /* in the order of the pages */
     Map paints;              /* maps a SourceFile to its Paint */
-    DocMentionFn *mentioned; /* if not NULL, called for each name; no pages are generated */
+    DocMentionFn *mentioned; /* set by doc_mentions, which reports names instead of making pages */
     void *user;
     bool functions_read; /* whether `namers` and `callers` have been computed */
     Map namers;          /* maps an EnumInfo to the functions that name one of its variants */
@@ -118,7 +118,7 @@ typedef VEC(Line) TextLines;
 
 /* Reads the lines as one paragraph. */
 void exegesis_inlines(const Exegesis *x, const Line *lines, uint32_t n, Inlines *to);
-/* Returns the span of a substring of Doc.text in the source file. */
+/* Returns the source span of the `len` bytes at `text`, which must point into doc->text. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len);
 /* Whether the documentation is an `exegesis { … }`, in which unpaired braces need a backslash. */
 bool doc_has_braces(const Session *s, const Doc *doc);
@@ -134,14 +134,7 @@ typedef void FenceFn(void *user, const Doc *doc, const Fence *f);
 void exegesis_fences(Arena *a, const Doc *doc, FenceFn *f, void *user);
 
 /* --- names.c: resolves names in documentation */
-typedef enum Meaning {
-    MEANS_NOTHING,
-    MEANS_ONE,
-    MEANS_HIDDEN /* the declaration is not
-                    documented */
-    ,
-    MEANS_MANY
-} Meaning;
+typedef enum Meaning { MEANS_NOTHING, MEANS_ONE, MEANS_HIDDEN, MEANS_MANY } Meaning;
 Meaning name_meaning(Site *s, const Page *page, const Def *context, const char *text, uint32_t len,
                      const Def **out, const Def **other);
 
@@ -156,16 +149,17 @@ void members_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to
 void doc_blocks(Site *s, Page *p, const Def *d, uint32_t level, Blocks *to);
 /* Writes heading, signature, documentation, contract, effects and uses of a function. */
 void fun_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);
-/* Writes the heading of a group of declarations, which has a CSS class of its own. */
+/* Writes the heading of a group of members, such as "Constraints", with the CSS class "group". */
 void group_heading(Site *s, Blocks *to, uint32_t level, const char *title);
-/* Adds an entry to a declaration's list of properties. The first call creates `*list`. */
+/* Appends an item labelled `what`, such as "Used by", to a declaration's list of facts, and returns
+   the item's text for the caller to continue. If *list is NULL, first creates the list in `to`. */
 Inlines *fact(Site *s, Block **list, Blocks *to, const char *what);
 void users_fact(Site *s, Page *p, const Entry *e, Block **list, Blocks *to);
 Block *entry_heading(Site *s, const Entry *e, uint32_t level, const char *badge, Blocks *to);
 Blocks index_page(Site *s);
 
 /* --- html.c, markdown.c, search.c: from trees to text */
-void out_escaped(Out *o, const char *text, size_t len); /* also escapes for attributes */
+void out_escaped(Out *o, const char *text, size_t len); /* escapes for HTML text and attributes */
 void html_page(Site *s, const Page *p /* NULL: the index */, const Blocks *blocks, Out *o);
 void markdown_page(Site *s, const Page *p, const Blocks *blocks, Out *o);
 void search_index(Site *s, Out *o);

@@ -33,14 +33,15 @@ typedef struct Known {
 
 /* A change of state, as callers of the function see it. */
 typedef struct Change {
-    Place subject; /* Rooted at a parameter or `this`. `known` is false if the change is not
-                      propagated to callers. */
+    /* The place that changes, rooted at a parameter or `this`. If subject.known is false, the
+       change is not propagated to callers. */
+    Place subject;
     States from;
     States to;
     const Def *to_param; /* parameter that holds the new state, used instead of `to` */
     const Def *where;    /* the function that contains the change */
     bool begins;         /* the change constructs a value, so there is no old state */
-    bool allows;         /* the change is a pair of states that a relation allows */
+    bool allows;         /* the transition is permitted by a predicate; see relation() */
 } Change;
 typedef VEC(Change) Changes;
 
@@ -57,8 +58,9 @@ typedef struct Reader {
     States all;
     Map summaries; /* maps a FunInfo to its Summary */
     bool related;
-    States allowed[MAX_STATES]; /* for each state, the states from which a relation allows the
-                                    transition to it */
+    /* allowed[to] is the set of states from which some predicate permits a transition to `to`; see
+       relation(). */
+    States allowed[MAX_STATES];
     uint32_t depth;
 } Reader;
 
@@ -145,7 +147,7 @@ static States bit(const Reader *r, const Def *d)
     return own ? (States)1 << d->variant->index : 0;
 }
 
-/* Returns the state that the expression names, or 0. */
+/* If `e` names a state, returns the set that contains just that state. Otherwise returns 0. */
 static States named(const Reader *r, const Expr *e)
 {
     if (e->kind == EX_NAME)
@@ -159,7 +161,8 @@ static States named(const Reader *r, const Expr *e)
 
 static void suppose(Walk *w, const Expr *e, bool sense);
 
-/* Evaluates `x == V` and `x != V`, with the operands in any order. */
+/* If `e` is `x == V` or `x != V` for a place x and a state V, in either order, stores in *out the
+   states that x can have when `e` evaluates to `sense`. Otherwise returns false. */
 static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
 {
     bool equal = e->kind == EX_BINARY && e->binary.op == OP_EQ;
@@ -175,8 +178,9 @@ static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
     return s && out->place.known;
 }
 
-/* Adds the facts implied by a disjunction. There are facts only if both operands constrain the same
-   place. */
+/* Records what follows from knowing that at least one operand of `e` evaluates to `sense`.
+   Something follows only if both operands constrain the same place, which then has the union of
+   their states. */
 static void suppose_either(Walk *w, const Expr *e, bool sense)
 {
     uint32_t mark = w->known.len;
@@ -249,7 +253,7 @@ typedef struct Target {
     bool begins;
 } Target;
 
-/* Records that `value` is assigned to a place whose type is the enumeration. */
+/* Records the change of state that results from storing `value` in the Target `user`. */
 static void value_leaf(Walk *w, const Expr *value, void *user)
 {
     const Target *t = user;
@@ -319,14 +323,15 @@ static const Pat *part_of_pat(const Expr *subject, const Pat *p, uint32_t i)
     return tuple ? p->ctor.args.data[i] : NULL;
 }
 
-/* The results of alternative branches: the places that they assigned, with their states at the
-   end. */
+/* The outcomes of `count` alternative branches. `ends` lists each place that a branch assigned,
+   with the states that it may have at the end of that branch. */
 typedef struct Parts {
     VEC(Known) ends;
     uint32_t count;
 } Parts;
 
-/* Ends a branch. Facts from its condition are dropped, and its assignments are added to `to`. */
+/* Ends a branch that began when w->known had `mark` entries. Drops everything that was learnt in
+   the branch, and records in `to` the final states of the places that it assigned. */
 static void leave(Walk *w, uint32_t mark, Parts *to)
 {
     uint32_t first = to->ends.len;
@@ -344,7 +349,8 @@ static void leave(Walk *w, uint32_t mark, Parts *to)
     to->count++;
 }
 
-/* Combines the branches. A place that some of them did not assign may also have its old state. */
+/* Merges the outcomes of the branches: each assigned place gets the union of its final states. If
+   some branch did not assign the place, its previous states remain possible too. */
 static void join(Walk *w, const Parts *parts)
 {
     for (uint32_t i = 0; i < parts->ends.len; i++) {
@@ -366,8 +372,8 @@ static void join(Walk *w, const Parts *parts)
 
 typedef void InsideFn(Walk *w, const Expr *e, void *user);
 
-/* Visits each arm with the facts from its pattern, and from the previous arms, which did not
-   match. */
+/* Calls `f` on the body of each arm of a match, assuming that the arm's pattern and guard matched
+   and that the earlier arms did not. Then merges the outcomes. */
 static void arms(Walk *w, const Expr *e, InsideFn *f, void *user)
 {
     const Expr *subject = e->match.subject;
@@ -413,7 +419,8 @@ static void branches(Walk *w, const Expr *e, InsideFn *f, void *user)
     join(w, &parts);
 }
 
-/* Visits all expressions that can be the value of e. */
+/* Calls value_leaf for each expression that can yield the value of `e`, looking into the branches
+   of `if` and `match` and the last statement of a block. */
 static void leaves(Walk *w, const Expr *e, void *target)
 {
     if (!e)
@@ -495,8 +502,9 @@ static void visit_assign(Walk *w, const Expr *e)
     learn(w, t.subject, s ? s : w->r->all, true);
 }
 
-/* Returns the only parameter of type `gene`. A new value of that gene is assumed to be derived from
-   this parameter. */
+/* Returns the function's only parameter of type `gene`, counting `this`, or an unknown place if
+   there is not exactly one. A literal of that gene is assumed to be an updated copy of this
+   parameter. */
 static Place made_from(const Walk *w, const Def *gene)
 {
     Place found = nowhere();
@@ -625,8 +633,8 @@ static void visit(Walk *w, const Expr *e)
 
 /* ---- functions of states ------------------------------------------------------------------- */
 
-/* Handles a function from two states to Bool. It is a relation: the pairs for which it returns true
-   are allowed transitions. */
+/* If `f` is a predicate of the form `match (from, to) { … }` on two states, records the pairs for
+   which it returns true as allowed transitions. */
 static void relation(Walk *w, const FunInfo *f)
 {
     const Expr *e = f->body;

@@ -57,7 +57,7 @@ struct Block {
         Inlines para;
         struct {
             uint32_t level;     /* 1 to 6 */
-            const char *badge;  /* "gene"; may be NULL */
+            const char *badge;  /* label before the title, such as "gene"; may be NULL */
             const char *target; /* id that the heading links to, or NULL */
             const char *aside;  /* source location, or NULL */
             Inlines text;

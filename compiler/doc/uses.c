@@ -1,4 +1,4 @@
-/* Finds the declarations that mention a declaration. */
+/* Computes Entry.users: for each documented declaration, the declarations that refer to it. */
 #include "doc/site.h"
 
 #include <stdlib.h>
@@ -39,7 +39,7 @@ static void add_user(Site *s, Map *seen, Entry *used, Entry *user)
     for (uint32_t i = 0; d->kind == DEF_TRAIT && i < d->trait->implementors.len; i++)
         if (d->trait->implementors.data[i] == by)
             return; /* the page lists implementations separately */
-    if (d->kind == DEF_FIELD && is_of(by, d->parent)) /* a gene uses the types of its own fields */
+    if (d->kind == DEF_FIELD && is_of(by, d->parent)) /* skip uses within the field's own type */
         return;
     uint64_t key = (uint64_t)used->index << 32 | user->index;
     if (!map_put(s->arena, seen, key, user))
