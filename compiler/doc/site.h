@@ -134,6 +134,8 @@ typedef void FenceFn(void *user, const Doc *doc, const Fence *f);
 void exegesis_fences(Arena *a, const Doc *doc, FenceFn *f, void *user);
 
 /* --- names.c: resolves names in documentation */
+/* The result of resolving a name. MEANS_HIDDEN means that the name is known but has nothing to link
+   to: it is an undocumented declaration, a parameter, a built-in type or a keyword. */
 typedef enum Meaning { MEANS_NOTHING, MEANS_ONE, MEANS_HIDDEN, MEANS_MANY } Meaning;
 Meaning name_meaning(Site *s, const Page *page, const Def *context, const char *text, uint32_t len,
                      const Def **out, const Def **other);
