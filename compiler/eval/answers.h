@@ -1,7 +1,7 @@
-/* A host with prepared answers, for `dolc eval --host` and tests. Each host function, given by its
-   full name ("market.ping") or the last part of it ("ping"), returns a JSON value, whatever its
-   arguments are. For "ping[]" the value is a list of answers, which are returned one after the
-   other; a call after the last one traps.
+/* A stub host that returns canned results ("answers"), for `dolc eval --host` and tests. Each host
+   function, given by its full name ("market.ping") or the last part of it ("ping"), returns a JSON
+   value, whatever its arguments are. For "ping[]" the value is a list of answers, which are
+   returned one after the other; a call after the last one traps.
 
      {"now": {"ms": 1000}, "ping[]": [{"Ok": {"ms": 30}}, {"Err": {"TimedOut": "2s"}}]} */
 #ifndef DOLC_EVAL_ANSWERS_H
@@ -20,7 +20,8 @@ bool eval_answers_add(EvalAnswers *h, const char *name, const char *json, size_t
                       JsonError *error);
 /* Adds the answers of a JSON object, whose keys are names of functions. */
 bool eval_answers_text(EvalAnswers *h, const char *json, size_t len, JsonError *error);
-/* Can be called from EvalHost.call. */
+/* Stores the next answer for `host` in *result; use it to implement EvalHost.call. Returns false
+   and sets *error if no answer is left or the answer has the wrong type. */
 bool eval_answers_call(EvalAnswers *h, Eval *ev, const HHost *host, EvalValue *result,
                        const char **error);
 

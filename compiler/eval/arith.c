@@ -123,7 +123,8 @@ static Word int_power(const IntOp *o)
         n >>= 1;
         if (n == 0)
             break;
-        /* If the base overflows, so does the result: n has a bit left, so the base will be used. */
+        /* Overflow while squaring the base implies that the result overflows: n is not zero, so the
+           squared base is a factor of the result. */
         fits = fits && int_op(HB_MUL, o->kind, base, base, &base);
         if (!fits)
             break;
@@ -147,7 +148,8 @@ static Word int_binary(const IntOp *o, HBinary op)
 
 /* ---- floats ---- */
 
-/* The remainder is the exact IEEE remainder of truncating division, as fmod of every C library. */
+/* Applies an arithmetic operator. The remainder uses fmod, which is exact and so returns the same
+   result in every C library. */
 static double float_binary(HBinary op, double a, double b)
 {
     switch (op) {
@@ -183,7 +185,8 @@ static bool compare_holds(HBinary op, int c)
     }
 }
 
-/* Whether the expression may change a place that was read before. */
+/* Whether evaluating `e` may mutate a variable, which would invalidate a pointer to an operand that
+   was evaluated earlier. */
 static bool may_change(const HExpr *e)
 {
     return e->kind == HX_CALL || e->kind == HX_CALL_VALUE || e->kind == HX_SELECT ||
@@ -259,8 +262,8 @@ void ev_unary(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
 
 /* ---- conversions ---- */
 
-/* Truncates v. Returns false for NaN and for values that do not fit. The bounds are exact in a
-   double. */
+/* Converts `v` to integer kind `k`, rounding towards zero. Returns false for NaN and for values out
+   of range. The range limits are powers of two, so a double represents them exactly. */
 static bool float_to_int(HTypeKind k, double v, Word *out)
 {
     uint32_t bits = ev_bits(k);

@@ -1,4 +1,5 @@
-/* Checks constraints of values. The result is a quick yes or no, or the full list of violations. */
+/* Checks the constraints of a value, either stopping at the first violation or collecting all
+   violations. */
 #include "eval/interp.h"
 #include "eval/json.h"
 
@@ -36,8 +37,8 @@ static void ask(Eval *ev, void *arg)
 
 typedef enum Answer { BROKEN, KEPT, TRAPPED } Answer;
 
-/* Evaluates a constraint. A trap ends the whole check, unless the caller wants a result for each
-   constraint. */
+/* Evaluates the constraint function `f` on `v`. A trap aborts the whole check unless
+   EvalViolations.each is set, in which case this returns TRAPPED. */
 static Answer answer(Check *c, HFunc *f, const Word *v)
 {
     Question q = {c, f, v, false};
@@ -180,7 +181,7 @@ static bool own_constraints(Check *c, const HType *t, const Word *v, bool good_p
 
 static bool check(Check *c, const HType *t, const Word *v);
 
-/* Adds the name of a field to the path as in DOL, and to the place as in JSON. */
+/* Appends field `i` to both locations: c->path in DOL notation, and c->place as a JSON path. */
 static void enter_field(Check *c, const HType *t, const Parts *p, uint32_t i)
 {
     bool is_tuple = t->kind == HT_RECORD && t->origin == HR_TUPLE;
@@ -217,8 +218,8 @@ static bool fields(Check *c, const HType *t, const Word *v)
     return good;
 }
 
-/* Adds an element or entry to the path and the place. For a set the place has no index, because its
-   elements are no longer in the order of the JSON. */
+/* Appends an index or map key to c->path and c->place. For a set, c->place gets "[]" without an
+   index, because the elements have been sorted and no longer match their JSON positions. */
 static void enter_element(Check *c, const HType *t, const Word *x, uint64_t index)
 {
     size_t from = c->path->len;
@@ -276,7 +277,9 @@ static bool check(Check *c, const HType *t, const Word *v)
 
 /* ---- some parts only (CHECK with `parts`) ---- */
 
-/* Rows of `parts` that agree in all numbers before index `depth`. */
+/* A CHECK's `parts` is a list of rows, each a list of numbers: the path to a part, then a
+   constraint index or HIR_ALL. Rows is a slice of `n` rows whose first `depth` numbers are
+   equal. */
 typedef struct Rows {
     const Word *row;
     uint64_t n, depth;
@@ -292,8 +295,8 @@ static Word step(const Rows *r, uint64_t i)
     return *seq_item(seq_of(r->row[i]), r->depth, 1);
 }
 
-/* Returns the part of v with this number, and sets *type. Returns NULL if the part does not
-   exist. */
+/* Descends into the element or field of `v` that `number` selects: returns its address and sets
+ *type. Returns NULL if the index is out of range or the variant has a different case. */
 static const Word *enter_part(Check *c, const HType *t, const Word *v, Word number,
                               const HType **type)
 {
@@ -392,7 +395,7 @@ void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at
     ev_trap_throw(ev);
 }
 
-/* Fills the fields of the Violation record, in the order of hir.h. */
+/* Converts `v` to a DOL Violation record, whose field order is defined in hir.h. */
 static void fill(Eval *ev, const EvalViolation *v, Word *record)
 {
     const HType *t = ev->program->violation;

@@ -1,5 +1,5 @@
-/* Computes the constants. The pass `const` stores their values as closed expressions, whereas
-   `check` only needs to know whether they can be computed. */
+/* Evaluates constants at compile time. The `const` pass stores each value as a literal expression;
+   `dolc check` only verifies that evaluation succeeds. */
 #include "eval/interp.h"
 
 #include "util/stack.h"
@@ -136,8 +136,8 @@ static Diag *report(Eval *ev, const char *name, Span at, const char *peer)
     return d;
 }
 
-/* Whether evaluation of other constants can continue after an error. A failed constant fails again
-   for each user, but at the same location, so it is reported only once. */
+/* Whether the remaining constants can still be evaluated after the latest trap. (Constants that
+   depend on the failed one trap at the same location, so the error is reported only once.) */
 static bool may_go_on(const Eval *ev)
 {
     HTrap kind = eval_trap(ev)->kind;
@@ -160,7 +160,7 @@ static void report_const(Folding *f, const HConst *c)
 
 static void fold_all(Folding *f)
 {
-    uint32_t n = f->program->consts.len; /* bodies that are made meanwhile may add constants */
+    uint32_t n = f->program->consts.len; /* lazy lowering may append constants during the loop */
     for (uint32_t i = 0; i < n; i++) {
         OneConst one = {f, f->program->consts.data[i]};
         if (one.constant->value || ev_protect(f->ev, fold, &one))
@@ -174,7 +174,7 @@ static void fold_all(Folding *f)
     }
 }
 
-/* ---- laws that belong to no system ---- */
+/* ---- laws declared outside any system ---- */
 
 static void try_law(Eval *ev, void *arg)
 {

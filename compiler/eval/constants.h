@@ -4,8 +4,8 @@
 
 #include "sema/sema.h"
 
-/* Whether the constants and defaults of the requested modules can be evaluated, and the laws that
-   belong to no system hold. Reports any errors. */
+/* Evaluates the constants and field defaults of the requested modules, and checks the laws declared
+   outside any system. Reports errors as diagnostics, and returns true if there are none. */
 bool eval_constants(Program *p);
 
 #endif

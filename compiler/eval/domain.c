@@ -82,7 +82,7 @@ static void differ_in_item(Gathering *g, const HType *t, const Word *was, const 
         return;
     }
     if (t->key)
-        gather(g, t->key, is); /* an entry with another value counts as another entry */
+        gather(g, t->key, is); /* the key of a changed entry counts as changed */
     differ(g, t->elem, was + y->key, is + y->key);
 }
 
@@ -108,7 +108,7 @@ static void differ_in_leaves(Gathering *g, const HType *t, const Seq *was, const
 
 static bool comes_from(const Seq *is, const Seq *was)
 {
-    enum { CLONES = 8 }; /* limit for one method: after more clones, all items are gathered */
+    enum { CLONES = 8 }; /* how far back to follow the chain of clones before giving up */
     for (int i = 0; is && i < CLONES; i++, is = is->origin)
         if (is == was)
             return true;
@@ -122,7 +122,7 @@ static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const S
 static void differ_in_children(Gathering *g, const HType *t, const SeqChild *a, uint32_t m,
                                const SeqChild *b, uint32_t n)
 {
-    uint64_t met = 0; /* bit set of children of `a`: no branch has more than 64 */
+    uint64_t met = 0; /* bit k: a[k] has been paired (a branch has at most 64 children) */
     for (uint32_t i = 0; i < n; i++) {
         uint32_t k = 0;
         while (k < m && ((met >> k & 1) || !comes_from(b[i].node, a[k].node)))
@@ -147,7 +147,8 @@ static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const S
         differ_in_leaves(g, t, was, is);
         return;
     }
-    /* The root of the shorter tree may now be a child in the taller tree. */
+    /* If the heights differ, compare the children of the taller tree with the shorter tree as a
+       whole, because its root may be one of those children. */
     const SeqChild a = {(Seq *)(uintptr_t)was, 0}, b = {(Seq *)(uintptr_t)is, 0};
     bool higher = was->height >= is->height, lower = was->height <= is->height;
     differ_in_children(g, t, higher ? seq_children(was) : &a, higher ? was->count : 1,

@@ -6,8 +6,8 @@
 
 #include <stdlib.h>
 
-/* One level takes about 200 bytes, and ten times that with sanitizers. The limit fits a large
-   stack. */
+/* Limits on the evaluator's recursion depth. One level uses about 200 bytes of C stack, or ten
+   times that with sanitizers. NESTING_LIMIT applies on the large stack of util/stack.h. */
 enum { NESTING_LIMIT = 60000, NESTING_ON_SMALL_STACK = 2000 };
 
 /* ---- catching traps ---- */
@@ -81,7 +81,7 @@ bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
     if (!trapped)
         return true;
     if (ev->trap.kind == HTRAP_STEPS || ev->trap.kind == HTRAP_MEMORY)
-        ev_trap_throw(ev); /* no further call could run */
+        ev_trap_throw(ev); /* rethrow: once steps or memory are exhausted, nothing else can run */
     ev->nesting = before.nesting;
     ev->calls = before.calls;
     ev->walker.depth = before.walker.depth;
@@ -144,8 +144,8 @@ Eval *eval_new(HProgram *p, const EvalOptions *o)
     ev->reuse_after_bytes = ev->options.small_blocks ? 0 : ev->options.memory / 16;
     ev->layouts.arena = tables;
     ev->walker = (Walker){.layouts = &ev->layouts, .deep = too_deep, .user = ev};
-    /* Layouts are made in this order, so that parts come before what contains them and the
-       recursion stays shallow. */
+    /* Compute all layouts now. p->types lists component types before the types that contain them,
+       which keeps the recursion in layout_of shallow. */
     for (uint32_t i = 0; i < p->types.len; i++)
         layout_of(&ev->layouts, p->types.data[i]);
     return ev;
@@ -255,7 +255,8 @@ static void run_outermost(Eval *ev, void *arg)
 static void deliver(Eval *ev)
 {
     const EvalHost *host = ev->options.host;
-    /* The host may call the evaluator, which then drops the effects of the last call. */
+    /* Read the effect list up front: the callback may start another call, which resets
+       ev->effects. */
     const Effect *effects = ev->effects.data;
     uint32_t n = ev->effects.len;
     for (uint32_t i = 0; host && host->effect && i < n; i++) {
@@ -275,9 +276,9 @@ static bool run_within(Eval *ev, Outermost *o, uint64_t steps)
     return good;
 }
 
-/* Starts a call in the evaluator, and restarts it in the faster executor if it runs long. If that
-   traps, the evaluator repeats the call to get a more detailed trap. A call that has called the
-   host is never restarted, because the host may return different results. */
+/* Starts a call in the evaluator, and restarts it in the faster executor if it runs long. If the
+   call traps there, the evaluator repeats the call to get a more detailed trap. A call that has
+   called the host is never restarted, because the host may return different results. */
 static bool run_call(Eval *ev, Outermost *o)
 {
     uint64_t first = ev->fast.steps, limit = ev->options.steps;
@@ -460,8 +461,8 @@ void eval_settle(Eval *ev, EvalValue *roots, uint32_t n)
     ev->heaps.len = 0;
     ev->heap = ev_new_heap(ev, 0);
     if (!ev_protect(ev, run_settle, &s)) {
-        /* If values are nested too deeply or a second copy needs too much memory, they stay in the
-           old heap. */
+        /* The copy failed because the values are nested too deeply or memory ran out. Keep the old
+           heap. */
         arena_free(ev->heap);
         ev->heap = old;
         ev->heaps.len = heaps;

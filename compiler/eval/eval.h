@@ -31,12 +31,12 @@ typedef struct EvalValue {
     Word *words;
 } EvalValue;
 
-/* The functions that `extern fun` and `extern effect fun` call. */
+/* The host's callbacks, which implement the program's `extern fun` and `extern effect fun`. */
 typedef struct EvalHost {
     void *user;
-    /* Writes *result, which has room for a value of the host function's type (eval_json_read can
-       fill it). If it returns false, the call traps (kind host) with *error, which must outlive the
-       call. */
+    /* Performs a call of an `extern fun` and stores its return value in *result, which is already
+       allocated (eval_json_read can fill it). If the callback returns false, the DOL call traps
+       with kind HTRAP_HOST and the message *error, which must outlive the call. */
     bool (*call)(void *user, Eval *ev, const HHost *host, const EvalValue *args, uint32_t nargs,
                  EvalValue *result, const char **error);
     /* Receives each effect after the outermost call has succeeded. If it is NULL, effects are
@@ -47,26 +47,29 @@ typedef struct EvalHost {
 /* The interface to a faster executor for long-running calls (jit/caller.h). */
 typedef enum EvalOutcome {
     EVAL_RETURNED,
-    EVAL_TRAPPED, /* the evaluator will also trap, after a finite number of steps */
+    EVAL_TRAPPED, /* the call traps, so repeating it in the evaluator will terminate */
     EVAL_CANNOT   /* unsupported: fall back to the evaluator */
 } EvalOutcome;
 typedef struct EvalFast {
     void *user;
-    uint64_t steps; /* longer calls are restarted with `call`; 0 disables this */
-    /* `args` is a JSON array. Appends the array of the result and the new values of the `mut`
-       arguments. */
+    /* A call that exceeds this many evaluator steps is restarted with `call`. 0 means never. */
+    uint64_t steps;
+    /* Runs `f` with `args`, a JSON array. Appends to `results` a JSON array of the return value
+       followed by the new values of the `mut` arguments. */
     EvalOutcome (*call)(void *user, const HFunc *f, const Out *args, Out *results);
 } EvalFast;
 
 typedef struct EvalOptions {
-    /* limit on statements, calls and 64-byte units of bulk work; 0: the session's limit */
+    /* Maximum number of steps per call; 0 uses the session's limit. A step is one statement, one
+       call, or 64 bytes processed by a string or list operation. */
     uint64_t steps;
     uint32_t depth;       /* maximum call depth; 0: the session's limit */
-    size_t memory;        /* bytes for values; 0: 1 GiB */
+    size_t memory;        /* maximum bytes allocated for values; 0 means 1 GiB */
     const EvalHost *host; /* NULL: a call of a host function traps */
     bool no_laws;
-    bool by_handle; /* lists, maps and sets are changed in place wherever HIR has no COPY, as in
-                       back ends: this reveals missing COPYs */
+    /* Disables copy on write: lists, maps and sets are mutated in place unless the HIR has an
+       explicit COPY, as in the back ends. Tests use this to reveal missing COPYs. */
+    bool by_handle;
     /* for tests: store lists of more than two elements as trees, and reclaim memory after every
        iteration */
     bool small_blocks;
@@ -84,21 +87,22 @@ enum { EVAL_TRACE = 16 };
 
 typedef struct EvalCall {
     const HFunc *fn;
-    Span at; /* location of the trap, or of the next call in the trace */
+    Span at; /* where in `fn` the trap occurred, or where `fn` made the next inner call */
 } EvalCall;
 
 typedef struct EvalTrap {
     HTrap kind;
     Span span;
-    const char *at;               /* "file:line:column", or "" if there is no location */
-    const char *message;          /* message given by the program (expect, trap, assert), or NULL */
-    size_t message_len;           /* in bytes; the message may contain NUL, and is not empty */
+    const char *at;      /* "file:line:column", or "" if there is no location */
+    const char *message; /* message given by the program (expect, trap, assert), or NULL */
+    size_t message_len;  /* length of `message`, which is never empty and may contain NUL bytes */
     VEC(const char *) values;     /* operands as JSON */
     VEC(const char *) violations; /* violations as JSON objects, if the kind is VIOLATION */
     EvalCall trace[EVAL_TRACE];   /* the calls that led to it, the innermost first */
-    uint32_t calls;               /* total number of these calls */
-    const char *compared[2];      /* both sides of the comparison that decided the condition, as
-                                     JSON; or NULL */
+    uint32_t calls;               /* call depth at the trap; may exceed EVAL_TRACE */
+    /* If an assertion, contract or law failed: both operands of the last comparison that it
+       evaluated, as JSON. Otherwise NULL. */
+    const char *compared[2];
 } EvalTrap;
 
 /* Creates an evaluator. hir_finish_types must have run on the program, which is not modified. Never
@@ -134,17 +138,19 @@ typedef struct EvalViolation {
     const char *trap; /* why the constraint could not be evaluated; or NULL */
 } EvalViolation;
 typedef struct EvalViolations {
-    bool each; /* set by the caller of eval_validate: a constraint that traps is
-                  one more violation, and the others are still checked */
+    /* Input to eval_validate. If set, a constraint that traps is recorded as a violation and
+       validation continues; otherwise the trap ends validation. */
+    bool each;
     VEC(EvalViolation) items;
 } EvalViolations;
-/* The parts that are missing in a value that was read with errors: their places in its JSON
-   ("items[3].x"). */
+/* The JSON paths ("items[3].x") of the parts of a value that are missing because they could not be
+   deserialized. */
 typedef struct EvalLost {
     VEC(const char *) places;
 } EvalLost;
-/* Finds the violations of a value; like the value, they are in the evaluator's memory. Returns
-   false when a constraint trapped. `lost` may be NULL. */
+/* Checks the constraints of `v` and stores the violations in *out, allocated in the evaluator's
+   memory. Returns false if a constraint trapped. Constraints that read a part listed in `lost` (may
+   be NULL) are skipped. */
 bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *out);
 /* Checks the single-state laws of the system whose state is `v`. Returns false if a law does not
    hold (see eval_trap), and true if `v` is not a system state. `v` must satisfy its constraints. */
@@ -153,15 +159,16 @@ uint64_t eval_hash(Eval *ev, EvalValue v);
 /* Garbage-collects: moves `roots` to a new heap and frees everything else, invalidating all other
    values of `ev`. Call it between outermost calls. */
 void eval_settle(Eval *ev, EvalValue *roots, uint32_t n);
-/* Like eval_settle, but only if the last call ran out of memory, after which no other call could
-   run. */
+/* Calls eval_settle if the last call ran out of memory, and otherwise does nothing. Without it, the
+   heap would stay full and every later call would fail too. */
 void eval_recover(Eval *ev, EvalValue *roots, uint32_t n);
 
-/* Whether all constants of p can be computed and the laws that belong to no system hold. It does
-   not change p. Errors are reported, unless `silent` is set: then it stops at the first one. */
+/* Evaluates all constants of `p` and checks the laws declared outside any system, without modifying
+   `p`. Returns true on success. Errors are reported as diagnostics; if `silent` is set, it instead
+   stops at the first error and reports nothing. */
 bool eval_const_check(HProgram *p, const EvalOptions *o, bool silent);
 
-/* Checks a law that belongs to no system for all values of its parameters. Returns NULL if it
+/* Checks a law declared outside any system for all values of its parameters. Returns NULL if it
    holds, otherwise the reported error. */
 Diag *eval_try_law(Eval *ev, const HLaw *l);
 

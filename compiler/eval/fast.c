@@ -1,4 +1,4 @@
-/* Hands calls that take long to a faster executor (EvalFast). */
+/* Passes long-running calls to a faster executor (EvalFast), exchanging values as JSON. */
 #include "eval/fast.h"
 
 #include "eval/json.h"
@@ -30,8 +30,8 @@ static void parse(Eval *ev, void *arg)
     p->json = json_parse(p->arena, p->text->data, p->text->len, EVAL_JSON_NESTING + 1, &syntax);
 }
 
-/* Reads the result, and the new values of `mut` arguments into their places. If one of them cannot
-   be read, or there is too little memory, it returns false and no argument has changed. */
+/* Parses the executor's JSON output into *result and the `mut` arguments. Returns false, with all
+   arguments unchanged, if a value cannot be read or memory runs out. */
 static bool take_results(Eval *ev, const HFunc *f, const EvalValue *args, const Out *text,
                          EvalValue *result)
 {

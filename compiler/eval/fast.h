@@ -3,7 +3,8 @@
 
 #include "eval/interp.h"
 
-/* Makes the call with ev->fast. Unless it returns EVAL_RETURNED, nothing has changed. */
+/* Runs `f` in the attached faster executor (ev->fast). The arguments are unchanged unless the
+   outcome is EVAL_RETURNED. */
 EvalOutcome ev_call_fast(Eval *ev, HFunc *f, const EvalValue *args, EvalValue *result);
 
 #endif

@@ -64,7 +64,7 @@ static Word *payload_place(Eval *ev, Frame *fr, const HExpr *e, bool write)
     return payload_at(&ev->layouts, base->type, v, e->payload.case_, e->payload.index);
 }
 
-/* Evaluates a value that has no place onto the stack, so that a part of it can be read. */
+/* Evaluates an rvalue into a stack temporary and returns its address. */
 static Word *temporary(Eval *ev, Frame *fr, const HExpr *e)
 {
     Word *w = ev_push(ev, ev_words(ev, e->type));
@@ -123,8 +123,9 @@ const FuncInfo *ev_func(Eval *ev, HFunc *f)
     return info;
 }
 
-/* Stores an argument in its slot of the callee's frame. If the callee cannot change a place of the
-   caller, the argument may share storage with the caller's value. */
+/* Stores an argument in its slot of the callee's frame. If the callee has no REF parameter
+   (`has_ref`), it cannot mutate the caller's variables, so the argument is passed without marking
+   its sequences as shared. */
 static void argument(Eval *ev, Frame *fr, const HLocal *param, const HExpr *arg, bool has_ref,
                      Word *slot)
 {
@@ -210,7 +211,8 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     const char *error = NULL;
     EvalValue result = eval_alloc(ev, h->result);
     ev->asked_host = true;
-    /* after a host call, the call cannot restart in the faster executor */
+    /* Restore the full step limit: a call that has reached the host cannot be restarted in the
+       faster executor. */
     ev->step_limit = ev->options.steps;
     if (!table || !table->call)
         error = arena_printf(ev->tables, "no host is given for '%s'", h->name);
@@ -223,7 +225,7 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     ev_copy_words(dst, result.words, ev_words(ev, h->result));
 }
 
-/* ---- makers ---- */
+/* ---- constructors ---- */
 
 static void make_record(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
 {
@@ -419,8 +421,8 @@ static void let(Eval *ev, Frame *fr, const HStmt *s)
         memset(slot, 0, ev_words(ev, l->type) * sizeof *slot);
 }
 
-/* Evaluates the value before the place, because the value may read the old contents or move the
-   place. */
+/* Runs an assignment. The right-hand side is evaluated first, because it may read the target's old
+   value or reallocate the target's storage. */
 static void set(Eval *ev, Frame *fr, const HStmt *s)
 {
     uint32_t n = ev_words(ev, s->set.value->type);
@@ -451,7 +453,8 @@ static Flow switch_(Eval *ev, Frame *fr, const HStmt *s)
     return block(ev, fr, b);
 }
 
-/* Whether the loop with this label goes on after its body ended with *flow. */
+/* Whether the loop `label` runs another iteration after its body ended with *flow. A break or
+   continue that targets this loop is consumed: *flow becomes FLOW_NEXT. */
 static bool goes_on(Frame *fr, uint32_t label, Flow *flow)
 {
     if (*flow == FLOW_NEXT)
@@ -520,7 +523,7 @@ static void check(Eval *ev, Frame *fr, const HStmt *s)
     ev_check(ev, s->check.value->type, ev_view(ev, fr, s->check.value), parts, s->span);
 }
 
-/* Runs a statement that always falls through. */
+/* Runs a statement that has no nested blocks and does not jump (although it may trap). */
 static void simple(Eval *ev, Frame *fr, const HStmt *s)
 {
     StackMark m = ev_mark(ev);
@@ -604,8 +607,8 @@ static void run(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *res
     ev->span = outer;
 }
 
-/* Checks the laws at the end of a call. If one does not hold, the trace of the trap begins with
-   that call. */
+/* Checks the laws of `s` after `f` has returned. A dummy frame for `f` makes it appear in the stack
+   trace if a law is violated. */
 static void check_laws(Eval *ev, HSystem *s, HFunc *f, const Word *before, const Word *after,
                        Span at)
 {
@@ -668,7 +671,8 @@ static void invoke(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *
         run(ev, f, info, words, result, at);
 }
 
-/* Calls a method of a system that may change its state. */
+/* Calls a mutating method of a system. Unless the call is nested in another method of that system,
+   the system's laws are checked afterwards. */
 static void invoke_method(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *result,
                           Span at)
 {

@@ -11,7 +11,7 @@ typedef struct FuncInfo {
     uint32_t *offsets; /* offsets of the locals in the frame, in words */
     uint32_t words;
     bool has_ref;    /* takes a REF parameter */
-    bool counted;    /* it is recursive, so its calls count towards the depth */
+    bool counted;    /* calls count towards the depth limit (the function may be recursive) */
     HSystem *lawful; /* the system whose laws are checked when the function returns, or NULL */
 } FuncInfo;
 
@@ -25,8 +25,8 @@ typedef struct Frame {
     Span from; /* location of the call */
 } Frame;
 
-enum { COMPARED_WORDS = 6 }; /* larger values are not kept */
-typedef struct Compared {    /* the last evaluated comparison that appears in the source */
+enum { COMPARED_WORDS = 6 }; /* comparisons of operands larger than this are not recorded */
+typedef struct Compared {    /* the latest comparison, recorded for trap messages */
     Span span;
     const HType *type;
     Word left[COMPARED_WORDS], right[COMPARED_WORDS];
@@ -58,13 +58,15 @@ typedef struct StackMark {
 struct Eval {
     HProgram *program;
     Session *session;
-    Arena *heap;              /* values */
-    VEC(Arena *) heaps;       /* older values: see reuse.c */
+    Arena *heap;              /* the current heap, where new values are allocated */
+    VEC(Arena *) heaps;       /* older heaps, oldest first (see reuse.c) */
     size_t below;             /* total size of `heaps` in bytes */
     size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
-    uint32_t pins;            /* number of pinned (immovable) allocations */
-    Arena *to, *notes;        /* used by reuse.c */
-    Arena *tables;            /* layouts, function tables, the trap */
+    /* Counts the allocations that must not move (queued effects, computed constants). A loop does
+       not collect its heap if the count has changed since that heap was created. */
+    uint32_t pins;
+    Arena *to, *notes; /* to-space and scratch arena of the garbage collector (reuse.c) */
+    Arena *tables;     /* layouts, function tables, the trap */
     EvalOptions options;
     EvalFast fast;
     Layouts layouts;
@@ -85,18 +87,18 @@ struct Eval {
     Map active;       /* HSystem → number of its active method calls */
     bool in_laws;     /* laws are being checked */
     bool asked_host;  /* the outermost call has called a host function */
-    Map law_reads;    /* HLaw → HLawReads, for the laws that were examined */
-    Lawful *lawful;   /* states whose laws hold (laws.c) */
+    Map law_reads;    /* HLaw → HLawReads, computed on first use */
+    Lawful *lawful;   /* cache of states known to satisfy their laws (laws.c) */
     VEC(Out *) texts; /* string buffers; the first `texts_open` are in use */
     uint32_t texts_open;
     EvalTrap trap;
-    jmp_buf *escape; /* leaves the outermost call */
+    jmp_buf *escape; /* where a trap jumps to; NULL if no call is running */
 };
 
-/* ---- traps (trap.c): none of these returns ---- */
+/* ---- traps (trap.c) ---- */
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at);
 _Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text, size_t len);
-/* These also report operand values, given as pairs of type and words. */
+/* Like ev_trap, but also record one or two operands, each given as its type and value. */
 _Noreturn void ev_trap1(Eval *ev, HTrap kind, Span at, const HType *t, const Word *a);
 _Noreturn void ev_trap2(Eval *ev, HTrap kind, Span at, const HType *t, Word a, const HType *u,
                         Word b);
@@ -115,13 +117,14 @@ bool ev_protect(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 /* Runs `fn` inside a call and catches traps: returns false on a trap, and the enclosing call
    continues. No state is restored, so `fn` must be pure. Used for constraints. */
 bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
-/* For functions that a host may use both during a call and outside. During a call, a trap in fn
-   ends that call; outside, it is caught and this function returns false. */
+/* Runs `fn` for an API function that the host may call either during a DOL call or outside one.
+   During a call, a trap in `fn` aborts that call. Outside, the trap is caught and ev_leaf returns
+   false. */
 bool ev_leaf(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 
 /* ---- memory (memory.c) ---- */
 void *ev_alloc(Eval *ev, size_t bytes);
-void *ev_alloc_lasting(Eval *ev, size_t bytes); /* never moves during the call */
+void *ev_alloc_lasting(Eval *ev, size_t bytes); /* never moved by garbage collection in loops */
 Word *ev_push(Eval *ev, uint32_t words);        /* zeroed, on the stack */
 StackMark ev_mark(const Eval *ev);
 void ev_release(Eval *ev, StackMark m);
@@ -130,13 +133,14 @@ void ev_release(Eval *ev, StackMark m);
 Out *ev_text(Eval *ev);
 void ev_text_end(Eval *ev);
 Str *ev_str(Eval *ev, const char *s, uint64_t n);
-Str *ev_str_room(Eval *ev, uint64_t n); /* bytes to be filled in */
+Str *ev_str_room(Eval *ev, uint64_t n); /* allocates a string of n bytes for the caller to fill */
 
-/* ---- loops reuse memory (reuse.c) ---- */
+/* ---- garbage collection in loops (reuse.c) ---- */
 typedef struct LoopMemory {
-    size_t limit;         /* ev_again reclaims memory once the heaps exceed this size */
-    uint32_t first, pins; /* index of the first heap that belongs to the loop, or 0; ev->pins when
-                             it was made */
+    size_t limit; /* ev_again reclaims memory once the heaps exceed this size */
+    /* `first` is the index of the loop's own heap, or 0 if it has none yet. `pins` is the value of
+       ev->pins when that heap was created. */
+    uint32_t first, pins;
 } LoopMemory;
 static inline LoopMemory ev_loop(const Eval *ev)
 {
@@ -148,12 +152,12 @@ static inline void ev_again(Eval *ev, const Frame *fr, const HStmt *loop, LoopMe
     if (ev->below + arena_used(ev->heap) > l->limit)
         ev_reuse(ev, fr, loop, l);
 }
-/* Frees ev->heap and the older ones from this index on. */
+/* Frees the current heap and all of ev->heaps from index `first` on. */
 void ev_free_heaps(Eval *ev, uint32_t first);
 
 /* ---- sequences (seq.c); t is the type of the list, set or map ---- */
-Seq *ev_seq(Eval *ev, uint64_t cap, uint32_t stride);                 /* empty */
-void ev_seq_reserve(Eval *ev, const HType *t, Seq *s, uint64_t more); /* a hint */
+Seq *ev_seq(Eval *ev, uint64_t cap, uint32_t stride); /* returns a new empty sequence */
+void ev_seq_reserve(Eval *ev, const HType *t, Seq *s, uint64_t more); /* does nothing for a tree */
 /* Makes room for one element; the caller fills it. The sequence must not be shared. */
 Word *ev_seq_insert(Eval *ev, const HType *t, Seq *s, uint64_t at);
 void ev_seq_remove(Eval *ev, const HType *t, Seq *s, uint64_t at);
@@ -165,7 +169,7 @@ Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at);
 /* Copy on write: clones the sequence at `place` if it is shared, and returns the unshared
    sequence. */
 Seq *ev_own(Eval *ev, const HType *t, Word *place);
-size_t ev_branch_size(const Eval *ev); /* bytes for the children of a node */
+size_t ev_branch_size(const Eval *ev); /* size in bytes of a tree node's array of children */
 /* Returns a writable pointer to an item. The sequence itself must not be shared. */
 Word *ev_own_item(Eval *ev, const HType *t, Seq *s, uint64_t index);
 /* Returns the items as one array for reading. If the sequence is a tree, this is a copy. */
@@ -179,7 +183,8 @@ static inline void ev_share(Eval *ev, const HType *t, const Word *v)
 }
 /* Replaces all sequences in v by deep copies. */
 void ev_deep_copy(Eval *ev, const HType *t, Word *v, Span at);
-/* Makes v, a copy of other words, independent of later changes of the original. */
+/* Turns `v`, a word-for-word copy of another value, into a snapshot that later mutations of the
+   original do not affect. */
 void ev_snapshot(Eval *ev, const HType *t, Word *v, Span at);
 static inline void ev_copy_words(Word *dst, const Word *src, uint32_t n)
 {
@@ -207,9 +212,10 @@ Word *ev_place(Eval *ev, Frame *fr, const HExpr *e, bool write);
    immediately. */
 const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e);
 const FuncInfo *ev_func(Eval *ev, HFunc *f);
-/* Calls f with the arguments in `words`, which have the layout of the beginning of its frame. */
+/* Calls `f`. `words` is the callee's frame, in which the caller has already stored the
+   arguments. */
 void ev_invoke(Eval *ev, HFunc *f, Word *words, Word *result, Span at);
-/* Calls f with the addresses of its arguments. */
+/* Calls `f` in a new frame; args[i] points to the value of argument i. */
 void ev_call(Eval *ev, HFunc *f, Word *const *args, Word *result, Span at);
 const Word *ev_global(Eval *ev, HConst *c, Span at);
 
@@ -231,7 +237,8 @@ typedef struct PrimCall {
     Eval *ev;
     Frame *fr;
     const HExpr *e;
-    const Word *args[3]; /* for reading; an argument that is changed is the place itself */
+    /* the operands; if the primitive mutates, args[0] is the place to mutate */
+    const Word *args[3];
     Word *dst;
 } PrimCall;
 void ev_prim_number(PrimCall *c);
@@ -249,13 +256,15 @@ void ev_some(PrimCall *c, const Word *value);
 bool ev_find_key(Eval *ev, const HType *t, const Seq *s, const Word *key, uint64_t *at);
 
 /* ---- check.c, laws.c ---- */
-/* `parts` are the parts that a CHECK is limited to, or NULL. */
+/* Checks the constraints of `v` and traps on a violation. If `parts` is not NULL, only the parts of
+   `v` that it selects are checked. */
 void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at);
 void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
                    EvalViolations *out);
 Word ev_violation_list(Eval *ev, const EvalViolations *all);
-/* lost.c: ev_is_lost returns whether the part at `place` is missing. The next function returns
-   whether `holds`, a constraint of the value of type `t` at `place`, reads a missing part. */
+/* lost.c. ev_is_lost returns whether the part at JSON path `place` failed to deserialize.
+   ev_reads_lost returns whether the constraint function `holds`, applied to the value of type `t`
+   at `place`, reads such a part. */
 bool ev_is_lost(const EvalLost *lost, const Out *place);
 bool ev_reads_lost(const EvalLost *lost, const Out *place, const HType *t, HFunc *holds);
 /* What a parameter of a law ranges over (domain.c). */
@@ -263,18 +272,18 @@ typedef struct Domain {
     Word **values; /* sorted, without duplicates */
     uint64_t len;
 } Domain;
-/* Returns the values of type t that occur in the state after a method or in the state before it,
-   which may be NULL. */
+/* Returns the values of type `t` that occur in the state `after` or the state `before`. `before`
+   may be NULL. */
 Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before, const Word *after,
                  Span at);
-/* Returns only the values in which the two states differ, and the keys of map entries that
-   differ. */
+/* Like ev_domain, but returns only the values that occur where `after` differs from the earlier
+   state `lawful`, including the keys of changed map entries. */
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
                      const Word *after, Span at);
 /* Evaluates an incrementally computable fold over a list, caching its results per segment
    (parts.c). `given` points to the words of its argument. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
-void ev_law(Eval *ev, const HLaw *l); /* checks a law that belongs to no system */
+void ev_law(Eval *ev, const HLaw *l); /* checks a law declared outside any system */
 
 #endif

@@ -1,4 +1,4 @@
-/* JSON of values, both ways. The mapping:
+/* Converts values to and from JSON. The mapping:
 
      record            {"field":value,…}; a named type (`type: UInt64`) as what it names
      enumeration       "A"  {"B":v}  {"B":[v,w]}  {"C":{"x":v}}
@@ -19,14 +19,14 @@
 #include "util/json.h"
 #include "eval/eval.h"
 
-/* How deeply values may be nested in the JSON of data, for reading and writing. The stacks of
-   JavaScript engines allow no more. runtime/dol has the same limit. */
+/* Maximum nesting depth of a value that is read from or written as JSON. JavaScript engines would
+   overflow their stack on deeper values. runtime/dol has the same limit. */
 enum { EVAL_JSON_NESTING = 2000 };
 
 /* Writes a value. Returns false if it is nested too deeply; the text is then incomplete. */
 bool eval_json_write(Out *o, Layouts *l, const HType *t, const Word *v);
 
-/* Does the same for a value of an evaluator. */
+/* Like eval_json_write, for a value that belongs to the evaluator `ev`. */
 bool eval_json(Out *o, Eval *ev, EvalValue v);
 
 typedef enum EvalJsonKind {
@@ -40,7 +40,7 @@ typedef enum EvalJsonKind {
 
 typedef struct EvalJsonError {
     EvalJsonKind kind;
-    const char *path; /* "items[3].x", "" for the whole */
+    const char *path; /* where the error is, such as "items[3].x"; "" for the root */
     const char *lost; /* path of the part that has no value because of the error, or NULL */
     const char *message;
     uint32_t offset; /* in bytes from the start of the text */

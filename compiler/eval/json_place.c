@@ -1,10 +1,10 @@
-/* Finds the part of a JSON text that belongs to a place ("gates[\"n1\"].limit"). */
+/* Finds the JSON node that a path such as "gates[\"n1\"].limit" refers to. */
 #include "eval/json.h"
 
 #include <string.h>
 
-/* Finds the value of a map key. A place has quotes only around keys that are strings, but JSON has
-   them around all keys. */
+/* Returns the member of object `j` for the map key key[0, n), or NULL. A path quotes only string
+   keys, whereas JSON also quotes integer keys, so both spellings match. */
 static const JsonValue *entry(const JsonValue *j, const char *key, size_t n)
 {
     const JsonValue *found = NULL;

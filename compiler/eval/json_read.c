@@ -57,7 +57,8 @@ static EvalJsonError *error(JsonReader *r, EvalJsonKind kind, const JsonValue *j
     return e;
 }
 
-/* Marks an error that leaves no part of the value missing. */
+/* Marks `e` (may be NULL) as an error despite which the value is complete, such as an unknown
+   field. */
 static void loses_nothing(EvalJsonError *e)
 {
     if (e)
@@ -92,7 +93,7 @@ static void expected(JsonReader *r, const JsonValue *j, const char *what)
 
 static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v);
 
-/* Converts a part with ".name" (or "[…]") added to the path. */
+/* Like convert, but errors are reported with ".name" appended to the current path. */
 static void part(JsonReader *r, const char *name, const HType *t, const JsonValue *j, Word *v)
 {
     size_t length = r->path.len;
@@ -222,8 +223,8 @@ static bool is_option(const HType *t)
     return t->kind == HT_VARIANT && t->variant_origin == HV_OPTION;
 }
 
-/* Sets the fields that are left out to their defaults. An Option without a default is None; for
-   other fields this is an error. */
+/* Gives the omitted fields their defaults. An omitted Option without a default becomes None; any
+   other omitted field without a default is an error. */
 static void missing_fields(JsonReader *r, const Parts *p, const bool *seen, const JsonValue *j,
                            Word *v)
 {
@@ -273,7 +274,7 @@ static void array(JsonReader *r, const Parts *p, const JsonValue *j, Word *v)
         element(r, i, p->fields[i].type, &j->items[i], v + p->offsets[i]);
 }
 
-/* ---- times of the prelude, which may also be texts ---- */
+/* ---- Timestamp and Duration, which may also be written as strings ---- */
 
 static bool is_point(const HType *t)
 {
@@ -396,8 +397,8 @@ static void list(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
     }
 }
 
-/* Converts one value and returns whether that caused no error. Integers of all sizes are strings
-   when they are keys of an object. */
+/* Like convert, but returns whether this value was read without errors. If `is_key` is set, `j` is
+   an object key, so an integer of any width is given as a string. */
 static bool converts(JsonReader *r, const HType *t, const JsonValue *j, Word *v, bool is_key)
 {
     bool before = r->good;

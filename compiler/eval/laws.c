@@ -4,7 +4,7 @@
 #include "eval/interp.h"
 #include "hir/order.h"
 
-enum { MAX_COMBINATIONS = 100000 }; /* for laws of no system, which `dolc check` tries */
+enum { MAX_COMBINATIONS = 100000 }; /* argument combinations tried for a law outside any system */
 
 static _Noreturn void broken(Eval *ev, const HSystem *s, const HLaw *l, Word *const *args,
                              uint32_t n)
@@ -16,8 +16,8 @@ static _Noreturn void broken(Eval *ev, const HSystem *s, const HLaw *l, Word *co
     ev_trap_throw(ev);
 }
 
-/* Goes to the next combination, in which the last parameter changes fastest. Returns false after
-   the last one. */
+/* Advances `at` and `args` to the next combination of arguments, with the last parameter varying
+   fastest. Returns false when all combinations have been visited. */
 static bool advance(const Domain *domains, uint32_t n, uint64_t *at, Word **args)
 {
     for (uint32_t i = n; i-- > 0;) {
@@ -52,8 +52,8 @@ static void try_law(Eval *ev, const HSystem *s, const HLaw *l, const Domain *dom
 
 /* ---- states that are known to be lawful ---- */
 
-/* States are found by the hash of their words. The sequences in them are marked as shared, so that
-   they do not change. */
+/* Size of the direct-mapped cache of states that satisfy their laws, indexed by a hash of the
+   state's words. The sequences of a cached state are marked as shared, so they cannot change. */
 enum { STATES = 256 };
 struct Lawful {
     const HSystem *system;
@@ -120,7 +120,7 @@ static bool has_changed(Eval *ev, const HSystem *s, const HLawReads *reads, cons
 static void check_law(Eval *ev, const HSystem *s, const HLaw *l, const Word *before,
                       const Word *after, bool from_lawful, Span at)
 {
-    ev_func(ev, l->holds); /* makes the body if necessary, and with it the parameters */
+    ev_func(ev, l->holds); /* lowers the law if necessary, which creates its parameters */
     uint32_t n = hir_law_quantified(s, l);
     Domain *domains = ev_alloc(ev, n * sizeof *domains);
     const HLawReads *reads = n == 1 && from_lawful ? reads_of(ev, s, l) : NULL;

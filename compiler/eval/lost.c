@@ -30,7 +30,8 @@ typedef struct Reads {
     bool found;
 } Reads;
 
-/* Searches for a read of the field. A read of the whole value counts as a read of every field. */
+/* Expression visitor that sets Reads.found if the expression reads Reads.field. A use of the whole
+   value counts as a read of every field. */
 static void look(void *user, HExpr **e)
 {
     Reads *r = user;

@@ -10,15 +10,15 @@ enum { MAX_WORDS = 3, MAX_GIVEN = 8 };
 typedef struct Kept {
     struct Kept *next;
     const HFunc *part;
-    Word given[MAX_GIVEN], result[MAX_WORDS]; /* given: the numbers besides the list */
+    Word given[MAX_GIVEN], result[MAX_WORDS]; /* cache key (`given`, ignoring the list) and value */
 } Kept;
 
 typedef struct Whole {
     HFunc *f;
-    Word given[MAX_GIVEN]; /* the list, then numbers */
+    Word given[MAX_GIVEN]; /* the argument of f: the list, then the scalars that f also reads */
     Span at;
     Word result[MAX_WORDS];
-    bool failed; /* the results cannot be combined, so f is called for the whole list */
+    bool failed; /* combining partial results overflowed, so f must run on the whole list */
 } Whole;
 
 static void of_items(Eval *ev, const Whole *w, const Seq *items, Word *result)

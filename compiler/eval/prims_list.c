@@ -59,14 +59,14 @@ static _Noreturn void index_trap(PrimCall *c, Word index, Word len)
 static void insert(PrimCall *c, uint64_t at, const Word *value)
 {
     ListArg l = list(c, 0);
-    /* The value may be an element of the list itself. */
+    /* Copy the value first: it may be an element of this list, which the insertion moves. */
     Word *kept = ev_push(c->ev, l.stride);
     ev_copy_words(kept, value, l.stride);
     ev_share(c->ev, l.elem, kept);
     ev_copy_words(ev_seq_insert(c->ev, l.type, l.seq, at), kept, l.stride);
 }
 
-/* Appends a list, which may be the list itself. */
+/* Appends the second list operand to the first. Both may be the same list. */
 static void extend(PrimCall *c)
 {
     ListArg to = list(c, 0), from = list(c, 1);

@@ -115,8 +115,8 @@ static WideSigned exact(HPrim op, WideSigned a, WideSigned b)
     case HP_SAT_SUB:
     case HP_CHK_SUB: return a - b;
     default:
-        /* The product of two 64-bit numbers fits, unless both are unsigned and large. Then only its
-           low 64 bits are right, and callers ask unsigned_product_fits. */
+        /* The product fits a signed 128-bit integer unless both operands are large unsigned values.
+           Callers detect that case with unsigned_product_fits. */
         return (WideSigned)((Wide)a * (Wide)b);
     }
 }

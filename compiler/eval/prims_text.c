@@ -22,8 +22,9 @@ static void work(PrimCall *c, uint64_t bytes)
     ev_charge(c->ev, bytes / 64, c->e->span);
 }
 
-/* Only ASCII is classified exactly. All characters from U+0080 on count as alphabetic, because
-   anything else would need Unicode tables in every target. */
+/* Whether `cp` is a digit (class 0), a letter (1) or white space (2). Only ASCII is classified
+   exactly: all code points from U+0080 on count as letters, so that no target needs Unicode
+   tables. */
 static bool in_class(uint32_t cp, Word class)
 {
     if (class == 0)
@@ -125,7 +126,7 @@ static void change_case(PrimCall *c, char first, char last)
     *c->dst = word_of(r);
 }
 
-/* Replaces a pattern. An empty pattern never matches, so the text stays as it is. */
+/* Replaces every occurrence of a substring. An empty substring never matches. */
 static void replace(PrimCall *c)
 {
     const Str *s = text(c, 0), *what = text(c, 1), *with = text(c, 2);
@@ -264,7 +265,8 @@ static bool parse_char(const Str *s, Word *out)
     return true;
 }
 
-/* A record of one field is parsed as that field. */
+/* Parses `s` as a scalar or string of type `t`; returns false if it is invalid. A record with a
+   single field is parsed as that field. */
 static bool parse(const HType *t, const Str *s, Word *out)
 {
     while (t->kind == HT_RECORD && t->fields.len == 1)

@@ -6,14 +6,15 @@
 #include "hir/passes.h"
 
 typedef struct Todo {
-    const HType *type; /* with `items`, of the list, set or map */
+    /* type of the value at `at`; if `items` is set, of the containing sequence */
+    const HType *type;
     Word *at;
     uint64_t count;
     bool items;
 } Todo;
 
-/* The new address of a moved block. Lists can share a prefix of a block, so a block may be moved
-   twice. */
+/* The new address of a moved item array, and how many items were copied. Two lists can share a
+   prefix of one array, so the array is copied again if a longer list refers to it. */
 typedef struct Block {
     Word *items;
     uint64_t count;
@@ -23,7 +24,7 @@ typedef struct Moving {
     Eval *ev;
     uint32_t first; /* index of the oldest heap that is freed */
     Arena *to, *notes;
-    Map moved; /* old address → new address; for items → Block */
+    Map moved; /* forwarding table: old address → new address (a Block for item arrays) */
     VEC(Todo) todo;
 } Moving;
 
@@ -130,7 +131,8 @@ static void move_closure(Moving *m, Word *v)
     *v = word_of(c);
 }
 
-/* Moves what the value refers to. A variable that has no value yet is all zeros. */
+/* Copies the heap objects that `v` points to into the new heap and updates the pointers. An
+   uninitialized variable is all zeros and is skipped. */
 static void move_value(Moving *m, const HType *t, Word *v)
 {
     if (!hir_points(t))
@@ -174,7 +176,8 @@ static void begin_heap(Eval *ev, LoopMemory *l)
     l->pins = ev->pins;
 }
 
-/* Moves what the loop needs to a new heap, and returns its size. */
+/* Copies the live values of the variables that `loop` mutates to a new heap, and frees the heaps
+   from index `first` on. Returns the bytes used in the new heap. */
 static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t first)
 {
     size_t older = 0;
@@ -200,7 +203,7 @@ static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t
     ev_free_heaps(ev, first);
     ev->heap = ev->to;
     ev->to = NULL;
-    ev->lawful = NULL; /* these are only caches */
+    ev->lawful = NULL; /* drop the caches, which may point into the freed heaps */
     ev->compared = (Compared){0};
     return arena_used(ev->heap);
 }

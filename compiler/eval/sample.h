@@ -7,7 +7,7 @@
 typedef struct Sample Sample;
 struct Sample {
     HType *type;
-    Word bits;        /* of plain types, as in value.h; the position of the case of a VARIANT */
+    Word bits;        /* a scalar's value, encoded as in value.h, or a VARIANT's case index */
     const char *text; /* STRING: `len` bytes of UTF-8 */
     uint32_t len;
     Sample **parts; /* fields, payload, elements; keys and values of a MAP alternate */
@@ -15,10 +15,10 @@ struct Sample {
 };
 
 Sample *sample_new(Arena *a, HType *t, uint32_t parts);
-/* Returns the value in the memory of `ev`. Of equal keys of a MAP, and equal elements of a SET,
-   only the first is kept. */
+/* Converts the sample to an evaluator value, allocated in `ev`. Duplicate MAP keys and SET elements
+   are dropped; the first occurrence wins. */
 EvalValue sample_value(Eval *ev, const Sample *s);
-/* Returns a tree in the arena that is independent of the evaluator. The value must not contain
+/* Converts `v` to a sample, allocated in `a` and independent of the evaluator. `v` must not contain
    functions. */
 Sample *sample_of(Eval *ev, Arena *a, EvalValue v);
 

@@ -1,10 +1,9 @@
-/* Lists, sets and maps. The items of a short one are contiguous. One that outgrows a block becomes
-   a tree when it is copied or when many items would have to move: its leaves hold the items in
-   order, its branches the number of items below each child.
-
-   Copies share their common nodes. A Seq that more than one place or branch refers to is marked
-   `shared` and is cloned before it changes; cloning a branch marks its children. So a change to a
-   large value that was copied only copies the path to the item. */
+/* The storage of lists, sets and maps. A short sequence is a flat array. One that is larger than a
+   leaf becomes a B-tree when it is cloned, or when an insertion or removal would move many items.
+   Leaves contain the items in order; branches contain cumulative item counts. Copies share nodes: a
+   node with more than one reference is marked `shared` and is cloned before it is mutated, and
+   cloning a branch marks its children. Mutating a copy of a large value therefore clones only the
+   path to the item. */
 #include "eval/interp.h"
 
 #include <assert.h>
@@ -29,7 +28,8 @@ size_t ev_branch_size(const Eval *ev)
     return fan(ev) * sizeof(SeqChild);
 }
 
-/* Whether s may become a tree. The option by_handle excludes trees, since nothing may be shared. */
+/* Whether `s` is flat and too large for one leaf. Always false with EvalOptions.by_handle, because
+   trees rely on copy on write. */
 static bool may_be_tree(const Eval *ev, const Seq *s, uint32_t stride)
 {
     return !s->height && !ev->options.by_handle && s->len > leaf_room(ev, stride);
@@ -133,8 +133,8 @@ static void add_child(Seq *branch, Seq *node)
     c[branch->count++] = (SeqChild){node, branch->len};
 }
 
-/* Turns the items into leaves without moving them. `shared` says whether other places may refer to
-   them. */
+/* Converts the flat sequence `s` to a tree whose leaves point into the existing item array. Set
+   `shared` if another sequence also uses that array. */
 static void make_tree(Eval *ev, Seq *s, uint32_t stride, bool shared)
 {
     uint64_t room = leaf_room(ev, stride), n = (s->len + room - 1) / room;
@@ -191,7 +191,6 @@ Seq *ev_seq_clone(Eval *ev, const HType *t, const Seq *s)
     return c;
 }
 
-/* A shared sequence never changes, so it need not be copied. */
 Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at)
 {
     const Layout *y = layout_of(&ev->layouts, t);
@@ -262,7 +261,7 @@ typedef struct Change {
     Eval *ev;
     const HType *type;
     uint32_t stride;
-    bool last; /* appending at the end: splits leave full nodes full */
+    bool last; /* the insertion is an append, so a split leaves the left node (nearly) full */
     Word *item;
 } Change;
 
@@ -367,7 +366,7 @@ Word *ev_seq_insert(Eval *ev, const HType *t, Seq *s, uint64_t at)
     }
     Change c = {ev, t, stride, at == s->len, NULL};
     Seq *right = open_below(&c, s, at);
-    if (right) { /* the root's address must stay valid, so its contents move down */
+    if (right) { /* the root split; add a level in place, because `s` must remain the root */
         Seq *left = ev_alloc(ev, sizeof *left);
         *left = *s;
         left->shared = false;

@@ -145,7 +145,8 @@ static uint32_t traced(const EvalTrap *t)
     return t->calls < EVAL_TRACE ? t->calls : EVAL_TRACE;
 }
 
-/* An expression of the command line is a function without a module in its name. */
+/* Returns the function name to show in a trace. A name without a module prefix belongs to the
+   wrapper around an expression given on the command line. */
 static const char *name_of(const EvalCall *c)
 {
     return strchr(c->fn->name, '.') ? c->fn->name : "the expression";

@@ -53,7 +53,8 @@ const Layout *layout_of(Layouts *l, const HType *t)
         return y;
     y = layout_new(l, t);
     l->by_id.data[t->id] = y;
-    /* The layout must be stored before this, since an element may contain this type again. */
+    /* Compute the element layout only after caching `y`, because the element type may recursively
+       contain `t`. */
     if (is_seq(t)) {
         y->key = t->key ? layout_of(l, t->key)->words : 0;
         y->stride = y->key + layout_of(l, t->elem)->words;
@@ -265,7 +266,7 @@ static uint64_t hash_value(Walker *w, uint64_t h, const HType *t, const Word *v)
     const char *name;
     enter(w);
     if (t->kind == HT_UNIT) {
-        /* nothing */
+        /* unit contributes no bytes */
     } else if (t->kind == HT_F32 || t->kind == HT_F64) {
         h = hash_word(h, isnan(double_of_word(*v)) ? UINT64_C(0x7FF8000000000000) : *v);
     } else if (t->kind == HT_STRING) {

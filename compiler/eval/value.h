@@ -54,7 +54,8 @@ static inline Word *seq_item(const Seq *s, uint64_t index, uint32_t stride)
     return s->height ? seq_item_below(s, index, stride) : s->items + index * stride;
 }
 
-/* A run of contiguous items, for visiting a whole sequence. It begins as {0}. */
+/* A cursor for iterating over a Seq with seq_walk: the contiguous items with indexes [from, end).
+   Initialize it to {0}. */
 typedef struct SeqRun {
     const Word *items;
     uint64_t from, end;
@@ -74,12 +75,13 @@ typedef struct Clo {
 } Clo;
 
 typedef struct Layout {
-    uint32_t words;    /* words of a value, at least 1 */
-    uint32_t key;      /* MAP: words of a key */
-    uint32_t stride;   /* LIST, SET, MAP: words of an element or entry */
-    uint32_t *offsets; /* RECORD: offsets of its fields; VARIANT: those of all payload fields, case
-                          after case */
-    uint32_t *first;   /* VARIANT: index of a case's first payload field in offsets */
+    uint32_t words;  /* words of a value, at least 1 */
+    uint32_t key;    /* MAP: words of a key */
+    uint32_t stride; /* LIST, SET, MAP: words of an element or entry */
+    /* Word offsets of the fields of a RECORD, or of the payload fields of all cases of a VARIANT,
+       concatenated in case order. */
+    uint32_t *offsets;
+    uint32_t *first; /* VARIANT: index of a case's first payload field in offsets */
 } Layout;
 
 typedef struct Layouts {
@@ -87,8 +89,8 @@ typedef struct Layouts {
     VEC(Layout *) by_id;
 } Layouts;
 
-/* Returns the layout of a type, which is made on first use. After that, types must not be
-   renumbered (hir_finish_types). */
+/* Returns the layout of a type, computing it on first use. Layouts are cached by type id, so types
+   must not be renumbered (hir_finish_types) afterwards. */
 const Layout *layout_of(Layouts *l, const HType *t);
 
 static inline Word word_of_double(double v)
@@ -124,8 +126,8 @@ static inline bool is_seq(const HType *t)
     return t->kind == HT_LIST || t->kind == HT_SET || t->kind == HT_MAP;
 }
 
-/* The state of a traversal of values. If nesting, including through lists, exceeds `limit`,
-   value_compare, value_equal and value_hash call `deep`, which must not return. */
+/* Context for value_compare, value_equal and value_hash. If a value is nested more than `limit`
+   levels deep, they call `deep`, which must not return. */
 typedef struct Walker {
     Layouts *layouts;
     uint32_t depth, limit;
@@ -133,8 +135,8 @@ typedef struct Walker {
     void *user;
 } Walker;
 
-/* Compares two values in the total order of prim.def. Returns -1, 0 or 1. All functions are
-   equal. */
+/* Compares two values in the total order of prim.def. Returns -1, 0 or 1. Any two function values
+   compare as equal. */
 int value_compare(Walker *w, const HType *t, const Word *a, const Word *b);
 /* Whether two values are structurally equal. Floats are compared as in IEEE 754. */
 bool value_equal(Walker *w, const HType *t, const Word *a, const Word *b);
@@ -144,7 +146,8 @@ bool value_equal(Walker *w, const HType *t, const Word *a, const Word *b);
    elements; map: length, keys and values alternating; record: fields; variant: case position,
    payload; function: length and bytes of its name. Every target computes the same hash. */
 uint64_t value_hash(Walker *w, const HType *t, const Word *v);
-/* Marks the sequences that a copy of these words shares with the original. */
+/* Marks every list, set and map directly contained in `v` as shared, so that it is cloned before it
+   is next mutated. Call it after copying the words of `v`. */
 void value_share(Layouts *l, const HType *t, const Word *v);
 
 static inline Word *field_at(Layouts *l, const HType *t, Word *v, uint32_t index)
