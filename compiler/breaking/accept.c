@@ -28,7 +28,7 @@ Acceptance compare_acceptance(Comparison *c, const ConstraintInfo *k)
     return (Acceptance){.kind = ACCEPTANCE_UNKNOWN};
 }
 
-/* Returns the first instance of a function that has type parameters. */
+/* Returns the HIR function for `d` (the first instance if `d` is generic), or NULL. */
 static HFunc *function_of(const HProgram *p, const Def *d)
 {
     for (uint32_t i = 0; i < p->funcs.len; i++)

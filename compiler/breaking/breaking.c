@@ -59,7 +59,8 @@ static void add_parts(Arena *a, const Module *m, const TypeInfo *info, Defs *out
             add_private(a, m, e->variants.data[i].fields.data[k].type, out);
 }
 
-/* Private types cannot be named by users, but previously written data may contain their values. */
+/* Compares the private genes that are reachable from public types. Users cannot name them, but
+   stored data may contain their values, so only WIRE breaks are reported. */
 static void compare_private(Comparison *c)
 {
     Defs found = {0};

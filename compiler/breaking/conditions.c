@@ -46,8 +46,8 @@ static const Term *mean_said(Reader *r, const Said *s)
     return s->parts.len == 1 ? parts[0] : term_and(r->terms, parts, s->parts.len);
 }
 
-/* Used for conditions that are too large to inline. The term consists of the condition and of every
-   constant and function that it depends on, each once. */
+/* Translates a condition that is too large for inlining. The term combines the condition, in which
+   calls stay as names, with the term of each constant and function that it depends on. */
 static const Term *mean_by_names(Reader *r, const Said *s)
 {
     TermVec parts = {0};
@@ -98,7 +98,8 @@ static Def *same_name(const Reader *r, const Def *d)
     return NULL;
 }
 
-/* Adds the chain of names that leads to the i-th declaration, and that declaration itself. */
+/* Appends to `cause` the chain of declarations that leads from the condition to before->named[i],
+   inclusive. */
 static void add_way(const Reader *before, const Reader *after, uint32_t i, Cause *cause)
 {
     const Named *n = &before->named.data[i];
@@ -108,7 +109,8 @@ static void add_way(const Reader *before, const Reader *after, uint32_t i, Cause
     vec_push(before->arena, &cause->new, same_name(after, n->def));
 }
 
-/* If the condition itself was not edited, something that it depends on was. */
+/* Compares the conditions without inlining. If they are equal that way, searches their dependencies
+   breadth-first for the first one whose meaning changed. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new)
 {
     Cause cause = {0};

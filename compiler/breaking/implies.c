@@ -9,7 +9,7 @@
 
 typedef struct Reading {
     SVals syms;
-    TermVec quantified; /* the ALL and ANY of both sides */
+    TermVec quantified; /* the TERM_ALL and TERM_ANY terms found in premise and conclusion */
 } Reading;
 
 static const Formula *read(Reading *r, const Term *t);
@@ -20,8 +20,8 @@ static const Formula *fact(Reading *r, const char *kind, const Term *t)
                       0);
 }
 
-/* Encodes a term as a number. Distinct constants get distinct numbers; strings are mapped outside
-   the range of 64-bit integers. */
+/* Encodes a term as a solver integer. An integer literal is itself, a string literal is a unique
+   number beyond the 64-bit range, and any other term is an unconstrained variable. */
 static const Formula *number(Reading *r, const Term *t)
 {
     Formulas *f = r->syms.f;

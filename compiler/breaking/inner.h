@@ -14,11 +14,11 @@ typedef enum ChangeKind {
 #undef CHANGE
 } ChangeKind;
 
-/* The chain of constants and functions through which an edit changed the meaning of something,
-   outermost first. The last one is what was edited. */
+/* Explains an indirect change: the chain of constants and functions from the affected condition to
+   the declaration that was edited, in the old and in the new version. */
 typedef struct Cause {
     VEC(const Def *) old, new;
-    const char *note; /* a detail about the change that its kind does not tell, or NULL */
+    const char *note; /* an extra note for the diagnostic, or NULL */
 } Cause;
 
 typedef struct Comparison {
@@ -26,44 +26,48 @@ typedef struct Comparison {
     Program *before, *after;
     Module *old_module, *new_module; /* the modules that are being compared */
     const Def *gene;                 /* the new gene whose members are being compared, or NULL */
-    /* the relevant kinds of breakage (SOURCE, WIRE, ABI); private members cannot break SOURCE */
+    /* Mask of the kinds of breakage (SOURCE, WIRE, ABI) to report. SOURCE is cleared while private
+       declarations are compared. */
     unsigned counts;
     Terms *terms;
     Values *old_values, *new_values;
-    HProgram *old_hir, *new_hir; /* made when a proof needs them */
+    HProgram *old_hir, *new_hir; /* lowered on demand for the prover */
 } Comparison;
 
-/* report.c: reports a change, unless it is announced. `old` or `new` may be empty; `name` is the
-   name of the member or declaration. If there is a peer, its label is `detail` ("UInt64"). */
+/* report.c: reports a change to the declaration or member `name`, unless a version bump or an
+   `evolves` announces it. `old` and `new` are its locations; either may be empty. `detail`, if not
+   NULL, labels the old location, as in "was UInt64". */
 void change(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new, const char *detail);
-/* Reports a change that may have been caused by the change of another declaration. */
+/* Like change, but adds notes from `cause` that explain which edit led to the change. */
 void change_through(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new,
                     const Cause *cause);
 
 /* same.c: whether a type of the old and one of the new program are equal by name and structure. */
 bool same_type(const Comparison *c, const Type *a, const Type *b);
 
-/* conditions.c: a condition. It is either a list of expressions that must all hold, or a
-   declaration. */
+/* conditions.c: one version of a condition or value to compare. It is either the conjunction of the
+   expressions `parts`, or the declaration `def`. */
 typedef struct Said {
     SLICE(Expr *) parts;
-    SLICE(Def *) params; /* parameters that the parts may use; they correspond by position */
-    Def *def;            /* used instead of parts: a constant, a function, or a field that stands
-                            for its default */
+    /* parameters that `parts` may use; the two versions are matched by position */
+    SLICE(Def *) params;
+    Def *def; /* if not NULL: a constant, a function, or a field (meaning its default value) */
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;
 /* Compares two conditions. LOOSER means that the new condition accepts everything that the old one
    accepted. OTHER includes the case that the relation is unknown. */
 Difference compare_said(const Comparison *c, const Said *old, const Said *new);
-/* Returns the edit that makes the conditions differ. */
+/* Finds the edited constant or function that makes the two conditions differ. The result is empty
+   if the condition itself was edited. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new);
 
-/* accept.c: whether the constraint `k` of the new gene accepts all values that were valid before.
-   Unlike compare_said it reasons about numbers, and finds a value that is no longer accepted. */
+/* accept.c: asks the prover whether the constraint `k` of the new gene accepts all previously valid
+   values. Unlike compare_said, the prover reasons about arithmetic and can find a
+   counterexample. */
 Acceptance compare_acceptance(Comparison *c, const ConstraintInfo *k);
-/* Returns a call that worked before, and now breaks the precondition at `requires`. Returns NULL if
-   none was found. */
+/* Searches for a call that the old function accepted but that violates the new function's
+   precondition at `requires`. Returns the call as text, or NULL if none was found. */
 const char *refused_call(Comparison *c, const Def *old, const Def *new, Span requires);
 
 /* rules.c */

@@ -1,5 +1,4 @@
-/* Calls and names of declarations, where the meaning of an expression depends on other
-   declarations. */
+/* Translates calls and references to declarations into terms (see meaning.h). */
 #include "breaking/meaning.h"
 
 #include "sema/tools.h"
@@ -10,7 +9,8 @@ enum { MAX_CALLS = 500 }; /* limit on the depth of nested calls */
 
 /* ---- names --------------------------------------------------------------------------------- */
 
-/* The module is left out, because moving a declaration to another module changes no meaning. */
+/* Returns the name of `d`, qualified by its owner but not by its module: moving a declaration to
+   another module does not change its meaning. */
 static const char *own_name(Reader *r, const Def *d)
 {
     const Def *owner = d->parent;
@@ -44,8 +44,8 @@ static bool is_running(const Reader *r, const Def *d)
     return false;
 }
 
-/* A recursive call is represented by the function's name, because the body is already part of the
-   term. */
+/* Translates a call of `d`, inlining its body in READ_THROUGH mode. A recursive call is represented
+   by the function's name, because the body is already part of the term. */
 static const Term *call(Reader *r, Def *d, TypeArgs types, const Term *self,
                         const Term *const *args, uint32_t n)
 {
@@ -147,7 +147,7 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
     return term_make(r->terms, TERM_OTHER, "apply", all, n + 1);
 }
 
-/* A function used as a value has the same term as a closure that calls it. */
+/* Translates a function used as a value. The term equals that of a closure that calls it. */
 static const Term *mean_function(Reader *r, Def *d, const Expr *e)
 {
     uint32_t level = r->level, n = d->fun->params.len;

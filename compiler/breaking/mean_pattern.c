@@ -19,7 +19,7 @@ const Term *mean_variable(Reader *r, Def *d)
     return t;
 }
 
-/* Returns the part `name` of a value whose shape is known from the pattern. */
+/* Returns the term for the field or tuple element `name` of `subject`. */
 static const Term *part_of(Reader *r, const Term *subject, const char *name)
 {
     return term_with(r->terms, arena_printf(r->arena, ".%s", name), subject);
@@ -32,7 +32,7 @@ static const Term *is_variant(Reader *r, const Pat *p, const Term *subject)
     return term_with(r->terms, arena_printf(r->arena, "is %s", p->def->name->text), subject);
 }
 
-/* Matches the parts of the subject by position or by name. */
+/* Returns the condition under which `subject` matches a tuple, struct or variant pattern. */
 static const Term *mean_parts(Reader *r, const Pat *p, const Term *subject)
 {
     TermVec conds = {0};

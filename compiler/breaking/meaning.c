@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { MAX_NODES = 20000 }; /* limit for a condition with the bodies of the functions it calls */
+enum { MAX_NODES = 20000 }; /* node budget for one condition, including inlined calls */
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
 {
@@ -196,8 +196,9 @@ static const Term *mean_binary(Reader *r, Expr *e)
     return make(r, binary_op_text(op), parts, 2);
 }
 
-/* Returns whether only total comparisons were read since the caller cleared r->partial, then merges
-   the saved value `partial` back in. */
+/* Call after translating a subexpression with r->partial cleared. Returns whether all its
+   comparisons are total orders, and merges `partial`, the flag's earlier value, back into
+   r->partial. */
 static bool is_total(Reader *r, bool partial)
 {
     bool total = !r->partial;
@@ -300,7 +301,7 @@ static const Term *mean_if(Reader *r, Expr *e)
     return term_choose(r->terms, cond, total, yes, mean_or(r, e->if_.else_, "()"));
 }
 
-/* Whether an arm matches exactly one variant. The order of such arms does not matter. */
+/* Whether the condition of a match arm only tests for one variant. Such arms can be reordered. */
 static bool is_one_variant(const Term *cond)
 {
     return cond->kind == TERM_OTHER && strncmp(cond->text, "is ", 3) == 0;
@@ -349,7 +350,8 @@ static const Term *mean_match(Reader *r, Expr *e)
     return all;
 }
 
-/* The binders from `from` on. Each is in the scope of those before it. */
+/* Translates the quantifier `e`, from binder number `from` on, into one nested TERM_ALL or TERM_ANY
+   per binder. */
 static const Term *mean_binders(Reader *r, Expr *e, uint32_t from)
 {
     if (from == e->quant.binders.len)
@@ -371,7 +373,8 @@ static const Term *mean_binders(Reader *r, Expr *e, uint32_t from)
 
 /* ---- statements ---------------------------------------------------------------------------- */
 
-/* A variable that is never changed is replaced by its value. */
+/* Translates a variable declaration. If the body mutates no variables, binds the variable to its
+   initial value and returns NULL; otherwise returns a "let" term. */
 static const Term *declare(Reader *r, Def *d, Pat *pat, Expr *init)
 {
     const Term *value = mean_or(r, init, "nothing");
@@ -414,7 +417,7 @@ static bool is_declaration(const Expr *e)
     return e->kind == EX_LET || e->kind == EX_DECL || (e->kind == EX_ASSIGN && e->assign.declares);
 }
 
-/* Returns the value of `if c { return value }`, or NULL for other statements. */
+/* If `s` has the form `if c { return value }`, returns `value`; otherwise NULL. */
 static Expr *early_value(const Expr *s)
 {
     const Expr *then = s->kind == EX_IF && !s->if_.else_ ? s->if_.then : NULL;
@@ -424,8 +427,9 @@ static Expr *early_value(const Expr *s)
     return first->kind == EX_RETURN ? first->ret.value : NULL;
 }
 
-/* Reads the statements from `from` on. In the body of a function, the statements after an early
-   return are the other branch of its `if`, and a `return` at the end gives the value. */
+/* Translates the statements of block `e` from index `from` on. In a function body,
+   `if c { return x } rest` is treated as `if c { x } else { rest }`, and a final `return x` as
+   `x`. */
 static const Term *mean_statements(Reader *r, Expr *e, uint32_t from)
 {
     TermVec parts = {0};
@@ -524,7 +528,8 @@ static const Term *mean_kind(Reader *r, Expr *e)
     case EX_RETURN: return term_with(r->terms, "return", mean_or(r, e->ret.value, "()"));
     case EX_BREAK: return term_with(r->terms, "break", mean_or(r, e->ret.value, "()"));
     case EX_CONTINUE: return term_name(r->terms, "continue");
-    case EX_DECL: return term_name(r->terms, "()"); /* a declaration is read where it is used */
+    /* A nested declaration is translated where it is used. */
+    case EX_DECL: return term_name(r->terms, "()");
     case EX_UNFINISHED:
     case EX_ERROR:
     case EX_COUNT: return term_name(r->terms, "...");

@@ -12,18 +12,18 @@ typedef enum ReadMode {
     READ_NAMES    /* functions and constants are represented by their names */
 } ReadMode;
 
-/* Type arguments of the function that is being read. */
+/* The type parameters of the function being translated, and the types bound to them. */
 typedef struct TypeArgs {
     Def *const *params;
     Type **args;
     uint32_t n;
 } TypeArgs;
 
-/* A constant or function that a condition depends on, and the one that mentions it first. */
+/* A constant or function that a condition depends on, directly or indirectly. */
 typedef struct Named {
     Def *def;
-    /* 0 if the condition mentions it directly, otherwise 1 + the list index of the referring
-       declaration */
+    /* What first referred to `def`: 0 for the condition itself, otherwise 1 + the index of the
+       referring declaration in Reader.named. */
     uint32_t by;
 } Named;
 
@@ -38,23 +38,26 @@ typedef struct Reader {
     const Term *result; /* value of `result` in `ensures` */
     const Expr *body;   /* body of the function; a `return` at its end is its value */
     TypeArgs types;
-    uint32_t level; /* number of visible variables that are not replaced by their values */
-    bool changes;   /* the body changes variables, so they are not replaced by values */
-    bool either;    /* inside a later alternative of the pattern `a | b` */
-    bool partial;   /* a comparison that is not a total order has been read */
-    uint32_t left;  /* how many more nodes may be read; 0 means that the limit was reached */
+    uint32_t level; /* number of symbolic variables in scope; used to name the next one */
+    bool changes;   /* the body mutates variables, so they stay symbolic and are not inlined */
+    bool either;    /* in the second or a later alternative of a pattern `a | b` */
+    /* Set when a comparison is translated whose operands may lack a total order, such as floats.
+       `!(a < b)` must then not be rewritten to `b <= a`. */
+    bool partial;
+    uint32_t left; /* remaining budget of expression nodes; at 0 the term is incomplete */
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
-    VEC(Named) named;         /* READ_NAMES: the constants and functions mentioned, in the order of
-                                 their first uses */
-    uint32_t by;              /* the declaration that is being read, numbered as in Named */
+    VEC(Named) named; /* READ_NAMES only: the constants and functions used, in order of first use */
+    uint32_t by;      /* the declaration being translated, encoded like Named.by */
 } Reader;
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode);
 
 const Term *mean_expr(Reader *r, Expr *e);
-/* Returns the term of an expression that has no parameters: a constant, a default. */
+/* Translates a standalone expression, such as a constant's value or a default, ignoring the current
+   bindings of `this` and `result`. */
 const Term *mean_alone(Reader *r, Expr *e);
-/* Returns the term of a call of `f` with the arguments `args`; trailing ones may be missing. */
+/* Returns the term of the body of `f` with its parameters bound to `args`. Parameters beyond the
+   first `n` take their default values. */
 const Term *mean_body(Reader *r, const FunInfo *f, const Term *self, const Term *const *args,
                       uint32_t n);
 
@@ -63,12 +66,14 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
                         uint32_t n);
 /* Returns the term of a constant, function or variant that an expression names. */
 const Term *mean_def(Reader *r, Def *d, Expr *e);
-/* Returns the value of a field that a record literal leaves out. */
+/* Returns the term of the default value of `f`, for a record literal that omits the field. */
 const Term *mean_default(Reader *r, const FieldInfo *f);
 
-/* mean_pattern.c: the condition under which `subject` matches. Binds the names in it. */
+/* mean_pattern.c: returns the condition under which `subject` matches `p`, and binds the names that
+   `p` declares. */
 const Term *mean_pattern(Reader *r, Pat *p, const Term *subject);
-const Term *mean_variable(Reader *r, Def *d); /* binds d to a new term, which stays a variable */
+/* Returns a fresh symbolic variable, and binds `d` to it unless `d` is NULL. */
+const Term *mean_variable(Reader *r, Def *d);
 void mean_bind(Reader *r, const Def *d, const Term *value);
 
 #endif

@@ -63,8 +63,9 @@ static const FieldInfo *field_named(const TypeInfo *info, Sym name)
     return d && d->kind == DEF_FIELD ? d->field : NULL;
 }
 
-/* Numbers the fields that both types have, so that inserting a field does not count as moving all
-   fields after it. */
+/* Sets order[i] to the rank of field `i` of `of` among the fields that `other` also has, or to
+   UINT32_MAX. Comparing ranks means that inserting a field does not count as moving the later
+   ones. */
 static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *order)
 {
     uint32_t n = 0;
@@ -72,8 +73,8 @@ static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *or
         order[i] = field_named(other, of->fields.data[i].name) ? n++ : UINT32_MAX;
 }
 
-/* Reports a declaration that was visible to other modules and is now private. Returns whether it
-   was. */
+/* If the declaration was visible to other modules and is now private, reports that and returns
+   true. */
 static bool became_private(Comparison *c, const Def *old, const Def *new)
 {
     bool now = old && new && !old->is_private &&new->is_private;

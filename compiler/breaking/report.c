@@ -12,8 +12,9 @@ static const struct {
 #undef CHANGE
 };
 
-/* Rules 4 and 8 of https://semver.org/spec/v2.0.0.html. Below 1.0.0, a new minor version announces
-   breaks, as is common practice. */
+/* Whether the version change from `old` to `new` permits breaking changes, by rules 4 and 8 of
+   https://semver.org/spec/v2.0.0.html. Below 1.0.0 that takes a new minor version, as is common
+   practice, and below 0.1.0 any new version. */
 static bool announces_breaks(Version new, Version old)
 {
     if (!new.span.lo || !old.span.lo || !version_is_newer(new, old))
@@ -64,7 +65,7 @@ static const char *broken(Arena *a, unsigned breaks)
     return text;
 }
 
-/* The least version that announces breaks, by the rules of announces_breaks. */
+/* Returns the lowest version after `old` that permits breaking changes (see announces_breaks). */
 static Version announcing(Version old)
 {
     Version next = {.span = old.span};

@@ -7,7 +7,8 @@
 
 static const Span nowhere = {0, 0};
 
-/* Returns a note that the value or call `what` is no longer accepted, or NULL if `what` is NULL. */
+/* Formats the note "`what` was valid, and is not any more", with `was` as the adjective. Returns
+   NULL if `what`, the counterexample, is NULL. */
 static const char *no_longer(const Comparison *c, const char *what, const char *was)
 {
     return what ? arena_printf(c->session->arena, "`%s` was %s, and is not any more", what, was)
@@ -55,8 +56,8 @@ static bool same_text(const Session *s, Span a, Span b)
     return n == m && memcmp(x, y, n) == 0;
 }
 
-/* Only values that satisfy all old constraints matter: a new constraint that follows from the old
-   ones breaks nothing, whatever its name is. */
+/* Each new constraint is compared with the conjunction of all old constraints. If they imply it, it
+   breaks nothing, regardless of its name. */
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new)
 {
     Expr **bodies = ARENA_ARRAY(c->session->arena, Expr *, old->constraints.len);
@@ -104,7 +105,8 @@ static bool same_params(const Comparison *c, const LawInfo *a, const LawInfo *b)
     return true;
 }
 
-/* Only the simulator checks temporal laws: they reject no state and no call. */
+/* Whether the law can reject a state or a call at run time. Temporal laws cannot, because only the
+   simulator checks them. */
 static bool binds(const LawInfo *l)
 {
     return l->body && l->name && !l->temporal;
@@ -169,8 +171,8 @@ static bool is_finite(const Type *t)
     return true;
 }
 
-/* Whether `check` evaluates the law for all possible arguments, because their types have few
-   values. Such a law restricts no state. */
+/* Whether all parameters are Bool or enumerations without payload. `dolc check` tests such a law
+   exhaustively, so it cannot fail at run time. */
 static bool is_tried_out(const LawInfo *l)
 {
     for (uint32_t i = 0; i < l->params.len; i++)
@@ -231,7 +233,8 @@ static void compare_requires(Comparison *c, const Def *old, const Def *new)
     }
 }
 
-/* Callers rely on the old postconditions, and a new postcondition may fail at run time. */
+/* Reports any change in the meaning of the postconditions: callers may rely on a weakened one, and
+   a strengthened one may fail at run time. */
 static void compare_ensures(Comparison *c, const Def *old, const Def *new)
 {
     FunDecl *a = old->fun->decl, *b = new->fun->decl;

@@ -5,8 +5,8 @@ static bool same_module(const Comparison *c, const Module *a, const Module *b)
     return a == b || (a && b && a->name == b->name) || (a == c->old_module && b == c->new_module);
 }
 
-/* Type parameters are compared by their position in the declaration, because their names do not
-   matter. */
+/* Returns the index of a type parameter in its declaration. Type parameters are compared by index,
+   so renaming one is not a change. */
 static uint32_t position(const Def *param)
 {
     const Def *owner = param->parent;
@@ -19,7 +19,7 @@ static uint32_t position(const Def *param)
         while (i < t->args.len && t->args.data[i]->def != param)
             i++;
         if (i == t->args.len)
-            i = UINT32_MAX; /* Self, whose position depends on the number of parameters */
+            i = UINT32_MAX; /* Self gets a fixed index, independent of the number of parameters */
     }
     return i;
 }

@@ -127,7 +127,8 @@ static void insert_part(Arena *a, TermVec *parts, const Term *x)
     parts->data[at] = x;
 }
 
-/* `idle` is the neutral element of the operator, `final` the one that decides the result. */
+/* Builds a TERM_AND or TERM_OR with flattened, sorted and deduplicated operands. Below, `idle` is
+   the operator's identity element and `final` its absorbing element. */
 static const Term *junction(Terms *t, TermKind kind, const Term *const *parts, uint32_t n)
 {
     TermKind idle = kind == TERM_AND ? TERM_TRUE : TERM_FALSE;
@@ -177,7 +178,8 @@ static int number_order(const Term *a, const Term *b)
     return (real_of(a) > real_of(b)) - (real_of(a) < real_of(b));
 }
 
-/* `whole`: the operands are integers, so that `a < 10` is `a <= 9`. */
+/* Builds `a < b` or `a <= b`, folding constants. If `whole` is set, the operands are integers, and
+   `a < 10` is normalised to `a <= 9`. */
 static const Term *ordered(Terms *t, TermKind kind, const Term *a, const Term *b, bool whole)
 {
     if (is_number(a) && is_number(b))
@@ -201,8 +203,8 @@ static const Term *equal(Terms *t, TermKind kind, const Term *a, const Term *b)
     return term_make(t, kind, "", parts, 2);
 }
 
-/* Simplifies a comparison with a literal: `x == true` is x, and an unsigned x is never below 0.
-   Returns NULL if there is nothing to simplify. */
+/* Simplifies `x == literal` (or `!=` if `wanted` is false): `x == true` becomes `x`, and `x == 0`
+   becomes `x <= 0` for unsigned x. Returns NULL if no rule applies. */
 static const Term *simpler(Terms *t, bool wanted, const Term *x, const Term *literal,
                            const Type *type)
 {

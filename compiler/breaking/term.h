@@ -1,7 +1,7 @@
 /* Terms represent the meaning of expressions: in most cases, two expressions with the same meaning
-   give the same term. Equal terms have the same address, even if they come from different programs.
-   The functions that build terms normalise them: operands of `and` and `or` are sorted and occur
-   once, `a > b` becomes `b < a`, `!(a < b)` becomes `b <= a`, and for integers
+   have the same term. Terms are interned: equal terms have the same address, even if they come from
+   different programs. The functions that build terms normalise them: operands of `and` and `or` are
+   sorted and occur once, `a > b` becomes `b < a`, `!(a < b)` becomes `b <= a`, and for integers
    `a < 10` becomes `a <= 9`. */
 #ifndef DOLC_BREAKING_TERM_H
 #define DOLC_BREAKING_TERM_H
@@ -21,11 +21,11 @@ typedef enum TermKind {
     TERM_LT,
     TERM_LE,
     TERM_EQ,
-    TERM_NE, /* these have two operands */
+    TERM_NE, /* LT, LE, EQ and NE have two operands */
     TERM_IN, /* operands: a value and a collection */
     TERM_LIST,
     TERM_ALL,
-    TERM_ANY /* operands: a list and a function that returns a Bool */
+    TERM_ANY /* operands of ALL and ANY: a list and a predicate */
 } TermKind;
 
 typedef struct Term Term;
@@ -49,7 +49,7 @@ Terms *terms_new(Arena *a);
 const Term *term_string(Terms *t, const char *text, size_t len);
 const Term *term_make(Terms *t, TermKind kind, const char *text, const Term *const *parts,
                       uint32_t n);
-const Term *term_name(Terms *t, const char *text); /* without parts */
+const Term *term_name(Terms *t, const char *text); /* a TERM_OTHER without operands */
 const Term *term_with(Terms *t, const char *text, const Term *part);
 const Term *term_variant(Terms *t, const char *name, const Term *const *payload, uint32_t n);
 const Term *term_record(Terms *t, const Term *const *fields, uint32_t n);
@@ -58,16 +58,17 @@ const Term *term_float(Terms *t, double v);
 const Term *term_bool(Terms *t, bool v);
 const Term *term_and(Terms *t, const Term *const *parts, uint32_t n);
 const Term *term_or(Terms *t, const Term *const *parts, uint32_t n);
-/* `total` says that the comparison is a total order: `!(a < b)` means `b <= a`. This is false for
-   floats, because of NaN. */
+/* Returns the negation of `of`. If `total` is set, the operands of comparisons are totally ordered,
+   so `!(a < b)` is rewritten to `b <= a`. Pass false for floats, because of NaN. */
 const Term *term_not(Terms *t, const Term *of, bool total);
-/* `type` is the type of the operands. */
+/* Returns the normalised term of the comparison `a op b`, whose operands have type `type`. */
 const Term *term_compare(Terms *t, BinaryOp op, const Term *a, const Term *b, const Type *type);
 /* Returns the term of `if cond { yes } else { no }`; `total` has the same meaning as for
    term_not. */
 const Term *term_choose(Terms *t, const Term *cond, bool total, const Term *yes, const Term *no);
 
-/* implies.c: whether p is known to imply q. False also if this could not be determined. */
+/* implies.c: returns true if `p` provably implies `q`, and false if it does not or the solver
+   cannot decide. */
 bool term_implies(const Term *p, const Term *q);
 
 #endif

@@ -6,13 +6,13 @@
 #include "sema/flow.h"
 
 typedef struct Known {
-    const Term *value; /* NULL if it has no value */
+    const Term *value; /* NULL if evaluation failed or the value is too large for a term */
 } Known;
 
 struct Values {
     Program *program;
     Terms *terms;
-    HProgram *hir; /* HIR of the expressions asked for; NULL before the first */
+    HProgram *hir; /* the expressions lowered so far; created on first use */
     Map known;     /* maps an Expr to its Known */
 };
 
@@ -24,7 +24,7 @@ Values *values_new(Program *p, Terms *terms)
     return v;
 }
 
-/* ---- expressions with a value -------------------------------------------------------------- */
+/* ---- closed (constant) expressions --------------------------------------------------------- */
 
 static bool is_pure_call(const CallTarget *t)
 {
@@ -57,7 +57,7 @@ static bool parts_are_closed(Expr *e)
     return all;
 }
 
-/* The callee of a call is not an operand; only the receiver and the arguments must be closed. */
+/* Whether `e` calls a pure function with a constant receiver and constant arguments. */
 static bool call_is_closed(Expr *e)
 {
     if (!e->call.target || !is_pure_call(e->call.target))

@@ -5,11 +5,11 @@
 #include "breaking/term.h"
 #include "sema/sema.h"
 
-typedef struct Values Values; /* the values of one program; lives in the session's arena */
+typedef struct Values Values; /* a cache of evaluated expressions, in the session's arena */
 Values *values_new(Program *p, Terms *terms);
 
-/* Returns the value as a term, equal to the term of a literal with this value. Returns NULL if the
-   expression depends on anything else, or traps. */
+/* Evaluates `e` and returns the term that a literal with the same value would have. Returns NULL if
+   `e` is not a constant expression, or traps. */
 const Term *closed_value(Values *v, Expr *e);
 
 #endif

@@ -28,16 +28,18 @@ typedef struct DataCheck {
 } DataCheck;
 
 /* Checks a file ("-" is standard input) and reports errors as diagnostics in the session. JSON
-   Lines are read in chunks, so that memory does not grow with the file. Only lines with errors are
-   kept, at most 64 MiB of them. A single value may have at most the session's file_size. */
+   Lines are read in chunks, so that memory does not grow with the file. Only lines with errors stay
+   in memory, up to 64 MiB in total. One value may not exceed Limits.file_size bytes. */
 void data_check_file(const DataCheck *c, const char *path, DataFormat format);
 
-/* Checks a JSON text, which `path` names in diagnostics. The text is copied. */
+/* Like data_check_file, for JSON in memory. Diagnostics use `path` as the file name. `text` is
+   copied. */
 void data_check_text(const DataCheck *c, const char *path, const char *text, size_t len);
 
 /* --- for the readers of formats */
 
-/* Values are checked in batches, which share an evaluator and the memory of the reader. */
+/* A batch of values that share one evaluator and one arena. Both are freed when the batch ends,
+   which bounds the memory used for a long file. */
 typedef struct DataBatch {
     const DataCheck *check;
     Eval *eval;
@@ -46,18 +48,20 @@ typedef struct DataBatch {
 } DataBatch;
 void data_batch_begin(DataBatch *b, const DataCheck *c);
 void data_batch_end(DataBatch *b);
-/* Begins a new batch if this one would become too large with `bytes` more. */
+/* Accounts for `bytes` more input, first starting a new batch if the current one would become too
+   large. */
 void data_batch_take(DataBatch *b, size_t bytes);
 
-/* The text that contains a value. It becomes a source of the session only if there is an error to
-   report. */
+/* The source text of one value: a whole file, or one line of JSON Lines. A line is added to the
+   session's source map only if it has an error. */
 typedef struct DataText {
     const char *path, *text;
     size_t len;
     uint32_t lines_before; /* number of lines before it in the file */
     uint64_t bytes_before;
     SourceFile *source; /* NULL until there is an error */
-    size_t *kept;       /* total size of retained texts, or NULL if the text is retained anyway */
+    /* running total of bytes copied into the source map; NULL if `source` is preset */
+    size_t *kept;
 } DataText;
 
 void data_report_syntax(const DataCheck *c, DataText *t, const char *language, const JsonError *e);

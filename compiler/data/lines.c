@@ -15,7 +15,7 @@ typedef struct Lines {
     const DataCheck *check;
     DataBatch batch;
     JitChecker *quick; /* the compiled checker, or NULL */
-    uint64_t pays;     /* input size in bytes above which compiling `quick` pays off */
+    uint64_t pays;     /* input size in bytes at which to try compiling `quick` next */
     const char *path;
     Out text;       /* text that was read but not checked yet */
     uint32_t line;  /* number of lines checked so far */
@@ -55,7 +55,8 @@ static void check_line(Lines *l, const char *s, size_t n)
         data_report_syntax(l->check, &text, "JSON", &error);
 }
 
-/* Checks all complete lines, and moves the rest to the start of the buffer. */
+/* Checks all complete lines in the buffer and moves the remainder to its start. The first `seen`
+   bytes are known to contain no newline. */
 static void check_lines(Lines *l, size_t seen)
 {
     char *from = l->text.data, *end = from + l->text.len, *newline;
@@ -115,7 +116,7 @@ void data_check_lines(const DataCheck *c, const char *path)
         diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, path, strerror(errno));
         return;
     }
-    /* Reports list every file that was checked, even if it has no errors. */
+    /* Register the file as an empty source, so that reports list it even if it has no errors. */
     sources_add(&c->session->sources, l.path, "", 0);
     data_batch_begin(&l.batch, c);
     read_lines(&l, fd);

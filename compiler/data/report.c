@@ -69,7 +69,7 @@ void data_report_syntax(const DataCheck *c, DataText *t, const char *language, c
              e->message);
 }
 
-/* ---- parts that do not fit ---- */
+/* ---- deserialization errors ---- */
 
 static void report_error(const DataCheck *c, DataText *t, const EvalJsonError *e)
 {
@@ -174,7 +174,8 @@ void data_check_value(DataBatch *b, DataText *t, const JsonValue *json)
         if (errors.data[i].lost)
             vec_push(b->arena, &lost.places, errors.data[i].lost);
     }
-    /* When the limit of errors is reached, the list of lost parts may be incomplete. */
+    /* Skip the constraints if the error limit was reached, because `lost` may then be
+       incomplete. */
     if (value.words && errors.len < EVAL_JSON_MAX_ERRORS)
         check_constraints(b, t, json, value, &lost);
 }

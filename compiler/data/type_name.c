@@ -10,7 +10,7 @@ static bool is_data(const HType *t)
     return own || (t->kind == HT_VARIANT && t->variant_origin == HV_ENUM);
 }
 
-/* Returns the name without its module. Type arguments keep their modules. */
+/* Strips the module prefix from a type name, but not from its type arguments. */
 static const char *bare(const char *name)
 {
     size_t n = strcspn(name, "<");
@@ -109,7 +109,7 @@ static bool is_container(const char *word)
     return false;
 }
 
-/* Returns the position after the type arguments of a generic gene, which are part of its name. */
+/* Returns the position after the '>' that matches the '<' at `s`. */
 static const char *arguments_end(const char *s)
 {
     uint32_t open = 0;

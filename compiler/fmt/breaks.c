@@ -5,8 +5,8 @@
 
 /* ---- reading the source ----------------------------------------------------------------- */
 
-/* Returns the number of newlines between two offsets of the text, at most 2. There must be no
-   comment in between. */
+/* Counts the newlines in the source range [lo, hi), up to a maximum of 2. The range must not
+   contain a comment. */
 static unsigned newlines(const Printer *p, uint32_t lo, uint32_t hi)
 {
     unsigned n = 0;
@@ -51,7 +51,8 @@ static bool on_one_line(const Printer *p, uint32_t from, uint32_t to)
     return true;
 }
 
-/* Whether a body has at most one item. An enumeration may have more. */
+/* Whether the body at `open` may stay on one line: it has at most one item or is an enumeration,
+   and it contains no ';' or exegesis. */
 static bool is_short(const Printer *p, uint32_t open)
 {
     const Token *data = p->t->data;
@@ -66,8 +67,8 @@ static bool is_short(const Printer *p, uint32_t open)
     return data[open].pkind == T_LB_ENUM || items <= 1;
 }
 
-/* A body stays on one line if it is on one line in the source, and if it and all bodies in it are
-   short. */
+/* Whether the body at `open` is printed on one line. It must be on one line in the source, without
+   comments, and it and all nested bodies must satisfy is_short. */
 static bool stays_inline(const Printer *p, uint32_t open)
 {
     const Token *data = p->t->data;
@@ -88,7 +89,7 @@ bool fmt_is_body(const Token *t)
            t->pkind == T_LB_ENUM;
 }
 
-/* Whether the token begins an item. The first token after the attributes of an item does not. */
+/* Whether the token begins an item. If the item has attributes, the first attribute begins it. */
 static bool begins_item(const Token *t)
 {
     return (t->flags & TF_ITEM) && (t->flags & TF_TERM || t[-1].kind == T_COMMA ||
@@ -132,7 +133,8 @@ void fmt_break_items(Printer *p, uint32_t open)
     }
 }
 
-/* Whether the clauses of the function are on their own lines. Then the '{' of its body is, too. */
+/* Whether the '{' at `brace` follows a `requires` or `ensures` clause that begins a line. Such a
+   '{' goes on its own line too. */
 static bool head_has_clauses(const Printer *p, uint32_t brace)
 {
     const Token *data = p->t->data;
@@ -185,8 +187,8 @@ static void separate(Printer *p, uint32_t i)
         p->nl[i] = 2;
 }
 
-/* Adds blank lines around the items that need them, in the file or in a body of members. The first
-   item is at i. */
+/* Adds blank lines around the multi-line items and exegeses of a file or declaration body. `i` is
+   the first token of its first item. */
 static void separate_items(Printer *p, uint32_t i)
 {
     const Token *data = p->t->data;
@@ -230,7 +232,7 @@ static void separate_text(Printer *p, uint32_t open)
         separate(p, open + 2);
 }
 
-/* ---- the whole -------------------------------------------------------------------------- */
+/* ---- entry point ------------------------------------------------------------------------ */
 
 /* Whether the token always stays on the line of the previous token. */
 static bool joins_previous(const Printer *p, uint32_t i)

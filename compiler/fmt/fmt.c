@@ -38,8 +38,8 @@ bool fmt_source(Session *s, SourceFile *f, Out *out)
     return true;
 }
 
-/* Returns the next token (`up`) or the previous one that begins a line both in the source and in
-   the output. */
+/* Returns the token nearest to `offset` that begins a line in both the source and the output,
+   searching forwards if `up` is set and backwards otherwise. */
 static uint32_t line_token(const Printer *p, uint32_t offset, bool up)
 {
     const Tokens *t = p->t;

@@ -24,14 +24,15 @@ typedef struct Migration {
     Out *out;
     uint32_t copied; /* offset in the file up to which the text was copied to `out` */
     uint32_t kept;
-    unsigned depth, deeper;       /* numbers of open braces, up to MAX_DEPTH and beyond */
-    bool declarations[MAX_DEPTH]; /* for each brace: it contains declarations (the file,
-                                     `mod x { … }`) */
-    bool declared[MAX_DEPTH];     /* for each brace: a declaration was already passed */
-    uint8_t brace[MAX_DEPTH];     /* for each brace: its pkind */
+    /* open braces: `depth` counts those below MAX_DEPTH, `deeper` the rest */
+    unsigned depth, deeper;
+    bool declarations[MAX_DEPTH]; /* per depth: this is the top level or a `mod` body */
+    bool declared[MAX_DEPTH];     /* per depth: a declaration has been seen */
+    uint8_t brace[MAX_DEPTH];     /* per depth: the pkind of the opening brace */
 } Migration;
 
-/* Copies the text up to the token, and replaces `len` bytes from there by `word`. */
+/* Copies the pending source text up to token `t`, then writes `word` in place of the next `len`
+   bytes. */
 static void replace(Migration *m, const Token *t, uint32_t len, const char *word)
 {
     uint32_t lo = t->lo - m->t->file->base;
@@ -90,7 +91,7 @@ static void let(Migration *m, const Token *t, const Token *before)
     }
 }
 
-/* ---- texts -------------------------------------------------------------------------------- */
+/* ---- documentation blocks ----------------------------------------------------------------- */
 
 static bool is_declaration(const Token *t)
 {
@@ -111,8 +112,8 @@ static bool is_followed(const Migration *m, const Token *t)
     return false;
 }
 
-/* Translates between `docs` and `exegesis`. Between two declarations it keeps the word, because
-   there `docs` belongs to the next declaration and `exegesis` to the previous one. */
+/* Translates between `docs` and `exegesis`. A block between two declarations is left unchanged,
+   because `docs` would attach to the next declaration and `exegesis` to the previous one. */
 static void doc(Migration *m, const Token *t)
 {
     const char *text = token_at(m->t, t);
@@ -171,7 +172,7 @@ static bool heads_path(const Token *t, const Token *before)
            !(before && (before->kind == T_PATHSEP || before->kind == T_DOT));
 }
 
-/* ---- the whole ---------------------------------------------------------------------------- */
+/* ---- entry point -------------------------------------------------------------------------- */
 
 static void enter(Migration *m, const Token *t, bool of_module)
 {

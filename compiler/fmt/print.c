@@ -48,7 +48,8 @@ static void new_line(Printer *p, unsigned newlines, uint32_t indent)
     p->column = p->indent = indent;
 }
 
-/* Writes text of the source. In strings and comments with several lines, CR LF becomes LF. */
+/* Writes a piece of source text and updates the column. Converts CR LF to LF inside multi-line
+   strings and comments. */
 static void put(Printer *p, const char *s, uint32_t len)
 {
     const char *line = s;
@@ -191,8 +192,8 @@ static void track(Printer *p, uint32_t i)
     }
 }
 
-/* Writes tokens as they are in the source. In sentences, several blanks become one; raw blocks are
-   copied. */
+/* Writes the sentence or raw block at token `i` and returns the index of its last token. A raw
+   block is copied verbatim; in a sentence, each run of white space becomes one space. */
 static uint32_t verbatim(Printer *p, uint32_t i)
 {
     const Token *data = p->t->data;
@@ -248,7 +249,8 @@ static uint32_t line_width(const Printer *p, uint32_t from, uint32_t to, uint32_
     return width;
 }
 
-/* Fills the lines with the names of a `use`. */
+/* In the name list of a `use`, joins the following lines to the line at token `i` for as long as
+   they fit. */
 static void fill_line(Printer *p, uint32_t i)
 {
     uint32_t indent = top(p)->content, close = p->t->data[top(p)->token].match;
@@ -260,7 +262,8 @@ static void fill_line(Printer *p, uint32_t i)
     }
 }
 
-/* Breaks the line that begins with token i until it fits. Returns its end. */
+/* Wraps the line that begins at token `i` until it fits. Returns the first token of the next
+   line. */
 static uint32_t fit_line(Printer *p, uint32_t i, uint32_t indent)
 {
     const Token *data = p->t->data;

@@ -1,6 +1,6 @@
-/* Internals of the formatter. A file is an array of tokens, and `nl` holds the number of newlines
-   before each. breaks.c fills `nl` from the source and the rules. print.c writes the lines and
-   calls wrap.c for further breaks where a line is too wide. */
+/* Internals of the formatter. Line breaks are represented by Printer.nl, the number of newlines
+   before each token. breaks.c computes them from the source and the style rules. print.c writes the
+   lines, and calls wrap.c to add breaks where a line is too wide. */
 #ifndef DOLC_FMT_PRINT_H
 #define DOLC_FMT_PRINT_H
 
@@ -13,12 +13,16 @@ typedef struct Level { /* an open bracket, or the whole file */
     uint32_t token;    /* the opening bracket */
     uint32_t line;     /* indent of the opening bracket's line, and of the closing bracket */
     uint32_t content;  /* indent of the contents */
-    uint32_t head;     /* indent of the last `if`, `fun`, … in here, and of its body's '}' */
-    uint32_t chain;    /* indent of the last line in here that does not begin with '.' */
+    /* Indent of the line of the latest item, `if`, `for` and so on at this level. The '}' of its
+       body gets the same indent. Valid if has_head is set. */
+    uint32_t head;
+    /* Indent of the latest line at this level that does not begin with '.'. The following lines of
+       a method chain are indented relative to it. */
+    uint32_t chain;
     bool has_head;
 } Level;
 
-typedef struct Aligned { /* a line that ends in a comment; kept until a line without one follows */
+typedef struct Aligned { /* a line with a trailing comment that is waiting to be aligned */
     size_t blank;        /* output offset of the space before the comment */
     uint32_t column;     /* column of the comment */
     uint32_t token;      /* last token before the comment */
@@ -39,17 +43,18 @@ typedef struct Printer {
 } Printer;
 
 /* --- space.c */
-/* assuming that tokens i-1 and i share a line */
+/* Whether a space separates tokens i-1 and i when they are on the same line. */
 bool fmt_space_before(const Printer *p, uint32_t i);
 uint32_t fmt_columns(const char *s, uint32_t len); /* counts code points */
 uint32_t fmt_width(const Printer *p, uint32_t i);  /* columns of the first line of the token */
 
 /* --- breaks.c */
 void fmt_breaks(Printer *p);
-bool fmt_is_body(const Token *open); /* whether the items are on separate lines */
+/* Whether `open` is the '{' of a declaration body, block, match or enumeration. */
+bool fmt_is_body(const Token *open);
 void fmt_expand_body(Printer *p, uint32_t open);
-/* Call after the item at `i` was wrapped during printing, because it may now need blank lines
-   around it. */
+/* Adds blank lines around the item at token `i` if it needs them. Call it after wrapping the item,
+   which may have turned it into a multi-line item. */
 void fmt_separate_item(Printer *p, uint32_t i);
 /* Puts each item between the brackets on a line of its own. */
 void fmt_break_items(Printer *p, uint32_t open);
@@ -59,7 +64,7 @@ void fmt_break_items(Printer *p, uint32_t open);
    false if no break helps. */
 bool fmt_wrap(Printer *p, uint32_t from, uint32_t to, uint32_t indent);
 
-/* --- text.c: exegesis */
+/* --- text.c: writes an `exegesis` or `docs` block */
 void fmt_text(Printer *p, const Token *t, uint32_t indent);
 
 /* --- print.c */

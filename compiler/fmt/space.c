@@ -106,7 +106,7 @@ static bool would_join(const Printer *p, const Token *prev, const Token *t)
     if (prev->pkind == T_NEGATE)
         return first == '-' || t->kind == T_INT || t->kind == T_FLOAT;
     if (prev->pkind == T_BANG && (t->pkind == T_ASSIGN || t->pkind == T_K_WHERE))
-        return true; /* this `!` is a type */
+        return true; /* `!` is the never type here, not a prefix operator */
     if (t->kind == T_DOT && prev->kind == T_INT)
         return t[1].kind == T_INT && prev[-1].kind != T_DOT;
     return (last == '&' && first == '&') || (last == '?' && first == '?') ||
@@ -127,8 +127,7 @@ bool fmt_space_before(const Printer *p, uint32_t i)
         return t->pkind != T_LB_USE && prev->pkind != T_EVAL;
     if (is_opening_bar(prev) || (t->flags & TF_LAST_BAR))
         return false;
-    if (t->pkind == T_DOTDOT && prev->kind == T_COMMA) /* in a struct pattern, it stands for the
-                                                          remaining fields */
+    if (t->pkind == T_DOTDOT && prev->kind == T_COMMA) /* the `..` rest pattern: `{ a, .. }` */
         return true;
     if (hugs_next(prev) || hugs_previous(t))
         return would_join(p, prev, t);

@@ -29,8 +29,8 @@ static bool is_blank_line(const char *s, const char *end)
     return trimmed_end(s, line_end(s, end)) == s;
 }
 
-/* Returns the indentation that all lines share. The first line only counts if it begins a line of
-   the source. */
+/* Returns the smallest indentation of the non-blank lines in [s, end). The first line is ignored
+   unless `first_counts` is set, since it may start right after the '{'. */
 static uint32_t shared_indent(const char *s, const char *end, bool first_counts)
 {
     uint32_t shared = UINT32_MAX;

@@ -34,8 +34,9 @@ typedef struct Line {
     uint32_t from, to, indent;
 } Line;
 
-/* Returns the first token at or after `i` with bracket depth `depth`, or UINT32_MAX. A bracket has
-   the depth of its surroundings. *at tracks the current depth. */
+/* Returns the first token at or after `i` whose bracket depth is `depth`, or UINT32_MAX. Brackets
+   themselves count as being outside the pair. *at is the running depth, carried from call to
+   call. */
 static uint32_t next_at_depth(const Line *l, uint32_t i, int depth, int *at)
 {
     for (; i < l->to; i++) {
@@ -61,7 +62,8 @@ static bool is_flat_group(const Line *l, uint32_t i)
     return is_opener(t) && t->match > i + 1 && t->match < l->to && !l->p->nl[i + 1];
 }
 
-/* Expands a body that is on one line, and those of its `else` branches. */
+/* Expands the first single-line body at `depth`, and its `else` branches, to one item per line.
+   Returns false if there is no such body. */
 static bool expand_inline_body(Line *l, int depth)
 {
     FOR_DEPTH (l, i, depth) {
@@ -125,8 +127,8 @@ static bool is_method_call(const Line *l, uint32_t i)
     return l->data[i].pkind == T_DOT && i + 2 < l->to && l->data[i + 2].pkind == T_LPAREN && i > 0;
 }
 
-/* Puts each call of a chain `a.b().c()` on its own line. The first call stays after a short
-   name. */
+/* Puts each call of a method chain `a.b().c()` on its own line. The first call stays on the
+   receiver's line if the receiver ends in a name no wider than one indent. */
 static bool break_chain(Line *l, int depth)
 {
     unsigned calls = 0;
@@ -168,8 +170,9 @@ static bool has_comma(const Line *l, uint32_t open)
     return false;
 }
 
-/* Returns the bracket to break. In `push(Event { … })` it is that of the last argument, not that of
-   the call. */
+/* Given the bracket at `open`, returns the bracket whose contents should be broken into lines. A
+   bracketed last argument is preferred: in `push(Event { … })`, the braces rather than the
+   parentheses. */
 static uint32_t innermost_last(const Line *l, uint32_t open)
 {
     for (;;) {

@@ -26,12 +26,13 @@ struct DiagBag {
     const SourceMap *sources; /* may be NULL */
     VEC(Diag *) list;
     VEC(Allow) allows;
-    VEC(Span) syntax; /* locations of the first lexical and syntax errors */
+    VEC(Span) syntax; /* locations of the first SYNTAX_KEPT lexical and syntax errors */
     Map seen;         /* stored diagnostics, keyed by (location, code) */
     uint32_t limit, errors, warnings, dropped, serial;
     bool deny;
-    uint8_t off[DIAG_COUNT];    /* 1: disabled, by default or with -Wno-… */
-    uint8_t forced[DIAG_COUNT]; /* 1: always an error, 2: never an error, even with `deny` */
+    uint8_t off[DIAG_COUNT]; /* 1: disabled, by default or with -Wno-… */
+    /* per code: 1 after -Werror=name, 2 after -Wno-error=name, else 0 */
+    uint8_t forced[DIAG_COUNT];
     Diag scratch;
 };
 
@@ -78,7 +79,7 @@ DiagBag *diags_new(Arena *a)
     DiagBag *b = ARENA_NEW(a, DiagBag);
     b->arena = a;
     b->limit = DEFAULT_LIMIT;
-    b->off[DIAG_LAW_COST] = 1; /* off by default, because most states are small */
+    b->off[DIAG_LAW_COST] = 1; /* this warning is opt-in: it only matters for large states */
     return b;
 }
 
@@ -203,7 +204,8 @@ static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
     return before && (!by_text || strcmp(before->message, message) == 0);
 }
 
-/* Returns NULL if the diagnostic is a duplicate or a cascade from a syntax error. */
+/* Stores a new diagnostic and returns it. Returns NULL instead if it is a duplicate or a cascading
+   error after a syntax error. */
 static Diag *add(DiagBag *b, DiagCode c, Span at, const char *message)
 {
     if (is_repeat(b, c, at, message) || is_echo(b, c, at))
@@ -233,7 +235,8 @@ static bool has_room(DiagBag *b, DiagCode c, Span at)
     return true;
 }
 
-/* Names and values in a message can come from any input, so control characters are escaped. */
+/* Formats a message and escapes its control characters, since the arguments may come from untrusted
+   input. */
 static const char *message_text(DiagBag *b, const char *fmt, va_list ap)
 {
     const char *plain = arena_vprintf(b->arena, fmt, ap);
@@ -369,7 +372,7 @@ uint32_t diags_dropped(const DiagBag *b)
     return b->dropped;
 }
 
-/* Offsets increase in file order, so comparing offsets also orders the files. */
+/* qsort comparator: by offset (and therefore by file), then by order of creation. */
 static int by_place(const void *x, const void *y)
 {
     const Diag *a = *(Diag *const *)x, *b = *(Diag *const *)y;
@@ -543,7 +546,8 @@ const char *did_you_mean(const char *name, const char *const *names, uint32_t n)
         if (same_but_case(name, names[i]))
             return names[i];
         uint32_t d = distance(name, (uint32_t)len, names[i], (uint32_t)m, most);
-        /* Do not suggest a candidate that has no letter in common with the name. */
+        /* Skip candidates that are too distant, or that differ in as many characters as the name
+           has. */
         if (d > most || d >= len)
             continue;
         best = names[i];

@@ -91,8 +91,8 @@ void diag_fix_also(DiagBag *b, Diag *d, Span at, const char *replacement);
 /* Whether there is a lexical or syntax error inside `at` or on its first or last line. Name, type
    and flow errors on such a line are suppressed. */
 bool diag_near_syntax_error(const DiagBag *b, Span at);
-/* Whether `name` occurs on a line of the same file that has a syntax error, in which case its
-   declaration may have failed to parse. */
+/* Whether `name` occurs on a line with a syntax error in the file that contains `at`. If so, the
+   name may be undefined only because its declaration failed to parse. */
 bool diag_lost_name(const DiagBag *b, Span at, const char *name);
 /* Removes a diagnostic that a later, more precise diagnostic supersedes. */
 void diag_withdraw(DiagBag *b, Diag *d);
@@ -102,7 +102,7 @@ uint32_t diags_warnings(const DiagBag *b);
    further diagnostics are only counted. */
 bool diags_full(const DiagBag *b);
 void diags_close(DiagBag *b);
-/* The number of diagnostics beyond the limit. */
+/* Returns how many diagnostics were counted but not stored because of the limit. */
 uint32_t diags_dropped(const DiagBag *b);
 /* Returns the diagnostics, sorted by file, offset and order of creation. */
 void diags_sorted(DiagBag *b, Diag ***out, uint32_t *count);

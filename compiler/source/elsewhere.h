@@ -3,7 +3,8 @@
 #ifndef DOLC_SOURCE_ELSEWHERE_H
 #define DOLC_SOURCE_ELSEWHERE_H
 
-/* the enclosing bracket of a syntax error, or the kind of an unknown word */
+/* Where a table row applies. Values up to ELSEWHERE_ANY are a mask of the brackets that may enclose
+   a syntax error. The others say what an unknown word was used as. */
 typedef enum ElsewherePlace {
     ELSEWHERE_FILE = 1,
     ELSEWHERE_BODY = 2,
@@ -32,7 +33,7 @@ typedef struct Elsewhere {
     unsigned where;
     const char *written;
     const char *instead; /* the DOL equivalent, or NULL */
-    const char *message; /* NULL if there is none */
+    const char *message; /* the advice to show, or NULL */
 } Elsewhere;
 
 /* Iterates over the table: returns the row after `row`, or the first one for NULL. Returns NULL

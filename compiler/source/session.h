@@ -15,7 +15,9 @@ typedef struct Limits {
     uint32_t eval_depth; /* nested calls during evaluation, default 1000 */
     uint32_t file_size;  /* bytes in one source file, default 512 MiB */
     uint32_t params;     /* parameters of a function, default 255; WebAssembly allows 1000 */
-    uint32_t type_size;  /* fields of a by-value type, including nested ones; default 1 << 20 */
+    /* Maximum number of fields in a type, counting those of records nested by value; default 1 <<
+       20. */
+    uint32_t type_size;
 } Limits;
 
 /* In-memory contents of a file (such as an unsaved editor buffer), used instead of the file on

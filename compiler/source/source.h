@@ -22,7 +22,8 @@ typedef struct SourceFile {
     uint32_t lines_before; /* lines that precede `text` if it is a fragment of a file */
     uint64_t bytes_before; /* bytes that precede `text` in that case */
     Arena *arena;          /* memory for lines[] */
-    /* cached result of source_linecol; speeds up repeated queries on long lines */
+    /* The byte offset and column of the latest source_linecol query. The next query resumes from
+       there, which avoids rescanning long lines. */
     uint32_t memo_byte, memo_column;
 } SourceFile;
 
@@ -35,7 +36,7 @@ typedef struct SourceMap {
 void sources_init(SourceMap *m, Arena *a);
 /* Adds a file; the text is not copied. Returns NULL if the offset space (4 GiB) is exhausted. */
 SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t len);
-/* NULL if the offset is in no file */
+/* Returns the file that contains `offset`, or NULL. */
 SourceFile *sources_find(const SourceMap *m, uint32_t offset);
 
 typedef struct LineCol {
