@@ -210,8 +210,8 @@ static void type_item(Dump *d, const HType *t)
         constraint(o, t, &t->constraints.data[i]);
 }
 
-/* Whether the type needs a declaration in the text. Other types are fully described by their
-   names. */
+/* Whether the type needs a declaration in the HIR text. Scalars, collections, tuples, Option and
+   Result do not, because their names describe them fully. */
 static bool is_declared(const HType *t)
 {
     return t->kind == HT_RECORD ? t->origin != HR_TUPLE

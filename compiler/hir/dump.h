@@ -6,9 +6,11 @@
 
 typedef struct Dump {
     Out *out;
-    Session *session; /* if NULL, source locations and local numbers are omitted */
+    /* provides the source files for locations, and the arena and name table for numbering locals */
+    Session *session;
     bool spans;
-    uint32_t *numbers; /* by local index: the suffix in `x#2`, or 0 if the name is unique */
+    /* indexed by HLocal.index: the suffix in `x#2`, or 0 if the name is unique */
+    uint32_t *numbers;
     uint32_t number_count;
 } Dump;
 

@@ -7,31 +7,34 @@
 
 enum { /* flags of FuseAccess.of */
        FUSE_READS = 1,
-       FUSE_CHANGES = 2, /* is mutated, or may share storage with something that is */
+       FUSE_CHANGES = 2, /* the local is mutated, or may share storage with a mutated value */
        FUSE_DECLARES = 4
 };
 enum {                   /* flags of FuseAccess.does */
        FUSE_ENDS = 1,    /* may trap or fail to terminate */
        FUSE_OUTSIDE = 2, /* has an effect that the host can observe */
        FUSE_JUMPS = 4,   /* contains a jump or a return */
-       FUSE_RELIES = 8   /* has an access that is valid only because of an earlier test */
+       FUSE_RELIES = 8   /* has an unchecked access that is valid only because of an earlier test */
 };
 
 typedef struct FuseAccess {
-    uint8_t *of; /* by HLocal.index: FUSE_READS etc.; an alias also counts for its target */
+    /* indexed by HLocal.index: FUSE_READS etc.; an access through an alias also counts for the
+       alias's target */
+    uint8_t *of;
     uint32_t n;
     uint32_t does;
 } FuseAccess;
 
-/* Returns an array indexed by function id: 1 if a call may trap or fail to terminate. Requires
-   HFunc.effects. */
+/* Returns an array indexed by function id, with 1 for each function that may trap or fail to
+   terminate. The pass `effects` must have run. */
 const uint8_t *fuse_endless(HProgram *p);
 
 void fuse_clear(FuseAccess *a);
 /* Adds the accesses of the statement and of its blocks to `a`. */
 void fuse_gather(FuseAccess *a, HStmt *s, HExpr *const *alias_of, const uint8_t *endless);
 void fuse_unite(FuseAccess *a, const FuseAccess *b);
-/* Whether `a` and `b` can be reordered or interleaved without an observable difference. */
+/* Whether two statements with the accesses `a` and `b` can be reordered or interleaved without an
+   observable difference. */
 bool fuse_may_swap(const FuseAccess *a, const FuseAccess *b);
 
 #endif

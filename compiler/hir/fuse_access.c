@@ -39,8 +39,9 @@ static bool declared_here(const Gather *g, const HLocal *l)
     return l && g->a->of[l->index] & FUSE_DECLARES;
 }
 
-/* Whether `e` is a payload, slot or unchecked element access on a value declared before the
-   statement. The test that makes such an access valid may precede the statement. */
+/* Whether `e` is an unchecked access (a payload, a map slot or an unchecked element) whose validity
+   may depend on a test made before the statement. That is assumed if the accessed value or the
+   index is declared outside the statement. */
 static bool relies(const Gather *g, const HExpr *e)
 {
     switch (e->kind) {
@@ -92,7 +93,7 @@ static void gather_expr(void *user, HExpr **slot)
     if (hir_effects_of_node(e) & HE_TRAP)
         g->a->does |= FUSE_ENDS;
     hir_changed_operands(e, changed_place, g);
-    /* only the whole place is stored, not its bases or indexes */
+    /* Storing a.b[i] shares only that element, so `a`, `a.b` and `i` count as plain reads. */
     if (hir_is_place(e) && e->kind != HX_LOCAL) {
         Gather inner = *g;
         inner.keeps = false;
@@ -112,8 +113,8 @@ static void find_change(void *user, HExpr **e)
     hir_changed_operands(*e, find_changed, user);
 }
 
-/* Whether the statement stores what it reads in another variable. Mutations of that variable then
-   count as mutations of the original. */
+/* Whether the statement may store a list, map or set that it reads. The stored value may share
+   storage with the original and be mutated later, so the read is treated as a mutation. */
 static bool keeps_what_it_reads(HStmt *s)
 {
     bool changes = false;

@@ -52,7 +52,9 @@ typedef struct HField {
 
 typedef struct HCase {
     const char *name;
-    int64_t number; /* explicit value or position; the tag is the position */
+    /* the number declared in the source, or else the case's index; the run-time tag is always the
+       index */
+    int64_t number;
     SLICE(HField) fields;
     bool is_tuple;
     const char *doc;
@@ -62,17 +64,21 @@ typedef struct HCase {
    failed. */
 typedef struct HConjunct {
     const char *text; /* source text with whitespace collapsed */
-    /* the field concerned ("recycled_credits.amount"), or "" for the whole value */
+    /* the field that a violation is attributed to ("recycled_credits.amount"), or "" for the whole
+       value */
     const char *path;
-    HFunc *holds;               /* (value) -> Bool */
-    SLICE(HFunc *) values;      /* (value) -> T: operands to show in a report */
-    SLICE(const char *) labels; /* their source text, parallel to values */
+    HFunc *holds; /* (value) -> Bool */
+    /* functions (value) -> T that compute the operands shown in a violation report */
+    SLICE(HFunc *) values;
+    SLICE(const char *) labels; /* the source text of each operand in `values` */
     Span span;
 } HConjunct;
 typedef struct HConstraint {
     const char *name;
-    const char *doc; /* first sentence of the exegesis, or NULL */
-    HFunc *holds;    /* (value) -> Bool: all conjuncts at once, the fast path */
+    const char *doc; /* first sentence of the constraint's documentation (exegesis), or NULL */
+    /* (value) -> Bool: tests all conjuncts in one call; the individual conjuncts are needed only to
+       report a violation */
+    HFunc *holds;
     SLICE(HConjunct) conjuncts;
     Span span;
 } HConstraint;
@@ -82,7 +88,8 @@ typedef enum HVariantOrigin { HV_ENUM, HV_OPTION, HV_RESULT } HVariantOrigin;
 
 struct HType {
     HTypeKind kind;
-    uint32_t id;        /* dense; definitions come before by-value uses (layout order) */
+    /* index in HProgram.types; a type comes after the types that it contains by value */
+    uint32_t id;
     const char *name;   /* RECORD, VARIANT: "enr.core.Credits", "enr.septal.SeptalGate.state",
                            "Option<enr.core.Credits>", "(u64, string)"; unique in the program */
     const char *module; /* module that declares it; "" for tuples, Option, Result */
@@ -94,10 +101,11 @@ struct HType {
     SLICE(HCase) cases;   /* VARIANT; Option: None, Some; Result: Ok, Err */
     HRecordOrigin origin;
     HVariantOrigin variant_origin;
-    SLICE(HType *) params;          /* FUN */
-    HType *result;                  /* FUN */
-    uint32_t mut_mask;              /* FUN: parameters that are REF */
-    SLICE(HConstraint) constraints; /* RECORD, VARIANT of a gene */
+    SLICE(HType *) params; /* FUN */
+    HType *result;         /* FUN */
+    uint32_t mut_mask;     /* FUN: bit i is set if parameter i is passed by reference (`mut`) */
+    /* RECORD, VARIANT: the constraints that the gene declares or inherits */
+    SLICE(HConstraint) constraints;
     bool validated; /* the type or a nested type (except inside FUN) has constraints */
     bool has_heap;  /* contains a LIST, MAP, SET or FUN at any depth */
     bool has_float;
@@ -108,7 +116,7 @@ struct HType {
 typedef enum HLocalKind {
     HL_PARAM, /* by value; never assigned */
     HL_REF,   /* `mut` parameter: an alias of the caller's place */
-    HL_VAR,   /* LET, RANGE: may be assigned when `mutable` */
+    HL_VAR,   /* declared by LET or RANGE; may be reassigned if `mutable_` is set */
     HL_ALIAS  /* ALIAS: another name for a place */
 } HLocalKind;
 
@@ -117,8 +125,10 @@ typedef struct HLocal {
     HType *type;
     HLocalKind kind;
     bool mutable_; /* assigned or mutated in place after its LET */
-    bool cleared;  /* zero-initialised, because a loop reads it before assignment; see HReuse */
-    bool made;     /* compiler-generated, so passes may rename or inline it */
+    /* must be zero-initialised, because a loop may scan it as a root (see HReuse) before it is
+       first assigned */
+    bool cleared;
+    bool made; /* compiler-generated, so passes may rename or inline it */
     uint32_t index;
     Span span;
 } HLocal;
@@ -161,7 +171,7 @@ typedef enum HBinary {
     HB_MUL,
     HB_DIV,
     HB_REM,
-    HB_POW, /* POW: right operand is u64; integers only */
+    HB_POW, /* POW is for integers only; its exponent is a u64 */
     HB_EQ,
     HB_NE,
     HB_LT,
@@ -198,7 +208,7 @@ struct HExpr {
         } elem; /* index: u64 */
         struct {
             HExpr *base, *index;
-        } slot; /* index: i64 from MAP_FIND or u64 */
+        } slot; /* a map value; index: its position, an i64 from MAP_FIND or a u64 */
         struct {
             HUnary op;
             HExpr *operand;
@@ -235,7 +245,7 @@ struct HExpr {
         struct {
             uint32_t case_;
             SLICE(HExpr *) args;
-        } make; /* RECORD (0), VARIANT, LIST, MAP */
+        } make; /* RECORD, VARIANT, LIST, MAP; `case_` is 0 except for VARIANT */
         struct {
             HExpr *operand;
             uint32_t case_;
@@ -247,7 +257,7 @@ struct HExpr {
         struct {
             HExpr *operand;
             bool shares;
-        } copy; /* `shares`: the copy may be elided; set by the pass `share` */
+        } copy; /* `shares` is set by the pass `share` if the back end may omit the copy */
     };
 };
 
@@ -271,14 +281,16 @@ typedef struct HBlock {
 } HBlock;
 
 typedef struct HSwitchCase {
-    SLICE(uint64_t) values; /* case positions of a variant, or constant bits */
-    HBlock body;            /* does not fall through */
+    /* the values that select this case: variant case indexes, or HExpr.bits of constants */
+    SLICE(uint64_t) values;
+    HBlock body; /* does not fall through */
 } HSwitchCase;
 
 /* Annotates a loop that allocates short-lived values, so that the runtime can reclaim their memory
    while the loop runs. */
 typedef struct HReuse {
-    /* the roots: outer variables that the loop mutates and that may point to new values */
+    /* the garbage collection roots: variables declared outside the loop that it mutates, and that
+       may therefore point to values allocated in the loop */
     SLICE(HExpr *) live;
 } HReuse;
 
@@ -327,28 +339,29 @@ struct HStmt {
         } trap; /* message: a string, or NULL */
         struct {
             HExpr *value, *parts;
-        } check; /* parts: see HIR_PAYLOAD, or NULL */
+        } check; /* parts: the constraints to check (see HIR_PAYLOAD), or NULL for all */
     };
 };
 
 typedef enum HFuncKind {
-    HF_FUN,    /* free function, `provides` */
-    HF_METHOD, /* of a gene; parameter 0 is `this` */
+    HF_FUN,    /* a free function, or a static function of a type (`provides`) */
+    HF_METHOD, /* method of a gene; parameter 0 is `this` */
     /* method of a system; parameter 0 is the state (HL_PARAM if read-only, else HL_REF) */
     HF_SYSTEM,
-    HF_CLOSURE,    /* only called through CLOSURE values; leading parameters are the captures */
+    HF_CLOSURE, /* called only through a function value; its leading parameters are the captures */
     HF_CONSTRAINT, /* the functions of an HConstraint and its HConjuncts */
     HF_LAW,        /* (params…, [old state,] state) -> Bool */
-    /* The following kinds are incrementally computable folds (pass_parts.c). Their parameter is a
-       list, set or map, or a tuple whose first element is such a collection. */
-    HF_SUM, /* … -> u64: a sum over its items */
-    /* … -> (i64, i64, i64): the sum and the minimum and maximum prefix sums; a call returns only
-       the sum */
+    /* The kinds from HF_SUM to HF_ANY aggregate over a collection and can be computed incrementally
+       (pass_parts.c). Their parameter is a list, set or map, or a tuple whose first element is such
+       a collection. */
+    HF_SUM, /* returns a u64: a sum over the items */
+    /* returns (i64, i64, i64): the sum, and the minimum and maximum prefix sums; a CALL expression
+       yields only the sum */
     HF_SIGNED_SUM,
-    HF_MIN, /* … -> Option of an integer: the minimum or maximum */
+    HF_MIN, /* HF_MIN and HF_MAX return an Option of an integer */
     HF_MAX,
-    HF_ALL, /* … -> Bool: whether a predicate holds for all items */
-    HF_ANY, /* … -> Bool: whether a predicate holds for some item */
+    HF_ALL, /* returns whether a predicate holds for all items */
+    HF_ANY, /* returns whether a predicate holds for some item */
     HF_MIGRATE,
     HF_CONST /* initialiser of a constant, no parameters */
 } HFuncKind;
@@ -360,17 +373,18 @@ struct HFunc {
     const char *doc;
     HFuncKind kind;
     HSystem *system;      /* HF_SYSTEM */
-    HType *owner;         /* HF_METHOD, provides: the record or variant */
+    HType *owner;         /* the type that declares the method or static function, or NULL */
     VEC(HLocal *) locals; /* parameters first */
     uint32_t nparams;
-    uint32_t ncaptures; /* HF_CLOSURE */
+    uint32_t ncaptures; /* HF_CLOSURE: number of leading parameters that are captures */
     HType *result;
     HBlock body;
     uint32_t effects;   /* HEFF_* */
     uint64_t unchanged; /* methods: bit i < 63 is set if field i of `this` never changes */
     bool is_pub, is_atomic;
-    /* The body is known to be a single `return`, as in most constraints, so most passes can skip
-       it. May be false for such a body; hir_is_one_return is exact. */
+    /* If set, the body is a single `return`, as in most constraints, so most passes can skip it.
+       This is a cached hint and may be unset for such a body; hir_is_one_return gives the exact
+       answer. */
     bool one_return;
     bool is_getter; /* an HF_CONSTRAINT that only returns a field of its value; passes skip it */
     bool is_leaf;   /* calls no other function; set by the pass `effects` */
@@ -410,8 +424,9 @@ struct HHost {
 
 typedef struct HLaw {
     const char *name;
-    /* Takes the quantified parameters, the old state if two_state, and the state. NULL for a
-       temporal law, which is kept only as text. */
+    /* The predicate of the law. Its parameters are the quantified variables, the pre-call state if
+       `two_state` is set, and the current state. NULL for a temporal law, which is kept only as
+       text. */
     HFunc *holds;
     bool two_state, temporal;
     const char *text;
@@ -422,8 +437,9 @@ typedef struct HLaw {
 struct HSystem {
     uint32_t id;
     const char *name, *module, *doc;
-    HType *state;           /* RECORD, origin HR_SYSTEM */
-    SLICE(HFunc *) methods; /* HF_SYSTEM and its `provides` (HF_FUN that return the state) */
+    HType *state; /* RECORD, origin HR_SYSTEM */
+    /* the system's methods (HF_SYSTEM) and static functions (`provides`, HF_FUN) */
+    SLICE(HFunc *) methods;
     SLICE(const char *) traits;
     SLICE(HLaw) laws;
 };
@@ -441,8 +457,9 @@ typedef struct HMigration {
 
 typedef struct HModule {
     const char *name, *version, *doc;
-    bool requested;                /* named by the user: its public functions are roots */
-    SLICE(const char *) sentences; /* ontology sentences, canonical text */
+    /* named by the user, not just imported, so dead code elimination keeps its public functions */
+    bool requested;
+    SLICE(const char *) sentences; /* the module's ontology sentences, each as canonical text */
 } HModule;
 
 struct HProgram {
@@ -459,30 +476,32 @@ struct HProgram {
     /* Laws that belong to no system. Their parameters must be Bool or enumerations without payload.
        The pass `const` checks them and keeps only the temporal laws. */
     VEC(HLaw) laws;
-    HType *violation; /* {gene, constraint, path, conjunct: string, values: list<string>},
-                         or NULL */
+    /* the record type that describes a constraint violation (prelude.Violation), or NULL */
+    HType *violation;
     bool sequenced;   /* the pass `sequence` has run, so hir_verify also checks its invariant */
     Map type_index;   /* private to hir/types.c */
     HFunc *func_room; /* private to hir/build.c: preallocated block for new functions */
     uint32_t func_left;
 };
 
-/* Whether the result of `f` for a list can be combined from its results for segments of the
-   list. */
+/* Whether `f` is an incrementally computable aggregate: its result for a collection can be combined
+   from its results for segments of the collection. */
 static inline bool hir_works_in_parts(const HFunc *f)
 {
     return f->kind >= HF_SUM && f->kind <= HF_ANY;
 }
 
-/* Returns the type of a call of `f`, a function for which hir_works_in_parts is true. */
+/* Returns the type of an expression that calls the aggregate `f` (see hir_works_in_parts). For
+   HF_SIGNED_SUM, that is the type of the sum alone. */
 static inline HType *hir_part_result(const HFunc *f)
 {
     return f->kind == HF_SIGNED_SUM ? f->result->fields.data[0].type : f->result;
 }
 
 /* ---- hir/types.c, hir/build.c: construction ---- */
-/* Every type has a name: scalars "u64", lists "list<u64>", functions "fun(u64, mut T) -> unit".
-   Strings are borrowed, not copied, except the name passed to hir_named. */
+/* The constructors below give every type a unique name, such as "u64", "list<u64>" or "fun(u64, mut
+   T) -> unit". They keep pointers to their string arguments without copying them; only hir_named
+   copies its `name`. */
 HProgram *hir_new(Session *s);
 HType *hir_type(HProgram *p, HTypeKind scalar);
 HType *hir_list(HProgram *p, HType *elem);
@@ -491,7 +510,7 @@ HType *hir_map(HProgram *p, HType *key, HType *value);
 HType *hir_tuple(HProgram *p, HType *const *items, uint32_t n);
 HType *hir_option(HProgram *p, HType *value);
 HType *hir_result(HProgram *p, HType *ok, HType *err);
-enum { HIR_REF_PARAMS = 32 }; /* only this many leading parameters of a FUN can be REF */
+enum { HIR_REF_PARAMS = 32 }; /* only the first 32 parameters of a function type can be `mut` */
 static inline bool hir_in_mask(uint32_t mut_mask, uint32_t param)
 {
     return param < HIR_REF_PARAMS && (mut_mask >> param & 1);
@@ -515,7 +534,8 @@ const char *hir_type_spelled(Arena *a, const HType *t);
 void hir_finish_types(HProgram *p);
 /* Like hir_finish_types for the types from index `first` onwards, but does not reorder them. */
 void hir_finish_new_types(HProgram *p, uint32_t first);
-/* Whether the user named the module, or `module` is "", which denotes an expression to evaluate. */
+/* Whether the user named `module` for compilation, as opposed to it being only imported. Also true
+   for "", the module of a free-standing expression. */
 bool hir_is_requested(const HProgram *p, const char *module);
 HFunc *hir_func(HProgram *p, HFuncKind kind, const char *name, const char *module);
 HLocal *hir_local(HProgram *p, HFunc *f, HLocalKind kind, const char *name, HType *type, Span at);
@@ -529,7 +549,7 @@ void hir_append(HProgram *p, HBlock *b, HStmt *s);
 /* Writes the program in the text form described in hir/text.h. `spans` adds source locations as
    comments. When the text is read back, locations refer to the HIR text instead. */
 void hir_dump(Out *o, const HProgram *p, bool spans);
-/* Write a single declaration, in the format of hir_dump. */
+/* Each of these functions writes a single declaration in the format of hir_dump. */
 void hir_dump_function(Out *o, const HProgram *p, const HFunc *f);
 void hir_dump_type(Out *o, const HProgram *p, const HType *t);
 void hir_dump_constant(Out *o, const HProgram *p, const HConst *c);

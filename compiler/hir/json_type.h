@@ -6,7 +6,8 @@
 
 typedef enum JsonKeyKind { JSON_KEY_NONE, JSON_KEY_TEXT, JSON_KEY_INTEGER } JsonKeyKind;
 
-/* Returns the type under a named type, because JSON has no names of types. */
+/* Strips named-type wrappers from `t` and returns the underlying type. In JSON, a named type is
+   encoded exactly like its underlying type. */
 static inline const HType *json_named(const HType *t)
 {
     while (t->kind == HT_RECORD && t->origin == HR_NAMED && t->fields.len == 1)

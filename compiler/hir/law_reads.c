@@ -15,14 +15,15 @@ typedef struct Route {
 /* What a function's parameter is bound to in the call being analysed. */
 typedef struct Stands {
     bool key, state;
-    Route route; /* the part of the state that it is bound to, if `state` is set */
+    Route route; /* path from the state to the argument; valid if `state` is set */
 } Stands;
 
 typedef struct Look {
     HProgram *p;
     HFunc *f;
     const Stands *params;
-    /* by local: the place that it refers to; the MAP_FIND whose result it stores */
+    /* Both indexed by local. name_of: the place that the local refers to (see hir_names). found_by:
+       the primitive, such as MAP_FIND, that initialises the local. */
     HExpr **name_of, **found_by;
     HLawReads *out;
     uint32_t *calls;

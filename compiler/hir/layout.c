@@ -98,6 +98,7 @@ void hir_finish_new_types(HProgram *p, uint32_t first)
 
 void hir_finish_types(HProgram *p)
 {
-    order_types(p); /* with by-value parts first, two iterations usually suffice */
+    /* with parts ordered before their containers, the fixpoint is reached quickly */
+    order_types(p);
     hir_finish_new_types(p, 0);
 }

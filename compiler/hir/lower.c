@@ -194,7 +194,8 @@ static bool is_safe(const Expr *e)
            e->kind == EX_CHAR;
 }
 
-/* Lowering of the default is deferred, because its record type is not complete yet. */
+/* Only queues the default's initialiser for lowering, because the record type `t` is not complete
+   yet. */
 void lower_default(Lower *lw, HType *t, uint32_t field, const FieldInfo *info, Subst subst)
 {
     FunInfo *fun = info->decl ? info->decl->fun : NULL;

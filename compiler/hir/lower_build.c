@@ -321,7 +321,8 @@ static bool simple_args(HExpr *const *args, uint32_t n, int depth)
     return true;
 }
 
-/* Whether `e` is arithmetic that cannot trap, such as floating-point arithmetic. */
+/* Whether the binary operation `e` is cheap and cannot trap: a comparison of plain values, or
+   floating-point arithmetic. */
 static bool total(const HExpr *e)
 {
     bool is_float = e->binary.left->type->kind == HT_F32 || e->binary.left->type->kind == HT_F64;
@@ -386,8 +387,8 @@ void fn_emit(Fn *fn, HStmt *s)
         hir_append(fn->hp, fn->block, s);
 }
 
-/* Registers the parameter names. Deferred until another local needs a name, since most functions
-   have no other locals. */
+/* Adds the parameter names to fn->names. This is deferred until another local needs a name, since
+   most functions have no other locals. */
 static void read_names(Fn *fn)
 {
     for (uint32_t i = 0; i < fn->f->locals.len; i++)
@@ -395,7 +396,8 @@ static void read_names(Fn *fn)
                 (void *)(uintptr_t)1);
 }
 
-/* Names are unique in a function: the second `x` is "x2". */
+/* Returns `name`, with a number appended if the function already uses that name: the second `x`
+   becomes "x2". */
 static const char *unique_name(Fn *fn, const char *name)
 {
     if (!fn->names.len)

@@ -121,7 +121,7 @@ HExpr *lw_changed(Fn *fn, Expr *e)
     return t;
 }
 
-/* Lowers the receiver of a list method. For a map or set, that is the list of its entries. */
+/* Lowers the receiver of a list method. A map or set is converted to a list of its entries. */
 static HExpr *lw_as_list(Fn *fn, Expr *e)
 {
     HType *t = fn_type(fn, e->type);

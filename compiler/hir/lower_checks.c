@@ -12,15 +12,20 @@
 
 /* A value whose constraints must be checked, and the region of the body in which it is in scope. */
 typedef struct Watch {
-    HExpr *place;    /* the outermost value; violation paths are relative to it */
-    uint32_t depth;  /* steps from the root: the innermost value is checked first */
-    HBlock *scope;   /* the block of the place's root alias, or the function body */
-    HStmt *from;     /* the ALIAS, or NULL if the place is in scope in the whole body */
-    HStmt *until;    /* the alias's last use, if its target may disappear afterwards; or NULL */
+    HExpr *place; /* the outermost value to check; paths in violation reports are relative to it */
+    /* number of access steps from the root to `place`; deeper values are checked first */
+    uint32_t depth;
+    HBlock *scope; /* the block of the place's root alias, or the function body */
+    HStmt *from;   /* the ALIAS, or NULL if the place is in scope in the whole body */
+    /* if the alias's target may be removed later in the block: the alias's last use, after which
+       the check runs; otherwise NULL */
+    HStmt *until;
     VEC(HStmt *) by; /* the statements that mutate the value */
-    VEC(Risk) fixed; /* constraints of genes whose path is statically known */
-    VEC(Risk) found; /* constraints of genes whose path is known only at run time */
-    HLocal *parts;   /* the variable that records `found` (hir.h, CHECK) */
+    VEC(Risk) fixed; /* constraints to check on values whose path is known statically */
+    VEC(Risk) found; /* constraints to check on values whose path is known only at run time */
+    /* the variable in which the paths for `found` are collected at run time; it becomes the `parts`
+       operand of CHECK (hir.h) */
+    HLocal *parts;
 } Watch;
 
 typedef struct Watches {
@@ -177,8 +182,9 @@ static bool holds_stmt(HStmt *s, HStmt *const *wanted, uint32_t n)
     return f.found;
 }
 
-/* Sets the scope of a watch on an alias. The alias is in scope from its declaration to the end of
-   its block, but after its last use its element may be removed or its payload replaced. */
+/* Sets the scope of a watch whose place is reached through `alias`. The scope normally runs from
+   the alias's declaration to the end of its block. It ends at the alias's last use instead if a
+   later statement may remove the aliased element or replace the aliased payload. */
 static void watch_alias(Watches *w, Watch *watch, const HLocal *alias)
 {
     const LocalUse *use = &w->use.local[alias->index];
@@ -256,7 +262,8 @@ static uint32_t steps_between(const HExpr *outer, const HExpr *inner)
     return n;
 }
 
-/* Builds the row for the path from `outer` to its part `inner`, terminated by `last`. */
+/* Builds one row of a CHECK's `parts` operand (hir.h): the path from `outer` to its part `inner`,
+   followed by `last`, which is a constraint index or HIR_ALL. */
 static HExpr *row_of(Fn *fn, const HExpr *outer, const HExpr *inner, uint64_t last, Span at)
 {
     uint32_t n = steps_between(outer, inner);
@@ -274,7 +281,9 @@ typedef struct Note {
     HStmt *before;
     HLocal *parts;
     HExpr *row;
-    bool moved; /* elements may move; relevant only if rows were recorded */
+    /* the statement may move elements, which invalidates earlier rows; the row is added only if
+       there are any */
+    bool moved;
 } Note;
 
 typedef struct Notes {
@@ -282,7 +291,8 @@ typedef struct Notes {
     VEC(Note) list;
 } Notes;
 
-/* Appends a row unless it equals the last row, since a loop may mutate one element many times. */
+/* Emits code that appends the note's row to `parts` unless it equals the last row. This avoids
+   duplicates when a loop mutates the same element many times. */
 static void add_row(Fn *fn, HBlock *out, const Note *n)
 {
     Span at = n->before->span;
@@ -353,8 +363,8 @@ static bool is_in_sight(const Watch *w, HStmt *s)
     return false;
 }
 
-/* Records the mutated elements whose paths are known only at run time, and the mutations that may
-   move them. */
+/* Adds a Note for each mutation of an element whose path is known only at run time, and for each
+   operation that may move such elements within their container. */
 static void note_elements(Checks *c, Watch *w, Notes *notes)
 {
     Fn *fn = c->fn;
@@ -413,8 +423,8 @@ static HStmt *check_of(Fn *fn, HExpr *place, HExpr *parts, Span at)
     return s;
 }
 
-/* Whether the watch covers every constraint of the value, and the value's fields have no
-   constraints. */
+/* Whether the watch includes every constraint that applies to the value, so that a plain CHECK
+   without `parts` is equivalent. */
 static bool is_all(Checks *c, const Watch *w)
 {
     const HType *t = w->place->type;
@@ -445,8 +455,9 @@ static HExpr *rows_of(Fn *fn, const Watch *w, Span at)
     return w->parts ? hx_prim1(fn, HP_LIST_DEDUP, rows, all, at) : all;
 }
 
-/* Builds the check for a watch. Constraints of fixed places are called directly, and the CHECK runs
-   only if one of them fails, to report the violations. */
+/* Builds the statement that checks a watched value. Where all paths are static, it calls the
+   constraint functions directly, which is faster, and runs the CHECK only if one fails, to report
+   the violations. */
 static HStmt *check_watch(Checks *c, const Watch *w, Span at)
 {
     Fn *fn = c->fn;

@@ -14,7 +14,7 @@ typedef struct Change {
 
 /* A constraint that a mutation may have violated. */
 typedef struct Risk {
-    HExpr *gene; /* the place of the value that has the constraint */
+    HExpr *gene; /* the place of the gene value that the constraint applies to */
     uint32_t constraint;
     HStmt *stmt; /* the statement that contains the mutation */
 } Risk;
@@ -24,7 +24,9 @@ typedef struct Checks {
     HExpr **alias_of;
     VEC(Change) changes;
     VEC(Risk) risks;
-    bool *broken; /* by local index: whether the local owns a possibly invalid value */
+    /* indexed by HLocal.index: whether a mutation may have left the variable's value violating a
+       constraint */
+    bool *broken;
 } Checks;
 
 /* Adds a CHECK wherever a value that may be invalid is stored, returned or passed to the host.

@@ -9,10 +9,11 @@
 /* The input of a job that lowers one function of a constraint. */
 typedef struct Part {
     HType *type;
-    HType *base; /* the type that declares it: `type`, or one that `type` extends */
+    /* the type that declares the constraint: `type` itself, or a type that `type` extends */
+    HType *base;
     FunInfo *info;
     FieldInfo *field; /* the field that owns a `where` clause and is in scope in it, or NULL */
-    Expr *body;       /* NULL: all of info->body */
+    Expr *body;       /* the subexpression to lower, or NULL for all of info->body */
 } Part;
 
 static Expr *inner(Expr *e)
@@ -148,7 +149,7 @@ static void split(Lower *lw, Expr *e, Exprs *out)
 typedef struct Shown {
     Lower *lw;
     const Subst *subst;
-    bool any_type; /* include values that are too large to show */
+    bool any_type; /* also collect fields whose type is not shown in reports, such as lists */
     Exprs list;
 } Shown;
 
@@ -201,8 +202,8 @@ typedef struct Conjuncts {
     const char *name; /* "enr.core.Credits.non_negative" */
 } Conjuncts;
 
-/* Adds the values that a violation report shows. `shown` lists the paths in `e`, including those
-   whose values are too large to show. */
+/* Adds the operands that a violation report shows for the conjunct `e`, at most 8. `shown` lists
+   all field accesses in `e`, including those whose values are too large to show. */
 static void add_values(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index, Shown shown)
 {
     Lower *lw = c->lw;

@@ -20,8 +20,8 @@ static bool is_place_operand(OperandFn *how)
     return how == lw_place || how == lw_stable || how == lw_changed;
 }
 
-/* Spills the operands before operand `n` to temporaries, so that they are still evaluated before
-   the statements of operand `n`, which start at `mark`. */
+/* Spills the first `n` operands to temporaries. Operand `n` has emitted statements, starting at
+   index `mark` of the current block, and the earlier operands must be evaluated before those. */
 static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, uint32_t mark)
 {
     for (uint32_t i = 0; i < n; i++) {
@@ -604,6 +604,7 @@ HExpr *lw_value(Fn *fn, Expr *e)
     HExpr *early = fn->early.len ? map_get(&fn->early, map_key(e)) : NULL;
     if (!early)
         return value_by_kind(fn, e);
-    map_put(fn->a, &fn->early, map_key(e), NULL); /* a guard may be lowered a second time */
+    /* consume the saved value, because a match guard may be lowered a second time */
+    map_put(fn->a, &fn->early, map_key(e), NULL);
     return early;
 }

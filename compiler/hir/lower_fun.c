@@ -35,8 +35,8 @@ void fn_open(Fn *fn, Lower *lw, HFunc *f, FunInfo *info, Subst subst)
     fn->frame = &fn->own;
 }
 
-/* Finishes a function. Only the complete body reveals which locals are assigned, mutated in place
-   or passed as `mut` arguments. */
+/* Finishes a function and computes which locals are mutable, which is possible only once the body
+   is complete. */
 void fn_close(Fn *fn)
 {
     fn->frame->type = fn->f->result;

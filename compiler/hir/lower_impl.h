@@ -22,8 +22,9 @@ struct Job {
     Subst subst;
     void (*run)(Lower *lw, Job *job); /* lowers the body */
     void *data;                       /* argument for `run` */
-    uint32_t weight;                  /* total size of its type arguments, in type nodes */
-    uint32_t growth; /* how many times the weight grew along the call chain to this job */
+    uint32_t weight; /* total size of the function's type arguments, in type nodes */
+    /* how many times `weight` increased along the call chain that led to this job */
+    uint32_t growth;
 };
 
 struct Lower {
@@ -32,31 +33,36 @@ struct Lower {
     Program *p;
     HProgram *hp;
     Map types; /* closed Type -> HType */
-    /* Keyed by HIR name (Sym), so that functions can be added to a finished program. */
+    /* The declarations lowered so far. They are keyed by HIR name (Sym), so that the maps can be
+       rebuilt when a function is added to a finished program. */
     Map funcs, consts, hosts, systems;
-    bool only_checks; /* lower only what `dolc check` evaluates; skip defaults that cannot trap */
-    bool later;       /* function bodies are lowered on demand */
-    Map waiting;      /* HFunc -> the Job that lowers its body on demand */
-    VEC(Job *) jobs;  /* the worklist, in order of discovery */
+    /* lower only what `dolc check` evaluates, which excludes field defaults that cannot trap */
+    bool only_checks;
+    bool later;      /* function bodies are lowered on demand */
+    Map waiting;     /* HFunc -> the Job that lowers its body on demand */
+    VEC(Job *) jobs; /* the worklist, in order of discovery */
     uint32_t next_job;
     uint32_t first_func; /* index of the first function created by this run */
     Job *job;            /* the running job, or NULL */
-    uint32_t grown;      /* number of instances whose type arguments grew many times */
-    bool endless;        /* unbounded instantiation was reported; no more jobs run */
+    /* number of generic instances whose Job.growth exceeds MUCH_GROWTH (lower_fun.c) */
+    uint32_t grown;
+    bool endless; /* unbounded instantiation was reported; no more jobs run */
 };
 
 /* The compile-time value of a name or a sequence element. A tuple or Option that is destructured
    immediately is kept as separate parts and never materialized. */
 typedef enum ValueKind {
-    V_EXPR,  /* e: a place, a constant or an expression that is safe to re-evaluate */
-    V_TUPLE, /* parts: the elements */
-    /* `has` is the presence condition; parts[0] is the value, parts[1] the error of a Result */
+    /* a single expression, `e`: a place, a constant or anything else that is safe to re-evaluate */
+    V_EXPR,
+    V_TUPLE, /* a tuple whose elements are in `parts` */
+    /* an Option or Result: `e` is true if it is Some or Ok, parts[0] is the payload, and parts[1]
+       is the error of a Result */
     V_OPT
 } ValueKind;
 typedef struct Value {
     ValueKind kind;
     HType *type;
-    HExpr *e; /* V_EXPR; V_OPT: `has` */
+    HExpr *e; /* V_EXPR: the value; V_OPT: the condition that it is Some or Ok */
     struct Value *parts;
     uint32_t n;
 } Value;
@@ -75,16 +81,22 @@ typedef struct Dest {
 /* A function or an inlined closure: the target of `return` and `?`. */
 typedef struct Frame {
     struct Frame *outer;
-    HType *type;    /* type of the result */
-    bool inlined;   /* `return` is a break out of a block (inlined closure, or `ensures`) */
-    uint32_t label; /* 0 until used */
-    HLocal *result; /* if inlined: receives the result; NULL until used, and for unit */
-    struct LoopTarget *loops; /* the enclosing loops, which a `break` in this frame cannot target */
+    HType *type; /* type of the result */
+    /* `return` is lowered to a break out of a block, as in an inlined closure or a function with
+       `ensures` */
+    bool inlined;
+    uint32_t label; /* label of the block that `return` breaks out of; 0 until needed */
+    /* if `inlined`: the variable that receives the result; NULL until needed, and for a unit
+       result */
+    HLocal *result;
+    /* the loops around this frame, saved here because a `break` inside the frame cannot target
+       them */
+    struct LoopTarget *loops;
 } Frame;
 typedef struct LoopTarget {
     struct LoopTarget *outer;
     Sym name;             /* the loop's label, or NULL */
-    uint32_t next, leave; /* labels of CONTINUE, BREAK */
+    uint32_t next, leave; /* the labels that `continue` and `break` jump to, respectively */
     Dest dest;            /* destination of the value of `break e` */
 } LoopTarget;
 
@@ -107,7 +119,7 @@ typedef struct Fn {
     Value *this_;    /* NULL outside methods */
     Value *old_this; /* the state before the call, in a law */
     HExpr *result;   /* value of `result` in `ensures` */
-    VEC(HLocal *) olds; /* values of old(e), in order of their expressions */
+    VEC(HLocal *) olds; /* the variables that save the values of old(e), parallel to `old_exprs` */
     VEC(Expr *) old_exprs;
     uint32_t closures; /* number of closures so far, used to name them */
     uint32_t temps;
@@ -189,8 +201,8 @@ HLocal *fn_let(Fn *fn, const char *name, HType *t, HExpr *init, Span at); /* ini
 HLocal *fn_alias(Fn *fn, const char *name, HExpr *place, Span at);
 /* Stores a value in a temporary, which is never assigned again. */
 HExpr *fn_temp(Fn *fn, HExpr *e);
-/* Like fn_temp, but returns `e` itself if hx_is_cheap. Either way, later mutations do not affect
-   the result. */
+/* Returns an expression for the current value of `e` that later mutations do not affect: `e` itself
+   if hx_is_cheap(e), otherwise a new temporary. */
 HExpr *fn_settled(Fn *fn, HExpr *e);
 void fn_set(Fn *fn, HExpr *place, HExpr *value, Span at);
 void fn_set_local(Fn *fn, HLocal *l, HExpr *value, Span at);
@@ -200,7 +212,7 @@ void fn_trap(Fn *fn, HTrap kind, HExpr *message, Span at);
 void fn_jump(Fn *fn, HStmtKind kind, uint32_t label, Span at);
 uint32_t fn_label(Fn *fn);
 
-/* The enclosing block, to which fn_leave returns when a nested block is complete. */
+/* The saved state of the enclosing block. fn_enter returns it, and fn_leave restores it. */
 typedef struct Scope {
     HBlock *block;
     bool dead;
@@ -209,7 +221,7 @@ Scope fn_enter(Fn *fn, HBlock *b);
 /* Ends a nested block. Returns true if the end of the block is unreachable. */
 bool fn_leave(Fn *fn, Scope outer);
 void fn_splice(Fn *fn, HBlock *b);          /* appends the statements of b */
-HStmt *fn_if(Fn *fn, HExpr *cond, Span at); /* Appends an `if`. The caller fills in its branches. */
+HStmt *fn_if(Fn *fn, HExpr *cond, Span at); /* appends an `if` with empty branches */
 /* One branch of a conditional value: the statements that must run first, and the value. */
 typedef struct Side {
     HBlock block;
@@ -234,10 +246,11 @@ Value *value_part(Fn *fn, Value *v, uint32_t index, Span at); /* a part of a tup
 HExpr *lw_place(Fn *fn, Expr *e);
 bool is_place_expr(Fn *fn, Expr *e);
 HExpr *lw_this(Fn *fn, Span at); /* inside old(…) in a law, this is the state before the call */
-/* Lowers e to an expression that can be evaluated more than once. */
+/* Lowers `e` to an expression that is safe to evaluate more than once. */
 HExpr *lw_stable(Fn *fn, Expr *e);
-/* Evaluates the indexes, keys and other arguments of a place expression now, so that the place
-   itself can be lowered later, after code that mutates them or its containers. */
+/* Evaluates the indexes, keys and other arguments inside a place expression now, without lowering
+   the place itself. The place can then be lowered after code that mutates those arguments or the
+   place's containers. */
 void lw_keys(Fn *fn, Expr *place);
 /* Lowers the receiver of a mutating method: a place, or a temporary value. */
 HExpr *lw_changed(Fn *fn, Expr *e);
@@ -246,7 +259,8 @@ Value *bound(Fn *fn, const Def *d);
 
 /* ---- lower_expr.c ---------------------------------------------------------------------------- */
 HExpr *lw_value(Fn *fn, Expr *e);
-/* Evaluates e now. The next lw_value or lw_callable of e returns this value. */
+/* Evaluates `e` now and saves the result. The next call of lw_value or lw_callable for `e` returns
+   the saved value instead of evaluating `e` again. */
 void lw_early(Fn *fn, Expr *e);
 /* Like lw_value, but the result shares no storage with other values. */
 HExpr *lw_owned(Fn *fn, Expr *e);
@@ -262,9 +276,11 @@ void lw_operands_by(Fn *fn, Expr *const *es, uint32_t n, HExpr **out, OperandFn 
 HExpr *lw_cond(Fn *fn, Expr *e);
 void lw_into(Fn *fn, Expr *e, Dest d);
 void deliver(Fn *fn, HExpr *value, Dest d, Span at);
-void lw_leave(Fn *fn, HExpr *value, Span at); /* returns from the innermost frame */
+/* Emits a return of `value` from the current function or inlined closure. */
+void lw_leave(Fn *fn, HExpr *value, Span at);
 HExpr *lw_literal(Fn *fn, Expr *e);
-/* checks the constraints of a newly built record */
+/* Emits a check of the constraints of the newly built record or variant `made`, and returns the
+   checked value. */
 HExpr *lw_checked(Fn *fn, HExpr *made, Span at);
 
 /* ---- lower_stmt.c ---------------------------------------------------------------------------- */
@@ -277,15 +293,17 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at);
 /* ---- lower_op.c ------------------------------------------------------------------------------ */
 HExpr *lw_binary(Fn *fn, Expr *e);
 HExpr *lw_unary(Fn *fn, Expr *e);
-HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at); /* also for lifted operators */
+/* also handles genes that wrap a number */
+HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at);
 HExpr *lw_cast(Fn *fn, Expr *e);
 
 /* ---- lower_call.c ---------------------------------------------------------------------------- */
 HExpr *lw_call(Fn *fn, Expr *e);
 HExpr *lw_closure(Fn *fn, Expr *e);
 HExpr *lw_fun_value(Fn *fn, Def *fun, Type *const *targs, uint32_t n, HType *type, Span at);
-/* A statically known callee, which can be called without building a closure. Exactly one of the
-   pointers is set. */
+/* A callee that can be called without building a new closure: a closure literal, a function, a host
+   function, an existing function value or a variant constructor. Exactly one of the pointers is
+   set. */
 typedef struct Callable {
     Expr *closure;
     HFunc *fn;
@@ -302,20 +320,23 @@ Value *lw_apply_virtual(Fn *fn, const Callable *c, Value *const *args, uint32_t 
 HExpr *lw_callable_value(Fn *fn, const Callable *c, HType *type, Span at);
 /* Returns the name of the i-th parameter, or NULL. */
 const char *callable_param(const Callable *c, uint32_t i);
-/* Returns the callee of a CALL_FUN, CALL_METHOD or CALL_TRAIT in the current instance. */
+/* Returns the function that a CALL_FUN, CALL_METHOD or CALL_TRAIT calls, given the type arguments
+   of the function being lowered. Stores the callee's declaration and type arguments in *info and
+   *subst, unless those are NULL. */
 HFunc *lw_resolve(Fn *fn, CallTarget *t, Type *receiver, FunInfo **info, Subst *subst);
 
 /* ---- lower_builtin.c ------------------------------------------------------------------------- */
 HExpr *lw_builtin(Fn *fn, Expr *e);
 
 /* ---- lower_option.c -------------------------------------------------------------------------- */
-/* Lowers an expression without materializing its Option or Result. Returns NULL if `e` does not
-   allow that. */
+/* Lowers a call of a built-in such as get() or ok_or() to a V_OPT, without materializing the Option
+   or Result. Returns NULL for any other expression. */
 Value *lw_option(Fn *fn, Expr *e);
 Value *value_as_option(Fn *fn, Value *v, Span at);
 HExpr *lw_option_builtin(Fn *fn, Expr *e, Builtin b);
 HExpr *lw_text(Fn *fn, HExpr *v, Span at); /* the result of to_string() */
-/* Emits the test of e?, e.unwrap() or e.expect(), and returns the payload. */
+/* Lowers e?, e.unwrap() or e.expect(): emits the early return or trap for None and Err, and returns
+   the payload. */
 Value *lw_unwrapped(Fn *fn, Expr *e);
 bool option_has_place(Fn *fn, Expr *e);
 
@@ -324,35 +345,42 @@ typedef struct Seq Seq;
 /* Splits an iterator chain into its source and its stages (map, filter, …). Returns NULL if e is
    not a sequence. */
 Seq *seq_of(Fn *fn, Expr *e);
-/* Like seq_of, for a method's receiver and for the head of a `for`. The stages do not observe
-   mutations made by the arguments or the loop body. */
+/* Like seq_of, for the receiver of a method call and for the sequence of a `for` loop. If the
+   call's arguments or the loop body mutate something that the stages read, the stages still see the
+   old value. */
 Seq *seq_of_receiver(Fn *fn, Expr *call);
 Seq *seq_of_loop(Fn *fn, Expr *loop);
-bool seq_is_chain(Expr *e); /* whether `e` has stages, unlike a plain list */
+bool seq_is_chain(Expr *e); /* whether `e` is an iterator chain or a range */
 typedef void SeqBody(Fn *fn, Value *elem, void *data);
 /* Emits the loop over a sequence. `body` is called once to emit the statements inside the loop. */
 void seq_run(Fn *fn, Seq *s, const char *name, SeqBody *body, void *data, Span at);
 Seq *seq_of_list(Fn *fn, HExpr *list); /* `list` must be safe to re-evaluate */
-Seq *seq_again(Fn *fn, const Seq *s);  /* the same source, without stages */
+Seq *seq_again(Fn *fn, const Seq *s);  /* a new sequence over the source of `s`, without stages */
 HType *seq_elem(const Seq *s);         /* the element type of the source */
 /* Lowers m.keys()[i] and similar expressions to the element, without building the list. Returns
    NULL if `list` is not such a view of a map or set. */
 Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at);
-/* Whether the sequence yields a subset of the unmodified elements of a list. If so, seq_position
-   returns the list index of the current element inside the loop, and seq_at returns the element at
-   such an index after the loop. */
+/* seq_keeps returns whether the sequence only selects elements of a list, without transforming
+   them. For such a sequence, seq_position returns the list index of the current element inside the
+   loop, and seq_at returns the element at such an index after the loop. */
 bool seq_keeps(const Seq *s);
 HExpr *seq_position(Fn *fn, Seq *s);
 HExpr *seq_at(Fn *fn, const Seq *s, HExpr *position);
 /* Increments a loop counter. The addition is unchecked because it cannot overflow. */
 void fn_count_up(Fn *fn, HLocal *counter, Span at);
-HExpr *seq_ordinal(Fn *fn, const Seq *s); /* index of the element, if seq_length is known */
+/* Returns the zero-based position of the current element. Valid only if seq_length returns a
+   length. */
+HExpr *seq_ordinal(Fn *fn, const Seq *s);
 uint32_t seq_leave_label(Fn *fn, Seq *s);
 uint32_t seq_next_label(Fn *fn, Seq *s);
-Seq *seq_of_mut(Fn *fn, Expr *e);  /* yields places, which the loop may mutate */
-HExpr *seq_length(Fn *fn, Seq *s); /* upper bound on the length, if known before the loop */
-HExpr *lw_sink(Fn *fn, Expr *e, Builtin b); /* lowers sum, fold, any, …; NULL for other calls */
-HExpr *lw_collect(Fn *fn, Expr *e);         /* builds a list from an iterator chain */
+/* Like seq_of, but the elements are places that the loop may mutate. */
+Seq *seq_of_mut(Fn *fn, Expr *e);
+/* Returns the number of elements, or NULL if it is not known before the loop runs. */
+HExpr *seq_length(Fn *fn, Seq *s);
+/* Lowers a built-in that consumes a sequence, such as sum, fold or any. Returns NULL for other
+   built-ins. */
+HExpr *lw_sink(Fn *fn, Expr *e, Builtin b);
+HExpr *lw_collect(Fn *fn, Expr *e); /* builds a list from an iterator chain */
 HExpr *lw_quantifier(Fn *fn, Expr *e);
 
 /* ---- lower_match.c --------------------------------------------------------------------------- */

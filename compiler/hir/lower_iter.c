@@ -7,17 +7,18 @@ typedef enum Source { SRC_LIST, SRC_ENTRIES, SRC_KEYS, SRC_VALUES, SRC_SET, SRC_
 typedef struct Stage {
     Builtin b;
     Callable f;
-    HExpr *count;    /* take, skip */
-    HLocal *counter; /* number of elements seen; skip_while: whether it still skips */
-    Seq *other;      /* zip */
-    bool in_bounds;  /* take, skip, zip: the stage is folded into the loop bounds */
+    HExpr *count; /* take, skip: the number of elements */
+    /* number of elements seen so far; for skip_while, a Bool that is true while skipping */
+    HLocal *counter;
+    Seq *other;     /* zip: the second sequence */
+    bool in_bounds; /* take, skip, zip: the stage is folded into the loop bounds */
     Span at;
 } Stage;
 
 struct Seq {
     Source source;
-    HExpr *base;    /* safe to re-evaluate */
-    HExpr *lo, *hi; /* range */
+    HExpr *base;    /* the source collection, safe to re-evaluate; NULL for a range */
+    HExpr *lo, *hi; /* the bounds of the loop */
     bool inclusive, reversed;
     HType *elem; /* the element type of the source */
     VEC(Stage) stages;
@@ -229,7 +230,9 @@ Seq *seq_of_loop(Fn *fn, Expr *loop)
             continue;
         if (flow_changes(head))
             return collected(fn, head);
-        lw_early(fn, e->call.args.data[0]); /* a materialized closure copies its captures */
+        /* Build the closure before the loop, so that it copies its captures before the body mutates
+           them. */
+        lw_early(fn, e->call.args.data[0]);
     }
     return seq_of(fn, head);
 }
@@ -484,8 +487,8 @@ static void run_inside(Fn *fn, Rest *r, uint32_t i, HExpr *cond, Value *v, Span 
     fn_leave(fn, outer);
 }
 
-/* If the count is a positive constant, the loop exits right after the last element taken, without
-   producing the next one. */
+/* Emits a take(n) stage. If n is a positive constant, the loop exits right after the n-th element,
+   without computing the next one. */
 static void run_taken(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
 {
     Span at = st->at;

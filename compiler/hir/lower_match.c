@@ -203,7 +203,8 @@ static void set_each(Fn *fn, Binding *b, Def *d, Value *v, Span at)
     bind(fn, d, value_of(fn, hx_local(fn, l, at)));
 }
 
-/* In A(x) | B(x), x is a variable that the matching alternative sets. */
+/* Binds the names of an or-pattern. For `A(x) | B(x)`, declares one variable x and assigns it from
+   whichever alternative matches. */
 static void bind_alternatives(Fn *fn, Pat *p, Value *v)
 {
     Map locals = {0};
@@ -254,7 +255,8 @@ void pat_bind(Fn *fn, Pat *p, Value *v)
     each_name(fn, p, v, &b);
 }
 
-/* Binds a name for use in a guard directly to the matched part, so that no variable is needed. */
+/* Binds a name in a guard directly to the matched part of the subject, without declaring a
+   variable. */
 static void stand_for(Fn *fn, Binding *b, Def *d, Value *v, Span at)
 {
     (void)b;
@@ -463,8 +465,8 @@ static void arm_body(Fn *fn, Chain *c, const Arm *arm)
     lw_into(fn, arm->body, c->d);
 }
 
-/* Returns the guard with its names replaced by parts of the value. If the guard needs statements,
-   returns NULL and emits nothing. */
+/* Lowers the arm's guard to a single expression in which the pattern's names refer directly to
+   parts of the subject. If the guard needs statements, returns NULL and emits nothing. */
 static HExpr *short_guard(Fn *fn, Chain *c, const Arm *arm)
 {
     Binding b = {stand_for, NULL};
@@ -478,7 +480,8 @@ static HExpr *short_guard(Fn *fn, Chain *c, const Arm *arm)
     return side.stmts.len ? NULL : g;
 }
 
-/* Emits: if test { names; if guard { body; leave } } rest */
+/* Lowers an arm whose guard needs statements, followed by the remaining arms: `if test { bind
+   names; if guard { body; break } } remaining arms`. */
 static void long_arm(Fn *fn, Chain *c, const Arm *arm, HExpr *test, uint32_t i)
 {
     HStmt *s = test ? fn_if(fn, test, arm->span) : NULL;

@@ -310,7 +310,7 @@ HExpr *lw_unary(Fn *fn, Expr *e)
     return hx_unit(fn, e->span);
 }
 
-/* Returns the number of a variant's case as an i64. */
+/* Returns the declared number (HCase.number) of the case that `v` has, as an i64. */
 static HExpr *case_number(Fn *fn, HExpr *v, Span at)
 {
     HType *i64 = hir_type(fn->hp, HT_I64);

@@ -122,7 +122,8 @@ static Value *option_operand(Fn *fn, Expr *e)
     return value_as_option(fn, lw_virtual(fn, e), e->span);
 }
 
-/* Lowers the receiver of a method whose argument may mutate that receiver. */
+/* Lowers the receiver of an Option or Result method, allowing for arguments that mutate the
+   receiver. */
 static Value *option_receiver(Fn *fn, Expr *call)
 {
     Expr *receiver = call->call.receiver;
@@ -152,8 +153,8 @@ static Value *result_side(Fn *fn, Expr *e, HType *t, bool ok)
     return value_opt(fn, t, has, &r->parts[ok ? 0 : 1], NULL);
 }
 
-/* Lowers filter and map. The Option need not be materialized if the function is one short
-   expression. */
+/* Lowers Option.filter and Option.map. The result of map is materialized only if the function's
+   body is more than one simple expression. */
 static Value *short_step(Fn *fn, Expr *e, HType *t, bool filter)
 {
     Value *o = option_receiver(fn, e);
@@ -242,7 +243,7 @@ static void propagate(Fn *fn, Value *o, Expr *operand, Span at)
 static HExpr *absence(Fn *fn, Value *o, Type *result, HExpr *why, Span at)
 {
     Type *failure = result->kind == TY_RESULT ? type_resolve(result->args.data[1]) : NULL;
-    /* functions cannot be formatted */
+    /* Omit the error if there is none or if it contains a function, which cannot be formatted. */
     if (!failure || failure->kind == TY_UNIT || !type_has_eq(failure))
         return why;
     HExpr *error = lw_text(fn, value_expr(fn, &o->parts[1], at), at);

@@ -240,8 +240,8 @@ HExpr *lw_place(Fn *fn, Expr *e)
     }
 }
 
-/* Whether the place consists of names and constants only, so that reading it twice costs
-   nothing. */
+/* Whether `e` is a local or a constant, possibly followed by field and payload accesses. Evaluating
+   it twice costs nothing. */
 static bool is_path(const HExpr *e)
 {
     for (;;) {

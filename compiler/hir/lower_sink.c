@@ -8,12 +8,13 @@ typedef struct Sink {
     Callable f;
     HLocal *acc;   /* the result so far */
     HLocal *key;   /* min_by, max_by: the key of the best element */
-    HLocal *count; /* mean, position: the element count */
-    HLocal *where; /* min_by, max_by: index of the best element, if copying it is expensive */
-    HExpr *mean;   /* std_dev */
-    HExpr *item;   /* contains: the value to look for */
+    HLocal *count; /* mean, position: counts the elements if the loop index cannot be used */
+    /* min_by, max_by: index of the best element; used when copying elements is expensive */
+    HLocal *where;
+    HExpr *mean; /* std_dev: the mean from the first pass */
+    HExpr *item; /* contains: the value to look for */
     Seq *seq;
-    bool exists; /* quantifiers: `exists`, not `forall` */
+    bool exists; /* quantifiers: true for `exists`, false for `forall` */
     Expr *body;
     Def *binder;
     Span at;
@@ -187,7 +188,7 @@ static HExpr *lw_count(Fn *fn, Sink *s)
 static void fold_body(Fn *fn, Value *v, void *data)
 {
     Sink *s = data;
-    s->acc->mutable_ = false; /* constant while the fold function runs */
+    s->acc->mutable_ = false; /* the accumulator does not change while the fold function runs */
     Value *args[2] = {value_of(fn, acc_of(fn, s)), v};
     HExpr *next = lw_apply(fn, &s->f, args, 2, s->at);
     if (!fn->dead)
@@ -324,8 +325,8 @@ static void best_body(Fn *fn, Value *v, void *data)
     fn_leave(fn, outer);
 }
 
-/* Lowers min_by and max_by. The best element so far is an Option, or an index if copying elements
-   of the list is expensive. Its key is in another variable. */
+/* Lowers min_by and max_by. The loop tracks the best key and the best element so far. If elements
+   are expensive to copy, it tracks only the element's index. */
 static HExpr *lw_best(Fn *fn, Sink *s)
 {
     HType *best = s->type->cases.data[1].fields.data[0].type;
@@ -342,7 +343,8 @@ static HExpr *lw_best(Fn *fn, Sink *s)
         s->key = fn_local(fn, HL_VAR, "best_key", hir_type(fn->hp, HT_BOOL), s->at);
     let->let.local = s->key;
     if (s->key->type->kind >= HT_BOOL && s->key->type->kind <= HT_F64)
-        let->let.init = constant(fn, s->key->type, 0, s->at); /* never read before it is set */
+        /* a dummy value; the key is never read before it is set */
+        let->let.init = constant(fn, s->key->type, 0, s->at);
     if (!s->where)
         return done(fn, s);
     s->where->mutable_ = false;
@@ -611,8 +613,8 @@ static HExpr *run_sink(Fn *fn, Sink *s, Expr *e)
     }
 }
 
-/* Whether this file lowers the method. Some methods have a faster lowering elsewhere if the
-   receiver is a list rather than a chain. */
+/* Whether this file lowers the method `b`. Methods such as len() and first() are lowered here only
+   if the receiver is an iterator chain (`chain`), because plain lists have a faster lowering. */
 static bool is_sink(Builtin b, bool chain)
 {
     switch ((int)b) {

@@ -26,7 +26,7 @@ static bool branches_are_blocks(Expr *e)
 static HLocal *user_local(Fn *fn, const char *name, HType *t, HExpr *init, Span at)
 {
     HLocal *l = fn_let(fn, name, t, init, at);
-    l->mutable_ = true; /* provisional until the body is complete: see fn_close */
+    l->mutable_ = true; /* assume that it is mutable; fn_close computes the real value */
     return l;
 }
 
@@ -62,7 +62,8 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at)
     }
     HExpr *e = value_expr(fn, v, at);
     if (!assigned && (hx_is_const(e) || (e->kind == HX_LOCAL && hx_is_cheap(e)))) {
-        bind(fn, d, value_of(fn, e)); /* a second name for the same value */
+        /* no variable is needed: the name refers to the existing value */
+        bind(fn, d, value_of(fn, e));
         return;
     }
     HLocal *l = fn_let(fn, name, e->type, hx_own(fn, e), at);
@@ -102,7 +103,7 @@ static void lw_let(Fn *fn, Expr *e)
         if (d)
             lw_declare(fn, d, e->let.init, e->let.pat ? e->let.pat->span : e->let.name.span);
         else if (e->let.init)
-            lw_into(fn, e->let.init, drop); /* let _ = e */
+            lw_into(fn, e->let.init, drop); /* `let _ = e` only evaluates e */
     }
 }
 

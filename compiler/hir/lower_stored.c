@@ -5,9 +5,10 @@
 
 /* What is known about the validity of a value. */
 typedef enum Trust {
-    SOUND,  /* valid: constructed or checked here, or built from such values */
-    GIVEN,  /* received from a caller, which may be in the middle of mutating it */
-    CHANGED /* partially mutated in this function */
+    SOUND, /* valid: constructed or checked here, or built from such values */
+    /* received from a caller, so it may be invalid if the caller is in the middle of mutating it */
+    GIVEN,
+    CHANGED /* partially mutated in this function, so it may be invalid */
 } Trust;
 
 typedef struct Stored {
@@ -15,7 +16,8 @@ typedef struct Stored {
     uint8_t *trust; /* Trust, indexed by local */
     uint32_t nlocals;
     bool grown;
-    /* inside a `return`: places behind REF parameters are checked on function exit */
+    /* set while examining a `return` value; mutations through `mut` parameters are then ignored,
+       because they are checked on function exit anyway */
     bool returning;
 } Stored;
 
@@ -26,7 +28,8 @@ static Trust most(Trust a, Trust b)
 
 /* ---- values that may be invalid -------------------------------------------------------------- */
 
-/* Whether the place contains a gene that is being mutated. */
+/* Whether `place` is or contains a gene whose constraints a mutation in this function may
+   violate. */
 static bool is_changing(const Checks *c, const HExpr *place)
 {
     HPath way, gene;
@@ -92,8 +95,8 @@ static void taint_by_expr(void *user, HExpr **slot)
     HExpr *e = *slot;
     if (e->kind != HX_PRIM || !hir_prim(e->prim.op)->mutates)
         return;
-    for (uint32_t i = 1; i < e->prim.args.len; i++) /* arguments that are CHANGED are checked
-                                                       first */
+    /* at worst GIVEN, because CHANGED arguments are checked before they are stored */
+    for (uint32_t i = 1; i < e->prim.args.len; i++)
         taint(st, e->prim.args.data[0], trust_of(st, e->prim.args.data[i]) ? GIVEN : SOUND);
 }
 
@@ -177,7 +180,8 @@ static void store_in_expr(void *user, HExpr **slot)
     if (e->kind == HX_CALL_HOST)
         for (uint32_t i = 0; i < e->host.args.len; i++)
             store(s->st, s->out, &e->host.args.data[i], GIVEN, s->at);
-    if (e->kind == HX_CLOSURE) /* captures cannot be checked later */
+    /* a captured value cannot be checked once it is inside the closure */
+    if (e->kind == HX_CLOSURE)
         for (uint32_t i = 0; i < e->closure.captures.len; i++)
             store(s->st, s->out, &e->closure.captures.data[i], CHANGED, s->at);
     hir_operands(e, store_in_expr, s);

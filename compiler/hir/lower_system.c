@@ -109,7 +109,7 @@ static void lower_evolves(Lower *lw, Def *d)
 
 /* ---- modules --------------------------------------------------------------------------------- */
 
-/* Sentences of genes and systems, and those in traits and constraints. */
+/* A list of strings, used to collect the ontology sentences of a module. */
 typedef VEC(const char *) Texts;
 
 static void add_sentences(Lower *lw, Texts *out, const char *owner, Sentence *const *list,

@@ -1,5 +1,5 @@
-/* Analyses shared by the evaluator and the back ends: the order of constant keys, which functions
-   are recursive, and when each law is checked. */
+/* Analyses shared by the evaluator and the back ends: the sort order of constant map keys, which
+   functions are recursive, and when each law is checked. */
 #ifndef DOLC_HIR_ORDER_H
 #define DOLC_HIR_ORDER_H
 
@@ -8,9 +8,9 @@
 /* Compares two closed values of the same type (HConst.value) in map key order. Returns -1, 0 or
    1. */
 int hir_compare_constants(const HExpr *a, const HExpr *b);
-/* Sorts groups of `step` expressions by their first expression, the key, and keeps only the first
-   group for each key. *n is the number of groups on entry and on return. The result is allocated in
-   `a`. */
+/* Sorts the entries of a constant map or set by key and removes duplicate keys, keeping the first.
+   Each entry is `step` consecutive expressions of `items`, starting with the key. *n is the number
+   of entries, and is updated. The result is allocated in `a`. */
 HExpr **hir_sorted_keys(Arena *a, HExpr *const *items, uint32_t step, uint32_t *n);
 /* Returns an array, indexed by function id and allocated in `arena`, that marks the recursive
    functions, including recursion through function values, constraints and laws. The evaluator and
@@ -27,13 +27,15 @@ HSystem *hir_lawful_state(const HProgram *p, const HType *t);
    is NULL for a law that belongs to no system. */
 uint32_t hir_law_quantified(const HSystem *s, const HLaw *l);
 typedef VEC(uint32_t) HLawReads;
-/* Computes the read set of a law with one parameter: the parts of the state that it reads,
-   excluding map and set entries keyed by the parameter. Each place is stored in *out as a path
-   length followed by that many field indexes; 0 ends the list. Returns false if the law must be
-   checked for all parameter values after every call. (law_reads.c) */
+/* Computes which parts of the state a law with one parameter reads, apart from the map and set
+   entries keyed by that parameter. While those parts are unchanged, the law needs rechecking only
+   for modified keys. Each part is stored in *out as a path length followed by that many field
+   indexes; 0 ends the list. Returns false if the law must be checked for all parameter values after
+   every call. (law_reads.c) */
 bool hir_law_reads(HProgram *p, const HSystem *s, const HLaw *l, HLawReads *out);
-/* Whether checking the law requires the pre-call contents of lists, maps or sets, because it reads
-   their items or because a parameter contains a list. Reading only a length does not count. */
+/* Whether checking the law needs the contents that lists, maps or sets had before the call. That is
+   the case if the law reads their items through old(), or if a quantified parameter contains a
+   collection. Reading only an old length does not count. */
 bool hir_law_needs_old_lists(const HSystem *s, const HLaw *l);
 /* The complexity of checking a law in terms of the size of the state, after a call that modifies
    only a small part of the state. */

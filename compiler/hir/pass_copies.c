@@ -9,16 +9,17 @@
 
 typedef struct Copies {
     Usage use;
-    HExpr **alias_of;   /* the same as use.alias_of */
-    bool *owned;        /* by local: the sole owner of its storage */
-    bool *moved;        /* by local: its storage has been moved to another owner */
-    uint32_t *moved_at; /* by local: index of the moving statement in its block, or 0 */
-    HExpr **lender;     /* by local: the expression whose elements it borrows, or NULL */
-    uint32_t *seen;     /* by local: uses in the statement so far */
-    HStmt *stmt;        /* the current statement */
-    HBlock *block;      /* the current statement's block and its index there */
+    HExpr **alias_of; /* the same as use.alias_of */
+    bool *owned;      /* indexed by local: whether it is the sole owner of its storage */
+    bool *moved;      /* indexed by local: whether its storage has been moved to another owner */
+    /* indexed by local: position in its block of the statement that moves it, or 0 */
+    uint32_t *moved_at;
+    HExpr **lender; /* indexed by local: the expression whose elements it borrows, or NULL */
+    uint32_t *seen; /* indexed by local: number of uses so far in the current statement */
+    HStmt *stmt;    /* the current statement */
+    HBlock *block;  /* the current statement is block->stmts.data[at] */
     uint32_t at;
-    bool *has_let; /* by local: declared by a LET */
+    bool *has_let; /* indexed by local: whether a LET declares it */
 } Copies;
 
 /* ---- owned variables ------------------------------------------------------------------------- */
@@ -86,9 +87,11 @@ static bool is_last_use(Copies *c, const HExpr *place)
     if (!root || root->kind != HL_VAR || !c->owned[root->index] || !c->has_let[root->index])
         return false;
     const LocalUse *u = &c->use.local[root->index];
-    bool only = u->count == 1 && !u->aliased; /* avoids two walks over the statement */
+    /* fast path: a single use needs no scan of the statement */
+    bool only = u->count == 1 && !u->aliased;
     if (!only && (family_uses(c, c->stmt, root) != c->seen[root->index] + 1 ||
-                  hir_stmt_changes(c->stmt, place, c->alias_of))) /* as in f(mut xs, [xs]) */
+                  /* in f(mut xs, [xs]), for example, xs must still be copied */
+                  hir_stmt_changes(c->stmt, place, c->alias_of)))
         return false;
     if (c->stmt->kind == HS_RETURN)
         return true;
@@ -109,7 +112,8 @@ static void forget_tree(void *user, HExpr **slot)
     hir_expr_tree(slot, forget_use, user);
 }
 
-/* Visits expressions in order of evaluation, so that the last of several uses moves the storage. */
+/* Replaces each COPY of a variable's last use with a move. Expressions are visited in evaluation
+   order, so that only the last of several uses moves the storage. */
 static void move_in_expr(void *user, HExpr **slot)
 {
     Copies *c = user;
@@ -149,7 +153,7 @@ typedef struct Loan {
     Copies *c;
     HBlock *b;
     uint32_t at, last; /* indexes in `b` of its declaration and its last use */
-    bool indirect;     /* checking the lender's own lender */
+    bool indirect;     /* set while checking the value that the lender itself borrows from */
     bool changed;
 } Loan;
 
@@ -165,16 +169,20 @@ static void check_loan(void *user, HExpr **e)
     for (uint32_t i = l->at + 1; i <= l->last && i < l->b->stmts.len && !l->changed; i++)
         l->changed = hir_stmt_changes(l->b->stmts.data[i], *e, c->alias_of);
     if (c->use.local[root->index].home != l->b)
-        return; /* declared outside b: not moved within b, and its own borrow stays valid */
+        /* a variable declared outside `b` is not moved within `b`, and whatever it borrows stays
+           valid */
+        return;
     uint32_t moved = c->moved_at[root->index];
-    l->changed |= moved > l->at && moved <= l->last; /* the new owner may mutate it */
+    /* after a move, the new owner may mutate the storage */
+    l->changed |= moved > l->at && moved <= l->last;
     if (!c->lender[root->index] || l->changed)
         return;
     Loan further = *l;
     further.indirect = true;
     if (!l->indirect)
         check_loan(&further, &c->lender[root->index]);
-    l->changed = l->indirect || further.changed; /* assume a mutation for longer chains */
+    /* Only one level of indirect borrowing is followed; for a longer chain, assume a mutation. */
+    l->changed = l->indirect || further.changed;
 }
 
 /* Whether a statement after index `at` may mutate what `value` refers to while `x` is live. */
@@ -200,8 +208,9 @@ static uint32_t flat_size(const HType *t, uint32_t limit)
     return n;
 }
 
-/* Whether to alias a value of type `t` because access through a pointer is cheaper than a copy. A
-   value that shares lists is always aliased, so that later passes know who owns the lists. */
+/* Whether a read-only variable of type `t` should become an alias rather than a shallow copy. That
+   is the case for records and variants of at least three scalars, where a pointer is cheaper, and
+   for anything that contains a collection, so that later passes know who owns the collection. */
 static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)
@@ -209,8 +218,8 @@ static bool wants_alias(const HType *t)
     return (t->kind == HT_RECORD || t->kind == HT_VARIANT) && (t->has_heap || flat_size(t, 3) >= 3);
 }
 
-/* In `let x = copy(list_sort(xs))`, x may share its elements with xs if nothing mutates xs while x
-   is live. */
+/* Removes the COPY in a statement such as `let x = copy(list_sort(xs))` if nothing mutates xs while
+   x is live. The new list then shares its elements with xs. */
 static void borrow_elements(Copies *c, HBlock *b, uint32_t i)
 {
     HStmt *s = b->stmts.data[i];

@@ -7,7 +7,8 @@
 
 typedef struct Reach {
     HProgram *p;
-    bool *live_funcs, *live_types, *live_consts, *live_hosts, *live_systems; /* by id */
+    /* each indexed by id */
+    bool *live_funcs, *live_types, *live_consts, *live_hosts, *live_systems;
     VEC(HFunc *) funcs; /* functions whose bodies have not been visited yet */
     VEC(HType *) types;
 } Reach;
@@ -195,7 +196,8 @@ static void drop_dead(Reach *r)
     HProgram *p = r->p;
     for (uint32_t i = 0; i < p->consts.len; i++)
         if (p->consts.data[i]->init && !r->live_funcs[p->consts.data[i]->init->id])
-            p->consts.data[i]->init = NULL; /* already evaluated */
+            /* the constant has been evaluated, so its initialiser is no longer needed */
+            p->consts.data[i]->init = NULL;
     for (uint32_t i = 0; i < p->systems.len; i++)
         keep_methods(r, p->systems.data[i]);
     KEEP_LIVE(&p->funcs, r->live_funcs);

@@ -5,8 +5,9 @@
 
 typedef struct Gather {
     uint32_t found;
-    bool calls;       /* its effects depend on its callees */
-    bool runs_others; /* runs functions without a direct call: closures, checks */
+    bool calls; /* the function contains a direct call, so its effects depend on its callees */
+    /* the function may run other functions indirectly, through closures or constraint checks */
+    bool runs_others;
     HExpr *const *alias_of;
 } Gather;
 
@@ -63,7 +64,8 @@ static void gather_expr(void *user, HExpr **slot)
     case HX_PRIM:
         g->runs_others |= e->prim.op == HP_VALIDATE;
         if (hir_prim(e->prim.op)->allocates || hir_prim(e->prim.op)->mutates)
-            g->found |= HEFF_ALLOCS; /* the old value may be saved for rollback */
+            /* even a mutation may allocate, to save the old value for rollback */
+            g->found |= HEFF_ALLOCS;
         hir_changed_operands(e, gather_change, g);
         break;
     case HX_LIST:

@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-__extension__ typedef __int128 Wide; /* can represent every sum, difference and product of 64-bit
-                                        operands */
+__extension__ typedef __int128 Wide; /* a 128-bit type for arithmetic on 64-bit operands */
 
 static bool is_const(const HExpr *e)
 {
@@ -69,7 +68,8 @@ static Wide wide(HTypeKind k, uint64_t bits)
     return is_signed(k) ? (Wide)(int64_t)bits : (Wide)bits;
 }
 
-/* Returns false if the operation traps or is not folded. */
+/* Computes `a op b` into *out. Returns false for division by zero and for operators that this
+   function does not fold. */
 static bool int_result(HBinary op, Wide a, Wide b, Wide *out)
 {
     switch (op) {
@@ -193,7 +193,7 @@ static HExpr *fold_floats(HProgram *p, HExpr *e)
     default: return e;
     }
     if (v != v)
-        return e; /* the NaN's bit pattern depends on the target */
+        return e; /* not folded, because the bit pattern of a NaN depends on the target */
     uint64_t bits;
     memcpy(&bits, &v, sizeof bits);
     return constant(p, e->type, bits, e->span);

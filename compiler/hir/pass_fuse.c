@@ -9,17 +9,19 @@
 
 #include <string.h>
 
-enum { REACH = 64 }; /* maximum number of statements examined after a loop */
+/* maximum number of statements after a loop that are searched for a loop to fuse with it */
+enum { REACH = 64 };
 
 typedef struct Fuse {
     HProgram *p;
-    const uint8_t *endless; /* by function id; computed lazily */
+    const uint8_t *endless; /* the result of fuse_endless; computed lazily */
     HFunc *f;
     HExpr **alias_of;
     Renames renames;
-    /* accesses of the first loop, the statements left after it, and the current statement */
+    /* The accesses of, respectively: the loop being extended, the statements that have to stay
+       after it, and the statement being examined. */
     FuseAccess loop, behind, next;
-    bool opened; /* the fields above are valid for f */
+    bool opened; /* alias_of, renames and the access sets have been initialised for `f` */
 } Fuse;
 
 /* ---- equal expressions ----------------------------------------------------------------------- */
@@ -105,7 +107,8 @@ static HLocal *named_before(Fuse *f, const HBlock *body, HStmt *s)
     return NULL;
 }
 
-/* Appends the body of `next` to that of `loop`. f->loop must already include both. */
+/* Appends the body of the loop `next` to that of `loop`. f->loop must already include the accesses
+   of both loops. */
 static void join(Fuse *f, HStmt *loop, HStmt *next)
 {
     f->renames.to[next->range.local->index] = rename_find(&f->renames, loop->range.local);
@@ -147,8 +150,9 @@ static void look_at(Fuse *f, FuseAccess *a, HStmt *s)
     fuse_gather(a, s, f->alias_of, f->endless);
 }
 
-/* Whether the current statement may be hoisted above the loop and the statements left after the
-   loop. The loop may run zero times, so a check inside it does not guard later statements. */
+/* Whether the statement being examined (f->next) may move above the loop and above the statements
+   that stay after the loop (f->behind). An unchecked access must not move above a statement that
+   may trap, because that statement may be the test that guards it. */
 static bool may_move(const Fuse *f)
 {
     bool loses_test = f->next.does & FUSE_RELIES && f->behind.does & FUSE_ENDS;

@@ -51,7 +51,8 @@ static void order_functions(HProgram *p)
     }
 }
 
-/* Lists the locals that are still declared, since passes may have removed some. */
+/* Appends the locals that the block declares to f->locals and renumbers them. This drops locals
+   that earlier passes have removed. */
 static void declared(void *user, HBlock *b)
 {
     HFunc *f = user;

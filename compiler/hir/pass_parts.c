@@ -1,8 +1,8 @@
-/* Incremental law checking: outlines the loops that laws run over a list, set or map into functions
-   of that collection (hir_works_in_parts). The loops compute sums, counts, extrema and quantifiers,
-   whose results for segments of the collection combine into the overall result. A runtime can cache
-   the results of unmodified segments, so that the cost of checking a law depends on how much a call
-   modified.
+/* Incremental law checking: extracts a law's loops over a list, set or map into separate functions
+   of that collection (see hir_works_in_parts). The loops compute sums, counts, extrema and
+   quantifiers, whose results for segments of the collection combine into the overall result. A
+   runtime can cache the results of unmodified segments, so that the cost of checking a law depends
+   on how much a call modified.
 
    An iteration may depend only on the item and on loop-invariant numbers. Floating-point sums are
    excluded, since they depend on the order. The new function has one parameter: the collection, or
@@ -41,8 +41,8 @@ static bool is_length(const HExpr *e)
            (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
-/* If e is the current item of the list, returns the operand of e that is the list, otherwise
-   NULL. */
+/* If `e` accesses the current item of the loop's collection, returns the address of the collection
+   operand in `e`. Otherwise returns NULL. */
 static HExpr **list_of_item(const Parts *m, HExpr *e)
 {
     HExpr *index = NULL, **list = NULL;
@@ -129,8 +129,8 @@ static bool is_local(const HExpr *e, const HLocal *l)
     return e->kind == HX_LOCAL && e->local == l;
 }
 
-/* Returns x if v is acc + x, otherwise NULL. The addition has no overflow check if it counts
-   elements. */
+/* If `v` is `acc + x`, returns the address of the operand x, otherwise NULL. A wrapping addition is
+   accepted too, because lowering uses it for counters. */
 static HExpr **added(const HLocal *acc, HExpr *v)
 {
     if (v->kind == HX_BINARY && v->binary.op == HB_ADD && is_local(v->binary.left, acc))
@@ -179,7 +179,8 @@ static void check_result(Parts *m, HStmt *s, const HStmt *next)
         check_expr(m, x);
 }
 
-/* Whether s is: if best is None or x > best!Some.0 { best = Some(x) }, for integers. */
+/* Whether `s` updates an integer minimum or maximum: `if best is None or x > best.value { best =
+   Some(x) }`, or the same with `<`. If so, sets *best and *kind. */
 static bool is_extreme(const Parts *m, const HStmt *s, HLocal **best, HFuncKind *kind)
 {
     const HExpr *c = s->kind == HS_IF ? s->if_.cond : NULL;
@@ -248,7 +249,8 @@ static bool fits(Parts *m, HStmt *s, const HStmt *before)
     m->inner.len = m->nnumbers = 0;
     m->good = true;
     check_block(m, &s->range.body);
-    for (uint32_t i = 0; i < m->nnumbers; i++) /* acc itself is not loop-invariant */
+    /* the accumulator may have been taken for a loop-invariant number before it was identified */
+    for (uint32_t i = 0; i < m->nnumbers; i++)
         m->good &= hir_place_root(m->numbers[i]) != m->acc;
     return m->good && m->acc;
 }
@@ -300,7 +302,8 @@ static HStmt *set_local(Parts *m, HLocal *l, HExpr *value)
     return s;
 }
 
-/* Builds the update of a prefix-sum bound: `if sum < least { least = sum }`. */
+/* Builds the statement that updates the minimum or maximum prefix sum:
+   `if sum op bound { bound = sum }`. */
 static HStmt *reach_out(Parts *m, HLocal *bound, HBinary op)
 {
     HStmt *s = hir_stmt(m->p, HS_IF, m->loop->span);
@@ -446,7 +449,7 @@ static HExpr *put_together(Parts *m, HExpr *call)
 {
     HExpr *both;
     if (m->kind == HF_MIN || m->kind == HF_MAX || m->kind == HF_SIGNED_SUM)
-        return call; /* acc was None or 0 */
+        return call; /* the accumulator started as None or 0, so the call alone is the result */
     both = hir_expr(m->p,
                     m->kind == HF_SUM   ? HX_BINARY
                     : m->kind == HF_ALL ? HX_AND

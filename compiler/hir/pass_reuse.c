@@ -1,8 +1,7 @@
 /* Finds the loops that produce garbage: values that one iteration allocates and the next does not
-   need. The runtime frees them while the loop runs. Its roots are the outer variables through which
-   new values are reachable, that is, those that the loop mutates.
-
-   Loops that only append to lists retain what they allocate, so they are left alone. */
+   need. The runtime collects this garbage while the loop runs. The roots of the collection are the
+   outer variables that the loop mutates, since only they can point to new values. Loops that only
+   append to lists retain what they allocate, so they are left alone. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -10,12 +9,13 @@
 
 typedef struct Search {
     HProgram *p;
-    const bool *leaves; /* by function: whether a call produces garbage */
+    const bool *leaves; /* indexed by function id: whether a call produces garbage */
     bool checks_leave;  /* whether some constraint check produces garbage */
     HExpr *const *alias_of;
-    bool *inside;  /* by local: declared in the loop or function */
-    bool *changed; /* by local: mutated */
-    bool *loses;   /* by local: mutated other than by appending to a list */
+    bool *inside;  /* indexed by local: whether it is declared inside the block being examined */
+    bool *changed; /* indexed by local: whether the block mutates it */
+    /* indexed by local: whether the block mutates it other than by appending to a list */
+    bool *loses;
     bool found;
 } Search;
 
@@ -30,8 +30,8 @@ bool hir_points(const HType *t)
     return any;
 }
 
-/* Returns the variable that a place belongs to. An alias can also refer to a value that is not a
-   place. */
+/* Returns the variable that a place belongs to, following aliases. If an alias refers to a value
+   that is not a place, returns that alias. */
 static HLocal *owner_of(const Search *s, const HExpr *place)
 {
     HLocal *l = hir_place_root(place), *next = l;
@@ -136,7 +136,8 @@ HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop)
 
 static void look(void *user, HExpr **slot);
 
-/* Visits a value that is appended to a list and is therefore retained. */
+/* Looks for garbage in a value that is appended to a list. The value's own allocations are retained
+   by the list, so they do not count. */
 static void look_at_kept(void *user, HExpr **slot)
 {
     HExpr *e = *slot;

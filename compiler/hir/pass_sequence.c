@@ -16,8 +16,9 @@ typedef struct Sequence {
     HBlock *out; /* the block that statements are appended to */
     Map names;   /* Sym -> use count; filled lazily */
     uint32_t temps;
-    HExpr **alias_of; /* covers only the locals that existed before this pass */
-    bool copies;      /* a COPY was added */
+    /* the result of hir_aliases; covers only the locals that existed before this pass */
+    HExpr **alias_of;
+    bool copies; /* a COPY was added */
 } Sequence;
 
 static HExpr *sequence(Sequence *s, HExpr *e);
@@ -140,8 +141,9 @@ static void rotate(HBlock *b, uint32_t to, uint32_t from)
     }
 }
 
-/* Spills the operands before operand `n` if they must be evaluated before its statements, which
-   start at `mark` and have the given effects. */
+/* Called when sequencing operand `n` has emitted statements, which start at index `mark` and have
+   the given `effects`. Spills each earlier operand that must be evaluated before those
+   statements. */
 static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operands *places,
                          uint32_t n, uint32_t mark, uint32_t effects)
 {
@@ -163,9 +165,9 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
     }
 }
 
-/* Returns the effects of the statements from `mark` onwards. Only an operand that may trap or
-   mutate produces statements. If they mutate nothing, earlier read-only operands need not be
-   spilled. */
+/* Returns the effects of the statements from index `mark` onwards. The result always includes
+   HE_TRAP, because statements are emitted only for an operand that may trap or mutate. HE_CHANGE is
+   left out where possible, so that earlier read-only operands need not be spilled. */
 static uint32_t effects_since(const HBlock *b, uint32_t mark)
 {
     uint32_t all = HE_TRAP;
@@ -186,7 +188,8 @@ static void settle(Sequence *s, const HExpr *e, Operands *o, const Operands *pla
     if (last == n)
         return;
     uint32_t at_last = o->effects[last];
-    uint32_t *after = ARENA_ARRAY(o->a, uint32_t, last + 1); /* the effects of later operands */
+    /* after[i]: the combined effects of operands i + 1 to `last` */
+    uint32_t *after = ARENA_ARRAY(o->a, uint32_t, last + 1);
     for (uint32_t i = last; i > 0; i--)
         after[i - 1] = after[i] | o->effects[i];
     for (uint32_t i = last + 1; i < n; i++)

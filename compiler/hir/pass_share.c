@@ -14,8 +14,8 @@
 #include "hir/passes.h"
 #include "hir/walk.h"
 
-/* Two or three iterations are typical. The limit keeps the time linear for long chains of
-   variables. */
+/* Maximum number of fixpoint iterations; two or three are typical. At the limit, every variable is
+   treated as an OWNER, which keeps the time linear for long chains of variables. */
 enum { MAX_ROUNDS = 16 };
 
 /* How the function uses a variable. Later enumerators allow less sharing. */
@@ -27,7 +27,7 @@ typedef enum Role {
 
 typedef struct Share {
     HExpr *const *alias_of;
-    Role *role;   /* by local */
+    Role *role;   /* indexed by HLocal.index */
     bool changed; /* a role has changed in this iteration */
     bool steady;  /* the result of note_steady */
 } Share;
@@ -61,8 +61,8 @@ static void note_steady(void *user, HExpr **slot)
 {
     Share *s = user;
     HExpr *e = *slot;
-    /* These values are steady: a COPY is either performed or has a steady operand, and calls return
-       owned values. */
+    /* These values are always steady: a value without collections has no shared storage, a COPY is
+       either performed or has a steady operand, and a call returns an owned value. */
     if (!e->type->has_heap || e->kind == HX_COPY || e->kind == HX_CALL || e->kind == HX_CALL_VALUE)
         return;
     if (hir_is_place(e))
@@ -140,7 +140,8 @@ static void take_value(void *user, HExpr **e)
     follow(user, *e, true);
 }
 
-/* Tracks a value into a variable, which takes ownership if its role is at least `takes`. */
+/* Tracks `value` as it is stored in `variable`. The variable takes ownership of the value if its
+   role is at least `takes`. */
 static void put(Share *s, const HLocal *variable, HExpr *value, Role takes)
 {
     if (!is_steady(s, value))

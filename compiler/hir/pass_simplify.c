@@ -96,7 +96,8 @@ static void tidy_block(void *user, HBlock *b)
     *b = out;
 }
 
-/* Whether the local is compiler-generated. For HIR read from text, only the name indicates that. */
+/* Whether the local is compiler-generated. HIR read from text lacks the `made` flag, so a name such
+   as "t1" also counts. */
 static bool is_made(const HLocal *l)
 {
     size_t digits = l->name[0] == 't' ? strspn(l->name + 1, "0123456789") : 0;
@@ -123,7 +124,8 @@ static void rename(Simplify *s, HLocal *from, HLocal *to)
     f->count = 0;
 }
 
-/* Coalesces t and x in `let t …; let x = t`. */
+/* Merges the temporary t and the variable x into one variable if statement `i` is `let x = t` and
+   is the last use of t. Returns true if the statement can be removed. */
 static bool coalesce(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *let = b->stmts.data[i];
@@ -152,7 +154,8 @@ static bool used_between(HBlock *b, uint32_t from, uint32_t to, const HLocal *l)
     return false;
 }
 
-/* Coalesces t and x in `let t; … t = …; x = t`. */
+/* Replaces the temporary t with x in `let t; … t = …; x = t`, where statement `i` is the final
+   assignment. Returns true if that statement can be removed. */
 static bool coalesce_set(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *set = b->stmts.data[i];
@@ -190,7 +193,7 @@ typedef struct Inline {
     HLocal *t;
     HExpr *value;
     uint32_t effects; /* effects of the value */
-    bool bad;         /* the value cannot be reordered past something before the use */
+    bool bad; /* inlining would move the value past something that it must not be reordered with */
     bool done;
 } Inline;
 
@@ -253,7 +256,8 @@ static void any_changed(void *user, HExpr **e)
     hir_changed_operands(*e, changed_is, user);
 }
 
-/* Whether the temporary is the root of a mutated place, where its value cannot be substituted. */
+/* Whether the statement mutates the temporary `t` or a part of it. If so, `t` cannot be replaced by
+   its value. */
 static bool place_is_root(HStmt *st, const HLocal *t)
 {
     const HLocal *left = t;
@@ -293,8 +297,8 @@ static bool needs_place(HStmt *st, HLocal *t, const HExpr *value)
     return b.n > 0 || st->kind == HS_SWITCH || st->kind == HS_ALIAS;
 }
 
-/* Whether the temporary is used in an expression that is evaluated once, before the blocks of the
-   statement. */
+/* Whether the statement uses `t` in its own expressions, which are evaluated exactly once, rather
+   than in a nested block. */
 static bool in_own_exprs(HStmt *st, const HLocal *t)
 {
     switch ((int)st->kind) {

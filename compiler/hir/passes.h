@@ -1,5 +1,5 @@
-/* The HIR passes. Each has a row in passes.c and a file with one public function, which returns
-   false after reporting an error. */
+/* The HIR passes. Each is listed in the table in passes.c, is implemented in its own pass_*.c file,
+   and returns false after reporting an error. */
 #ifndef DOLC_HIR_PASSES_H
 #define DOLC_HIR_PASSES_H
 
@@ -16,8 +16,8 @@ bool pass_copies(HProgram *p);
 /* Removes temporaries that only forward a value, blocks that nothing breaks out of, and dead
    variables. */
 bool pass_simplify(HProgram *p);
-/* Outlines the loops that laws run over a list into functions whose results can be cached per
-   segment of the list. Must run after `effects`. */
+/* Extracts a law's aggregate loops over a list, set or map into separate functions, so that the
+   runtime can cache their results per segment of the collection. Must run after `effects`. */
 bool pass_parts(HProgram *p);
 /* Fuses adjacent loops over the same range. Must run after `effects`. */
 bool pass_fuse(HProgram *p);
@@ -35,8 +35,8 @@ bool pass_share(HProgram *p);
 /* Finds the loops whose garbage should be reclaimed while they run, and the variables that they
    mutate: see HReuse. */
 bool pass_reuse(HProgram *p);
-/* Returns the variables that a loop mutates. Used by the evaluator, which runs functions before the
-   passes have run. */
+/* Returns the HReuse annotation for `loop`: the outer variables that the loop mutates. For the
+   evaluator, which may run a function before the pass `reuse` has annotated it. */
 HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop);
 /* Whether a value of type `t` contains pointers: a string, list, map, set or function. */
 bool hir_points(const HType *t);

@@ -21,9 +21,9 @@ bool hir_same_place(const HExpr *a, const HExpr *b);
 HExpr **hir_aliases(HProgram *p, HFunc *f);
 /* Returns the root local of a place after following aliases. */
 HLocal *hir_true_root(const HExpr *place, HExpr *const *alias_of);
-/* Whether a `mut` argument of the same call (one with refs[i] set) may overlap the by-value
-   argument `arg`. If so, the callee needs a shallow copy of `arg`; the pass `sequence` has already
-   copied the lists in it. */
+/* Whether the by-value argument `arg` may overlap a `mut` argument of the same call (an args[i]
+   with refs[i] set). If so, the back end must pass a shallow copy of `arg`. A deep copy is not
+   needed, because the pass `sequence` has already copied any lists in `arg`. */
 bool hir_argument_changes(const HExpr *arg, HExpr *const *args, uint32_t n, const bool *refs,
                           HExpr *const *alias_of);
 
@@ -37,7 +37,8 @@ typedef struct HPath {
     bool cut; /* the path was truncated to HIR_PATH steps */
 } HPath;
 void hir_path(HPath *p, const HExpr *place, HExpr *const *alias_of);
-/* Whether `a` and `b`, two steps from the same place, are guaranteed to select different parts. */
+/* Whether the access steps `a` and `b`, applied to the same base, are guaranteed to select
+   different parts of it, such as two different fields. */
 bool hir_apart(const HExpr *a, const HExpr *b);
 /* Whether the places may overlap: one may be equal to the other or contain it. */
 bool hir_overlap(const HExpr *a, const HExpr *b, HExpr *const *alias_of);

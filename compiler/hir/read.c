@@ -27,9 +27,9 @@ static const char *const item_words[] = {
 
 typedef struct Item {
     ItemKind kind;
-    uint32_t at;   /* the token after the keyword */
-    uint32_t body; /* FUN, CONST: where its body or value starts */
-    void *object;  /* HFunc, HConst, HSystem, HType */
+    uint32_t at;   /* index of the token after the keyword */
+    uint32_t body; /* I_FUN, I_CONST: index of the token that starts the body or value */
+    void *object;  /* the HFunc, HConst, HSystem or HType being declared */
     Span span;
 } Item;
 
@@ -162,7 +162,7 @@ static void variant(Reader *r, HType *t)
     SLICE_OF(&t->cases, cases);
 }
 
-/* Reads lines of the form: word "text", up to the closing brace. */
+/* Reads consecutive lines of the form `word "string"` and returns the strings in *data and *len. */
 static void texts(Reader *r, const char *word, const char ***data, uint32_t *len)
 {
     VEC(const char *) all = {0};
@@ -320,7 +320,7 @@ static void constraint(Reader *r, const Item *it)
     t->constraints.data = all;
 }
 
-/* Reads "owner TYPE, field NAME", which marks the default of a field. */
+/* Makes the constant `c` the default of the field that its attributes `owner` and `field` name. */
 static void const_of_field(Reader *r, HConst *c, const ReadAttrs *a, Span at)
 {
     c->owner = a->owner;

@@ -671,7 +671,8 @@ static void switch_(Reader *r, HStmt *s)
 static void range(Reader *r, HStmt *s)
 {
     s->range.label = label(r);
-    /* The counter is not in scope in the bounds, but its name is unique in the function. */
+    /* The counter can be declared before the bounds are read: its name is unique in the function,
+       so it cannot shadow a local that they use. */
     s->range.local = declaration(r, HL_VAR);
     read_expect(r, "in");
     s->range.lo = read_expr(r);

@@ -131,8 +131,7 @@ static void number(Lexer *l)
     push_copy(l, T_NUMBER);
 }
 
-/* Reads a name, which ends before whitespace or punctuation. An immediately following <…> is part
-   of the name. */
+/* Reads an identifier, including a numeric suffix as in `x#2`. */
 static void name(Lexer *l)
 {
     while (l->p < l->end && in_name(*l->p))

@@ -62,7 +62,7 @@ bool read_expect(Reader *r, const char *text)
     return false;
 }
 
-/* Skips a <…>. */
+/* Skips a list of type arguments in balanced angle brackets. */
 static void skip_angles(Reader *r)
 {
     uint32_t depth = 0;

@@ -9,7 +9,8 @@ enum { MAX_CALLS = 16 };
 
 typedef struct Question {
     HProgram *p;
-    HExpr **alias_of; /* also maps copies of places that are never mutated */
+    /* the result of hir_names: the targets of aliases and of never-mutated copies */
+    HExpr **alias_of;
     const HLocal *param;
     const HExpr *const *steps; /* path from the parameter to the mutated part, in reverse order */
     uint32_t n;

@@ -8,7 +8,8 @@
 
 typedef struct Node {
     VEC(uint32_t) calls;
-    uint32_t order, low, next; /* order 0: not visited */
+    /* Tarjan's index (0 if not visited) and lowlink, and the next edge to follow */
+    uint32_t order, low, next;
     bool on_stack, calls_itself;
 } Node;
 
@@ -18,8 +19,9 @@ typedef struct Graph {
     HProgram *p;
     Arena *arena;
     Node *nodes;
-    uint32_t current; /* the calling node; NOBODY inside the value of a constant */
-    bool *recursive;  /* by node */
+    /* the node whose edges are being added; NOBODY inside the value of a constant */
+    uint32_t current;
+    bool *recursive; /* the result, indexed by node */
 } Graph;
 
 /* ---- edges ---- */

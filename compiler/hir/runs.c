@@ -25,7 +25,8 @@ static bool same_path(const HExpr *a, const HExpr *b)
     return a->kind == HX_LOCAL && a->local == b->local;
 }
 
-/* If e is an unchecked item of a list, returns the list and sets *index, otherwise returns NULL. */
+/* If `e` is an unchecked access to an item of a list, set or map, returns the collection and sets
+ *index. Otherwise returns NULL. */
 static HExpr *list_of_item(const HExpr *e, HExpr **index)
 {
     if (e->kind == HX_ELEM && e->elem.unchecked) {

@@ -25,8 +25,8 @@ extern const char *const hir_effect_text[]; /* bit numbers of HEFF_* */
 
 /* Writes a dotted name with optional <arguments>, in backticks if it is not a plain word. */
 void hir_out_name(Out *o, const char *name);
-/* Like hir_out_name, but always in backticks, for a name that is followed by further dotted
-   words. */
+/* Like hir_out_name, but always adds backticks. Needed before a field access, so that ".field" is
+   not read as part of the name. */
 void hir_out_backticked(Out *o, const char *name);
 /* Writes the name of a local, field or case, which is a single word without dots. */
 void hir_out_word(Out *o, const char *word);

@@ -92,7 +92,9 @@ static const TypeLink *type_chain(const HProgram *p, uint64_t hash)
 typedef struct Shape {
     HTypeKind kind;
     uint32_t tag; /* record or variant origin, or mut_mask */
-    HType *a, *b; /* element and key, or ok and err, or result */
+    /* collections: element and key; Option: payload; Result: error and success types; functions:
+       result */
+    HType *a, *b;
     HType *const *items;
     uint32_t n;
 } Shape;
@@ -204,7 +206,8 @@ HType *hir_map(HProgram *p, HType *key, HType *value)
     return container(p, HT_MAP, value, key);
 }
 
-/* Prints the names as "(a, b". mut_mask marks REF parameters. */
+/* Writes the type names separated by commas, with "mut " before those whose bit is set in
+   mut_mask. */
 static void list_names(Out *o, HType *const *items, uint32_t n, uint32_t mut_mask)
 {
     for (uint32_t i = 0; i < n; i++) {

@@ -46,7 +46,8 @@ static void declare(Walk *w, HBlock *b, uint32_t i)
     x->home = b;
     x->depth = w->depth;
     x->at = i;
-    /* too deep to track: assume a use at the end */
+    /* If the nesting is too deep to track, assume that the local is used until the end of its
+       block. */
     x->last = x->depth < MAX_DEPTH ? i : UINT32_MAX;
     HLocal *root = s->kind == HS_ALIAS ? hir_place_root(s->let.init) : NULL;
     if (root)

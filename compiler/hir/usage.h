@@ -6,7 +6,7 @@
 #include "hir/walk.h"
 
 typedef struct LocalUse {
-    HBlock *home;   /* block of its LET, ALIAS or RANGE; NULL for parameters */
+    HBlock *home;   /* the block that declares the local; NULL for parameters */
     uint32_t depth; /* nesting depth of `home`; the function body has depth 0 */
     uint32_t at;    /* index of the declaration in `home` */
     uint32_t last; /* index in `home` of the last statement that uses the local or an alias of it */
@@ -23,7 +23,7 @@ Usage hir_usage(HProgram *p, HFunc *f);
 
 /* A batch of local renamings, collected first and then applied together. */
 typedef struct Renames {
-    HLocal **to; /* by index of the old local: the new one, or NULL */
+    HLocal **to; /* indexed by HLocal.index: the local that replaces it, or NULL */
     bool any;
 } Renames;
 HLocal *rename_find(const Renames *r, HLocal *l);

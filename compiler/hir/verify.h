@@ -15,11 +15,11 @@ typedef struct OpenLabel {
 typedef struct Verify {
     HProgram *p;
     const char *after;
-    HFunc *f; /* NULL in constants */
+    HFunc *f; /* the function being verified; NULL while verifying a constant */
     uint32_t errors;
-    uint8_t *locals; /* LocalState by index */
+    uint8_t *locals; /* the LocalState of each local, indexed by HLocal.index */
     VEC(OpenLabel) open;
-    VEC(HLocal *) live; /* in order of declaration */
+    VEC(HLocal *) live; /* the locals in scope, in order of declaration */
     uint8_t *labels;    /* by label number: whether the label is already in use */
 } Verify;
 

@@ -28,9 +28,9 @@ bool hir_is_one_return(const HFunc *f);
 void hir_note_shape(HFunc *f);
 /* Computes HLocal.mutable_ from the assignments and mutations in the body. */
 void hir_mark_mutable(HFunc *f);
-/* For back ends: also marks an alias as mutable if its target item is mutated through another path.
-   A runtime may store modified items separately, and the alias must then refer to the modified
-   item. */
+/* For back ends: marks an alias of a collection item as mutable if that item is mutated through
+   another path. A runtime may move an item to new storage when it is modified, so such an alias
+   must refer to the writable version of the item. */
 void hir_follow_aliases(HProgram *p, HFunc *f);
 /* Calls f for each place that the operation e mutates in place: the arguments of REF parameters,
    and the first operand of a mutating primitive. */

@@ -20,7 +20,8 @@ static uint32_t binary_effects(const HExpr *e)
     return e->binary.op < HB_EQ && k != HT_F32 && k != HT_F64 ? HE_TRAP : 0;
 }
 
-/* Whether every value of `from` is a value of `to`. */
+/* Whether converting from `from` to `to` cannot trap: `to` is a float, or an integer type that
+   includes every value of `from`. */
 static bool widens(HTypeKind from, HTypeKind to)
 {
     if (to == HT_F64 || to == HT_F32)
@@ -130,7 +131,9 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
-    HExpr **spared; /* an operand known not to mutate the place, or NULL */
+    /* the receiver operand, if the call is known not to mutate `place` through it; otherwise
+       NULL */
+    HExpr **spared;
 } Change;
 
 static void check_change(void *user, HExpr **place)
@@ -194,7 +197,8 @@ bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of)
 
 /* ---- storage --------------------------------------------------------------------------------- */
 
-/* Whether the primitive returns a part of an operand rather than a fresh value. */
+/* Whether the primitive's result may share storage with an operand, rather than being entirely
+   fresh. */
 static bool gives_part(HPrim op)
 {
     switch ((int)op) {
@@ -242,7 +246,8 @@ bool hir_is_fresh(const HExpr *e)
     case HX_PRIM:
         if (!gives_part(e->prim.op))
             return true;
-        /* The list is new, but it shares the storage of its elements. */
+        /* A new list or set still shares the storage of its elements, so it is fresh only if they
+           contain no collections. */
         return (e->type->kind == HT_LIST || e->type->kind == HT_SET) &&
                !type_holds_heap(e->type->elem);
     case HX_CONST:
@@ -269,8 +274,9 @@ bool hir_is_fresh(const HExpr *e)
 
 /* ---- conditions ------------------------------------------------------------------------------ */
 
-/* Finds the comparison that is the exact negation of `op`. Floats may have none: with a NaN, a < b
-   and a >= b are both false. */
+/* Sets *out to the comparison that is the exact negation of `op`, or returns false. Ordering
+   comparisons are negated only for Bool, Char and integers: with a NaN, a < b and a >= b are both
+   false. */
 static bool negated(HBinary op, const HType *t, HBinary *out)
 {
     static const HBinary opposite[] = {

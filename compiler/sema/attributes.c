@@ -145,7 +145,8 @@ void check_attributes(Sema *sm, Module *m)
     }
 }
 
-/* Reports a use of a deprecated declaration, unless the use is inside that declaration. */
+/* Reports a use of the deprecated declaration `d`. Uses inside the type that declares `d`, and in
+   migrations, are not reported. */
 void report_deprecated(Sema *sm, const Def *d, Span at)
 {
     const Body *b = sm->work.body;

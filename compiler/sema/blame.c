@@ -1,6 +1,6 @@
 /* Attributes several type errors to one declaration. If a declaration has the wrong type, every use
-   of it is an error. When almost every use mismatches, a single error is reported at the
-   declaration, with the uses as its peers. Only errors in the declaration's own file count, because
+   of it is an error. When most uses mismatch, a single error is reported at the declaration, with
+   the uses as secondary locations. Only errors in the declaration's own file count, because
    mistakes in importing modules are no evidence against a correct module. */
 #include "sema/check.h"
 #include "sema/flow.h"
@@ -224,8 +224,9 @@ static void count_complaints(Trial *t)
     }
 }
 
-/* Whether the declaration is the likely cause of at least two errors: most of its uses mismatch,
-   several arguments passed to it mismatch, or there are mismatches in both directions. */
+/* Whether the declaration is the likely cause of at least two errors: most of its uses mismatch, it
+   is a function and several values mismatch its result type, or values both read from it and passed
+   to it mismatch. */
 static bool is_guilty(const Suspect *s)
 {
     if (s->out_bad + s->in_bad < 2)

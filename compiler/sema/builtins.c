@@ -73,7 +73,7 @@ struct BuiltinSig {
     SigType *result;
     bool changes; /* mutates its receiver */
     char need[12];
-    bool on_key; /* the requirement applies to U */
+    bool on_key; /* `need` applies to the key type U that the callback returns, as in sort_by */
 };
 
 typedef struct SigParser {
@@ -168,7 +168,8 @@ static SigType *parse_sig(SigParser *p)
             parse_sig_list(p, t, ">");
             return t;
         }
-    return sig_new(p, SIG_ANY, TY_ERROR); /* an error in builtin.def; caught by the unit test */
+    /* reached only if builtin.def has a malformed signature, which a unit test catches */
+    return sig_new(p, SIG_ANY, TY_ERROR);
 }
 
 static const BuiltinSig *signature(Sema *sm, uint16_t b)
@@ -206,7 +207,9 @@ void builtins_init(Sema *sm)
 
 typedef struct Env {
     Sema *sm;
-    Type *self;        /* for a free function, NULL until its first argument is checked */
+    /* the type that Self stands for; for a free function, NULL until its first argument is
+       checked */
+    Type *self;
     Type *arg0, *arg1; /* type arguments of the receiver */
     Type *u, *w;
     Span at;
@@ -349,7 +352,8 @@ static Type *finish_call(Env *env, Expr *e, const BuiltinSig *s, uint16_t b, Typ
     CallTarget *target = e->call.target;
     if (!target)
         target = e->call.target = new_target(sm, CALL_BUILTIN, NULL, (Builtin)b);
-    if (env->u || env->w) { /* saved so that lowering need not infer them again */
+    /* record the types U and W, so that lowering need not infer them again */
+    if (env->u || env->w) {
         uint32_t n = env->w ? 2 : 1;
         target->targs.data = ARENA_ARRAY(sm->a, Type *, n);
         target->targs.len = n;
@@ -384,8 +388,9 @@ Type *check_builtin_free(Sema *sm, Expr *e, uint16_t first, Type *hint, bool *fo
     return NULL;
 }
 
-/* `balance_before(a)` means `old(this.balance(a))` and `balance_after(a)` means `this.balance(a)`.
-   Both are allowed only in a law of a ledger, not in a gene (language.md, constraints and laws). */
+/* Desugars `balance_before(a)` to `old(this.balance(a))` and `balance_after(a)` to
+   `this.balance(a)`. Both are allowed only in a law of a system or trait that has a `balance`
+   method (language.md, constraints and laws). */
 static Type *balance_of_contract(Sema *sm, Expr *e, uint16_t b)
 {
     Def *owner = sm->work.body->owner;

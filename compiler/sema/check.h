@@ -7,11 +7,12 @@
 
 /* A name that a module imports from another. */
 typedef struct Import {
-    Sym name;     /* NULL for `use from.*` */
+    Sym name;     /* NULL for a wildcard import, `use m.*` */
     Def *def;     /* a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if unresolved */
     Module *from; /* NULL if the module was not found */
     UseDecl *use;
-    Name item;      /* the imported declaration; sym is NULL if it is the module itself */
+    /* the name of the imported declaration; item.sym is NULL if the module itself is imported */
+    Name item;
     Span span;      /* where the name is introduced */
     uint32_t index; /* index of the item in the `use` */
     bool is_pub, used, resolving;
@@ -22,7 +23,9 @@ typedef struct Import {
 typedef struct Slot {
     Def *local;  /* innermost visible local, field in a constraint, or type parameter */
     Def *global; /* module-level binding; valid only if global_epoch is current */
-    Def *dead;   /* a local of the current body whose scope has ended */
+    /* a local of the current body that has gone out of scope; valid only if dead_epoch is
+       current */
+    Def *dead;
     uint32_t global_epoch, dead_epoch;
     uint16_t builtin;   /* first built-in with this name; Sema.next_builtin links the others */
     uint16_t type_code; /* 1 + index in the table of built-in type names (typexpr.c) */
@@ -43,9 +46,11 @@ typedef enum ExpectKind {
 typedef struct Expect {
     ExpectKind kind;
     Type *type;
-    Span because;    /* what imposes the type, shown in the error; lo may be 0 */
+    Span because; /* the source of the expectation, shown in the error; lo is 0 if there is none */
     const char *why; /* the label for `because` */
-    bool tail;       /* tail of a function body; the flow pass reports a missing value */
+    /* the expression is the result of a function body, so a missing value is left to the flow pass
+       to report */
+    bool tail;
 } Expect;
 
 /* ---- bodies -------------------------------------------------------------------------------- */
@@ -77,7 +82,7 @@ typedef struct Body {
     Type *self; /* type of `this`, or NULL */
     Frame *frame;
     bool in_ensures;          /* `result` and `old` are allowed */
-    bool temporal, two_state; /* the body contains `eventually` (temporal), `old` (two_state) */
+    bool temporal, two_state; /* whether the body contains `eventually` and `old`, respectively */
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
 
@@ -132,16 +137,18 @@ typedef struct ModuleScope {
    separate BodyState; see bodies.c. */
 typedef struct BodyState {
     Body *body;
-    VEC(Undo) undo;       /* bindings to restore when scopes end */
-    VEC(Type **) pending; /* addresses of types that still contain variables */
+    VEC(Undo) undo; /* bindings to restore when scopes end */
+    /* locations of types whose type variables are resolved at the end of the body */
+    VEC(Type **) pending;
     VEC(Type *) vars;     /* type variables of this body */
     VEC(Expr *) literals; /* literals whose range is checked once their type is known */
     VEC(Need) needs;
     VEC(Undeclared *) undeclared;
-    VEC(Expr *) blocks;                   /* EX_BLOCKs that enclose the current statement */
-    uint32_t pat_mark;                    /* undo.len at the beginning of the current pattern */
-    uint32_t alt_mark, alt_end, alt_seen; /* bindings of the first alternative in `a | b`, as
-                                             positions in undo */
+    VEC(Expr *) blocks; /* EX_BLOCKs that enclose the current statement */
+    uint32_t pat_mark;  /* undo.len at the beginning of the current pattern */
+    /* while checking an or-pattern `a | b`: tracks the names that the first alternative binds,
+       which are undo[alt_mark..alt_end) */
+    uint32_t alt_mark, alt_end, alt_seen;
     uint32_t unify_steps;
     Map unified; /* type pairs that were already unified; see infer.c */
 } BodyState;
@@ -166,7 +173,8 @@ typedef struct Sema {
     VEC(struct Impl *) impls;
     Map undeclared_by_name; /* maps file and name to an Undeclared */
     Map unknown_types;      /* maps file and name to a Type */
-    Map reported;           /* maps file and name to a Diag: unknown or not imported */
+    /* maps file and name to the Diag that reported the name as unknown or not imported */
+    Map reported;
     BuiltinSig *sigs[BI_COUNT];
     uint16_t next_builtin[BI_COUNT];
     Sym sym_self, sym_result, sym_default, sym_zero, sym_value, sym_some, sym_none, sym_ok, sym_err,
@@ -196,7 +204,7 @@ const char *suggest_value(Sema *sm, Sym name);
 const char *suggest_type(Sema *sm, Sym name);
 const char *suggest_among(Sema *sm, Sym name, const Map *members);
 const char *suggest_variant(Sema *sm, Sym name, const EnumInfo *e);
-/* suggests a member of a gene or system */
+/* Like the functions above, for a member of a gene or system. */
 const char *suggest_member(Sema *sm, Sym name, const Def *type);
 Sym intern_path(Sema *sm, const Path *p, uint32_t n);
 
@@ -232,8 +240,9 @@ bool expand_idiom(Sema *sm, Expr *e);
 
 /* ---- resolve.c: paths in expressions and patterns ------------------------------------------ */
 typedef struct Target {
-    Def *def;   /* module, type, variant, function, const; NULL for a built-in type */
-    Type *type; /* for a type: with its written arguments, or fresh type variables */
+    Def *def; /* module, type, variant, function, const; NULL for a built-in type */
+    /* if the path names a type: that type, with its written arguments or fresh type variables */
+    Type *type;
 } Target;
 /* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
    an error. */
@@ -297,7 +306,7 @@ bool unify(Sema *sm, Type *a, Type *b);
 void pend(Sema *sm, Type **slot);
 void set_type(Sema *sm, Expr *e, Type *t);
 void finish_inference(Sema *sm);
-Type *fail(Sema *sm, Expr *e); /* returns TY_ERROR */
+Type *fail(Sema *sm, Expr *e); /* gives `e` the error type and returns that type */
 static inline const FunInfo *body_of(const Sema *sm)
 {
     return sm->work.body ? sm->work.body->fun : NULL;
@@ -321,7 +330,7 @@ Type *check_any(Sema *sm, Expr *e, Type *hint);
 Type *check_want(Sema *sm, Expr *e, Type *t, Span because, const char *why);
 Type *check_operator(Sema *sm, Expr *e, Type *hint);
 Type *check_unary(Sema *sm, Expr *e, Type *hint);
-void name_by_path(Sema *sm, Expr *e, const Path *path); /* for an EX_NAME */
+void name_by_path(Sema *sm, Expr *e, const Path *path); /* turns `e` into an EX_NAME for `path` */
 Type *check_field(Sema *sm, Expr *e);
 Type *check_call(Sema *sm, Expr *e, Type *hint);
 Type *check_macro(Sema *sm, Expr *e, Type *hint);
@@ -337,8 +346,8 @@ Type *sequence_elem(Sema *sm, Type *t);    /* element type; NULL if t is not a s
 void report_sequence(Sema *sm, Expr *seq); /* reports that seq is not a sequence */
 /* Whether `?` on an Option or Result of type `t` can propagate from the current function. */
 bool can_try(Sema *sm, const Type *t);
-/* Returns the text that lists, for a note, the ways to unwrap a value of type `t` in the current
-   function. */
+/* Returns the text of a diagnostic note that lists the ways to unwrap a value of type `t` in the
+   current function. */
 const char *ways_out(Sema *sm, const Type *t);
 CallTarget *new_target(Sema *sm, CallKind k, Def *d, Builtin b);
 /* Checks arguments against parameters. An arity error also points to the declaration. */
@@ -369,7 +378,8 @@ Def *import_anyway(Sema *sm, Name name);
 bool explain_elsewhere(Sema *sm, Diag *d, ElsewherePlace where, Sym name, Span at);
 /* Reports that the built-in type or type parameter in `T::name` has no member of this name. */
 void report_no_static(Sema *sm, Type *t, Name name);
-/* Returns the elsewhere.def row for the method of `t` that other languages call `name`, or NULL. */
+/* Looks up `name` among the method names from other languages (elsewhere.def). Returns the row that
+   gives the DOL equivalent for type `t`, or NULL. */
 const Elsewhere *method_elsewhere(Sema *sm, Sym name, Type *t);
 bool reported_before(Sema *sm, Name name);
 void note_reported(Sema *sm, Sym name, Diag *d);

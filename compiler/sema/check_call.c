@@ -26,7 +26,7 @@ static void report_count(Sema *sm, Expr *call, uint32_t n, const FunInfo *fun, c
     uint32_t given = call->call.args.len;
     Span at = call->call.callee->span;
     at.hi = call->span.hi;
-    if (fun && fun->def) { /* reported once per function */
+    if (fun && fun->def) { /* report a wrong argument count only once per callee */
         Name call_name = {fun->def->name, at};
         if (reported_member(sm, fun->def, call_name))
             return;
@@ -46,7 +46,7 @@ void check_args(Sema *sm, Expr *call, Type *const *params, uint32_t n, const Fun
     if (!enough(fun, given, n)) {
         if (!call->incomplete) /* otherwise a syntax error explains the missing arguments */
             report_count(sm, call, n, fun, name);
-        n = 0; /* the missing argument is unknown, so check none of them */
+        n = 0; /* arguments cannot be matched to parameters, so skip their type checks */
     }
     for (uint32_t i = 0; i < given; i++) {
         Expr *arg = call->call.args.data[i];
@@ -356,7 +356,8 @@ static bool declares(const Type *t, Sym name)
            (map_get(&info->statics, map_key(name)) || map_get(&info->members, map_key(name)));
 }
 
-/* Reports `text.parse::<i64>()`, which parses as a path because `a.b::C` can be one. */
+/* Reports a method call with type arguments, such as `text.parse::<i64>()`. The parser reads it as
+   a path, because it has the same form as `a.b::C`. */
 static Type *typed_method(Sema *sm, Expr *e, const Path *p, const PathSeg *last)
 {
     Span arguments = {last->name.span.hi, e->call.callee->span.hi};

@@ -1,4 +1,4 @@
-/* Checks closures, quantifiers and macros. */
+/* Checks closures and quantifiers. */
 #include "sema/check.h"
 
 /* ---- closures ------------------------------------------------------------------------------ */

@@ -22,9 +22,10 @@ typedef enum FlowRootKind {
 typedef struct FlowRoot {
     FlowRootKind kind;
     Expr *body;
-    Def *def;     /* the function, constant, constraint, field, law or evolution; may be NULL */
-    Sym name;     /* for messages; may be NULL */
-    FunInfo *fun; /* the body as a function, or the function of a clause; may be NULL */
+    Def *def; /* the function, constant, constraint, field, law or evolution; may be NULL */
+    Sym name; /* for messages; may be NULL */
+    /* the FunInfo of the body, or of the function that a contract clause belongs to; may be NULL */
+    FunInfo *fun;
     Module *module;
 } FlowRoot;
 
@@ -50,7 +51,8 @@ void flow_pattern_names(Pat *pat, FlowBindFn *f, void *user);
 FunInfo *flow_callee(const CallTarget *t);
 /* Returns the enumeration of a type (Option and Result included), or NULL. */
 EnumInfo *flow_enum_of(Program *p, Type *t);
-/* Returns the source text at `at`, and the indentation of the line where it begins. */
+/* flow_source_text returns the source text of the span `at`. flow_indent returns the indentation of
+   the line that contains `offset`. */
 const char *flow_source_text(Program *p, Span at);
 const char *flow_indent(Program *p, uint32_t offset);
 

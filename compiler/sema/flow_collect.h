@@ -12,17 +12,19 @@ typedef struct IdleStatement {
 
 typedef struct Collect {
     Program *program;
-    Arena *scratch;  /* allocates the call graph's edges */
-    FlowFun *values; /* summary node for every possible target of a function value */
-    FlowFun *node;   /* the node whose effects are being collected */
+    Arena *scratch; /* allocates the call graph's edges */
+    /* a single call graph node that stands for every function that may be called through a function
+       value */
+    FlowFun *values;
+    FlowFun *node; /* the node whose effects are being collected */
     FunInfo *body;
-    uint32_t level;        /* closure nesting depth of the current expression */
-    uint32_t breaks;       /* number of `break`s of the innermost loop so far */
-    bool asks;             /* a user-written body, so the checks of flow_topics.h apply */
-    bool broken;           /* the body has syntax errors */
-    bool idle;             /* also collect statements that have no effect */
-    bool changes;          /* the body has an assignment or a possibly mutating call */
-    bool methods;          /* the body calls a method that may mutate its receiver */
+    uint32_t level;  /* closure nesting depth of the current expression */
+    uint32_t breaks; /* number of `break`s of the innermost loop so far */
+    bool asks;       /* the body was written by the user, so the checks of flow_topics.h apply */
+    bool broken;     /* the body has syntax errors */
+    bool idle;       /* also collect statements that have no effect */
+    bool changes;    /* the body has an assignment or a possibly mutating call */
+    bool methods;    /* the body calls a method that may mutate its receiver */
     VEC(FlowFun *) called; /* nodes that have callers, in the order of their first calls */
     VEC(Def *) unset;      /* locals of the body declared without an initialiser */
     VEC(IdleStatement) idlers;
@@ -30,9 +32,10 @@ typedef struct Collect {
     Lint lint;
 } Collect;
 
-/* Binds the names of the body, adds its effects and calls to `node`, and records its mutations of
-   `this` in `fun`. Returns true if places_root must visit the body unconditionally; otherwise that
-   depends on the methods that it calls (see `methods`). */
+/* Walks one body: classifies its locals (flow_bind.h), adds its effects and calls to `node`, and
+   records its mutations of `this` in `fun`. Returns true if places_root must check the body. If it
+   returns false and c->methods is set, places_root is needed only if one of the called methods
+   turns out to mutate its receiver. */
 bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root);
 FlowFun *collect_node(Collect *c, FunInfo *fun);
 void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Span at);

@@ -4,8 +4,8 @@
 
 #include "sema/flow_place.h"
 
-/* Bit counts for Effect sets. The effects below EFF_TRAPS are forbidden in some contexts, so their
-   causes are recorded for diagnostics. */
+/* EFFECT_BITS is the number of bits in an Effect set. The lowest CAUSE_BITS effects are forbidden
+   in some contexts, so their causes are recorded for diagnostics. */
 enum { EFFECT_BITS = 6, CAUSE_BITS = 4 };
 
 /* The cause of an effect: an operation at `at`, or a call of `via` at that location. */

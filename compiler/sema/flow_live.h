@@ -13,9 +13,11 @@ typedef struct LostUpdate {
 typedef struct LiveCheck {
     Program *program;
     Arena *scratch;
-    Def **tracked; /* aliases of places, and copies that are partially mutated */
+    /* the `count` locals to analyse: aliases of places, and copies that are partially mutated */
+    Def **tracked;
     uint32_t count;
-    VEC(LostUpdate) lost; /* out: unordered, in scratch memory */
+    /* out: mutations that are never read, in no particular order; allocated in `scratch` */
+    VEC(LostUpdate) lost;
 } LiveCheck;
 
 /* Reports stale and overlapping `mut` aliases. Lost updates are returned in `lost` for the caller

@@ -7,8 +7,9 @@
 
 typedef enum CellKind {
     CELL_WILD,
-    CELL_CASE,  /* a constructor: a variant, true or false, a record or a tuple */
-    CELL_RANGE, /* integers and characters: lo..=hi, order-preservingly mapped to uint64_t */
+    CELL_CASE, /* a constructor: a variant, true or false, a record or a tuple */
+    /* integers and characters in lo..=hi, mapped to uint64_t in a way that preserves their order */
+    CELL_RANGE,
     CELL_VALUE, /* strings and floats, which are only compared for equality */
     CELL_NEVER, /* matches nothing: an empty range */
     CELL_OR
@@ -18,7 +19,7 @@ typedef struct Cell Cell;
 struct Cell {
     CellKind kind;
     bool reached;     /* for an alternative of a CELL_OR: it matches some value */
-    uint32_t index;   /* CELL_CASE */
+    uint32_t index;   /* CELL_CASE: index of the constructor */
     uint32_t len;     /* length of sub or text */
     uint64_t lo, hi;  /* CELL_RANGE; CELL_VALUE of a float: its bits in lo */
     const char *text; /* CELL_VALUE of a string */
@@ -27,7 +28,7 @@ struct Cell {
 };
 
 /* The choice made for one column while constructing a witness, a value that no row matches. Choices
-   are stored in prefix order. */
+   are stored in preorder: a constructor precedes the choices for its fields. */
 typedef struct Choice {
     enum { CHOICE_WILD, CHOICE_CASE, CHOICE_RANGE, CHOICE_MISSING } kind;
     Type *type;
@@ -71,7 +72,8 @@ void match_solve(MatchCheck *c, Type *subject, MatchArm *arms, uint32_t n);
 uint32_t match_arity(Program *p, Type *t, uint32_t index);
 Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field);
 
-/* Adds the patterns that the current path describes to the witnesses (flow_witness.c). */
+/* Formats the unmatched patterns that c->path describes and adds them to c->witnesses
+   (flow_witness.c). */
 void match_witness(MatchCheck *c, Type *subject);
 
 #endif

@@ -17,7 +17,7 @@ typedef enum PlaceRoot {
 enum {
     STEP_ELEMENT = 0, /* an element of a list or a value of a map */
     STEP_PAYLOAD = 1, /* the value inside an Option or a Result */
-    STEP_FIELD = 2    /* plus the field index; variant payloads count as fields */
+    STEP_FIELD = 2    /* field i is STEP_FIELD + i; the payloads of a variant count as fields */
 };
 enum { PLACE_STEPS = 14 };
 

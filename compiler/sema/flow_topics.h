@@ -17,8 +17,8 @@ typedef struct Exhaust {
 void exhaust_begin(Exhaust *x, Program *p);
 void exhaust_end(Exhaust *x);
 void exhaust_match(Exhaust *x, Expr *match);
-/* Reports a refutable pattern outside a match. `where` is message text: "here", "of this loop",
-   … */
+/* Reports an error if `pat`, a pattern outside a match, can fail to match. `where` is inserted into
+   the message: "here", "of this loop", … */
 void exhaust_pattern(Exhaust *x, const Pat *pat, const char *where);
 
 /* ---- flow_paths.c: missing results ----------------------------------------------------------- */
@@ -34,7 +34,8 @@ typedef struct Lint {
     const FlowRoot *root;
     Def **visible; /* indexed by Sym.id: the visible local of that name */
     uint32_t name_count;
-    VEC(Def *) scope; /* locals in scope, innermost last; `hidden` has those that they shadow */
+    /* the locals in scope, innermost last; hidden[i] is the local that scope[i] shadows, or NULL */
+    VEC(Def *) scope;
     VEC(Def *) hidden;
     Arena *scratch;
 } Lint;

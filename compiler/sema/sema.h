@@ -75,7 +75,8 @@ typedef struct ConstraintInfo {
     Def *owner; /* gene, or NULL */
     Expr *body;
     ConstraintDecl *decl; /* NULL if it is the `where` clause of a field */
-    FieldInfo *field; /* the field that owns the `where` clause, which may name it without `this` */
+    /* for a `where` clause: its field, which the clause may name without `this.` */
+    FieldInfo *field;
     Doc doc;
     Span span;
     struct FunInfo *fun; /* the body as a function of `this`: locals, calls, effects */
@@ -100,8 +101,9 @@ typedef enum GeneKind { GENE_RECORD, GENE_ENUM, GENE_NAMED } GeneKind;
 typedef struct TypeInfo {
     GeneKind kind;
     bool is_system;
-    SLICE(FieldInfo) fields; /* state of a system; for GENE_NAMED a single field "value" */
-    EnumInfo *enumeration;   /* GENE_ENUM */
+    /* the fields of a gene or the state of a system; GENE_NAMED has the single field "value" */
+    SLICE(FieldInfo) fields;
+    EnumInfo *enumeration; /* GENE_ENUM */
     VEC(ConstraintInfo *) constraints;
     VEC(LawInfo *) laws;
     VEC(Def *) methods; /* DEF_FUN: fun and provides, including those in impl blocks, in
@@ -112,7 +114,9 @@ typedef struct TypeInfo {
     Map statics;        /* Sym -> DEF_FUN of `provides`, DEF_CONST: T::name */
     VEC(Sentence *) sentences;
     Type *type; /* the type applied to its own type parameters */
-    bool lifts; /* has a single numeric field, whose + - % and comparisons it inherits */
+    /* the gene wraps a single numeric field, so + - % and comparisons are "lifted": they operate on
+       that field */
+    bool lifts;
     Type *extends;
     bool has_arith;  /* declares an arithmetic operator, which disables lifting */
     bool inherited;  /* `extends` has been or is being processed */
@@ -137,10 +141,10 @@ typedef struct FunInfo {
     Def *trait_method;              /* the trait method that it implements, or NULL */
     Def *def;                       /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
     Expr *body;                     /* decl->body, or that of the constraint, law, const, default */
-    /* flow: bit mask of the fields of `this` that a method mutates. Bit i is field i; bit 63 covers
-       the 64th and all later fields. */
+    /* Set by the flow passes: bit mask of the fields of `this` that a method mutates. Bit i is
+       field i; bit 63 covers the 64th and all later fields. */
     uint64_t writes;
-    struct FlowFun *flow; /* flow: its node in the call graph (flow_effects.c) */
+    struct FlowFun *flow; /* the function's node in the call graph (flow_effects.c) */
 } FunInfo;
 
 typedef struct ConstInfo {
@@ -152,13 +156,14 @@ typedef struct ConstInfo {
 
 typedef struct LocalInfo {
     bool is_param;
-    bool is_mut;            /* `mut x`, `var x`, `for mut x` */
-    bool is_alias;          /* flow: a `mut` alias of a place; writes go to the original */
-    bool is_fresh;          /* flow: owns an independent value that may be mutated in part */
-    bool is_changed;        /* flow: mutated, wholly or in part, after its declaration */
-    bool captured;          /* captured by a closure */
-    bool in_part;           /* a field or element of it is mutated */
-    struct Place *place;    /* flow: the aliased place; NULL for parameters */
+    bool is_mut;   /* `mut x`, `var x`, `for mut x` */
+    bool is_alias; /* set by the flow passes: a `mut` alias of a place; writes go to the original */
+    /* set by the flow passes: owns an independent value, whose parts may be mutated */
+    bool is_fresh;
+    bool is_changed; /* set by the flow passes: mutated, wholly or in part, after its declaration */
+    bool captured;   /* captured by a closure */
+    bool in_part;    /* a field or element of it is mutated */
+    struct Place *place;    /* set by the flow passes: the aliased place; NULL for parameters */
     uint32_t index;         /* index in FunInfo.locals */
     uint32_t reads, writes; /* use counts, for lints */
     uint32_t level;         /* closure nesting depth of the declaration */
@@ -168,9 +173,9 @@ typedef struct LocalInfo {
 } LocalInfo;
 
 typedef struct TypeParamInfo {
-    uint32_t needs; /* NEED_* found while checking generic bodies */
+    uint32_t needs; /* the NEED_* requirements that generic bodies impose on the parameter */
     SLICE(Type *) bounds;
-    TypeExpr *value; /* the default type Int64 of `T = Int64` */
+    TypeExpr *value; /* the default type, such as Int64 in `T = Int64`, or NULL */
 } TypeParamInfo;
 
 struct Def {
@@ -226,8 +231,10 @@ typedef struct TraitInfo {
     SLICE(Def *) methods; /* DEF_FUN, signatures (or default bodies) */
     Def *self_param;      /* DEF_TYPARAM: the type of `this` and Self in the trait; it is the
                              first type parameter of each of its methods */
-    Type *type;           /* TY_GENE with def = DEF_TRAIT, own parameters as arguments */
-    Map members;          /* Sym -> DEF_FUN */
+    /* the trait as a type: a TY_GENE whose def is the DEF_TRAIT, applied to the trait's own type
+       parameters */
+    Type *type;
+    Map members; /* Sym -> DEF_FUN */
     VEC(LawInfo *) laws;
     VEC(Sentence *) sentences;
     VEC(Def *) implementors; /* DEF_GENE, DEF_SYSTEM */
@@ -282,7 +289,7 @@ struct Program {
     /* the functions of all_funs and of every constraint, law, constant and field default, in
        checking order; iterated by the flow passes */
     VEC(FunInfo *) bodies;
-    VEC(Ref) refs; /* recorded only on request */
+    VEC(Ref) refs; /* all name references; recorded only if `want_refs` is set */
     bool want_refs;
     const char *const *search; /* -I directories, then the standard library; NULL-terminated */
     void *checker;             /* private to sema/, for sema_check_expr */

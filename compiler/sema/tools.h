@@ -32,8 +32,8 @@ const char *sema_builtin_type(uint32_t i);
 bool sema_is_builtin_type(const char *text, size_t n);
 /* Returns the built-in type of that name, with variables as arguments, or NULL. */
 Type *sema_type_named(Program *p, const char *name, uint32_t len);
-/* Return the i-th known attribute, and the i-th argument that @crdt accepts, or NULL past the
-   last. */
+/* sema_attribute returns the i-th known attribute, and sema_crdt_strategy the i-th argument that
+   @crdt accepts. Both return NULL past the last one. */
 const char *sema_attribute(uint32_t i);
 const char *sema_crdt_strategy(uint32_t i);
 

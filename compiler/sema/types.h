@@ -6,10 +6,12 @@
 #include "syntax/ast.h"
 
 typedef enum TypeKind {
-    TY_ERROR,   /* result of a reported error; compatible with every type */
-    TY_UNKNOWN, /* type of `has x` without a type; only in sentences */
-    TY_NEVER,   /* type of return, break and traps: compatible with every type */
-    TY_UNIT,    /* Void, () */
+    TY_ERROR, /* result of a reported error; compatible with every type */
+    /* type of a field declared as `has x` without a type, which is usable only in ontology
+       sentences */
+    TY_UNKNOWN,
+    TY_NEVER, /* type of return, break and traps: compatible with every type */
+    TY_UNIT,  /* Void, () */
     TY_BOOL,
     TY_CHAR,
     TY_I8,
@@ -31,7 +33,7 @@ typedef enum TypeKind {
     TY_TUPLE,  /* args; at least two */
     TY_FUN,    /* args are the parameters; bit i of mut_mask: parameter i is `mut` */
     TY_GENE,   /* def (record or named type), args */
-    TY_ENUM,   /* def (enum gene, inline enum), args of the owner */
+    TY_ENUM,   /* def is an enum gene or an inline enum; args are the type arguments of the gene */
     TY_SYSTEM, /* def */
     TY_PARAM,  /* def = DEF_TYPARAM */
     TY_VAR     /* inference variable, local to one function body */
@@ -71,8 +73,8 @@ static inline bool type_takes_mut(const Type *t, uint32_t param)
 }
 Type *type_fun(TypeTable *t, Type *const *params, uint32_t n, Type *result, uint32_t mut_mask);
 Type *type_var(TypeTable *t, VarClass c, Span at);
-/* Follows a type variable to its binding. type_zonk also resolves the variables nested inside the
-   type. */
+/* type_resolve follows a type variable to the type that it is bound to. type_zonk also resolves the
+   variables nested inside the type. */
 Type *type_resolve(Type *t);
 Type *type_zonk(TypeTable *tt, Type *t);
 /* Whether the variable `v` occurs in t. */
@@ -112,8 +114,8 @@ bool type_has_heap(Type *t);
 bool type_is_key(Type *t);
 /* Whether `==` is defined for `t`: it contains no function. */
 bool type_has_eq(Type *t);
-/* Returns the number of fields after flattening nested values, at most UINT32_MAX. Limits.type_size
-   bounds it. */
+/* Returns the number of fields in `t` after flattening nested values, saturating at UINT32_MAX.
+   This is the size that Limits.type_size restricts. */
 uint64_t type_flat_size(TypeTable *tt, Type *t);
 uint32_t type_bits(const Type *t); /* bit width of a numeric type */
 
