@@ -81,7 +81,7 @@ typedef struct VariantDecl {
     SLICE(TypeExpr *) tuple;   /* B(T, U) */
     SLICE(FieldDecl *) fields; /* C { x: T } */
     Expr *number;              /* A = 3; or NULL */
-    Doc doc;                   /* includes a `///` comment after the variant, but no `//` comment */
+    Doc doc;                   /* from `///` comments; `//` comments are not documentation */
     Span span;
 } VariantDecl;
 typedef struct EnumBody {
@@ -260,7 +260,7 @@ struct Expr {
     ExprKind kind : 8;
     bool parens : 1;     /* written in parentheses */
     bool is_place : 1;   /* sema: denotes a mutable place (language.md, places) */
-    bool has_semi : 1;   /* ends with ';', so the value of the enclosing block is () */
+    bool has_semi : 1;   /* followed by ';': as a block's last statement, its value is discarded */
     bool incomplete : 1; /* created by error recovery */
     bool changes_known : 1, changes : 1; /* sema: the cached result of flow_changes */
     uint32_t depth : 16; /* height of the subtree, this node included; at most limits.nesting */
@@ -279,21 +279,23 @@ struct Expr {
             uint32_t len;
         } string; /* unescaped UTF-8 */
         uint32_t character;
+        /* EX_NAME. `path` is NULL for a bare name `a`; in `a::B` and `a::<T>`, `name` is the first
+           segment. sema: `targs` has one type for each type parameter of the function `def`, or is
+           NULL. */
         struct {
             Name name;
             const Path *path;
             Def *def;
             Type **targs;
         } name;
-        /* `path` is NULL for a bare name `a`; in `a::B` and `a::<T>`, `name` is the first segment.
-           sema: `targs` has one type for each type parameter of the function `def`, or is NULL. */
+        /* EX_FIELD: `base.name`. sema sets `index` if it is a field access, or `def` if it names a
+           member of a module. */
         struct {
             Expr *base;
             Name name;
             uint32_t index;
             Def *def;
         } field;
-        /* a.b. sema sets `index` for a field, or `def` if b is a member of module a. */
         struct {
             Expr *base;
             uint32_t index;
@@ -302,13 +304,13 @@ struct Expr {
         struct {
             Expr *base, *index;
         } index;
+        /* EX_CALL. sema: `receiver` is the `a` of a method call `a.f()`, or NULL. */
         struct {
             Expr *callee;
             SLICE(Expr *) args;
             Expr *receiver;
             CallTarget *target;
         } call;
-        /* sema: receiver of a method call: a in a.f() */
         struct {
             Name name;
             SLICE(Expr *) args;
@@ -332,6 +334,8 @@ struct Expr {
         struct {
             Expr *operand;
         } try_; /* e? */
+        /* EX_RECORD: `T { … }`. `checked` marks `try T { … }`, which evaluates to a Result. `base`
+           is the spread operand in `T { ...base, … }`, or NULL. */
         struct {
             Path path;
             SLICE(FieldInit) fields;
@@ -341,27 +345,25 @@ struct Expr {
             Expr *base;
             Def *def;
         } record;
-        /* T { … }. `checked` marks `try T { … }`, which evaluates to a Result. `base` is the spread
-           operand in `T { ...base, … }`, or NULL. */
         struct {
             SLICE(Expr *) items;
-        } list; /* EX_LIST, EX_TUPLE (0 items: unit), EX_SET_ */
+        } list; /* EX_LIST and EX_TUPLE; the empty tuple is the unit value */
         struct {
             SLICE(MapItem) items;
         } map; /* EX_MAP; `{}` is an EX_BLOCK with empty_braces */
+        /* EX_CLOSURE. sema: `info` points to the ClosureInfo. */
         struct {
             SLICE(Param) params;
             TypeExpr *result;
             Expr *body;
             void *info;
         } closure;
-        /* sema: `info` points to the ClosureInfo */
+        /* EX_IF. `else_` is a block, an EX_IF or NULL. `pat` is the pattern of `if let p = cond`,
+           or NULL. */
         struct {
             Expr *cond, *then, *else_;
             Pat *pat;
         } if_;
-        /* `else_` is a block, an EX_IF or NULL; `pat` is the pattern of `if let p = cond`, or
-           NULL */
         struct {
             Expr *subject;
             SLICE(Arm) arms;
@@ -395,6 +397,9 @@ struct Expr {
             Def *def;
         } let; /* let/val/var/mut/const x[: T] = e, and (a, b) = … with pat;
                   a plain `x = e` is EX_ASSIGN */
+        /* EX_ASSIGN: `x = e`, `a.b += e`. sema: `declares` is the local that the assignment
+           implicitly declares, or NULL; `target` is the overloaded operator that a compound
+           assignment calls, if any. */
         struct {
             Expr *place;
             BinaryOp op;
@@ -403,8 +408,6 @@ struct Expr {
             Def *declares;
             CallTarget *target;
         } assign;
-        /* x = e, a.b += e. sema: `declares` is the local that the assignment implicitly declares,
-           or NULL; `target` is the overloaded operator that a compound assignment calls, if any. */
         struct {
             Pat *pat;
             bool is_mut;
@@ -495,10 +498,10 @@ struct FunDecl {
 
 struct FieldDecl {
     Name name;
-    TypeExpr *type; /* NULL for `has x` without a type (sentences only) */
+    TypeExpr *type; /* NULL if `has x` is written without a type */
     Expr *value;    /* default value */
     Expr *where;
-    Name subject; /* `container has id: T` */
+    Name subject; /* the `container` in `container has id: T` */
     bool is_state, is_pub, is_private;
     Doc doc;
     Attrs attrs;
@@ -516,7 +519,8 @@ typedef struct Law {
     const char *cost; /* cost of checking the law, for display; NULL before hir_note_law_costs */
 } Law;
 
-/* `container has identity`, `all events is logged`, `requires x.y >= 0.0.1`, `emits e`, … */
+/* A prose-like statement in a declaration, classified by its verb: `container has identity`,
+   `all events is logged`, `requires x.y >= 0.0.1`, `emits e`. */
 typedef enum SentenceKind {
     SENT_HAS,
     SENT_IS,
@@ -540,8 +544,9 @@ typedef struct Sentence {
 
 typedef struct ConstraintDecl {
     Name name;
-    TypeParams tparams;             /* top level only */
-    SLICE(struct Member *) members; /* top level: laws, sentences, and `each G { … }` */
+    TypeParams tparams; /* top level only */
+    /* top-level constraints only: their laws, sentences and `each G { … }` blocks */
+    SLICE(struct Member *) members;
     Name each;  /* the G of `each G { … }`; sym is NULL for other constraints */
     Expr *body; /* in a gene: the condition, which may be a `match` or a block with a value */
     Doc doc;
@@ -621,14 +626,15 @@ typedef struct EvolveItem {
 } EvolveItem;
 typedef struct EvolvesDecl {
     Path target;
-    Path source;      /* A of `evolves A > B @ 2.0.0`; no segments if the target evolves from its
-                         own older version */
-    Version to, from; /* new > old; sema sets `from` if there is a source */
+    /* The A of `evolves A > B @ 2.0.0`. It has no segments if the target evolves from an older
+       version of itself. */
+    Path source;
+    Version to, from; /* the new and the old version; sema sets `from` if `source` is given */
     SLICE(EvolveItem) items;
     const char *because; /* the stated reason, or NULL */
     uint32_t because_len;
     Expr *migrate; /* EX_BLOCK or NULL */
-    Path migrates; /* A of `migrate from A`, else no segments */
+    Path migrates; /* the A of `migrate from A`; no segments if there is no `from` */
     Def *def;
 } EvolvesDecl;
 
@@ -641,7 +647,7 @@ typedef struct UseDecl {
     Name alias;           /* use a.b as c */
     bool all;             /* .* */
     bool is_pub;
-    bool foreign; /* @org/x, @git:, @https: */
+    bool foreign; /* an external import: @org/x, @git:…, @https:… */
     bool is_mod;  /* `mod x`: declares the submodule x */
     Span span;
 } UseDecl;

@@ -58,7 +58,8 @@ static void version(Dump *d, Version v)
         out_printf(d->o, " @%u.%u.%u", v.major, v.minor, v.patch);
 }
 
-/* Prints a labelled child node, if it is present. */
+/* Runs `call` to print a child node one level deeper, under a line with `label` unless that is
+   "". */
 #define CHILD(d, label, call)   \
     do {                        \
         (d)->depth++;           \

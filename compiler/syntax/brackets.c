@@ -30,8 +30,9 @@ static bool opens_submodule(const Tokens *t, uint32_t open)
     return false;
 }
 
-/* Whether `k` starts an unindented type declaration inside brackets other than a submodule's. If
-   so, a missing bracket before it is masked by an extra bracket after it. */
+/* Whether `k` starts an unindented type declaration inside brackets other than a submodule's. That
+   indicates an unclosed bracket before it, even if a later extra bracket makes the counts
+   balance. */
 static bool is_misplaced(const Tokens *t, const Stack *st, const Token *k)
 {
     const char *text = token_at(t, k);

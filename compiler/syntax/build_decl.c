@@ -194,8 +194,8 @@ static Decl *mk_decl(Parser *p, DeclKind k, Name name, Span at)
     return d;
 }
 
-/* Sets a declaration's documentation, including the separate copy in its function, constant or
-   similar node. */
+/* Sets the documentation of `d` unless it already has some. Functions, constants and constraints
+   keep a copy in their own node, which is set too. */
 static void set_doc(Decl *d, Doc doc)
 {
     if (d->doc.text)
@@ -399,8 +399,8 @@ Decl *mk_evolves(Parser *p, uint32_t path, Span path_at, const Token *to, const 
     return d;
 }
 
-/* The segments of both paths are contiguous: first those of the source, then those of the
-   target. */
+/* Builds `evolves A > B @ version`. The path of B lies above that of A on the scratch stack, so it
+   is popped first. */
 Decl *mk_evolves_into(Parser *p, uint32_t from, Span from_at, uint32_t to, Span to_at,
                       const Token *version, uint32_t items, Span at)
 {
@@ -563,7 +563,8 @@ static void take_decl(Parser *p, const Decl *d)
     for (uint32_t i = 0; d->kind == DECL_EVOLVES && i < d->evolves->items.len; i++)
         if (d->evolves->items.data[i].decl)
             SCRATCH_PUSH(p, d->evolves->items.data[i].decl);
-    SCRATCH_PUSH(p, d); /* must be last: its end is the end of the module */
+    /* after its nested declarations: the last entry marks where the module ends */
+    SCRATCH_PUSH(p, d);
 }
 
 static Decl **take_decls(Parser *p, uint32_t mark, uint32_t *len, Doc *module)

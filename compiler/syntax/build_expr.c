@@ -122,7 +122,8 @@ Expr *mk_name_expr(Parser *p, const Token *t)
     return e;
 }
 
-/* Converts `a.b` before `::` to a path: it names a module or type, not a field. */
+/* Converts a chain of field accesses such as `a.b` to a path, for use before `::` or a record
+   literal's '{'. Returns false if the chain does not start with a plain name. */
 static bool field_chain_to_path(Parser *p, const Expr *e, Path *out)
 {
     uint32_t len = 1;
@@ -332,7 +333,8 @@ Expr *mk_range(Parser *p, Expr *lo, Expr *hi, bool inclusive, Span at)
     return mk_done(p, e, max_u32(lo->depth, hi->depth));
 }
 
-/* `old` is an ordinary name unless it is called with one argument. */
+/* Builds EX_OLD for `old(e)`. With any other number of arguments, it is an ordinary call of a
+   function named `old`. */
 Expr *mk_old(Parser *p, const Token *word, uint32_t items, Span at)
 {
     struct {
@@ -387,8 +389,9 @@ void push_broken(Parser *p, Span at)
     SCRATCH_PUSH(p, f);
 }
 
-/* Sets the base of a record literal. The listed fields always override the base, so only the
-   positions that suggest this are accepted: `G { ...old, x: 1 }` and `G { x: 1, ..old }`. */
+/* Sets the spread base of a record literal. Explicit fields always override the base, whatever
+   their order, so only two positions are accepted: `...` first, as in `G { ...old, x: 1 }`, and
+   `..` last, as in `G { x: 1, ..old }`. */
 static void record_base(Parser *p, Expr *e, const FieldInit *f, bool first, bool last)
 {
     bool three = f->name.span.hi - f->name.span.lo == 3;
@@ -464,7 +467,7 @@ Expr *mk_list(Parser *p, ExprKind k, uint32_t items, Span at)
     return mk_done(p, e, expr_depths(e->list.items.data, e->list.items.len));
 }
 
-/* Whether the ')' just read follows a ',', which denotes a one-element tuple. */
+/* Whether the ')' just read follows a trailing ',', which makes `(e,)` a tuple. */
 static bool after_comma(const Parser *p)
 {
     return p->current > 0 && p->tokens.data[p->current - 1].kind == T_COMMA;
@@ -554,7 +557,8 @@ Expr *mk_match(Parser *p, Expr *subject, uint32_t arms, Span at)
     return mk_done(p, e, deepest);
 }
 
-/* A statement `x := e` declares x. */
+/* Rewrites the statement `x := e` to a declaration of x. Returns `e` unchanged if the left side is
+   not a plain name. */
 static Expr *bind_statement(Parser *p, Expr *e)
 {
     const Expr *left = e->binary.left;

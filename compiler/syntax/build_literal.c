@@ -25,8 +25,9 @@ static unsigned digit_of(char c)
     return c <= '9' ? (unsigned)(c - '0') : (unsigned)((c | 32) - 'a' + 10);
 }
 
-/* Converts digits of `width` bits each to floating point. At least 61 bits are kept exactly, and
-   the lowest bit is a sticky bit for the rest, which suffices for correct rounding. */
+/* Converts a binary or hexadecimal literal (`width` bits per digit) to floating point. The top 61
+   bits or more are kept exactly and the rest are folded into a sticky bit, so rounding is
+   correct. */
 static Real binary(const char *s, uint32_t len, unsigned width)
 {
     enum { BEYOND_ANY_FLOAT = 2000 };
@@ -85,7 +86,8 @@ static void bad_escape(Parser *p, const Token *t, const char *start, const char 
              (int)(end - start), start);
 }
 
-/* Reads `\u{1F600}`; s points after the 'u'. */
+/* Decodes an escape like `\u{1F600}` into *cp; `s` points after the 'u'. Returns the position after
+   the escape, or NULL if it is invalid. */
 static const char *unicode_escape(const char *s, const char *end, uint32_t *cp)
 {
     const char *digits = s + 1;
@@ -130,8 +132,8 @@ static const char *escape_end(const char *s, const char *end)
     return s + n;
 }
 
-/* LF and CR LF both end a line, so that a string has the same value in every checkout. Reading s[1]
-   is safe, because the token continues after the text. */
+/* Whether `s` points to LF or CR LF. Accepting both keeps a string's value independent of the
+   file's line endings. Reading s[1] is safe, because the closing quote follows the contents. */
 static bool is_line_end(const char *s)
 {
     return *s == '\n' || (*s == '\r' && s[1] == '\n');
@@ -190,8 +192,8 @@ static uint32_t common_indent(const char *s, const char *end)
     return indent;
 }
 
-/* Removes the newline after the opening quotes of a """…""" string, and the indentation that all
-   lines share with the line of the closing quotes. */
+/* Unescapes the contents of a triple-quoted string into `out` and returns their length. If the
+   opening quotes end their line, that newline and the common indentation are removed. */
 static uint32_t unindent(Parser *p, const Token *t, const char *s, const char *end, char *out)
 {
     const char *lines = s + (s < end && *s == '\r');

@@ -209,8 +209,8 @@ Member *mk_type_member(Parser *p, TypeExpr *type, Span at)
     return m;
 }
 
-/* A single expression is the condition. Several expressions form a block whose value is the
-   condition. */
+/* Turns the statements of a constraint or law body into its condition: the only expression, a block
+   of several statements, or NULL if there are none. */
 static Expr *condition(Parser *p, Expr *const *items, uint32_t len, Span at)
 {
     if (len == 0)
@@ -264,7 +264,7 @@ Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, ui
 
 Member *mk_each(Parser *p, Sym gene, Span gene_at, uint32_t items, Span at)
 {
-    /* named after the enclosing rule */
+    /* The name is NULL for now; mk_constraint of the enclosing rule fills it in. */
     Member *m = mk_constraint(p, NULL, gene_at, NULL, items, at);
     m->constraint->each = (Name){gene, gene_at};
     return m;

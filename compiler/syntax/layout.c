@@ -136,7 +136,7 @@ static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
     case T_MINUS:
     case T_STAR:
     case T_AMP: return (t[1].flags & TF_BLANK) != 0;
-    case T_BAR: /* can also begin an arm, a variant or a closure */
+    case T_BAR: /* A leading `|` may instead begin a match arm, a variant or a closure. */
         return f->kind == FRAME_ARMS ? f->pattern
                                      : f->kind != FRAME_ENUM && (t[1].flags & TF_BLANK) != 0;
     case T_NAME:
@@ -177,7 +177,8 @@ static bool starts_statement(const Token *t)
     }
 }
 
-/* Whether a new item begins without a comma: `A B(T) C { x: T }`, `1 => a _ => b`. */
+/* Whether `t` begins a new variant or match arm although no comma precedes it, as in
+   `A B(T) C { x: T }` or `1 => a _ => b`. */
 static bool goes_without_comma(const Layout *l, const Token *t, const Frame *f)
 {
     if (!l->operand || !starts_statement(t) || f->angles)
@@ -295,7 +296,8 @@ static bool opens_record(const Layout *l, uint32_t i)
     return (c >= 'A' && c <= 'Z') || fields || first == T_ELLIPSIS || first == T_DOTDOT;
 }
 
-/* `Name {` in a pattern begins a struct pattern, unless the '{' opens the body of a match arm. */
+/* Whether the '{' at `i`, which follows a pattern, opens the fields of a struct pattern
+   `Name { … }` rather than the body of a match arm. */
 static bool opens_struct_pattern(const Layout *l, uint32_t i, const Frame *f)
 {
     const Token *t = l->tok;
@@ -387,7 +389,8 @@ static bool within_eventually(const Layout *l)
            l->tok[prev->match - 1].pkind == T_K_EVENTUALLY;
 }
 
-/* The '{' in `try G { … }` always opens a record literal, whatever the context. */
+/* If the `try` at `i` begins `try G { … }`, marks it as a keyword and its '{' as a record literal,
+   even where a '{' would otherwise open a block. */
 static void try_literal(Layout *l, uint32_t i)
 {
     Token *t = l->tok;
@@ -656,7 +659,7 @@ static void operator_token(Layout *l, uint32_t i)
         if (f->kind == FRAME_RECORD && t[1].kind != T_COMMA && t[1].kind != T_RBRACE)
             t->pkind = T_SPREAD;
         break;
-    case T_DOTDOT: /* in a pattern, matches the remaining fields */
+    case T_DOTDOT: /* a spread in a record literal, but not in a pattern */
         if (f->kind == FRAME_RECORD && !f->pattern &&
             (l->tok[l->prev].kind == T_COMMA || l->tok[l->prev].kind == T_LBRACE))
             t->pkind = T_SPREAD;
@@ -747,7 +750,7 @@ void layout(Session *s, Tokens *tokens, bool expression)
             close_bracket(&l, i);
         else
             one_token(&l, i);
-        /* if so, f is still the top frame */
+        /* `f` may be stale after a bracket, but it is still the top frame after a separator. */
         bool separates = t->kind == T_SEMI || t->pkind == T_COMMA;
         if (separates && has_items(f) && (t->kind == T_SEMI || comma_ends_item(&l, f)))
             start_item(&l, f);

@@ -41,9 +41,10 @@ typedef enum ItemKind {
 typedef struct Frame {
     uint8_t kind, after, item;
     bool at_start; /* the next token begins an item */
-    bool begun;    /* the item's attributes or `pub` have been read */
+    bool begun;    /* the item's leading attributes or `pub` have been read */
     bool ended;    /* the body of the item is closed, so the next token begins a new item */
-    /* a function's `requires`, `ensures` or `where` was read, so its '{' may be on its own line */
+    /* The function's signature has a `requires`, `ensures` or `where` clause, so the '{' of its
+       body may be on its own line. */
     bool clauses;
     bool value;       /* inside a member's value, where `<` is a comparison */
     uint16_t angles;  /* number of open `<` around type arguments in a member */
@@ -52,9 +53,12 @@ typedef struct Frame {
     uint32_t pending; /* length of the pending stack when the frame was opened */
 } Frame;
 
-typedef struct Pending { /* a body that a later '{' in the current frame will open */
+/* an expected body, such as the block after `if`, whose '{' is still ahead */
+typedef struct Pending {
     uint8_t frame, after;
-    bool quantifier; /* until then, `,` and `:` belong to a quantifier or closure result */
+    /* Until the '{', `,` and `:` are part of a quantifier's binders or a closure's result type, and
+       do not end the item. */
+    bool quantifier;
 } Pending;
 
 typedef struct Layout {
@@ -86,9 +90,9 @@ void layout_mark(Layout *l, uint32_t i, TokenKind k);
 void layout_cover(Layout *l, uint32_t i, TokenKind k, uint32_t last);
 void layout_expect_body(Layout *l, FrameKind kind, AfterBody after, bool quantifier);
 
-/* --- layout_typos.c: these functions detect a misspelt keyword where no other reading is valid.
-   They report it, treat the token as the keyword so that the construct still parses, and return
-   whether they found one. For a reserved word, they also change the token's kind. */
+/* --- layout_typos.c: each function checks whether token `i` is a misspelt keyword, in a position
+   where it cannot be a name. If so, it reports an error, treats the token as that keyword so that
+   the construct still parses, and returns true. */
 bool layout_typo_of_declaration(Layout *l, uint32_t i);
 bool layout_typo_of_member(Layout *l, uint32_t i);
 bool layout_typo_of_statement(Layout *l, uint32_t i);
@@ -96,13 +100,15 @@ bool layout_typo_of_operand(Layout *l, uint32_t i);
 bool layout_typo_of_else(Layout *l, uint32_t i);
 
 #define LAYOUT_NONE UINT32_MAX
-/* --- layout_items.c: recognises the item of frame `f` that begins at token `i` and marks its
-   keywords. Returns the index of the last token that it has fully processed, or LAYOUT_NONE. */
+/* --- layout_items.c: recognises the item that begins at token `i` of frame `f`, and marks its
+   keywords. Returns the index of the last token consumed, or LAYOUT_NONE if the caller must still
+   process token `i`. */
 uint32_t layout_item(Layout *l, uint32_t i, Frame *f);
 /* Whether the keyword at `i` begins a declaration, member or statement rather than an
    expression. */
 bool layout_starts_item(const Layout *l, uint32_t i, const Frame *f);
-/* Whether a member begins at i. Members that begin with a keyword may share a line. */
+/* Whether a new member begins at token `i`, in the middle of a line. Only a member that begins with
+   a keyword can do so. */
 bool layout_member_on_same_line(Layout *l, uint32_t i, const Frame *f);
 
 #endif

@@ -65,9 +65,9 @@ static bool is_quantifier(uint32_t keyword)
     return keyword == T_K_EACH || keyword == T_K_ALL || keyword == T_K_NO;
 }
 
-/* Returns the index of the last token of a sentence, or LAYOUT_NONE if the line is not a sentence.
-   A sentence consists of words, dotted names, numbers and versions. Also counts the words and
-   predicates. */
+/* If the line at token `i` has only the tokens of a sentence (words, dotted names, literals,
+   versions and a few operators), returns the index of its last token; otherwise LAYOUT_NONE. Sets
+   *words and *predicates to the number of words and of verbs such as `has` and `is`. */
 static uint32_t sentence_end(const Layout *l, uint32_t i, unsigned *words, unsigned *predicates)
 {
     *words = *predicates = 0;
@@ -127,7 +127,7 @@ bool layout_is_type_name(const Token *t)
     return is_word(t) && ((t->sym->text[0] >= 'A' && t->sym->text[0] <= 'Z') || is_builtin_type(t));
 }
 
-/* Whether the word is the keyword of a member, possibly misspelt. Such a line is not a sentence. */
+/* Whether the word is, or closely resembles, a keyword that begins a member. */
 static bool looks_like_member(const Token *t)
 {
     static const char *const words[] = {"state", "constraint", "rule", "provides", "fun",
@@ -139,8 +139,8 @@ static bool looks_like_member(const Token *t)
     return did_you_mean(t->sym->text, words, COUNT) != NULL;
 }
 
-/* Recognises a sentence: a line of words with a predicate, or a line like `identity follows rules`
-   whose second word is not an operator. */
+/* Recognises a sentence at token `i`: a line of words with a verb such as `has`, or free text like
+   `identity follows rules`. Returns its last token, or LAYOUT_NONE. */
 static uint32_t sentence(Layout *l, Frame *f, uint32_t i)
 {
     unsigned words, predicates;
@@ -398,7 +398,7 @@ bool layout_member_on_same_line(Layout *l, uint32_t i, const Frame *f)
     const Token *t = at(l, i);
     if (!is_word(t) || !(l->operand || at(l, l->prev)->kind == T_GT))
         return false;
-    /* already marked as a keyword of the current member */
+    /* Skip a word that is already marked as a keyword of the current member. */
     if (t->kind == T_NAME && t->pkind != T_NAME)
         return false;
     if (f->item == ITEM_IMPL || f->item == ITEM_TYPE)
@@ -498,7 +498,7 @@ static uint32_t evolving(Layout *l, Frame *f, uint32_t i)
 static uint32_t evolution(Layout *l, Frame *f, uint32_t i)
 {
     uint32_t k = layout_keyword(l, i), last;
-    if (f->begun) /* after `adds @personal` */
+    if (f->begun) /* the member after an attribute, as in `adds @personal has x: T` */
         return evolving(l, f, i);
     switch (k) {
     case T_K_ADDS:

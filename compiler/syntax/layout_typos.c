@@ -58,8 +58,9 @@ static bool take(Layout *l, uint32_t i, const char *keyword, const char *expecte
     return true;
 }
 
-/* Reports a keyword from another language and treats it as its DOL equivalent. If the row's
-   replacement includes a member name, the diagnostic also covers the following name. */
+/* Reports token `i` as a keyword from another language, and treats it as the DOL equivalent given
+   by `row`. If the replacement has two words, the diagnostic and its fix also cover the next
+   token. */
 static bool take_elsewhere(Layout *l, uint32_t i, const Elsewhere *row)
 {
     size_t keyword = strcspn(row->instead, " ");
@@ -72,8 +73,9 @@ static bool take_elsewhere(Layout *l, uint32_t i, const Elsewhere *row)
     return true;
 }
 
-/* Looks up a foreign member keyword. A row that also matches the member name takes precedence:
-   `fn new` maps to a different kind of member than plain `fn`. */
+/* Returns the elsewhere.def row for another language's member keyword at `i`, or NULL. A row that
+   also matches the member's name (`fn new`) takes precedence over one for the keyword alone
+   (`fn`). */
 static const Elsewhere *member_elsewhere(const Layout *l, uint32_t i)
 {
     const char *word = at(l, i)->sym->text;

@@ -162,8 +162,8 @@ static bool ended_above(const Mend *m, const Open *o, uint32_t i)
     return o->inner || !continues;
 }
 
-/* Closes the blocks that the indentation of the current line ends. Called for the first token of
-   each line. */
+/* Called for the first token `i` of each line: closes and reports every open bracket that the
+   line's indentation shows should have been closed already. */
 static void dedent(Mend *m, uint32_t i)
 {
     if (is_closer(&m->t->data[i]))
@@ -189,7 +189,8 @@ static void declaration_line(Mend *m, uint32_t i)
     }
 }
 
-/* Closes the '(' in `fun f(a: T -> R {` before the body. */
+/* Called for the '{' at `i`. If it ends a header line, closes any '(' or '[' left open on that
+   line, as in `fun f(a: T -> R {`. */
 static void parens_before_body(Mend *m, uint32_t i)
 {
     const Token *data = m->t->data;
@@ -214,8 +215,9 @@ static void parens_before_body(Mend *m, uint32_t i)
         close_before(m, i, true);
 }
 
-/* Handles a closing bracket at the start of a line that has no opening bracket: inserts one at the
-   end of the most recent line with the same indentation. */
+/* Handles a closing bracket at the start of a line whose opening bracket is missing: inserts the
+   opening bracket at the end of the previous line with the same indentation. Returns false if there
+   is no suitable line. */
 static bool lost_opener(Mend *m, uint32_t i)
 {
     Token *data = m->t->data;
@@ -369,7 +371,8 @@ static void find(Mend *m)
             close_token(m, i);
     }
     bool report = true;
-    /* report only one: without indentation, one missing bracket leaves all outer ones open */
+    /* Close the brackets still open at the end of the file. In an unindented file, report only the
+       innermost: one missing bracket leaves all outer ones open. */
     while (m->len) {
         close_before(m, t->len - 1, report);
         report = m->indented;

@@ -5,7 +5,8 @@
 #include "syntax/ast.h"
 #include "syntax/token.h"
 
-/* A byte stack for lists under construction. The grammar identifies a list by its start offset. */
+/* A byte stack for lists under construction. The grammar identifies a list by its start offset (a
+   "mark"); most uint32_t parameters of the constructors below are such marks. */
 typedef struct Scratch {
     char *data;
     uint32_t len, cap;
@@ -23,7 +24,7 @@ typedef struct Parser {
     uint32_t next;    /* index of the next token to pass to Bison */
     uint32_t current; /* index of the last token passed to Bison */
     uint8_t start;    /* START_FILE or START_EXPR; 0 once passed to Bison */
-    bool term_done;   /* the NL before `next` has been passed to Bison */
+    bool term_done;   /* the T_NL that precedes token `next` has been passed to Bison */
     uint8_t *open;    /* pkind of each open bracket */
     uint32_t open_len, open_cap;
 
@@ -68,8 +69,8 @@ typedef struct Modifiers {
 /* --- parse_tokens.c: feeds tokens to Bison and reports syntax errors */
 int parse_next(Parser *p, Span *at, const Token **value);
 void parse_report(Parser *p, TokenKind found, Span at, const int *expected, int count);
-/* Whether an error on the line of `token` was repaired. Further errors on that line may be
-   cascading errors. */
+/* Whether mend.c inserted or dropped a bracket on the line of the token with index `token`. Further
+   errors on that line are probably cascading errors. */
 bool parse_line_was_repaired(const Parser *p, uint32_t token);
 /* patterns.c: reports a syntax error that matches the syntax of another language. Returns true if
    it did, or if the error cascades from such an error on the same line. */
@@ -110,7 +111,7 @@ Expr *mk_tuple_index(Parser *p, Expr *base, const Token *index, Span at);
 Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at);
 Expr *mk_call(Parser *p, Expr *callee, uint32_t args, Span at);
 Expr *mk_macro(Parser *p, const Token *name, uint32_t args, Span at);
-Expr *mk_condition(Parser *p, Expr *e); /* `then e`, equivalent to `assert(e)` */
+Expr *mk_condition(Parser *p, Expr *e); /* builds a test's `then e` as `assert(e)` */
 Expr *mk_unary(Parser *p, UnaryOp op, Expr *e, Span at);
 Expr *mk_binary(Parser *p, BinaryOp op, Expr *l, Expr *r, Span op_at, Span at);
 Expr *mk_cast(Parser *p, Expr *e, TypeExpr *to, Span at);
@@ -166,8 +167,8 @@ Pat *mk_pat_or(Parser *p, uint32_t alts, Span at);
 void push_pat_field(Parser *p, const Token *name, Pat *pat);
 Pat *pat_from_expr(Parser *p, const Expr *e); /* converts the left side of `(a, b) = …`; returns
                                                  NULL if it is not a pattern */
-/* Reports a variant with an empty payload, `A()`. The payload is treated as one value of unknown
-   type, so that uses of A cause no cascading errors. */
+/* Reports an error if the payload list at mark `types` is empty, as in `A()`. It then adds one
+   error type to the list, so that uses of A cause no cascading errors. */
 void need_payload(Parser *p, uint32_t types, Span closer);
 void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields, Expr *number,
                   Span at);
@@ -191,7 +192,7 @@ void push_param(Parser *p, const Token *name, bool is_mut, TypeExpr *type, Expr 
 Expr *mk_decl_stmt(Parser *p, FunDecl *f, bool sex, Span at);
 /* Applies attributes and modifiers to the declaration that follows them. */
 Decl *decl_with(Parser *p, Decl *d, uint32_t attrs, Modifiers mods, Span at);
-Decl *decl_of_member(Parser *p, Member *m); /* const, fun, constraint, impl at top level */
+Decl *decl_of_member(Parser *p, Member *m); /* wraps a top-level const, fun, constraint or impl */
 Decl *mk_type_decl(Parser *p, DeclKind k, Sym name, Span name_at, TypeParams *tparams,
                    const Token *version, TypeExpr *extends);
 Decl *type_members(Parser *p, Decl *d, uint32_t members, Span at);
@@ -219,13 +220,14 @@ void set_module(Parser *p, uint32_t path, Span path_at, const Token *version, ui
                 Span at);
 UseDecl *add_use(Parser *p, Modifiers mods, uint32_t path, Span path_at, const Token *alias,
                  Span at);
-/* Also imports the module itself if a selective import has an alias: `use a.b.{ X } as c`. */
+/* For `use a.b.{ X } as c`, adds a second import of the module `a.b` itself under the alias. Does
+   nothing if `alias` is NULL. */
 void use_module_too(Parser *p, const UseDecl *u, const Token *alias);
 void use_items(Parser *p, Modifiers mods, uint32_t path, Span path_at, uint32_t items,
                const Token *alias, Span at);
 UseDecl *add_foreign_use(Parser *p, Modifiers mods, const Token *t, const Token *alias, Span at);
-/* Sets the names that a foreign use imports: the list that starts at `items`, and `name` if it is
-   not NULL. */
+/* Sets the names that the foreign import `u` brings in: the scratch list at mark `items`, plus
+   `name` (with `alias`) if it is not NULL. */
 void foreign_items(Parser *p, UseDecl *u, uint32_t items, const Token *name, const Token *alias);
 void push_use_item(Parser *p, const Token *name, const Token *alias);
 void push_decl(Parser *p, Decl *d); /* d is NULL for a module or use line */
@@ -237,7 +239,7 @@ Doc mk_doc(Parser *p, const Token *t);
 Doc doc_before(Parser *p, uint32_t offset); /* returns the `///` lines before the token at offset */
 Member *mk_field_member(Parser *p, Sym name, Span name_at, TypeExpr *type, Expr *value, Expr *where,
                         Span at);
-void lost_colon(Parser *p, Sym name, Span name_at); /* reports `has x UInt64` */
+void lost_colon(Parser *p, Sym name, Span name_at); /* reports the missing ':' in `has x UInt64` */
 Member *mk_const_member(Parser *p, const Token *name, TypeExpr *type, Expr *value, bool is_var,
                         Span at);
 Member *mk_fun_member(Parser *p, FunDecl *f, Span at);

@@ -8,8 +8,8 @@
 
 #include "syntax/parser.h"
 
-/* Number of tokens examined around an error, so that many errors on one line do not take quadratic
-   time. */
+/* Maximum number of tokens examined around an error, so that many errors on one line do not take
+   quadratic time. */
 enum { MAX_LOOK = 1000 };
 
 /* ---- scratch ---------------------------------------------------------------------------- */
@@ -175,8 +175,8 @@ static bool expects(Expected e, TokenKind k)
     return false;
 }
 
-/* Returns the keyword whose header contains the error: `if`, `match`, `for`, … before their '{', or
-   `let` before its '='. Returns T_EOF if there is none. */
+/* If the error is in the header of `if`, `match`, `for` and the like (before the '{') or of a `let`
+   (before the '='), returns that keyword. Otherwise returns T_EOF. */
 static TokenKind head_word(const Parser *p)
 {
     const Token *data = p->tokens.data;
@@ -205,8 +205,8 @@ static TokenKind head_word(const Parser *p)
     return T_EOF;
 }
 
-/* Describes the tokens that may follow in the innermost open bracket. The parser tables are too
-   imprecise for this, because they merge the states of different brackets. */
+/* Returns the "expected …" text for the innermost open bracket, or NULL. Bison's list of expected
+   tokens is too imprecise here, because its tables merge the states of different brackets. */
 static const char *in_bracket(const Parser *p, Expected e)
 {
     bool comma = e.found != T_COMMA; /* never list ',' as expected if it was rejected */
@@ -373,7 +373,7 @@ static const char *const statement_words[] = {
 
 #define COUNT(a) (uint32_t)(sizeof(a) / sizeof *(a))
 
-/* Returns the innermost open body that contains the error, ignoring other brackets. */
+/* Returns the pkind of the innermost '{' around the error, or 0 at the top level. */
 static uint8_t body_around(const Parser *p)
 {
     for (uint32_t n = p->open_len; n-- > 0;)
@@ -412,7 +412,8 @@ static void suggest_keyword(Parser *p, Diag *d, uint32_t error)
     }
 }
 
-/* Returns the `&` or `|` between two comparisons, as in `a > 0 & b > 0`, or NULL. */
+/* If a bitwise `&` or `|` lies between the rejected comparison operator and the previous one, as in
+   `a > 0 & b > 0`, returns that token; otherwise NULL. */
 static const Token *bits_between(const Parser *p)
 {
     const Token *data = p->tokens.data;

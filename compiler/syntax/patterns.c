@@ -1,4 +1,4 @@
-/* Recognises syntax errors that are the syntax of another language, by matching the patterns of
+/* Detects syntax errors caused by writing another language's syntax, by matching the patterns of
    source/elsewhere.def against the tokens around the error. */
 #include "source/elsewhere.h"
 #include "syntax/brackets.h"
@@ -14,7 +14,7 @@ enum {
 typedef struct Piece { /* one element of a pattern */
     const char *text;
     size_t len;
-    bool here;  /* marked with '^' as the rejected token */
+    bool here;  /* marked with '^': must match the token that the parser rejected */
     Span found; /* the matched tokens; lo is 0 if there are none */
 } Piece;
 

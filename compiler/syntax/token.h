@@ -109,7 +109,8 @@ void brackets(Session *s, Tokens *t);
    balanced. */
 void layout(Session *s, Tokens *t, bool expression);
 
-bool layout_is_type_name(const Token *t); /* whether the word can only be a type: `UInt64`, `u64` */
+/* Whether the word looks like a type name: it is capitalized or a built-in type such as `u64`. */
+bool layout_is_type_name(const Token *t);
 
 struct SourceUnit;
 /* --- parse_tokens.c: like parse_file, but also sets TF_ANGLE and TF_TYPE and returns the tokens in

@@ -5,20 +5,20 @@
 #include "syntax/ast.h"
 
 typedef enum NodeKind {
-    NODE_UNIT,      /* unit */
-    NODE_USE,       /* use */
-    NODE_DECL,      /* decl */
-    NODE_MEMBER,    /* member */
-    NODE_FUN,       /* fun: function of a declaration, a member or a statement */
-    NODE_PARAM,     /* param: parameter of a function, law or closure */
-    NODE_VARIANT,   /* variant */
-    NODE_EVOLVE,    /* evolve: an item of `evolves` */
-    NODE_TYPE,      /* type */
-    NODE_PAT,       /* pat */
-    NODE_EXPR,      /* expr */
-    NODE_ARM,       /* arm */
-    NODE_BINDER,    /* binder */
-    NODE_FIELD_INIT /* init */
+    NODE_UNIT,
+    NODE_USE,
+    NODE_DECL,
+    NODE_MEMBER,
+    NODE_FUN,   /* the function of a declaration, a member or a statement */
+    NODE_PARAM, /* a parameter of a function, law or closure */
+    NODE_VARIANT,
+    NODE_EVOLVE, /* an item of `evolves` */
+    NODE_TYPE,
+    NODE_PAT,
+    NODE_EXPR,
+    NODE_ARM,
+    NODE_BINDER,
+    NODE_FIELD_INIT /* a field of a record literal */
 } NodeKind;
 
 typedef struct Node {
