@@ -288,7 +288,8 @@ void check_cycles(Sema *sm);
 void check_growth(Sema *sm); /* called after all bodies are checked */
 void check_const_cycles(Sema *sm);
 void verify_generics(Sema *sm);
-/* Checks that `t` satisfies `need`, or defers the check if `t` has not been inferred yet. */
+/* Reports an error at `at` unless `t` satisfies `need`. If `t` is a type parameter, records the
+   requirement on it instead. An unresolved type variable is not checked. */
 void require(Sema *sm, Type *t, uint32_t need, Span at, const char *what);
 bool type_meets(Sema *sm, Type *t, uint32_t need);
 

@@ -129,7 +129,8 @@ static void check_duplicate_keys(Sema *sm, Expr *e)
     }
 }
 
-/* Whether `e` is a JavaScript-style object literal, `{ name: "a" }`, where a gene is expected. */
+/* If `e` is a JavaScript-style object literal, `{ name: "a" }`, where a gene is expected, reports
+   an error and returns true. */
 static bool is_nameless_record(Sema *sm, Expr *e, Type *hint)
 {
     if (!hint || hint->kind != TY_GENE || !e->map.items.len)
@@ -199,7 +200,7 @@ static void mark_read(Sema *sm, Def *local)
 static Type *name_is(Sema *sm, Expr *e, Def *d, Type *t)
 {
     e->name.def = d;
-    if (expr_is_bare(e)) /* longer paths are handled in resolve.c */
+    if (expr_is_bare(e)) /* resolve.c records the references of longer paths */
         add_ref(sm, e->name.name.span, d);
     set_type(sm, e, t);
     return t;
@@ -287,8 +288,8 @@ static Type *def_value(Sema *sm, Expr *e, Def *d)
     }
 }
 
-/* Returns the type of a variant used as a value. A variant with a payload has the type of its
-   constructor function. */
+/* Checks a variant of the enumeration type `t` that is used without arguments, and returns `t`.
+   Reports an error if the variant has a payload. */
 static Type *variant_value(Sema *sm, Expr *e, VariantInfo *v, Type *t)
 {
     if (v->fields.len) {
@@ -318,7 +319,7 @@ static bool starts_upper(Sym s)
 static Type *missing_name(Sema *sm, Expr *e, Name name, Type *hint)
 {
     if (hint && is_error(hint) && starts_upper(name.sym))
-        return fail(sm, e); /* the type of the variant is unknown */
+        return fail(sm, e); /* probably a variant of the erroneous expected type */
     Def *d = import_anyway(sm, name);
     return d ? def_value(sm, e, d) : unknown_name(sm, e, name);
 }
@@ -505,7 +506,7 @@ static void check_negative_index(Sema *sm, const Expr *list, const Expr *index)
               "last element as an Option");
 }
 
-/* Whether `e` is a Rust-style slice, `xs[0..2]`. */
+/* If `e` is a Rust-style slice, `xs[0..2]`, reports an error and returns true. */
 static bool is_slice(Sema *sm, Expr *e, Type *t)
 {
     if (e->index.index->kind != EX_RANGE || (t->kind != TY_LIST && t->kind != TY_STRING))
@@ -565,7 +566,7 @@ static Type *check_cast(Sema *sm, Expr *e)
     bool enum_number = from->kind == TY_ENUM && type_is_int(to);
     bool char_code =
         (from->kind == TY_CHAR && type_is_int(to)) || (type_is_int(from) && to->kind == TY_CHAR);
-    bool truth = from->kind == TY_BOOL && type_is_int(to); /* the result is 1 or 0 */
+    bool truth = from->kind == TY_BOOL && type_is_int(to); /* true becomes 1, false 0 */
     if ((type_is_numeric(from) && type_is_numeric(to)) || enum_number || char_code || truth ||
         from == to)
         return to;

@@ -43,8 +43,8 @@ static Expr *concat(Sema *sm, Span at, Expr *left, Expr *right)
 
 /* ---- format! ------------------------------------------------------------------------------- */
 
-/* The expansion of a format string: `format!("a {} b {e}", x)` becomes "a " + x.to_string() + " b "
-   + e.to_string(). `{{` and `}}` are literal braces. */
+/* The state of expanding a format string: `format!("a {} b {e}", x)` becomes "a " + x.to_string() +
+   " b " + e.to_string(). `{{` and `}}` are literal braces. */
 typedef struct Format {
     Expr *call, *text;
     Expr *sum;        /* the expansion so far, or NULL */

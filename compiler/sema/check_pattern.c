@@ -9,8 +9,8 @@ static bool starts_upper(Sym s)
 
 /* ---- bindings ------------------------------------------------------------------------------ */
 
-/* Returns the local called `name` that the current pattern, or its first alternative, has already
-   bound. */
+/* Returns the local called `name` if one of the bindings work.undo[from..to) introduced it,
+   otherwise NULL. */
 static Def *bound_since(Sema *sm, Sym name, uint32_t from, uint32_t to)
 {
     for (uint32_t i = from; i < to && i < sm->work.undo.len; i++)

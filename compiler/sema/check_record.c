@@ -44,9 +44,10 @@ static bool may_build_system(const Sema *sm, const Def *system)
     return b->owner == system && b->fun->decl && (b->fun->decl->flags & FUN_PROVIDES);
 }
 
-/* Returns the type of a record literal, unifying `written` with the expected type `wanted`. A type
-   name without arguments denotes the expected instantiation, even inside the gene itself, where it
-   would otherwise denote the gene with its own type parameters. */
+/* Returns the type of a record literal whose name resolves to the type `written`, where the type
+   `wanted` is expected. If the name has no explicit type arguments, the result is `wanted`. That
+   also holds inside a generic gene, where the bare name would otherwise denote the gene with its
+   own type parameters. */
 static Type *wanted_instance(Sema *sm, const Path *path, Type *written, Type *wanted)
 {
     bool same = unify(sm, wanted, written);
@@ -143,7 +144,7 @@ static void unknown_field(Sema *sm, const Made *m, Name name, const bool *seen)
     diag_peer(sm->d, d, m->def->span, "`%s` is declared here", m->name);
 }
 
-/* Returns the value of the shorthand `T { a }`, which means `T { a: a }`. */
+/* Builds the expression `a` for the shorthand `T { a }`, which means `T { a: a }`. */
 static Expr *shorthand(Sema *sm, Name name)
 {
     Expr *e = ARENA_NEW(sm->a, Expr);
@@ -195,8 +196,8 @@ static bool check_inits(Sema *sm, Expr *e, const Made *m, bool *seen)
 
 /* ---- T { ...base } ------------------------------------------------------------------------- */
 
-/* Whether a value of type `t` can be the base of the literal: it must have the literal's type or a
-   type that the literal's type extends. In `migrate`, it may be the old version. */
+/* Whether a value of type `t` can be the base in `T { ...base }`: `t` must be T or a type that T
+   extends. Inside `migrate`, it may also be the old version of T. */
 static bool may_be_base(const Sema *sm, const Made *m, const Type *t)
 {
     if (m->variant || t->kind != TY_GENE || m->def->kind != DEF_GENE)
@@ -216,7 +217,7 @@ static void take_field(Sema *sm, const Expr *base, Type *from, const FieldInfo *
                  type_name(sm->tt, found));
 }
 
-/* Marks the fields whose values come from the base. */
+/* Checks the base in `T { ...base }`, and sets seen[i] for each field that the base supplies. */
 static void check_base(Sema *sm, Expr *e, const Made *m, bool *seen)
 {
     Expr *base = e->record.base;

@@ -28,8 +28,9 @@ static bool is_plain_statement(const Expr *e)
     }
 }
 
-/* Does not count an in-place mutation as a read of the mutated variable, so that a variable that is
-   only ever mutated is still reported as unused. */
+/* If the statement `s` mutates a variable in place, as in `xs.push(1)`, recounts that use as a
+   write instead of a read. A variable that is only ever mutated is then still reported as
+   unused. */
 static void forget_read_by_change(const Expr *s)
 {
     const Expr *place =
@@ -197,7 +198,8 @@ Type *check_match(Sema *sm, Expr *e, const Expect *x)
 
 /* ---- let and assignment -------------------------------------------------------------------- */
 
-/* Reports a variable whose initialiser is a call or block that produces no value. */
+/* Returns the type for a variable whose initialiser `init` has type `t`. Reports an error if the
+   initialiser produces no value, unless it is the literal `()`. */
 static Type *value_type(Sema *sm, Expr *init, Type *t)
 {
     t = type_resolve(t);

@@ -4,12 +4,12 @@
 typedef struct Step {
     Def *def; /* a gene, system or inline enumeration; or a constant, a function, or a field
                  with a default */
-    Span at;  /* location of the field or of the use */
+    Span at;  /* location of the field or use through which `def` was reached */
 } Step;
 
 typedef struct Walk {
     Sema *sm;
-    uint8_t *state; /* by serial number: 0 unvisited, 1 on the current path, 2 done */
+    uint8_t *state; /* indexed by serial number: UNSEEN, ON_PATH or DONE */
     Map serial;     /* maps a Def to 1 + its serial number */
     VEC(Step) path;
 } Walk;
@@ -163,7 +163,7 @@ void check_cycles(Sema *sm)
         Def *d = (Def *)(uintptr_t)w.serial.entries[i].key;
         if (type_flat_size(sm->tt, d->type) > sm->s->limits.type_size) {
             diag_add(sm->d, DIAG_TYPE_SIZE, d->span, d->name->text, sm->s->limits.type_size);
-            return; /* types that contain it are also too large */
+            return; /* report only one, because every type that contains it is too large as well */
         }
     }
 }

@@ -517,8 +517,9 @@ static void add_rules(Sema *sm, Module *m, const ConstraintDecl *rule)
 
 /* ---- `evolves A > B @ 2.0.0` --------------------------------------------------------------- */
 
-/* Declares the type B of `evolves A > B` unless it is declared elsewhere. B is A plus the members
-   that the evolution adds, minus those that it removes. */
+/* Builds the declaration of the gene B in `evolves A > B`, for use when B is not declared
+   elsewhere. B has the fields of A, plus the members that the evolution adds, minus those that it
+   removes. */
 static Decl *evolved_gene(Sema *sm, Decl *decl)
 {
     EvolvesDecl *ev = decl->evolves;

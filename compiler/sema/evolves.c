@@ -1,5 +1,6 @@
-/* Checks `evolves G @ new > old`. The declaration of G is one of the two versions, and the other is
-   derived from it. `migrate` is a function from the old version (`old`) to the new one. */
+/* Checks `evolves G @ new > old`. The source declares only one of the two versions of G; the other
+   is derived from it. `migrate` is checked as a function from the old version, its parameter `old`,
+   to the new one. */
 #include "sema/check.h"
 
 typedef struct Evolution {
@@ -175,8 +176,9 @@ static void copy_field(Sema *sm, Def *d, const FieldInfo *from, FieldDecl *decl)
     map_put(sm->a, &info->members, map_key(f->name), f->def);
 }
 
-/* Derives the undeclared version by applying the evolution's items to the declared fields, forwards
-   or in reverse. Removed fields are omitted, because only their names are known. */
+/* Builds the version of the gene that the source does not declare, by applying the evolution's
+   additions and removals to the declared fields, forwards or in reverse. A derived old version
+   lacks the removed fields, because their types are unknown. */
 static Def *other_version(Sema *sm, const Evolution *ev)
 {
     Version v = ev->declares_new ? ev->decl->from : ev->decl->to;
@@ -258,7 +260,8 @@ static bool is_plain_record(const Def *d)
     return d->kind == DEF_GENE && d->info->kind == GENE_RECORD && !d->type->args.len;
 }
 
-/* Reports removed members that A does not have. */
+/* For `evolves A > B`, reports each `removes` item that names a member that A (`source`) does not
+   have. */
 static void compare_source(Sema *sm, const Evolution *ev, Def *source)
 {
     Evolution old = {.def = ev->def, .decl = ev->decl, .target = source};
@@ -277,7 +280,7 @@ static void check_into(Sema *sm, Evolution *ev, EvolvesInfo *info)
         return;
     ev->decl->from = def_version(source);
     ev->declares_new = true;
-    /* the declaration has its own version, separate from the module's */
+    /* Check the version order only if A has its own version rather than its module's. */
     if (source->decl && source->decl->type->version.span.lo)
         check_order(sm, ev->decl);
     compare_source(sm, ev, source);

@@ -30,7 +30,8 @@ typedef struct FlowRoot {
 } FlowRoot;
 
 typedef void FlowRootFn(void *user, const FlowRoot *root);
-/* Calls `f` for every body of the requested modules, by module and in source order. */
+/* Calls `f` for every body in the program. Modules of the standard library are skipped unless they
+   were requested. */
 void flow_roots(Program *p, FlowRootFn *f, void *user);
 /* Like flow_roots for the single module `m`, even if it was not requested. The module's functions
    start at index `first_fun` of Program.all_funs. */

@@ -10,9 +10,12 @@ typedef struct Walk {
     uint32_t count;
     uint32_t *slots; /* maps LocalInfo.index to 1 + the index in names */
     uint32_t slot_count;
-    bool *set; /* definitely assigned at this point; all true in unreachable code */
+    /* for each of `names`: whether it is definitely assigned at this point; all true in unreachable
+       code */
+    bool *set;
     bool *reported;
-    VEC(bool *) breaks; /* for each enclosing loop, the joined states at its `break`s */
+    /* for each enclosing loop: which names are assigned at all of its `break`s */
+    VEC(bool *) breaks;
 } Walk;
 
 static void walk(Walk *w, Expr *e);

@@ -58,7 +58,8 @@ void bind_let(Program *p, Expr *e)
             set_alias(p, local, &place);
             return;
         }
-        /* Count a read to suppress the unused-variable warning: E0517 already reports this name. */
+        /* `mut x = e` without a mutable place is reported as E0517. Count a read, so that x is not
+           also reported as unused. */
         local->local->reads += gives_copy(e->let.init);
     }
     bind_value(local, e->let.init, e->let.is_mut);
@@ -97,7 +98,7 @@ static void bind_name(void *user, Def *local, Pat *pat)
         Place place = place_in_pattern(b->subject, b->whole, local);
         set_alias(b->program, local, &place);
     } else if ((b->subject.root == PLACE_NONE && !b->copy) || is_plain_local(local) || is_mut) {
-        set_fresh(local); /* `mut` without a place is reported elsewhere */
+        set_fresh(local); /* flow_places.c reports a misplaced `mut` */
     } else {
         set_view(local);
     }
@@ -109,8 +110,8 @@ static void bind_names_of(Program *p, Pat *pat, Place subject, bool all_mut)
     flow_pattern_names(pat, bind_name, &b);
 }
 
-/* In (a, b) = (x, y), each name is bound separately, because one may be a fresh value and another a
-   copy. */
+/* Binds the names in `(a, b) = (x, y)` element by element, because one element may be a fresh value
+   and another a copy of a place. */
 static void bind_tuple(Program *p, const Expr *subject, Pat *pat)
 {
     for (uint32_t i = 0; i < pat->ctor.args.len; i++) {
@@ -148,7 +149,9 @@ static void bind_loop_value(void *user, Def *local, Pat *pat)
 {
     (void)user;
     set_view(local);
-    local->local->reads += pat->kind == PAT_NAME && pat->is_mut; /* `mut` is reported elsewhere */
+    /* A misplaced `mut` is reported elsewhere; count a read so that the name is not also reported
+       as unused. */
+    local->local->reads += pat->kind == PAT_NAME && pat->is_mut;
 }
 
 void bind_loop_names(Pat *pat)
@@ -160,7 +163,7 @@ static void excuse(void *user, Def *local, Pat *pat)
 {
     (void)user;
     (void)pat;
-    local->local->reads++; /* the loop is reported, so suppress the unused-name warning */
+    local->local->reads++; /* the loop has an error, so do not also report the name as unused */
 }
 
 void bind_for(Program *p, Expr *e)

@@ -5,7 +5,7 @@
 #include "sema/flow_bind.h"
 #include "sema/flow_collect.h"
 
-/* Returns false if control never continues after the expression. */
+/* Walks one expression. Returns false if control never continues after it. */
 static bool walk(Collect *c, Expr *e);
 
 typedef struct WalkAll {
@@ -445,7 +445,7 @@ static bool walk_assign(Collect *c, Expr *e)
         base = base->field.base;
     }
     if (base->kind != EX_THIS || e->assign.compound) {
-        walk(c, base); /* `this.x = e` does not read the field */
+        walk(c, base); /* skipped for `this.x = e`, which does not read the state */
     }
     Place p = place_of(target);
     target->is_place = place_changeable(&p);

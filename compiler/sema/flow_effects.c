@@ -108,7 +108,8 @@ static void run_queue(Pass *p)
     }
 }
 
-/* A trait's signature has the effects of all its implementations. */
+/* Adds a call graph edge from a trait method to its implementation `fun`, so that the trait method
+   has the effects of all its implementations. */
 static void link_trait_method(Pass *p, FunInfo *fun)
 {
     Def *sig = fun->trait_method;
@@ -128,7 +129,7 @@ static void seed_extern(Pass *p, Def *d)
     }
     bool emits = fun->decl->flags & FUN_EFFECT;
     FlowFun *node = collect_node(&p->collect, fun);
-    /* host calls may fail */
+    /* A call of a host function may fail, so it may trap. An effect is only queued. */
     collect_cause(&p->collect, node, emits ? EFF_EMITS : EFF_HOST | EFF_TRAPS, fun->decl->name.span,
                   NULL);
     enqueue(p, node);

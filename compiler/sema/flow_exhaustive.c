@@ -11,7 +11,9 @@ enum {
     SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
-    COVER_CHECKS = 64 /* maximum earlier arms compared with an unreachable arm */
+    /* maximum number of comparisons per match to find which earlier arms cover the unreachable
+       ones */
+    COVER_CHECKS = 64
 };
 
 /* Frees the scratch memory if it has grown large. Call only between matches, when nothing in it is
@@ -62,8 +64,8 @@ static const char *name_missing(Exhaust *p, const MatchCheck *c)
     return text;
 }
 
-/* Returns the offset at which to insert a new arm (after the last arm and its comma), or 0 if there
-   is none. */
+/* Returns the offset at which to insert a new arm: after the last arm and its comma, or before the
+   closing brace if there are no arms. Returns 0 if the source is unavailable. */
 static uint32_t after_arms(Exhaust *p, const Expr *match)
 {
     uint32_t at = match->span.hi - 1; /* offset of the closing brace */

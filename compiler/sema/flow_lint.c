@@ -12,8 +12,8 @@ static bool ignored(Sym name)
 
 /* ---- unused and unread names ------------------------------------------------------------ */
 
-/* Returns the field of `this` with this name. `total = n` declares a variable even if there is such
-   a field. */
+/* Returns the field of `this` called `name`, or NULL. Used to suggest `this.total = n` where
+   `total = n` has accidentally declared a new variable. */
 static const Def *field_of_this(const Lint *p, Sym name)
 {
     const FunInfo *f = p->root->fun;
@@ -226,7 +226,8 @@ static int bound_of(const Type *t, uint64_t magnitude, bool negative)
     return magnitude == max ? 1 : 0;
 }
 
-/* Returns the source text of a comparison if it is short and on one line. */
+/* Returns the quoted source text of a comparison for a message, or "this comparison" if the text is
+   long or spans several lines. */
 static const char *comparison_text(Lint *p, const Expr *e)
 {
     if (e->span.hi - e->span.lo > 60) {
@@ -314,7 +315,8 @@ static void check_same(Lint *p, const Expr *e)
               flow_source_text(p->program, e->binary.left->span));
 }
 
-/* Warns about `a & b == c`, which C parses as `a & (b == c)`. */
+/* Warns about `a & b == c` without parentheses. DOL parses it as `(a & b) == c`, but a C programmer
+   would read `a & (b == c)`. */
 static void check_bits_compared(Lint *p, const Expr *e, const Expr *side)
 {
     if (side->kind != EX_BINARY || side->parens ||

@@ -6,7 +6,9 @@
 
 #include <string.h>
 
-enum { LOOP_TWICE_DEPTH = 10 }; /* deeper loops are walked only once: each level doubles the cost */
+/* A loop body is walked twice, to find uses in later iterations. Loops nested deeper than this are
+   walked only once, because each level doubles the cost. */
+enum { LOOP_TWICE_DEPTH = 10 };
 
 typedef struct LoopState {
     Span *after; /* state after the loop, the target of `break` */
@@ -100,7 +102,8 @@ static bool may_report(Live *l, uint32_t slot)
     return true;
 }
 
-/* Handles a mutation of part of a copy. The update is lost unless the whole copy is used later. */
+/* Handles a mutation of `target`, a part of a local that is a copy. Records a lost update unless
+   the local is used as a whole later. */
 static void part_changed(Live *l, const Expr *target, Span at)
 {
     Def *d = place_base_local(target);
@@ -112,8 +115,8 @@ static void part_changed(Live *l, const Expr *target, Span at)
     vec_push(l->scratch, &l->check->lost, lost);
 }
 
-/* Handles a structural change of the container at `place`: adding, removing or replacing elements
-   may invalidate tracked aliases. */
+/* Handles a change that adds, removes or replaces elements of the container at `place`. Reports
+   each alias into the container that is still used afterwards. */
 static void structure_changed(Live *l, const Place *place, bool elements_only, Span at)
 {
     for (uint32_t i = 0; i < l->count; i++) {
@@ -135,8 +138,9 @@ static void structure_changed(Live *l, const Place *place, bool elements_only, S
     }
 }
 
-/* Handles a call that mutates the value at `place`. If the place is `this`, `fields` is the mask of
-   the mutated state fields. */
+/* Handles a call that mutates the value at `place`, and reports each alias into that value that is
+   still used afterwards. If the place is `this`, only the state fields in the mask `fields` are
+   mutated. */
 static void call_writes(Live *l, const Place *place, uint64_t fields, const char *callee, Span at)
 {
     for (uint32_t i = 0; i < l->count; i++) {
@@ -158,8 +162,8 @@ static void call_writes(Live *l, const Place *place, uint64_t fields, const char
     }
 }
 
-/* Whether `part` was derived from the alias `whole`, as in `mut item = order.items[0]`. The overlap
-   between `item` and `order` is then evident in the source. */
+/* Whether the place `part` was derived from the alias `whole`, as in `mut item = order.items[0]`.
+   Such an overlap is evident in the source and therefore allowed. */
 static bool taken_out_of(const Place *part, const Def *whole)
 {
     const Place *of = whole->local->place;
@@ -242,7 +246,7 @@ static void live_children(Live *l, Expr *e)
 static bool looks_at_part(const CallTarget *t)
 {
     if (t->kind != CALL_BUILTIN) {
-        return true; /* a user-defined method, treated as reading parts */
+        return true; /* a user-defined method is assumed to read only parts */
     }
     switch ((int)t->builtin) {
     case BI_LIST_LEN:
@@ -327,7 +331,8 @@ static void live_call(Live *l, Expr *e)
     }
 }
 
-/* Walks `e` when only a part of its value is used. */
+/* Walks `e` where only a part of its value is used, as in `e.field`. That counts as a use of an
+   alias, but not as a use of a copy. */
 static void live_part(Live *l, Expr *e)
 {
     switch ((int)e->kind) {

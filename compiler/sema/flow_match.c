@@ -56,7 +56,8 @@ Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field)
     return sema_member_type(p->types, t, t->def->info->fields.data[field].type);
 }
 
-/* Returns false for an uninhabited case, whose payload has the type `!`. */
+/* Whether case `index` of type `t` has any values. It has none if a payload has the never type
+   `!`. */
 static bool match_inhabited(Program *p, Type *t, uint32_t index)
 {
     uint32_t n = match_arity(p, t, index);
@@ -73,8 +74,8 @@ static uint64_t shift_signed(uint64_t v)
     return v ^ (UINT64_C(1) << 63);
 }
 
-/* Finds the minimum and maximum of an integer or Char type, mapped to uint64_t. Returns false for
-   other types. */
+/* Sets *lo and *hi to the minimum and maximum of an integer or Char type, in the order-preserving
+   uint64_t encoding of CELL_RANGE. Returns false for other types. */
 static bool match_range_of(const Type *t, uint64_t *lo, uint64_t *hi)
 {
     if (t->kind == TY_CHAR) {
@@ -125,7 +126,8 @@ static const Expr *literal_of(const Expr *e, bool *negative)
     return e;
 }
 
-/* Finds the value of an integer or character literal of type `t`, mapped to uint64_t. */
+/* Sets *out to the value of an integer or character literal of type `t`, in the encoding of
+   CELL_RANGE. Returns false if `e` is not such a literal. */
 static bool ordinal(const Expr *e, const Type *t, uint64_t *out)
 {
     bool negative;
@@ -311,7 +313,7 @@ typedef struct Taken { /* the alternatives of or-patterns that were chosen for a
 } Taken;
 
 typedef struct Row {
-    Cell **cells; /* NULL for a wildcard */
+    Cell **cells; /* one per column; NULL is a wildcard */
     MatchArm *arm;
     Taken *taken;
 } Row;
@@ -393,7 +395,9 @@ static void reach(Row *r)
     }
 }
 
-/* Handles a matrix without columns: the first row without a guard matches the value. */
+/* Handles a matrix without columns, in which every row matches. Rows are reachable up to the first
+   one without a guard. If there is no such row, the current path is a witness of a missing
+   pattern. */
 static void finish(MatchCheck *c, Matrix *m, Type *subject)
 {
     for (uint32_t i = 0; i < m->row_count; i++) {
@@ -405,7 +409,8 @@ static void finish(MatchCheck *c, Matrix *m, Type *subject)
     match_witness(c, subject);
 }
 
-/* Finds the payload fields of a case that at least one row examines. */
+/* Sets *out to the indexes of the payload fields of case `index` for which at least one row has a
+   pattern other than a wildcard. Returns their number. */
 static uint32_t fields_looked_at(MatchCheck *c, Row *const *rows, uint32_t n, uint32_t index,
                                  uint32_t arity, uint32_t **out)
 {
@@ -496,7 +501,8 @@ static void solve_rest(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, C
     c->path.len = mark;
 }
 
-/* rows grouped by the case they match; wildcard rows are in every bucket */
+/* The rows of a matrix, grouped by the case, range or value that their first column matches. A
+   wildcard row is in every bucket. */
 typedef struct Buckets {
     Row ***rows;
     uint32_t *len;
@@ -610,8 +616,8 @@ static int compare_u64(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Splits [lo, hi] where a row's range begins or ends. Returns the starts of the resulting
-   ranges. */
+/* Splits [lo, hi] wherever a row's range begins or ends. Sets *out to the sorted start values of
+   the resulting ranges, and returns their number. */
 static uint32_t range_starts(MatchCheck *c, Matrix *m, uint64_t lo, uint64_t hi, uint64_t **out)
 {
     uint64_t *starts = ARENA_ARRAY(c->arena, uint64_t, 2 * (uint64_t)m->row_count + 1);
@@ -756,8 +762,8 @@ static uint32_t value_at(Cell *const *values, uint32_t n, const Cell *cell)
     return lo;
 }
 
-/* Splits strings and floats into one case per value that a row mentions, plus one case for all
-   other values. */
+/* Solves a matrix whose first column is a string or float. Each value that a row mentions is one
+   case, and all other values form one more. */
 static void solve_values(MatchCheck *c, Matrix *m, Type *subject)
 {
     Cell **values = ARENA_ARRAY(c->arena, Cell *, m->row_count);
@@ -792,7 +798,7 @@ static void solve_values(MatchCheck *c, Matrix *m, Type *subject)
     }
     Choice choice = {.kind = CHOICE_WILD, .type = m->types[0]};
     for (uint32_t k = 0; k <= distinct && !c->exhausted; k++) {
-        uint32_t at = (k + 1) % (distinct + 1); /* the other values come last */
+        uint32_t at = (k + 1) % (distinct + 1); /* bucket 0 (all other values) comes last */
         solve_rest(c, m, b.rows[at], b.len[at], choice, subject);
     }
 }

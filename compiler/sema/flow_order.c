@@ -66,7 +66,8 @@ static void add_reads(void *user, Expr *e)
     const Expr *root = e;
     while (root->kind == EX_FIELD || root->kind == EX_TUPLE_INDEX)
         root = root->kind == EX_FIELD ? root->field.base : root->tuple_index.base;
-    /* a method call: the callee only looks like a field access */
+    /* For a method call, visit the receiver instead of the callee, which has the form of a field
+       access but is not one. */
     if (e->kind == EX_CALL && e->call.receiver) {
         add_reads(r, e->call.receiver);
         for (uint32_t i = 0; i < e->call.args.len; i++)

@@ -78,8 +78,9 @@ static Place root_of_def(Def *d)
     return p;
 }
 
-/* Peels the last link off a chain such as `this.gates.get(k)?.state`: returns the base expression
-   and sets *step to the link's step. Returns NULL at the root. */
+/* Splits off the last access of a chain such as `this.gates.get(k)?.state`: returns the expression
+   before that access, and sets *step to its STEP_* code. Returns NULL if `e` is the root of the
+   chain. */
 static const Expr *link_of(const Expr *e, uint32_t *step)
 {
     switch ((int)e->kind) {
@@ -136,7 +137,8 @@ Def *place_base_local(const Expr *e)
 
 Place place_of(const Expr *e)
 {
-    uint32_t ring[PLACE_STEPS]; /* the steps nearest to the root, in reverse order */
+    /* ring buffer that keeps the PLACE_STEPS steps nearest to the root, in reverse order */
+    uint32_t ring[PLACE_STEPS];
     uint32_t n = 0;
     uint32_t step = 0;
     for (const Expr *base = link_of(e, &step); base; base = link_of(e, &step)) {
@@ -204,8 +206,8 @@ static bool gives_part(uint16_t b)
     }
 }
 
-/* Whether the built-in returns a new list of its receiver's elements, in which case only the
-   elements are copies. */
+/* Whether the built-in returns a new list of its receiver's elements. The list itself is a fresh
+   value, but each element is a copy of a place. */
 static bool keeps_elements(uint16_t b)
 {
     switch ((int)b) {
@@ -252,7 +254,7 @@ static bool branch_copies(const Expr *e)
 
 bool copies_place(const Expr *e)
 {
-    bool part = false; /* whether a part of the value of `e` is used */
+    bool part = false; /* set once the chain has selected a part of the current `e` */
     bool copied = false;
     for (;;) {
         uint32_t step;
@@ -275,8 +277,8 @@ bool copies_place(const Expr *e)
 
 /* ---- patterns -------------------------------------------------------------------------------- */
 
-/* The payloads of different variants have different steps, which also differ from those of record
-   fields. */
+/* Stride between the step codes of different variants, so that payloads of different variants never
+   share a code with each other or with record fields. */
 enum { STEP_VARIANT = 1 << 12 };
 
 static uint32_t payload_step(const Pat *pat, uint32_t i)

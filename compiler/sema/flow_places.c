@@ -13,10 +13,12 @@ enum { SCRATCH_KEPT = 1 << 20 };
 
 /* Facts about a local of the current body. */
 typedef struct Local {
-    uint32_t body; /* number of the body that this entry belongs to */
-    Expr *binder;  /* EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or EX_CLOSURE; NULL for a
-                      parameter */
-    Pat *pat;      /* the PAT_NAME, or NULL */
+    /* the value of Places.body when this entry was written; other entries are stale */
+    uint32_t body;
+    /* the expression that binds the local: EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or
+       EX_CLOSURE; NULL for a parameter */
+    Expr *binder;
+    Pat *pat; /* the PAT_NAME, or NULL */
     bool tracked;
 } Local;
 
@@ -172,8 +174,9 @@ static void report_const(Places *p, Span at, const Def *constant)
     diag_peer(p->diags, d, constant->span, "declared here");
 }
 
-/* Checks a mutation of system state. Only the system's methods may mutate it, because the laws are
-   checked when they return, and so may a function that creates the system. */
+/* Reports a mutation of a system's state from outside the system. Only its methods may mutate the
+   state, because the laws are checked when they return. Its `provides` functions may also do so
+   while they build the state. */
 static void check_state(Places *p, const Expr *place)
 {
     const Def *system = place_foreign_system(place);
@@ -196,7 +199,8 @@ static void track(Places *p, Def *copy)
     }
 }
 
-/* Checks a mutation of a part of `target` at `at`. A call may mutate all of it. */
+/* Checks an in-place mutation of `target` at `at`: an assignment to a field or element, or a call
+   of a mutating method. */
 static void part_change(Places *p, const Expr *target, Span at)
 {
     const Expr *base = place_base(target);
@@ -323,8 +327,8 @@ static void check_mut_arg(Places *p, const Expr *arg, const Def *param)
     report_no_place(p, DIAG_MUT_ARG, arg->span, param ? param->name->text : "the parameter", arg);
 }
 
-/* Reports overlap between the places `a` and `b` of a call. If `a` is `this`, `fields` is the mask
-   of the state fields that the call mutates. */
+/* Reports an error if `a` and `b`, two places that one call mutates, overlap. If `a` is `this`,
+   only the state fields in the mask `fields` count. */
 static void check_overlap(Places *p, const Expr *a, const Expr *b, uint64_t fields)
 {
     Place x = place_of(a);
@@ -368,7 +372,8 @@ static void check_call(Places *p, Expr *e)
     }
 }
 
-/* Reports `for (a, mut b) in pairs` once, regardless of how b is used. */
+/* Reports a `mut` name inside a loop's pattern, as in `for (a, mut b) in pairs`. The name is then
+   marked as fresh, so that mutations of it cause no further errors. */
 static void report_loop_part(Places *p, Def *local)
 {
     Diag *d = diag_add(p->diags, DIAG_MUT_NO_PLACE, local->span, local->name->text);
@@ -656,7 +661,8 @@ void places_root(Places *p, const FlowRoot *root)
     uint32_t errors = diags_errors(p->diags);
     visit(p, root->body);
     check_uses(p, root->body);
-    /* after an error, an intended mutation may have been missed */
+    /* Report an unneeded `mut` only if there were no errors, which may hide an intended
+       mutation. */
     if (diags_errors(p->diags) == errors) {
         check_unused_mut(p);
     }

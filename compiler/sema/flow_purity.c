@@ -53,7 +53,8 @@ static const char *fun_name(const FlowFun *f)
 
 enum { CHAIN = 4 };
 
-/* Adds peers that trace the call chain from `f` to the function that causes the effect. */
+/* Adds secondary locations to `d` that trace the call chain from `f` to the operation that causes
+   the effect `bit`. */
 static void explain(Pass *p, Diag *d, const FlowFun *f, uint32_t bit)
 {
     for (uint32_t i = 0; i < CHAIN && f && f->causes; i++) {
@@ -124,7 +125,7 @@ static void visit(void *user, Expr *e)
     case EX_CLOSURE:
         info = e->closure.info;
         if (info && info->escapes) {
-            return; /* a closure runs later; its effects belong to its caller */
+            return; /* an escaping closure runs later, so its effects count where it is called */
         }
         break;
     default: break;

@@ -37,7 +37,8 @@ static void print_range(Out *o, const Type *type, uint64_t lo, uint64_t hi)
     }
 }
 
-/* Prints the payload of a case. The path continues with its `fields`; the others are wildcards. */
+/* Prints the payload of a case. The next choices in the path describe the `count` fields listed in
+   `fields`; all other fields are wildcards. `named` is NULL for a tuple payload. */
 static void print_payload(Printer *p, Type *type, uint32_t index, const uint32_t *fields,
                           uint32_t count, const FieldInfo *named)
 {

@@ -50,8 +50,8 @@ static bool derives(Sema *sm, Type *t, uint32_t need)
     }
 }
 
-/* Whether values of `t` can be converted to a string. Everything but functions can; compound values
-   are shown as JSON. */
+/* Whether values of `t` can be converted to a string: anything but unit and types that contain a
+   function or system. Compound values are shown as JSON. */
 static bool shows(Type *t)
 {
     return t->kind != TY_UNIT && type_has_eq(t);

@@ -27,7 +27,8 @@ typedef struct Growth {
 
 /* ---- nodes --------------------------------------------------------------------------------- */
 
-/* An inline enumeration has the type parameters of its gene. */
+/* Returns the type whose arguments are the type parameters of `d`. An inline enumeration has those
+   of its gene. */
 static const Type *generic_type(const Def *d)
 {
     return d->kind == DEF_ENUM && d->parent && d->parent->type ? d->parent->type : d->type;
@@ -126,8 +127,8 @@ static void add_declared(Growth *g, Def *d)
                       d->info->fields.data[i].inline_enum);
 }
 
-/* Returns the declaration that this body is instantiated with. Constraints and defaults are
-   instantiated with their gene. */
+/* Returns the generic declaration whose instantiation compiles the body `f`: the function itself,
+   or the owning gene for a constraint or default. */
 static const Def *compiled_with(const FunInfo *f)
 {
     return f->def && f->def->kind == DEF_FUN ? f->def : f->owner;
@@ -157,7 +158,8 @@ static void sort_edges(Growth *g)
         g->order[g->start[g->edges.data[i].from + 1]++] = i;
 }
 
-/* Clears `live` for all nodes that are unreachable from a cycle. Most programs have no cycles. */
+/* Sets live[i] for exactly the nodes that are reachable from a cycle, by repeatedly removing nodes
+   without incoming edges. In most programs, no node remains. */
 static void drop_acyclic(const Growth *g, bool *live)
 {
     uint32_t *uses = ARENA_ARRAY(g->sm->a, uint32_t, g->nodes + 1);

@@ -153,8 +153,8 @@ static bool divides(const Expr *e)
     return e->binary.op == OP_DIV || divides(e->binary.left) || divides(e->binary.right);
 }
 
-/* Adds an edit for each operand that is not a literal. Literals become floats without a
-   conversion. */
+/* Adds a fix that converts each operand of the arithmetic expression `e` to the float type `to`.
+   Literals need no conversion and are left alone. */
 static void convert_operands(Sema *sm, Diag *d, const Expr *e, const char *to, bool *first)
 {
     if (e->kind == EX_UNARY && is_arithmetic(e)) {
@@ -264,7 +264,7 @@ Type *coerce(Sema *sm, Expr *e, Type *t, const Expect *x)
     if (x->kind != WANT_TYPE || t == x->type || unify(sm, x->type, t))
         return t;
     report_mismatch(sm, e, t, x);
-    return x->type; /* continue with the expected type to avoid further errors */
+    return x->type; /* continue with the expected type to avoid follow-on errors */
 }
 
 /* ---- end of a body ------------------------------------------------------------------------- */

@@ -196,7 +196,7 @@ static void load_submodule(Sema *sm, Module *m, UseDecl *u)
         missing_module(sm, intern_z(sm->s->names, full), u->module.span);
     Import *im = add_import(sm, m, u, from, last_name(u), last_name(u).span);
     im->def = from ? from->def : NULL;
-    im->used = true; /* a declaration, so never reported as unused */
+    im->used = true; /* `mod x` is a declaration, so it is never reported as unused */
 }
 
 /* Loads `use a.b`, which is the module a.b or the declaration b of the module a. */
@@ -223,8 +223,8 @@ static void load_plain_use(Sema *sm, Module *m, UseDecl *u)
     im->item = u->module.segs.data[n - 1].name;
 }
 
-/* Reports a foreign module, and suggests a local module if one corresponds to
-   `@org/name.part:version`. */
+/* Reports an import from a package registry or other external source, which is not supported. For
+   `@org/name.part:version`, suggests `use name.part`. */
 static void report_foreign(Sema *sm, const Module *m, const UseDecl *u)
 {
     Diag *d = diag_add(sm->d, DIAG_IMPORT_FOREIGN, u->span);
@@ -309,7 +309,8 @@ typedef struct OrderStep {
 
 enum { UNSEEN, SEEN = 1 };
 
-/* Iterative depth-first traversal; an import chain can be as long as the number of files. */
+/* Appends `root` and the modules that it imports to `out`, dependencies first. The traversal is
+   iterative, because an import chain can be as long as the number of files. */
 static void order_from(Sema *sm, Module *root, Module **out, uint32_t *n)
 {
     VEC(OrderStep) stack = {0};
@@ -459,7 +460,8 @@ void resolve_imports(Sema *sm, Module *m)
             add_ref(sm, im->item.span, im->def);
             add_ref(sm, alias_of(im), im->def);
         }
-        if (!im->def) { /* already reported; suppress errors at its uses */
+        /* The failed import has been reported. Bind an error Def to suppress errors at its uses. */
+        if (!im->def) {
             Name n = {im->name, im->span};
             im->def = def_new(sm, DEF_ERROR, n);
             im->used = true;

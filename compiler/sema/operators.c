@@ -159,8 +159,9 @@ static bool is_number(const Type *t)
     return type_is_numeric(t) || (t->kind == TY_VAR && t->var_class != VAR_ANY);
 }
 
-/* Checks Credits * 2, 2 * Credits and Credits / 2. The plain number has the type of the gene's
-   field. */
+/* Checks the scaling of a gene that wraps a number: Credits * 2, 2 * Credits or Credits / 2. The
+   plain number must have the type of the gene's field. Returns the gene's type, or NULL if `e` has
+   another form. */
 static Type *scaled(Sema *sm, Expr *e, Sides s)
 {
     BinaryOp op = e->binary.op;
@@ -223,7 +224,8 @@ static Type *arithmetic(Sema *sm, Expr *e, Type *hint)
     return sm->type_error;
 }
 
-/* Checks `a << n` and `a >> n`. n is a UInt64, as for `shl` and `shr`. */
+/* Checks `a << n` and `a >> n`. Both operands must be integers, and the result has the type of
+   `a`. */
 static Type *shift(Sema *sm, Expr *e, Sides s)
 {
     if (silent(s))
@@ -509,7 +511,7 @@ Type *check_unary(Sema *sm, Expr *e, Type *hint)
         check_want(sm, e->unary.operand, t, (Span){0, 0}, NULL);
         break;
     case OP_DEREF:
-        t = check_any(sm, e->unary.operand, hint); /* `*x` is x, because references are values */
+        t = check_any(sm, e->unary.operand, hint); /* DOL has no references, so `*x` is just x */
         break;
     default:
         diag_note(sm->d, diag_add(sm->d, DIAG_UNSUPPORTED, e->span, "quoting expressions"),

@@ -20,8 +20,8 @@ static Def *builtin_variant(Sema *sm, EnumInfo *e, uint32_t i, const char *name,
         v->fields.data = ARENA_NEW(sm->a, FieldInfo);
         v->fields.len = 1;
         v->fields.data[0].name = intern_z(sm->s->names, "0");
-        v->fields.data[0].type = sm->type_error; /* the type differs for each use: call
-                                                    sema_payload_type */
+        /* a placeholder; sema_payload_type returns the real type for each use */
+        v->fields.data[0].type = sm->type_error;
     }
     return v->def;
 }

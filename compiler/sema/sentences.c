@@ -94,7 +94,7 @@ static Def *sentence_def(Sema *sm, const Def *owner, Sym name)
     return m ? module_export(sm, m, intern_z(sm->s->names, dot + 1)) : NULL;
 }
 
-/* Resolves the words, and returns how many of them are declared. */
+/* Resolves the words of a sentence, and returns how many of them name a declaration. */
 static uint32_t resolve_words(Sema *sm, const Def *owner, const Name *words, uint32_t n)
 {
     uint32_t known = 0;
@@ -111,8 +111,8 @@ static uint32_t resolve_words(Sema *sm, const Def *owner, const Name *words, uin
 
 /* ---- sentences without a declared name ----------------------------------------------------- */
 
-/* Whether the word is a built-in type. `amount has UInt64` and `has UInt64` are fields whose colon
-   or name is missing. */
+/* Whether the word names a built-in type. A sentence such as `amount has UInt64` or `has UInt64` is
+   then probably a mistyped field declaration. */
 static bool is_type_word(Sema *sm, Name word)
 {
     return word.sym && slot_of(sm, word.sym)->type_code;

@@ -42,7 +42,8 @@ void attach_impls(Sema *sm)
     }
 }
 
-/* Resolves the signatures of methods that are declared in a different module from their type. */
+/* Resolves the trait of each `impl` block, and any of its method signatures that are still
+   unresolved because the block is in a different module from its type. */
 void resolve_impl_signatures(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->impls.len; i++) {

@@ -346,14 +346,15 @@ uint32_t type_bits(const Type *t)
     }
 }
 
-/* Bits of Type.memo, two per predicate: whether the result is known, and the result. While a type
-   is being examined, the result is false, which is correct for recursive types. */
+/* Bits of Type.memo. Each predicate has two: MEMO_X stores the result, and MEMO_X * MEMO_KNOWN says
+   that it is known. While a type is being examined, its result reads as false, which ends the
+   recursion for recursive types. */
 enum { MEMO_HEAP = 1, MEMO_FLOAT = 4, MEMO_FUN = 16, MEMO_KNOWN = 2 };
 
 static bool contains(Type *t, uint8_t what, bool (*is_it)(const Type *));
 
-/* Type parameters of the owner need no substitution here: the owner's arguments are examined
-   separately. */
+/* Whether the type of any of the fields contains a type that satisfies `is_it`. The owner's type
+   parameters need no substitution, because the caller examines its type arguments separately. */
 static bool fields_contain(const FieldInfo *f, uint32_t n, uint8_t what,
                            bool (*is_it)(const Type *))
 {
@@ -471,7 +472,7 @@ uint64_t type_flat_size(TypeTable *tt, Type *t)
     if (t->size)
         return t->size;
     uint64_t sum = 1;
-    t->size = 1; /* a type that contains itself is reported elsewhere */
+    t->size = 1; /* stops the recursion for a type that contains itself, which cycles.c reports */
     if (t->kind == TY_TUPLE || t->kind == TY_OPTION || t->kind == TY_RESULT) {
         for (uint32_t i = 0; i < t->args.len; i++)
             sum = add_sizes(sum, type_flat_size(tt, t->args.data[i]));

@@ -107,12 +107,11 @@ static inline bool type_is_numeric(const Type *t)
 /* Whether `t` is a number, Bool, Char, String or unit. Such values have no parts that could be
    mutated in place. */
 bool type_is_plain(const Type *t);
-/* Whether `t` is or contains a list, map or set. Such values share memory and are copied on
-   write. */
+/* Whether `t` is or contains a list, map, set or function. Such values may share heap memory. */
 bool type_has_heap(Type *t);
-/* Whether `t` can be a Map key or Set element: it contains no function and no float. */
+/* Whether `t` can be a Map key or Set element: it contains no function, system or float. */
 bool type_is_key(Type *t);
-/* Whether `==` is defined for `t`: it contains no function. */
+/* Whether `==` is defined for `t`: it contains no function and no system. */
 bool type_has_eq(Type *t);
 /* Returns the number of fields in `t` after flattening nested values, saturating at UINT32_MAX.
    This is the size that Limits.type_size restricts. */

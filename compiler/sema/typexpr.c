@@ -6,7 +6,7 @@
 typedef struct BuiltinType {
     const char *name;
     TypeKind kind;
-    uint8_t args;   /* any number for TY_TUPLE */
+    uint8_t args;   /* number of type arguments; Tuple takes any number */
     bool canonical; /* may be suggested by "did you mean" */
 } BuiltinType;
 
@@ -120,7 +120,8 @@ static void explain_type(Sema *sm, Diag *d, Sym name, Span at)
         diag_fix(sm->d, d, FIX_MAYBE, at, near, "did you mean `%s`?", near);
 }
 
-/* Reports an unknown type once per file. Messages still use its name. */
+/* Reports an unknown type, once per file. Returns an error type that keeps the name, so that later
+   messages can show it. */
 static Type *unknown_type(Sema *sm, const Path *p)
 {
     Name name = {intern_path(sm, p, p->segs.len), p->span};
@@ -288,7 +289,9 @@ static Type *resolve_path_type(Sema *sm, const Path *p)
         return self_type(sm, p);
     Def *d = lookup_global(sm, seg->name.sym);
     if (d && d->module != sm->scope.module)
-        reported_before(sm, seg->name); /* a missing import is reported at the first use */
+        /* If an error about a missing import of this name exists, move it here if this use comes
+           first. */
+        reported_before(sm, seg->name);
     if (!d)
         d = import_anyway(sm, seg->name);
     return d ? def_as_type(sm, p, d, seg) : unknown_type(sm, p);

@@ -43,8 +43,8 @@ static uint64_t file_key(const Sema *sm, Sym name)
     return (uint64_t)(sm->scope.module->def->span.lo + 1) << 32 | name->id;
 }
 
-/* Reports a name that is not imported, and suggests the `use`. From then on the name is treated as
-   imported. */
+/* If another module exports `name`, reports the missing import, suggests the `use`, and treats the
+   name as imported from then on. Returns the declaration, or NULL if no module exports the name. */
 Def *import_anyway(Sema *sm, Name name)
 {
     Def *found = NULL;
@@ -60,7 +60,8 @@ Def *import_anyway(Sema *sm, Name name)
     if (!found)
         return NULL;
     Diag *d = NULL;
-    if (!sm->scope.module->unit->syntax_errors) { /* otherwise the `use` may have failed to parse */
+    /* after a syntax error, the `use` may exist but have failed to parse */
+    if (!sm->scope.module->unit->syntax_errors) {
         d = diag_add(sm->d, DIAG_NOT_IMPORTED, name.span, name.sym->text,
                      found->module->name->text);
         fix_missing_import(sm, d, name.sym);
@@ -115,8 +116,8 @@ static uint64_t member_key(const Def *owner, Name name)
 
 enum { MEMBER_PEERS = 8 };
 
-/* Whether the same missing member was already reported. Further uses become peers of that
-   report. */
+/* Whether the same missing member was already reported. If so, adds this use to that report as a
+   secondary location. */
 bool reported_member(Sema *sm, const Def *owner, Name name)
 {
     Diag *d = owner && owner->span.lo ? map_get(&sm->reported, member_key(owner, name)) : NULL;
@@ -159,7 +160,8 @@ static const Expr *declaring_statement(const Sema *sm, const Def *local)
     return NULL;
 }
 
-/* Explains the use of a local whose scope has ended: `if c { x = 1 } else { x = 2 }  f(x)`. */
+/* If `name` is a local whose scope has ended, as in `if c { x = 1 } else { x = 2 } f(x)`, explains
+   that in `d` and returns true. */
 static bool explain_dead(Sema *sm, Diag *d, Sym name)
 {
     Slot *s = slot_of(sm, name);
@@ -229,7 +231,7 @@ static void explain_unknown(Sema *sm, Diag *d, Sym name, Span at)
 Type *unknown_name(Sema *sm, Expr *e, Name name)
 {
     const FunDecl *f = sm->work.body->fun->decl;
-    if (f && (f->flags & FUN_BROKEN)) /* a parameter with a syntax error may have declared it */
+    if (f && (f->flags & FUN_BROKEN)) /* the name may be a parameter that failed to parse */
         return fail(sm, e);
     if (reported_before(sm, name) || diag_lost_name(sm->d, name.span, name.sym->text))
         return fail(sm, e);
@@ -337,7 +339,7 @@ static void settle_result(Sema *sm, Undeclared *u)
 {
     Type *r = type_resolve(u->result);
     if (r->kind == TY_VAR && r->var_class == VAR_ANY)
-        r->bound = sm->type_error; /* the calls do not determine it */
+        r->bound = sm->type_error; /* the calls do not determine the type */
     u->result = r->kind == TY_VAR ? sm->type_error : r;
 }
 
@@ -363,8 +365,8 @@ static bool explain_method(Sema *sm, const Undeclared *u)
     return true;
 }
 
-/* Reports the undeclared functions that a body calls. If a similar name is declared, suggests that
-   name first. */
+/* Adds suggestions to the errors about the undeclared functions that the current body calls: a
+   similar declared name, and an `extern fun` declaration inferred from the calls. */
 void report_undeclared(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->work.undeclared.len; i++) {
