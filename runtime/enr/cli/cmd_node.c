@@ -303,7 +303,8 @@ static const char replay_usage[] =
     "Replays the input that a node recorded (see ENR_RECORD in 'enr node --help'), and compares\n"
     "the final state with the recorded state.\n"
     "\n"
-    "Exit status: 0 if the states match, 1 if they differ, 2 if FILE is not a recording.\n";
+    "Exit status: 0 if the states match, 1 if they differ, 2 if FILE is not a recording or ends\n"
+    "before the final hash, as it does when the node was killed.\n";
 
 int cmd_replay(int argc, char **argv)
 {

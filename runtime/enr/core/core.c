@@ -452,17 +452,33 @@ uint64_t core_unknown_frames(const core_Node *node)
     return node->unknown_frames;
 }
 
-bool core_has_region(const core_Node *node, uint64_t region)
+/* Returns the record of the member at this position in the node's view, or NULL past the end. */
+static const enr_types_NodeRecord *member_at(const core_Node *node, uint32_t position)
 {
     const dol_Map_enr_types_NodeId_mesh_messages_MemberUpdate *members =
         &core_state(node)->mesh.members.members;
-    const dol_List entries = {members->entries, members->len, members->cap};
-    for (uint32_t i = 0; i < members->len; i++) {
-        const dol_Map_enr_types_NodeId_mesh_messages_MemberUpdate_entry *entry =
-            dol_get(entries, i, sizeof *entry);
-        if (entry->value.record.region.value == region)
+    if (position >= members->len)
+        return NULL;
+    const dol_Map_enr_types_NodeId_mesh_messages_MemberUpdate_entry *entry =
+        dol_get((dol_List){members->entries, members->len, members->cap}, position, sizeof *entry);
+    return &entry->value.record;
+}
+
+bool core_knows_member(const core_Node *node, dol_String id)
+{
+    const enr_types_NodeRecord *member;
+    for (uint32_t i = 0; (member = member_at(node, i)); i++)
+        if (dol_string_equal(member->id.value, id))
             return true;
-    }
+    return false;
+}
+
+bool core_has_region(const core_Node *node, uint64_t region)
+{
+    const enr_types_NodeRecord *member;
+    for (uint32_t i = 0; (member = member_at(node, i)); i++)
+        if (member->region.value == region)
+            return true;
     return false;
 }
 

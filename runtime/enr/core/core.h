@@ -113,6 +113,8 @@ bool core_member_state(core_Node *node, dol_String other, mesh_messages_MemberSt
    quote is None if this node would refuse the purchase. */
 bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
                 dol_Option_enr_pricing_PriceQuote *quote);
+/* Whether the node has ever learned of this member. */
+bool core_knows_member(const core_Node *node, dol_String id);
 /* Whether the node knows a member of this region. */
 bool core_has_region(const core_Node *node, uint64_t region);
 /* Returns how many frames were dropped because of an unknown channel or channel version. */

@@ -108,7 +108,14 @@ const char *http_header(const http_Request *request, const char *name)
 
 const char *http_query(const http_Request *request, const char *name)
 {
-    return MHD_lookup_connection_value(request->mhd, MHD_GET_ARGUMENT_KIND, name);
+    const char *value = NULL;
+    size_t len = 0;
+    if (MHD_lookup_connection_value_n(request->mhd, MHD_GET_ARGUMENT_KIND, name, strlen(name),
+                                      &value, &len) != MHD_YES)
+        return NULL;
+    /* A parameter without "=" must not look absent, and one that contains %00 must not be cut off
+       there. Both become the empty string, which a handler rejects like any invalid value. */
+    return value && strlen(value) == len ? value : "";
 }
 
 node_Bytes *http_body(http_Request *request)

@@ -26,7 +26,9 @@ void node_watch_peers(node_Node *node)
             state == node->reported[i].state)
             continue;
         node->reported[i].state = state;
-        log_member_state(node, peer->name, state);
+        /* A peer that the mesh has not heard of yet counts as dead, but it has not died. */
+        if (core_knows_member(node->mesh, dol_str(peer->name)))
+            log_member_state(node, peer->name, state);
     }
 }
 

@@ -81,10 +81,17 @@ static void start_service(Scheduler *scheduler, Service *service)
 }
 
 /* Runs one `on_change` command at a time, so that the latest addresses are always applied last. */
-static void run_next_hook(Service *service)
+static void run_next_hook(Scheduler *scheduler, Service *service)
 {
-    if (service->hook && waitpid(service->hook, NULL, WNOHANG) != 0)
+    int status = 0;
+    dol_String name = service->config->name;
+    if (service->hook && waitpid(service->hook, &status, WNOHANG) != 0)
         service->hook = 0;
+    if (status)
+        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.on_change_failed",
+                       "The on_change command of service %.*s failed (%s %d).", (int)name.len,
+                       name.data, WIFSIGNALED(status) ? "signal" : "status",
+                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     if (service->hook || !service->next_hook ||
         !(service->hook = scheduler_spawn(service->next_hook)))
         return;
@@ -114,7 +121,7 @@ static void publish_addresses(Scheduler *scheduler, Service *service, dol_List_S
     }
     argv_free(service->next_hook);
     service->next_hook = argv;
-    run_next_hook(service);
+    run_next_hook(scheduler, service);
 }
 
 #define STRING(s) (int)(s).len, (s).data
@@ -198,7 +205,7 @@ static void every_second(void *state)
 {
     Scheduler *scheduler = state;
     for (uint32_t i = 0; i < scheduler->count; i++) {
-        run_next_hook(&scheduler->services[i]);
+        run_next_hook(scheduler, &scheduler->services[i]);
         supervise(scheduler, &scheduler->services[i]);
     }
 }

@@ -109,7 +109,7 @@ static int print_result(const Replay *replay, uint64_t inputs, uint64_t refused)
            !ended ? "; the recording has no final hash"
            : same ? ", as it was"
                   : ", which DIFFERS from the recorded state");
-    return ended && !same;
+    return !ended ? 2 : !same;
 }
 
 int node_replay(const char *path)

@@ -112,6 +112,8 @@ fails(403, "forbidden_origin", "evil", "GET", "/", headers={"Origin": "http://ev
 fails(413, "body_too_large", "65536", "POST", "/v1/sign", b"x" * 65537)
 fails(400, "missing_parameter", '"amount"', "POST", f"/v1/pay?to={other}")
 fails(400, "invalid_parameter", '"-1"', "POST", f"/v1/pay?to={other}&amount=-1")
+fails(400, "invalid_parameter", '"amount"', "POST", f"/v1/pay?to={other}&amount=5%00000")
+fails(400, "invalid_parameter", '"id"', "POST", "/v1/payments?id", f"{other} 5")
 fails(400, "invalid_parameter", '"maybe"', "POST", "/v1/drain?on=maybe")
 fails(400, "self_payment", '"to"', "POST", f"/v1/pay?to={me}&amount=1")
 fails(404, "unknown_node", '"?"\\z"', "POST", "/v1/pay?to=%ff%22%5cz&amount=1")

@@ -135,10 +135,32 @@ static void test_failure_history_survives_a_restart(void **state)
     sim_free(world);
 }
 
+/* The command may be broken on one machine only, so that machine must not keep restarting it. */
+static void test_failing_node_yields(void **state)
+{
+    const scheduler_subsystem_Call exited = {.tag = scheduler_subsystem_Call_Exited,
+                                             .as.Exited = {dol_str("dns")}};
+    char *why;
+    sim_Config config = sim_default_config(3, 1);
+    config.service_replicas = 1;
+    sim_World *world = sim_new(&config, NULL, &why);
+    (void)state;
+    assert_non_null(world);
+    run_for(world, 10);
+    sim_Node *broken = first_replica(world);
+    broken->runs_service = false;
+    sim_call(world, broken, CORE_CHANNEL_scheduler, &exited);
+    run_for(world, 5);
+    assert_int_equal(sim_service_replicas(world), 1);
+    assert_false(broken->runs_service);
+    sim_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_dead_replica_is_replaced),
                                        cmocka_unit_test(test_instant_restart),
+                                       cmocka_unit_test(test_failing_node_yields),
                                        cmocka_unit_test(test_repeated_deaths_under_loss),
                                        cmocka_unit_test(test_failure_history_survives_a_restart)};
     return cmocka_run_group_tests(tests, NULL, NULL);
