@@ -17,14 +17,15 @@ static DOL_APART bool has_valid_items(dol_Context *ctx, const dol_Type *t, dol_L
     return true;
 }
 
-/* Checks the parts first, because a constraint of the whole may rely on those of its parts. */
+/* Whether a value satisfies all constraints. Its parts are checked first, because the constraints
+   of the whole value may assume that the parts are valid. */
 static inline bool is_valid(dol_Context *ctx, const dol_Type *t, const char *value)
 {
     if (dol_has_items(t))
         return dol_list_load(value).len == 0 || has_valid_items(ctx, t, dol_list_load(value));
     dol_Parts p;
     const dol_Field *f = dol_parts(t, value, &p);
-    while (p.count && !(f->type->flags & DOL_VALIDATED)) /* often saves a call */
+    while (p.count && !(f->type->flags & DOL_VALIDATED)) /* avoid calling are_valid needlessly */
         p.count--, f++;
     return (!p.count || are_valid(ctx, f, p.count, value)) && dol_meets(ctx, t, value);
 }
@@ -140,7 +141,8 @@ static void find_in_fields(Walk *w, const dol_Field *f, uint32_t count, const ch
     }
 }
 
-/* Appends an element with its index, "[3]", or an entry with its key, "[\"key\"]", to the path. */
+/* Appends a subscript to w->path: the index of a list or set element, as in [3], or the key of a
+   map entry, as in ["key"]. */
 static void enter_item(Walk *w, const dol_Type *t, const char *item, uint64_t index)
 {
     dol_text_str(&w->path, "[");
@@ -192,8 +194,8 @@ dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const 
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
 
-/* A group of constraint paths (see dol_check_parts) that share their first `depth` indexes. See
-   CHECK in compiler/hir/hir.h. */
+/* The `n` constraint paths (see dol_check_parts) that share their first `depth` indexes and so lead
+   to the same nested value. See CHECK in compiler/hir/hir.h. */
 typedef struct Rows {
     const dol_List *row;
     uint32_t n, depth;
@@ -223,7 +225,9 @@ static bool check_item_rows(Walk *w, const dol_Type *t, const void *value, Rows 
     return check_rows(w, t->elem, item + (map ? t->offset : 0), r);
 }
 
-/* Checks the rows that lead into part `number`, if the value has this part. */
+/* Checks the constraint paths `r`, which all continue into the field or item `number` of `value`.
+   For an enumeration, the high 32 bits of `number` select the case. Returns true if the value does
+   not have that part. */
 static bool check_part_rows(Walk *w, const dol_Type *t, const void *value, Rows r, uint64_t number)
 {
     if (dol_has_items(t))

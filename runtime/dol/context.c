@@ -131,7 +131,7 @@ void *dol_alloc_slow(dol_Context *ctx, size_t size)
     dol_Inner *inner = ctx->inner;
     dol_Region *r = inner->region;
     size_t chunk = CHUNK > 0 && r->used / 2 > CHUNK ? r->used / 2 : CHUNK;
-    if (chunk > LARGE_CHUNK) /* so that loops reclaim memory early */
+    if (chunk > LARGE_CHUNK) /* smaller chunks let loops reclaim memory sooner */
         chunk = LARGE_CHUNK;
     if (size > SIZE_MAX / 2 - CHUNK)
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
@@ -164,7 +164,7 @@ void dol_buffer_grow(dol_Context *ctx, Buffer *b, size_t more)
     *b = (Buffer){data, len, cap};
 }
 
-/* ---- the record of changes ---- */
+/* ---- the undo log ---- */
 
 void dol_log(dol_Context *ctx, ChangeKind kind, void *at, size_t size, size_t tail)
 {
@@ -221,14 +221,17 @@ dol_Mark dol_mark(dol_Context *ctx)
 }
 
 /* Restores ctx->floor to its value at the savepoint, but not below the serial of the last law
-   check. Older blocks may have cached law results, so writes to them must still be logged. */
+   check. Blocks older than that check may have cached law results, so writes to them must still
+   take the slow path, which discards those results. */
 static void lower_floor(dol_Context *ctx, dol_Mark mark)
 {
     uint64_t least = ctx->inner->looked_at;
     ctx->floor = mark.floor > least ? mark.floor : least;
 }
 
-/* Once the outermost atomic function has returned, only the call as a whole can be rolled back. */
+/* Restores the logging mode of the savepoint. After the outermost atomic function has returned,
+   only the whole call can be rolled back, so the undo records that served the savepoints are
+   dropped. */
 static void stop_logging(dol_Context *ctx, dol_Mark mark)
 {
     ctx->logging = mark.logging;
@@ -257,7 +260,7 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
 {
     dol_Inner *inner = ctx->inner;
     Results *results = system && !inner->share_results ? &system->results : &inner->results;
-    call->state = NULL; /* memset would take longer than many calls do */
+    call->state = NULL; /* fields are set one by one: a memset would cost more than many calls */
     call->made = NULL;
     call->stored = call->unchecked = call->again = false;
     call->sent = 0;
@@ -340,7 +343,7 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
         dol_store(ctx, system, call->state, call->first);
         stop_working(system);
         dol_verify_stored(call);
-        system->calls++; /* from here on, no node is being edited */
+        system->calls++; /* no node's `edited` matches `calls` any more */
         if (call->unchecked)
             dol_forget_known(system, NULL);
         system->doubtful |= call->unchecked;
@@ -348,8 +351,8 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
     call->stored = true;
 }
 
-/* Sends the effects of the call. If one fails, this function does not return, and the caller
-   continues with the next effect. */
+/* Delivers the queued effects of the call to the host. If an effect traps, control jumps back into
+   dol_protect, which calls this function again for the remaining effects. */
 static void send_effects(dol_Context *ctx, Call *call)
 {
     dol_Inner *inner = ctx->inner;
@@ -385,7 +388,7 @@ DOL_FLAT bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol
 {
     Call call;
     open_call(ctx, &call, system);
-    if (setjmp(call.jump) == 0) /* a failed effect returns here, too */
+    if (setjmp(call.jump) == 0) /* a trap in the body or in an effect jumps back here */
         run(ctx, &call, body, data);
     if (!call.stored)
         return false;
@@ -441,7 +444,7 @@ void dol_unwind(dol_Context *ctx)
             call->system->calls++;
         }
         drop_memory(ctx, call);
-        close_call(ctx, call); /* before the jump, which on WebAssembly goes to the host */
+        close_call(ctx, call); /* now, because on WebAssembly longjmp exits to the host */
     }
 #ifdef __wasm__
     else {

@@ -1,7 +1,7 @@
 /* Converts floats to decimal digits and back, exactly. The results are the same on every machine
-   and in every locale, because no function of the C library is involved. Numbers that
-   decimal_quick.c does not read are computed with big integers (Burger and Dybvig, "Printing
-   floating-point numbers quickly and accurately", 1996). */
+   and in every locale, because no C library function is involved. Printing uses big integers
+   (Burger and Dybvig, "Printing floating-point numbers quickly and accurately", 1996). So does
+   parsing, for the numbers that decimal_quick.c cannot handle. */
 #include "decimal.h"
 
 enum { BIG_WORDS = 160, DIGITS_KEPT = 780 };
@@ -67,7 +67,7 @@ static int big_compare(const Big *a, const Big *b)
     return 0;
 }
 
-static void big_subtract(Big *a, const Big *b) /* a >= b */
+static void big_subtract(Big *a, const Big *b) /* requires a >= b */
 {
     uint64_t borrow = 0;
     for (uint32_t i = 0; i < a->n; i++) {
@@ -121,8 +121,8 @@ static double from_bits(uint64_t bits)
     return v;
 }
 
-/* Returns m * 2^e, which the format must be able to represent exactly unless it is too large. Then
-   the result is infinity. */
+/* Returns m * 2^e, or infinity if that overflows the format `f`. `m` must already be rounded to the
+   precision of the format. */
 static double make_float(uint64_t m, int e, Format f)
 {
     if (m >> f.digits) {
@@ -133,7 +133,7 @@ static double make_float(uint64_t m, int e, Format f)
         return 0.0;
     if (e > (f.digits == 24 ? 104 : 971))
         return from_bits(UINT64_C(0x7ff) << 52);
-    while (!(m >> 52) && e > -1074) { /* normalised as a double */
+    while (!(m >> 52) && e > -1074) { /* normalise the significand for a double */
         m <<= 1;
         e--;
     }
@@ -146,7 +146,7 @@ static double make_float(uint64_t m, int e, Format f)
 typedef struct Parsed {
     Big digits;
     int exponent;  /* value = digits * 10^exponent */
-    uint64_t head; /* the digits, if there are at most nineteen */
+    uint64_t head; /* the first nineteen significant digits, as an integer */
     int count;     /* significant digits read */
     bool sticky;   /* whether any discarded digit was nonzero */
     bool negative;
@@ -203,8 +203,9 @@ static void parse_number(Parsed *p, const char *s, size_t n)
         big_set(&p->digits, p->head);
 }
 
-/* Divides: num / den = (q + fraction) * 2^-*shift, where q has at least `bits` binary digits. *rest
-   is set to whether the fraction is nonzero. */
+/* Returns the quotient q, of at least `bits` bits, for which num / den = (q + fraction) / 2^s with
+   0 <= fraction < 1. Stores s in *shift, and in *rest whether the fraction is nonzero. Overwrites
+   `num` and `den`. */
 static uint64_t divide(Big *num, Big *den, int bits, int *shift, bool *rest)
 {
     int s = bits - ((int)big_bits(num) - (int)big_bits(den));
@@ -214,7 +215,7 @@ static uint64_t divide(Big *num, Big *den, int bits, int *shift, bool *rest)
         big_shift(den, (uint32_t)-s);
     big_shift(den, (uint32_t)bits);
     uint64_t q = 0;
-    for (int i = 0; i <= bits; i++) { /* num < 2 * den here */
+    for (int i = 0; i <= bits; i++) { /* invariant: num < 2 * den */
         q <<= 1;
         if (big_compare(num, den) >= 0) {
             big_subtract(num, den);
@@ -284,11 +285,11 @@ static void take_apart(double v, Format f, uint64_t *m, int *e)
         *m >>= 1;
 }
 
-/* The value is r / s. Half the distance to the next higher float is up / s, and to the next lower
-   one down / s. */
+/* The state of digit generation. The value still to be printed is r / s. up / s is half the
+   distance to the next higher float, and down / s is half the distance to the next lower float. */
 typedef struct Printing {
     Big r, s, up, down;
-    bool even; /* a tie also rounds back to the value */
+    bool even; /* the significand is even, so a decimal exactly halfway also rounds to it */
 } Printing;
 
 static bool over(const Printing *p) /* whether r + up exceeds s */
@@ -371,7 +372,7 @@ int dol_decimal_write(double v, bool single, char digits[DOL_DECIMAL_DIGITS], in
             digits[count++] = (char)('0' + d);
             continue;
         }
-        if (low && high) { /* both round-trip: take the nearer, ties to even */
+        if (low && high) { /* both digits round-trip: take the nearer, ties to even */
             big_mul_add(&p.r, 2, 0);
             int nearer = big_compare(&p.r, &p.s);
             high = nearer > 0 || (nearer == 0 && d % 2 == 1);

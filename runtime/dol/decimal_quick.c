@@ -5,8 +5,8 @@
 
 enum { LEAST = -40, MOST = 40 };
 
-/* The high and low half of 5^n, normalised so that the highest bit is set. They are truncated for n
-   >= 0 and rounded up for n < 0. */
+/* The high and low 64 bits of 5^n for n from LEAST to MOST, normalised so that the highest bit is
+   set. The values are truncated for n >= 0 and rounded up for n < 0. */
 static const struct {
     uint64_t high, low;
 } fives[] = {
@@ -125,9 +125,9 @@ static int leading_zeros(uint64_t v)
 #endif
 }
 
-/* Returns digits * 10^exponent, apart from a power of two. The low half of the power of five is
-   used only if all bits of `undecided` are set in the result, because then a carry may change the
-   rounding. */
+/* Returns the top 128 bits of digits * 5^exponent, with the power taken from `fives`. The low half
+   of the power is multiplied in only if the first product has all bits of the mask `undecided` set,
+   because only then can its carry change the rounding. */
 static Product scaled(uint64_t digits, int exponent, uint64_t undecided)
 {
     Product p = multiply(digits, fives[exponent - LEAST].high);
@@ -161,7 +161,7 @@ bool dol_decimal_quick(uint64_t digits, int exponent, bool single, double *out)
         return false;
     bool may_tie = single ? exponent >= -17 && exponent <= 10 : exponent >= -4 && exponent <= 23;
     if (p.low <= 1 && may_tie && (m & 3) == 1 && m << shift == p.high)
-        m &= ~UINT64_C(1); /* half-way: round to the even one below */
+        m &= ~UINT64_C(1); /* exactly halfway: round down, to even */
     m = (m + (m & 1)) >> 1;
     if (m >> (bits + 1)) {
         m >>= 1;

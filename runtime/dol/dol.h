@@ -74,8 +74,9 @@ extern "C" {
 #define DOL_TAIL(bytes)
 #endif
 
-/* tcc does not fold constant expressions whose operands are infinite, but it folds in long double,
-   in which this product is finite. */
+/* The constant negative infinity. tcc rejects infinite operands in constant expressions, so it gets
+   a product that is finite in long double, in which tcc folds constants, and that overflows when
+   converted to double. */
 #ifdef __TINYC__
 #define DOL_MINUS_INFINITY (-1e308 * 10)
 #else
@@ -126,8 +127,9 @@ typedef struct dol_List {
 } dol_List;
 enum { DOL_TREE = 1 };
 
-/* A function value with its captures. The real type of `call` follows from the name of the type:
-   a dol_Fun_A_R is called as R (*)(dol_Context *, const void *env, A). */
+/* A dol_Fun is a closure: a dol_Code and the captured values. The actual type of `call` follows
+   from the name of the generated closure type: a dol_Fun_A_R is called as R (*)(dol_Context *,
+   const void *env, A). */
 typedef struct dol_Code {
     void (*call)(void);
     const dol_Type *env; /* a record of the captures, or NULL */
@@ -145,10 +147,10 @@ typedef struct dol_List_String {
 
 typedef struct dol_Violation {
     dol_String gene;        /* "enr.core.Credits" */
-    dol_String constraint;  /* its name */
+    dol_String constraint;  /* the name of the violated constraint */
     dol_String path;        /* the invalid field: "pool.recycled_credits.amount" */
     dol_String conjunct;    /* the failing condition, as written */
-    dol_List_String values; /* "amount = 7" */
+    dol_List_String values; /* the condition's operands, such as "amount = 7" */
 } dol_Violation;
 typedef struct dol_List_Violation {
     dol_Violation *data;
@@ -239,8 +241,8 @@ typedef struct dol_Case {
 typedef struct dol_Shown {
     const char *label; /* source text of the operand */
     const dol_Type *type;
-    void (*get)(dol_Context *ctx, const void *value, void *out); /* NULL for a member */
-    uint32_t offset;                                             /* the offset of that member */
+    void (*get)(dol_Context *ctx, const void *value, void *out); /* computes the operand, or NULL */
+    uint32_t offset; /* if `get` is NULL, the operand is the member at this offset */
 } dol_Shown;
 /* Operand table entries for violation messages. DOL_SHOWN labels a member with its own name, and
    DOL_SHOWN_AS takes an explicit label. */
@@ -287,7 +289,8 @@ struct dol_Type {
     const struct dol_Laws *laws; /* the laws of the system whose state this is, or NULL */
 };
 
-/* The descriptor of a struct T with its tables T_fields and T_constraints. */
+/* DOL_RECORD and DOL_CHECKED_RECORD initialise the descriptor of a struct T from the table
+   T_fields. DOL_CHECKED_RECORD also uses the table T_constraints. */
 #define DOL_COUNT(table) ((uint32_t)(sizeof(table) / sizeof *(table)))
 #define DOL_RECORD(T, name, flags)                                                        \
     {                                                                                     \
@@ -396,7 +399,8 @@ DOL_API dol_String dol_error_json(dol_Context *ctx);
    false. */
 DOL_API bool dol_call(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),
                       void *data);
-/* Inside `body`, returns the state on which the call works, for the typed methods of the system. */
+/* Returns the state that the running call modifies, or NULL if the call is not on a system. The
+   `body` of dol_call passes this pointer to the system's generated methods. */
 DOL_API void *dol_state(dol_Context *ctx);
 /* Calls one function as an outermost call. `args` are pointers to the arguments, without the state.
    The function copies any argument that it stores. `result` receives function->result->size
@@ -409,10 +413,11 @@ DOL_API bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Fun
 DOL_API const dol_Function *dol_find(const dol_Module *const *modules, uint32_t count,
                                      const char *name);
 
-/* A main program. PROGRAM (FUNCTION JSON-ARGUMENTS)… calls the functions in this order and prints a
-   line with the result or error of each. A function that returns the state of a system creates a
-   system, on which subsequent methods are called. The exit code is 0, 1 if a call failed, or 2
-   after a usage error or if the output could not be written. */
+/* Implements a command-line program: `PROGRAM (FUNCTION JSON-ARGUMENTS)…` calls the functions in
+   the given order and prints one line with the result or error of each. A function that returns the
+   state of a system creates a system, on which subsequent methods are called. Returns the exit
+   code: 0 on success, 1 if a call failed, or 2 after a usage error or if the output could not be
+   written. */
 DOL_API int dol_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count);
 DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv, const dol_Module *const *modules,
                           uint32_t count);
@@ -426,10 +431,11 @@ DOL_API void dol_system_free(dol_System *system); /* accepts NULL */
 /* Returns the state, which is read-only. Pointers to strings and lists in the state are valid until
    the next call on the system. */
 DOL_API const void *dol_system_state(const dol_System *system);
-/* Returns the dol_hash of the state. Equal states have equal hashes on all targets. If a host
-   function calls dol_system_hash, dol_system_snapshot or dol_system_json during a call on the
-   system, it sees the state from before that call. In that case the last two must be given a
-   different context from the one that is running the call. */
+/* Returns the dol_hash of the state. Equal states have equal hashes on all targets.
+
+   If a host function calls dol_system_hash, dol_system_snapshot or dol_system_json during a call on
+   the system, it sees the state from before that call. It must then pass dol_system_snapshot and
+   dol_system_json a context other than the one that is running the call. */
 DOL_API uint64_t dol_system_hash(const dol_System *system);
 /* Returns the whole state in the dol_pack encoding. dol_context_reset frees the bytes. The result
    is empty if allocation fails or the state contains a function; see dol_error. */
@@ -445,7 +451,9 @@ DOL_API dol_System *dol_system_restore(dol_Context *ctx, const dol_Type *type, d
 DOL_API int dol_compare(const dol_Type *type, const void *a, const void *b);
 /* Structural equality. Floats are compared as in IEEE 754, so NaN is not equal to itself. */
 DOL_API bool dol_equal(const dol_Type *type, const void *a, const void *b);
-/* Copies a value. The copy shares only strings with the original. `from` and `to` may be equal. */
+/* Makes a deep copy of a value in the memory of the running call. The copy may share blocks with
+   the stored state of the running system; those are copied on write. `from` and `to` may be
+   equal. */
 DOL_API void dol_copy(dol_Context *ctx, const dol_Type *type, const void *from, void *to);
 /* Returns the value of a key for reading, or NULL if the map does not contain the key. */
 DOL_API const void *dol_map_get(const dol_Type *map, const void *m, const void *key);
@@ -462,8 +470,8 @@ DOL_API dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type
    else as JSON. */
 DOL_API dol_String dol_show(dol_Context *ctx, const dol_Type *type, const void *value);
 DOL_API dol_String dol_json_write(dol_Context *ctx, const dol_Type *type, const void *value);
-/* Parses a value from JSON. Traps with DOL_TRAP_INPUT and "line:column" in `at` if the text is not
-   a value of this type. Does not check constraints. */
+/* Parses a value from JSON. If the text is not a value of this type, traps with DOL_TRAP_INPUT and
+   a message that starts with the line and column. Does not check constraints. */
 DOL_API void dol_json_read(dol_Context *ctx, const dol_Type *type, dol_String text, void *out);
 /* Serialises a value to bytes that a host can store, send and sign. Equal values have equal
    bytes. */
@@ -483,8 +491,8 @@ typedef struct dol_Region {
 } dol_Region;
 
 struct dol_Context {
-    uint64_t serial;  /* the serial number for new blocks; always even */
-    uint64_t floor;   /* blocks with at least this serial need no undo record */
+    uint64_t serial; /* stamped on new blocks to record their age; always even */
+    uint64_t floor; /* blocks whose serial is at least this can be changed without an undo record */
     char *next, *end; /* the free part of the current region */
     bool logging;     /* writes to older blocks go to the undo log */
     uint32_t depth, depth_limit;
@@ -510,9 +518,9 @@ DOL_NORETURN DOL_API DOL_COLD void dol_trap_value(dol_Context *ctx, dol_TrapKind
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_invalid(dol_Context *ctx, const dol_Type *type,
                                                     const void *value, const char *at);
 
-/* Checks only the constraints that `parts`, a List<List<UInt64>>, selects, and traps if one is
-   violated. Each row is a path of part indexes that starts at the value; its last number is the
-   index of the constraint. */
+/* Checks a subset of the constraints of `value`, and traps if one is violated. `parts` points to a
+   List<List<UInt64>> with one inner list per constraint: the indexes of the fields or items that
+   lead from `value` to a nested value, followed by the index of a constraint of that value. */
 DOL_API void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void *value,
                              const void *parts, const char *at);
 
@@ -591,18 +599,18 @@ DOL_API dol_Mark dol_mark(dol_Context *ctx);
 DOL_API void dol_keep(dol_Context *ctx, dol_Mark mark);     /* the function returned Ok */
 DOL_API void dol_rollback(dol_Context *ctx, dol_Mark mark); /* it returned Err */
 
-/* A law of a system. `holds` receives a pointer to each parameter, then to the state before the
-   call if the law refers to it, then to the state. */
+/* A law of a system. The `args` of `holds` are pointers to the law's parameters, then to the state
+   before the call (only if `two_state` is set), and then to the current state. */
 typedef struct dol_Law {
     const char *name; /* "ledger.machine.CreditLedger.conservation" */
     const char *at;
     bool (*holds)(dol_Context *ctx, const void *const *args);
     const dol_Type *const *params;
-    /* For a law with one parameter: the places of the state that it reads, apart from the entries
-       of maps and sets whose key is the parameter. Each place is the number of fields that lead to
-       it, followed by their indexes; 0 ends the list. If a call has changed none of these places,
-       the law is checked only for the values that occur in what has changed. If `reads` is NULL,
-       the law is always checked for all values. */
+    /* For a law with one parameter: the state fields that the law reads, not counting lookups of
+       the parameter in maps and sets. Each field is encoded as the length of its path followed by
+       the field indexes on that path; a length of 0 ends the array. If a call has changed none of
+       these fields, the law is checked only for the parameter values that occur in the changed
+       data. If `reads` is NULL, the law is always checked for all values. */
     const uint32_t *reads;
     uint32_t count;
     bool two_state;
@@ -621,17 +629,18 @@ typedef struct dol_LawFrame { /* a running method */
     const void *state;
     void *before;
 } dol_LawFrame;
-/* These calls enclose a method that may change the state. The laws are checked at the end of the
-   outermost such method of a system. */
+/* Generated code calls dol_laws_begin before and dol_laws_end after a method that may change the
+   state. If such methods of one system are nested, only the outermost one checks the laws. */
 DOL_API void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
                             const void *state);
 DOL_API void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state);
 /* Checks the laws of a newly constructed state. */
 DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state);
 
-/* Callbacks for incremental aggregates, whose result for a list can be combined from the results
-   for its slices. `given` is a list, set or map, or a tuple of such a collection and numbers;
-   `type` is the type of `given`. Results for slices of a stored state are cached. */
+/* Callbacks for the incremental aggregates below (dol_sum to dol_any), which combine the result for
+   a collection from cached results for its slices. A callback computes the aggregate of one slice.
+   `given` points to a list, set or map, or to a tuple of such a collection and numeric arguments;
+   `type` is the type of `given`. */
 typedef void dol_PartValue(dol_Context *ctx, const void *given, void *result);
 typedef bool dol_PartTest(dol_Context *ctx, const void *given);
 /* Returns the sum of an unsigned quantity over the items. */
@@ -665,8 +674,8 @@ static inline dol_List dol_list_load(const void *list)
     memcpy(&l, list, sizeof l);
     return l;
 }
-/* Every block of elements is preceded by the serial number that was current when the block was
-   allocated. */
+/* Whether the block at `data` is recent enough to be changed in place without an undo record. Every
+   block of items is preceded by the value that ctx->serial had when it was allocated. */
 static inline bool dol_block_is_fresh(const dol_Context *ctx, const void *data)
 {
     return ((const uint64_t *)data)[-1] >= ctx->floor;
@@ -689,8 +698,9 @@ static inline dol_Run dol_run(dol_List list, uint64_t index, size_t size)
     all.end = list.len;
     return all;
 }
-/* Returns the address of item `from`, and reduces *end if the items up to there are not contiguous.
-   If `from` is not in the list, the result must not be read, and *end stays the same. */
+/* Returns the address of item `from`. If necessary, lowers the exclusive bound *end so that all
+   items from `from` up to that bound are contiguous. If `from` is out of range, the result must not
+   be dereferenced and the bound is unchanged. */
 static inline const void *dol_run_from(dol_List list, uint64_t from, uint64_t *end, size_t size)
 {
     dol_Run run;

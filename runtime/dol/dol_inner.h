@@ -86,37 +86,40 @@ static inline unsigned dol_size_class(size_t size, size_t *room)
 }
 
 /* The header of every block in a system's memory and of every tree node; the items follow it. Other
-   blocks have only the serial. A block of the stored state has serial 0. Only edit.c changes such a
-   block. */
+   blocks have only the serial. A block is "fresh" if the running call allocated it, "stored" if it
+   is part of the committed state (its serial is then 0, and only edit.c changes it), and "dead" if
+   it is unreferenced but not yet freed. */
 typedef struct Head {
     union {
         struct Head *next;  /* fresh or dead: the next block in that list */
         dol_System *system; /* stored: the system whose state it is part of */
     };
     struct Head *origin;  /* fresh: the stored block that this block was copied from, or NULL */
-    const dol_Type *type; /* stored: the type of the list. dead: the same while its items hold
-                             references, or NULL */
+    const dol_Type *type; /* the list's type; NULL in a dead block with no references to release */
     struct Kept *kept;    /* cached results of laws over its items */
     uint32_t refs;        /* stored: reference count */
-    uint32_t heir;        /* while a call is stored: 1 + its index in dol_Inner.pairs, or 0 */
+    uint32_t heir;        /* during dol_store: 1 + index of its Pair in dol_Inner.pairs, or 0 */
     uint32_t bytes;       /* size of the whole block, if it is in the memory of a system */
     uint32_t height;      /* levels of the tree below this node */
     /* For a branch, bit i is clear if child i is the same as in `origin` or, if the branch was
        edited in place, if no node under child i was edited. For a leaf, 0 if no item was inserted
        or removed since the block was copied from `origin`. */
     uint64_t changed;
-    /* At least this many elements at the beginning and the end are the same as in `origin`.
-       `before` is UNTOLD if that is not known: in blocks that generated code changes directly, in
+    /* At least the first `before` and the last `behind` items are the same as in `origin`. `before`
+       is UNTOLD if the changes were not tracked: in blocks that generated code writes directly, in
        copies of leaves, and in leaves that were such a block until a rollback. */
     uint16_t before, behind;
-    uint32_t room, count;    /* capacity and length in items; the undo data starts here */
-    uint32_t leaf_from;      /* root: the index of the first item in `leaf` */
-    uint64_t edited;         /* stored: the number of the latest call that edited it */
-    size_t edits;            /* edited leaf: offset of its latest ItemsChange in the log, or
-                                SIZE_MAX. edited root: counts the edits of the tree */
+    /* The capacity and length, in items. When tree.c logs a node for rollback, it saves `count` and
+       everything after it. */
+    uint32_t room, count;
+    uint32_t leaf_from; /* root: the index of the first item in `leaf` */
+    uint64_t edited;    /* stored: the number of the latest call that edited it */
+    /* In an edited leaf, the log offset of its latest ItemsChange, or SIZE_MAX. In an edited root,
+       the number of edits to the tree. */
+    size_t edits;
     const struct Head *leaf; /* root: the most recently accessed leaf, or NULL */
     uint64_t way;            /* root: the path of child indexes to `leaf`; see dol_tree.h */
-    uint64_t serial;         /* the serial that precedes every block of items; see dol.h */
+    uint64_t serial;         /* the block's age; must directly precede the items (see dol.h) */
 } Head;
 enum { DOL_IN_HEAP = 1 }; /* flag in the serial of fresh blocks in the memory of a system */
 enum { UNTOLD = UINT16_MAX };
@@ -158,8 +161,8 @@ typedef struct Change {
     uint64_t kind; /* a ChangeKind; 64 bits wide to keep the log word-aligned */
 } Change;
 
-/* The undo record for an edit to a leaf. It saves the old items starting at `change.at`, and
-   `change.tail` is one of the following constants. */
+/* The undo record for an in-place edit of a leaf. It saves the old items from `change.at` on.
+   `change.tail` is not a size here, but ITEMS_STAY, ITEM_INSERTED or ITEM_REMOVED. */
 enum { ITEMS_STAY, ITEM_INSERTED, ITEM_REMOVED };
 typedef struct ItemsChange {
     Change change;
@@ -173,7 +176,7 @@ typedef struct ItemsChange {
 DOL_STATIC_ASSERT(sizeof(Change) % 8 == 0 && sizeof(ItemsChange) % 8 == 0,
                   "records in the log, and items that they have saved, are read in place");
 
-/* The items that differ between the start of the running call and now. */
+/* The items that the running call has removed (`was`) from a collection and added (`is`) to it. */
 typedef struct Difference {
     char *was, *is;
     uint32_t gone, come; /* numbers of removed and added items */
@@ -202,7 +205,7 @@ typedef struct Call {
     bool again;                      /* WebAssembly: resuming delivery after a failed effect */
     size_t sent;                     /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
-    dol_Chunk *chunk; /* from here on: the state of the region before the call */
+    dol_Chunk *chunk; /* `chunk`, `next`, `end`: the region's state before the call */
     char *next, *end;
     uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
@@ -213,7 +216,7 @@ typedef struct Call {
 typedef struct Sought {
     enum {
         SOUGHT_NUMBER,
-        SOUGHT_NARROW, /* numbers of 64 and of 32 bits */
+        SOUGHT_NARROW, /* a 32-bit number; SOUGHT_NUMBER has 64 bits */
         SOUGHT_TEXT,
         SOUGHT_NOTHING,
         SOUGHT_VALUE,
@@ -234,7 +237,7 @@ typedef struct Sought {
 enum { FINDS = 4, FIND_LISTS = 8 };
 typedef struct Find {
     Sought key;    /* SOUGHT_UNKNOWN if the entry cannot be used */
-    int64_t index; /* as dol_search returns it */
+    int64_t index; /* the result of dol_search for this key */
     uint32_t leaf_from;
     const struct Head *leaf; /* for a tree, the leaf that contains the index; or NULL */
     uint64_t way;
@@ -246,7 +249,7 @@ typedef struct FindList {
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    FindList *end, *next; /* as in FindList, for the cached lists */
+    FindList *end, *next; /* the end of the used entries of `of`; the next entry to evict */
     FindList of[FIND_LISTS];
     /* The last result of dol_tree_difference, cached during law checks because several laws often
        need it. `root` is NULL if nothing is cached. */
@@ -268,7 +271,7 @@ typedef struct Results {
 
 typedef struct dol_Inner {
     dol_Allocator memory;
-    Results results; /* used if the systems share their result memory */
+    Results results; /* replaces dol_System.results if `share_results` is set */
     bool share_results;
     dol_Region temporary, failure; /* memory of ordinary calls; memory of the latest error */
     dol_Region *region;            /* the current region: ctx->next to ctx->end is its free part */
@@ -285,17 +288,18 @@ typedef struct dol_Inner {
     size_t last_change; /* offset of the latest record in log, or SIZE_MAX */
     size_t last_edit;   /* offset of the latest ItemsChange in log, or SIZE_MAX */
     bool may_shorten;   /* dol_shorten_log may find something to remove */
-    Buffer differences; /* used by store.c: what the edits have changed */
-    Buffer places, pairs, counted, shared;  /* used by store.c while a call is stored */
+    Buffer differences; /* store.c: the changed items of each edited leaf */
+    Buffer places, pairs, counted, shared;  /* scratch buffers of dol_store */
     Buffer effects;                         /* contains Effects */
-    const char *effects_next, *effects_end; /* ctx->next and end after the latest effect, or NULL */
-    Buffer parts, marks, slots, todo;       /* used by reuse.c while a loop reuses memory */
-    size_t unsent;          /* WebAssembly: after an effect has failed, the offset of the
-                               effects that are still to be sent; otherwise SIZE_MAX */
-    Buffer hosts;           /* contains HostTables */
-    bool failing;           /* an error is being recorded */
-    dol_Error error, first; /* the latest error; WebAssembly: the error of the first failed
-                               effect */
+    const char *effects_next, *effects_end; /* allocation position after the last queued effect */
+    Buffer parts, marks, slots, todo;       /* scratch buffers of dol_reuse */
+    size_t unsent; /* WebAssembly: after an effect has failed, the offset of the
+                      effects that are still to be sent; otherwise SIZE_MAX */
+    Buffer hosts;  /* contains HostTables */
+    bool failing;  /* an error is being recorded */
+    /* `error` is the latest error. On WebAssembly, `first` is the error of the first effect that
+       failed. */
+    dol_Error error, first;
 } dol_Inner;
 
 /* The header of a string, or of the captures of a function, in the memory of a system. */
@@ -315,12 +319,14 @@ typedef struct Known {
     size_t offset;
 } Known;
 
-/* A field of a struct that points to other memory, or an enumeration whose payload may do so. */
+/* A field that may refer to other memory: either a reference (string, list, set, map or function),
+   or an enumeration whose payload may contain references. */
 typedef struct Place {
     const dol_Type *type;
     uint32_t offset;
-    uint32_t inner; /* 0 for a reference. Otherwise 1, plus the number of places that follow for
-                       the payload of an Option. */
+    /* 0 for a reference and 1 for an enumeration, except that an Option has 1 plus the number of
+       following Places that describe its payload. */
+    uint32_t inner;
 } Place;
 /* Stores the Places of a value of this type at `offset`, and returns their number. If `places` is
    NULL, only counts them. */
@@ -332,11 +338,12 @@ uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
 struct dol_System {
     dol_Heap heap; /* the memory of the stored state */
     const dol_Type *type;
-    void *state;            /* the state after the latest call; during a call, a copy of it */
-    Place *places;          /* where the state's own struct has references; the last one has no
-                               type and an `inner` of 1 */
+    void *state; /* the committed top-level struct; during a call, a backup of it */
+    /* The fields of the top-level state struct that may contain references, terminated by the
+       sentinel {NULL, 0, 1}. */
+    Place *places;
     void *working;          /* during a call, the original struct, which the call modifies */
-    const dol_Inner *inner; /* of the context that runs the call, if there is one */
+    const dol_Inner *inner; /* the internals of the context that is running a call on it */
     Results results;
     Head *fresh;              /* blocks allocated by the running call */
     Head *dead, *dead_before; /* unreferenced blocks of the latest call, and of earlier ones */
@@ -344,8 +351,8 @@ struct dol_System {
     Known *known, *known_before; /* laws that hold for the stored state: now, and before the call */
     bool doubtful;               /* nested systems may have changed without a check of their laws */
     size_t deaths;  /* blocks that have become unreferenced since the latest call began */
-    uint64_t calls; /* the number of the latest call */
-    uint64_t lent;  /* the last call in which a value shared stored blocks */
+    uint64_t calls; /* call counter, incremented at the start and end of each call */
+    uint64_t lent;  /* `calls` when a value last came to share stored blocks */
     uint64_t epoch; /* incremented at each savepoint, after which edits must be logged again */
 };
 static inline dol_System *dol_running(const dol_Context *ctx)
@@ -355,8 +362,8 @@ static inline dol_System *dol_running(const dol_Context *ctx)
 
 /* ---- changes in place (edit.c); dol_tree.h has the rest ---- */
 
-/* Whether a value of this call or of the previous one may share nodes of the state. `calls` rises
-   twice in each call. */
+/* Whether a value created by the running or the previous call may share nodes with the state, which
+   rules out editing them in place. Two calls advance `calls` by 4. */
 static inline bool dol_has_lent(const dol_System *system)
 {
     return system->lent + 4 > system->calls;
@@ -365,8 +372,8 @@ void dol_undo_edit(dol_Inner *inner, const ItemsChange *record);
 /* Must be called when the outermost atomic function returns. `from` is the length of the log when
    that function started. Removes the records that were needed only to roll back to that point. */
 void dol_shorten_log(dol_Inner *inner, size_t from);
-/* Whether the values allocated by the call can be moved. They cannot if the undo log contains
-   untyped bytes, because those bytes may point to such values. */
+/* Whether dol_reuse may relocate the values that the call has allocated. It may not if the undo log
+   contains untyped bytes, because pointers in those bytes could not be updated. */
 bool dol_may_move(const dol_Inner *inner);
 /* With `before` true, temporarily restores the trees of system->state to their contents before the
    running call. With `before` false, reapplies the call's changes. The state must only be read in
@@ -377,8 +384,8 @@ void dol_show_before(const dol_System *system, bool before);
 
 #ifdef DOL_VERIFY
 void dol_verify(bool good, const char *what); /* aborts unless `good` is true */
-/* Validates and hashes the state after the body of a call, and compares the hash once the state is
-   committed. */
+/* dol_verify_state validates and hashes the state after the body of a call. dol_verify_stored
+   checks that the committed state has the same hash. */
 void dol_verify_state(dol_Context *ctx, Call *call);
 void dol_verify_stored(const Call *call);
 /* Hashes the stored state at the start of a call, and checks that it is unchanged after a trap. */
@@ -394,8 +401,8 @@ void dol_verify_trap(const Call *call);
 
 /* ---- domains of the parameters of laws (domain.c, law.c) ---- */
 
-/* These functions read lists that lie in the stored state of the running system as they were when
-   the call began. */
+/* If these functions are given the stored state of the running system, they read its lists as they
+   were at the start of the call, even if the call has since edited them in place. */
 
 typedef struct Domain {
     dol_Context *ctx;
@@ -409,14 +416,15 @@ void dol_sort_domain(Domain *d);
 typedef bool dol_Visit(void *user, const void *value);
 bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const char *value,
               dol_Visit *visit, void *user);
-/* The values that occur in `after`, and in `before` unless it is NULL. They are sorted. */
+/* Returns the sorted values of type `type` that occur in the state `after` or, unless it is NULL,
+   in the state `before`. `state` is the type of both states. */
 Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
                   const void *after);
-/* Returns only the values in which the two states differ from the state that is known to satisfy
-   the law, and the keys of the map entries that differ. The result is not sorted. */
+/* Like dol_domain, but returns only the values in which `before` or `after` differs from `lawful`,
+   a state known to satisfy the law, and the keys of the changed map entries. They are unsorted. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
-/* Checks the laws of all systems inside a value that comes from outside. */
+/* Checks the laws of every system nested in a value that the host has supplied. */
 void dol_laws_of_parts(dol_Context *ctx, const dol_Type *type, const void *value);
 /* Removes the entries of system->known that were added after `until`. */
 void dol_forget_known(dol_System *system, const Known *until);
@@ -427,7 +435,7 @@ void dol_forget_kept(dol_System *system, Head *h);
 /* Discards the cached law results of a root that is about to be edited, except those that can be
    updated incrementally. */
 void dol_forget_most(dol_System *system, Head *root);
-/* Makes the results that were computed after the latest edit permanent, and discards the others. */
+/* At commit, keeps the root's law results computed since its last edit, and discards the rest. */
 void dol_settle_kept(dol_System *system, Head *root);
 /* An incremental computation may visit the slices of a list in a different order from the program,
    and could therefore trap with different values. So when a slice traps, `run` first repeats the
@@ -516,7 +524,7 @@ void dol_undo(dol_Context *ctx, size_t to);
 #else
 #define DOL_FLAT
 #endif
-/* Like dol_call, but preserves the last error until another error occurs. */
+/* Like dol_call, but does not clear the previous error before the call. */
 bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),
                  void *data);
 /* On WebAssembly, delivers the remaining effects after one has failed. */
@@ -612,19 +620,20 @@ static inline const char *dol_bytes_at(const char *data, size_t index)
 {
     return index ? data + index : data;
 }
-/* A block for `cap` elements, with its serial before it. */
+/* Allocates a block for `cap` elements, preceded by the current serial, in the current region. */
 void *dol_block(dol_Context *ctx, uint64_t cap, size_t size);
 /* Returns the items of a list as one array. For a tree, this is a copy in the memory of the
    call. */
 const void *dol_flat(dol_Context *ctx, dol_List list, size_t size);
-/* Returns the next item of a list that is walked from its start. Initialise `run` with {0}. */
+/* Returns item `index` of a list that is read in ascending order. `run` caches the current
+   contiguous range of items and must initially be {0}. */
 static inline char *dol_walk(dol_Run *run, dol_List list, uint64_t index, size_t size)
 {
     if (index >= run->end)
         *run = dol_run(list, index, size);
     return dol_at(run->items, index - run->from, size);
 }
-/* Returns the cached positions of the list at `data`, or NULL. */
+/* Returns the cached key lookups of the map or set whose data pointer is `data`, or NULL. */
 static inline FindList *dol_finds_of(const dol_Context *ctx, const void *data)
 {
     Finds *f = &ctx->inner->finds;
@@ -648,7 +657,7 @@ static inline void dol_forget_all_finds(dol_Inner *inner)
 /* Carries over the cached lookups of a tree whose nodes were replaced but whose items kept their
    indexes. `from` and `to` are the tree's old and new data pointers. */
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to);
-/* Copies what an item of a list, set or map of this type points to, unless it may be shared. */
+/* Turns a shallow copy of an item into a deep copy (see dol_copy). `type` is the collection's. */
 void dol_own_item(dol_Context *ctx, const dol_Type *type, void *item);
 /* The distance in bytes from one item to the next. */
 static inline size_t dol_step(const dol_Type *type)
@@ -665,9 +674,9 @@ static inline bool dol_items_point(const dol_Type *t)
 typedef enum Access { BY_KEY, BY_INDEX } Access;
 /* Makes room for a new item at `index` and returns its address. */
 void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
-/* Sorts a list of elements of `step` bytes, which begin with their keys, by key. Of elements with
-   equal keys it keeps only the first. Returns the old index of the first element that it has
-   dropped, or UINT32_MAX if there was none. */
+/* Sorts a list whose elements have `step` bytes and start with a key. Among elements with equal
+   keys, only the first is kept. Returns the lowest original index of a removed duplicate, or
+   UINT32_MAX if there were no duplicates. */
 uint32_t dol_list_order(dol_Context *ctx, const dol_Type *key, size_t step, void *list);
 /* Removes the element at `index` and copies its bytes to `item`. */
 void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
@@ -709,7 +718,8 @@ size_t dol_utf8_encode(dol_Char c, char out[4]);
 bool dol_read_int(const dol_Type *type, const char *s, size_t n, void *out);
 /* Reads decimal digits. Returns false if there is anything else, or if the number does not fit. */
 bool dol_read_digits(const char *s, size_t n, uint64_t *out);
-/* [-] digits [. digits] [(e|E) [+|-] digits]. JSON does not allow leading zeros. */
+/* Whether s[0, n) matches [-] digits [. digits] [(e|E) [+|-] digits]. JSON also forbids leading
+   zeros, which dol_has_extra_zero detects. */
 bool dol_is_number(const char *s, size_t n);
 bool dol_has_extra_zero(const char *s, size_t n);
 /* Reads a number. Returns false if the text is not a number or the type cannot represent it. */
@@ -740,7 +750,8 @@ static inline bool dol_may_be_null(const dol_Type *t)
     t = dol_named(t);
     return t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_UNIT;
 }
-/* Whether a map with such keys is a JSON object whose keys are strings, or integers in quotes. */
+/* A map is written as a JSON object if its key type satisfies dol_key_is_text or
+   dol_key_is_integer. Integer keys are written in quotes. */
 static inline bool dol_key_is_text(const dol_Type *t)
 {
     t = dol_named(t);
@@ -752,7 +763,8 @@ static inline bool dol_key_is_integer(const dol_Type *t)
     return t->kind >= DOL_KIND_I8 && t->kind <= DOL_KIND_U64;
 }
 
-/* Many types are records of one field, such as names and amounts. That field is at offset 0. */
+/* Whether the type is a record with a single field, such as a name or an amount. That field is at
+   offset 0. */
 static inline bool dol_is_wrapper(const dol_Type *t)
 {
     return dol_is_record(t) && t->count == 1;
@@ -799,7 +811,7 @@ static inline const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
    recurse only into fields that have several components themselves. */
 typedef struct dol_Parts {
     uint32_t count;
-    dol_Field made[2]; /* for parts that no table describes; only `type` and `offset` are set */
+    dol_Field made[2]; /* storage for parts without a field table; sets only `type` and `offset` */
 } dol_Parts;
 
 static inline void dol_make_part(dol_Parts *parts, uint32_t i, const dol_Type *type, size_t offset)

@@ -3,7 +3,7 @@
 #ifndef DOL_NUM_H
 #define DOL_NUM_H
 
-/* --- integers up to 32 bits: computed in 64 */
+/* --- integers of up to 32 bits, computed in 64 bits and then range-checked */
 #define DOL_NARROW_SIGNED(T, S, LO, HI)                                                            \
     static inline T dol_fit_##S(dol_Context *ctx, int64_t r, int64_t a, int64_t b, const char *at) \
     {                                                                                              \
@@ -141,7 +141,7 @@ DOL_NARROW_UNSIGNED(uint32_t, u32, UINT32_MAX)
 #undef DOL_NARROW_SIGNED
 #undef DOL_NARROW_UNSIGNED
 
-/* --- 64 bits */
+/* --- 64-bit integers */
 #if defined __GNUC__ && !defined __TINYC__
 static inline bool dol_chk_add_i64(int64_t a, int64_t b, int64_t *r)
 {
@@ -406,8 +406,9 @@ DOL_COMMON(uint64_t, u64, dol_trap_uint)
 #undef DOL_UNSIGNED
 #undef DOL_COMMON
 
-/* --- floats: the result is NaN if an operand is NaN, and -0.0 is less than 0.0. If the second
-   operand is constant, these definitions compile to one or two instructions on most machines. */
+/* --- min and max of floats. The result is NaN if an operand is NaN, and -0.0 is less than 0.0. If
+   the second operand is constant, these definitions compile to one or two instructions on most
+   machines. */
 #define DOL_FLOAT(T, S)                       \
     static inline T dol_min_##S(T a, T b)     \
     {                                         \
@@ -434,7 +435,7 @@ static inline bool dol_is_finite(double a)
     return a - a == 0;
 }
 
-/* --- conversions: from the widest type of a kind to any other */
+/* --- checked conversions from Int64, UInt64 and Float64 to each integer type and to Char */
 #define DOL_TO_INT(T, S, LO, HI)                                                 \
     static inline T dol_i64_to_##S(dol_Context *ctx, int64_t v, const char *at)  \
     {                                                                            \
@@ -487,7 +488,7 @@ static inline dol_Char dol_i64_to_char(dol_Context *ctx, int64_t v, const char *
     return dol_u64_to_char(ctx, (uint64_t)v, at);
 }
 
-/* --- a * b / c through 128 bits */
+/* --- a * b / c with a 128-bit intermediate product */
 DOL_API uint64_t dol_mul_div(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c, const char *at);
 DOL_API uint64_t dol_mul_div_ceil(dol_Context *ctx, uint64_t a, uint64_t b, uint64_t c,
                                   const char *at);

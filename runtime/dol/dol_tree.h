@@ -15,8 +15,9 @@
 
 /* ---- nodes ---- */
 
-/* The leaves of maps and sets are searched, so they are small. A list of LONG_LIST bytes does not
-   fit in the processor's cache. It gets larger leaves, so that at least its branches stay there. */
+/* Node sizes. Leaves normally have LEAF_BYTES, which keeps key searches short. A list of at least
+   LONG_LIST bytes does not fit in the CPU cache, so it gets leaves of WIDE_BYTES: it then has few
+   enough branch nodes for those to stay cached. */
 #ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
 enum { LEAF_BYTES = 0, MIN_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
 #else
@@ -32,9 +33,9 @@ typedef struct Prefix {
 } Prefix;
 #define NO_PREFIX ((Prefix){UINT64_MAX, UINT64_MAX}) /* greater than that of any key */
 
-/* The data that follows the Head of a branch. The arrays `end` and `prefix` are padded to their
-   full length, so searching them takes a fixed number of steps and has no branches to
-   mispredict. */
+/* The data that follows the Head of a branch (an inner node). The arrays `end` and `prefix` are
+   padded to their full length, so a search takes a fixed number of steps and needs no conditional
+   jumps. */
 typedef struct Branch {
     /* The cumulative number of items in children 0 to i. Entries after the last child repeat the
        total. */
@@ -43,7 +44,7 @@ typedef struct Branch {
     /* The prefix of the first key under each child. NO_PREFIX after the last child, and until a
        search has read the key. Unused for lists. */
     Prefix prefix[FAN];
-    bool unread; /* a child may have NO_PREFIX */
+    bool unread; /* whether some child's prefix may still have to be computed */
 } Branch;
 
 static inline Branch *dol_branch(const Head *h)
@@ -59,7 +60,7 @@ static inline size_t dol_node_size(const Head *h, size_t step)
 {
     return h->height ? sizeof(Branch) : h->room * step;
 }
-/* The number of items before a child. */
+/* Returns the total number of items under the children that precede `child`. */
 static inline uint32_t dol_start_of(const Head *branch, uint32_t child)
 {
     return child ? dol_branch(branch)->end[child - 1] : 0;
@@ -77,42 +78,44 @@ static inline void dol_count_below(const Head *branch, uint32_t child, uint32_t 
     for (size_t i = 0; i < FAN; i++) /* this form becomes a few vector instructions */
         end[i] += mask[i] & n;
 }
-/* Must be called when the first item below a child may have changed. */
+/* Invalidates the cached key prefix of a child. Must be called whenever the first item under that
+   child may have changed. */
 static inline void dol_forget_prefix(const Head *branch, uint32_t child)
 {
     dol_branch(branch)->prefix[child] = NO_PREFIX;
     dol_branch(branch)->unread = true;
 }
 
-/* The way from a root to a leaf is one number, with the index of a child for each level. A tree
-   gets another level only when a full root is split, so each level takes at least FAN / 2 times as
-   many insertions as the one before. That makes the limit unreachable. */
+/* A "way" is the path from a root to a leaf, packed into 64 bits with FAN_BITS bits of child index
+   per level. That limits a tree to MAX_LEVELS levels. The limit is unreachable in practice: a tree
+   grows a level only when its full root is split, so each level takes at least FAN / 2 times as
+   many insertions as the previous one. */
 enum { MAX_LEVELS = 64 / FAN_BITS };
 static inline uint64_t dol_way_on(uint64_t way, uint32_t child)
 {
     return way << FAN_BITS | child;
 }
-/* Returns the index of the child through which a way leaves a branch. */
+/* Returns the index of the child of `branch` that is next on the path `way`. */
 static inline uint32_t dol_way_from(const Head *branch, uint64_t way)
 {
     return (uint32_t)(way >> (branch->height - 1) * FAN_BITS) & (FAN - 1);
 }
-/* Programs first find an item and then read or change it, so the root remembers its leaf. */
+/* Caches the most recently accessed leaf in the root, because programs usually look an item up and
+   then read or change it. `from` is the index of the leaf's first item. */
 static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, uint64_t way)
 {
     root->leaf = leaf;
     root->leaf_from = (uint32_t)from;
     root->way = way;
 }
-/* Makes the root remember the leaf that holds an item, or the last leaf if `index` is the number of
-   items. */
+/* Finds the leaf that contains item `index`, or the last leaf if `index` equals the number of
+   items, and caches it in the root. */
 void dol_find_leaf(Head *root, uint64_t index, size_t size);
 
-/* Trees with fewer items than this are probably in the processor's cache. Larger ones would fit
-   as well, but a process may have a thousand systems. */
+/* Searches prefetch nodes only in trees with at least this many items; smaller trees are probably
+   in the CPU cache. The threshold is low because a thousand systems may share that cache. */
 enum { LARGE_TREE = 1 << 9 };
-/* Starts to load memory that will be read soon, so that several cache misses overlap. `size` is at
-   least 1. */
+/* Prefetches `size` bytes, so that several cache misses overlap. `size` must be at least 1. */
 static inline void dol_load_early(const void *from, size_t size)
 {
 #if defined __GNUC__ && !defined __TINYC__
@@ -126,8 +129,8 @@ static inline void dol_load_early(const void *from, size_t size)
 #endif
 }
 
-/* Returns the first child of a branch, from i on, that differs from the child at the same place of
-   the branch from which it was copied. Returns h->count if there is none. */
+/* Returns the index of the first child of branch `h`, starting at i, whose bit is set in
+   h->changed. Returns h->count if there is none. */
 static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 {
     uint64_t left = i < h->count ? h->changed >> i : 0;
@@ -152,7 +155,8 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from
 void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size);
 void *dol_tree_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
 void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
-/* Copies the nodes of `list` that could be changed through another list. `type` is its type. */
+/* Replaces the tree `list`, of type `type`, with an independent copy. Unedited nodes of the running
+   system's stored state are shared rather than copied. */
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
 
 /* ---- keys (search.c) ---- */
@@ -167,8 +171,9 @@ int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, s
 
 /* ---- changes of stored trees in place (edit.c) ---- */
 
-/* Whether the running call has edited the node. Results of the latest calls may refer to dead
-   blocks, which have no `system`, so it is compared before anything is read from it. */
+/* Whether the running call has edited the node in place. The node may be a dead block that a recent
+   call result still refers to. Its `system` field is then invalid, so that field is only compared,
+   never dereferenced. */
 static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
 {
     const dol_System *s = dol_running(ctx);
@@ -176,11 +181,13 @@ static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
 }
 /* Returns the address of an item for changing it, in place if that is possible. */
 void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
-/* In-place versions of the functions in tree.c. If an in-place edit is not possible, they return
-   NULL or false and change nothing. On success they update the length in `list`. */
+/* In-place versions of dol_tree_open and dol_tree_close, which insert and remove an item. If an
+   in-place edit is not possible, they return NULL or false and change nothing. On success they
+   update the length in `list`. */
 void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size);
 bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
-/* Records the items from `at` on, before they change, in a leaf that is edited. Returns `at`. */
+/* Saves `size` bytes of items at `at` in the undo log before they are edited in place in `leaf`,
+   unless the log already has them. Returns `at`. */
 void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
 /* Must be called when a leaf has been replaced by a copy. If the leaf was edited, its items are
    restored to their values at the start of the call, so that only the copy refers to memory that
@@ -192,9 +199,9 @@ static inline bool dol_is_same_node(const dol_Context *ctx, const Head *a, const
 {
     return a == b && (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a));
 }
-/* Returns the next undo record that is the first record for some leaf of this tree, or NULL. The
-   search starts at log offset `from`, which is dol_Inner.last_edit or the `previous` field of a
-   record. */
+/* Iterates over the edited leaves of a tree: searches the log backwards from offset `from` for the
+   oldest undo record of one of its leaves, and returns that record or NULL. Pass
+   dol_Inner.last_edit first, and then the `previous` field of each result. */
 static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const Head *root,
                                                  size_t from)
 {
@@ -208,13 +215,16 @@ static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const H
 }
 /* Whether the call has changed items of the tree in place. */
 bool dol_has_edits(const dol_Context *ctx, const Head *root);
-/* Returns what the call has changed in a leaf. `was` may point into the log, which moves when it
-   grows. Generated code can make it grow. */
+/* Returns the items that the running DOL call has removed from or added to a leaf. The result's
+   `was` may point into the undo log. It is then invalidated when the log grows, which can happen
+   whenever generated code runs. */
 Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step);
-/* Returns copies of the items that the call has changed in all leaves of an edited tree, in any
-   order. The next call overwrites the struct; the copies stay in the current region. */
+/* Returns copies of the items that the running DOL call has removed from or added to the tree, in
+   unspecified order. The Difference is valid until this function is called again; the copied items
+   stay valid in the current region. */
 const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t step);
-/* Returns the items that the leaf had when the call began, and their number. */
+/* Returns the items that the leaf had at the start of the running call. Sets *count to the number
+   of those items. */
 char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t *count);
 
 #endif

@@ -1,8 +1,10 @@
-/* Finds the values that a parameter of a law ranges over: the values of its type that occur in the
-   state, and all cases of Bool and of enumerations without payload. If the previous state is known
-   to satisfy the law, only the differences are needed. Both states share the nodes that the call
-   did not change (tree.c), so the cost of finding the differences depends on what the call has
-   changed. */
+/* Computes the domain of a law parameter, that is, the values for which the law is checked: the
+   values of the parameter's type that occur in the state, or all cases for Bool and for
+   enumerations without payload.
+
+   If the previous state is known to satisfy the law, only the values in which the two states differ
+   are needed. The states share all nodes that the call did not change (tree.c), so finding those
+   values costs time proportional to the change. */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -12,7 +14,8 @@ static bool same_type(const dol_Type *a, const dol_Type *b)
     return a == b || (a->kind == b->kind && strcmp(a->name, b->name) == 0);
 }
 
-/* Whether values of type t have no parts and are not of the wanted type. */
+/* Whether `t` is a scalar or string type other than `wanted`, so that its values cannot contain a
+   wanted value. */
 static inline bool is_other(const dol_Type *t, const dol_Type *wanted)
 {
     return t->kind <= DOL_KIND_STRING && t->kind != wanted->kind;
@@ -41,7 +44,8 @@ static bool each_in_item(dol_Context *ctx, const dol_Type *wanted, const dol_Typ
     return dol_each(ctx, wanted, t->elem, value, visit, user);
 }
 
-/* Visits the values that were below a node when the call began. */
+/* Like dol_each, for the items that the subtree `h` had at the start of the call. `t` is the type
+   of the collection. */
 static bool each_old(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const Head *h,
                      dol_Visit *visit, void *user)
 {
@@ -98,9 +102,9 @@ static void gather_item(Domain *d, const dol_Type *t, const char *item)
 
 /* ---- differences ---- */
 
-/* Contiguous items, or a node of a tree. */
+/* A piece of a collection: either the whole array of a flat list, or one node of a tree. */
 typedef struct Part {
-    const void *items; /* or the children of a branch */
+    const void *items; /* the items or, if `height` is not 0, the child nodes */
     uint32_t count, height;
     const Head *node; /* NULL if the list is not a tree */
 } Part;
@@ -115,7 +119,8 @@ static Part part_of_list(dol_List l)
     return l.cap == DOL_TREE ? part_of_node(dol_head(l.data)) : (Part){l.data, l.len, 0, NULL};
 }
 
-/* Gathers the values of a part: as it was when the call began, or as it is now. */
+/* Adds all values in `p` to the domain. If `old` is set, uses the items that `p` had at the start
+   of the call instead of its current items. */
 static void gather_part(Domain *d, const dol_Type *t, Part p, bool old)
 {
     const Head *const *c = p.items;
@@ -136,7 +141,7 @@ static void differ_in_item(Domain *d, const dol_Type *t, const char *was, const 
     if (t->kind != DOL_KIND_MAP) {
         differ(d, t->elem, was, is);
     } else if (dol_same_bytes(was, is, t->key->size)) {
-        gather(d, t->key, is); /* if the value changes, the whole entry counts as changed */
+        gather(d, t->key, is); /* the law must be rechecked for the key of a changed value */
         differ(d, t->elem, was + t->offset, is + t->offset);
     } else {
         gather_item(d, t, was);
@@ -168,8 +173,8 @@ static void differ_in_items(Domain *d, const dol_Type *t, Part was, Part is)
 
 static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is);
 
-/* Compares the children of two branches. A new node is compared with the one that it was copied
-   from. */
+/* Adds to the domain the values that differ between the `m` old nodes `a` and the `n` new nodes
+   `b`. Each new node is compared with the old node from which it was copied. */
 static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, uint32_t m,
                             const Head *const *b, uint32_t n)
 {
@@ -231,7 +236,7 @@ static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is)
     } else if (!was.node || !is.node) { /* only one of the two is a tree */
         gather_part(d, t, was, true);
         gather_part(d, t, is, false);
-    } else { /* the lower tree is compared with the children of the higher root */
+    } else { /* if the heights differ, compare the shorter tree with the taller one's children */
         bool higher = was.height >= is.height, lower = was.height <= is.height;
         differ_in_nodes(d, t, higher ? was.items : &was.node, higher ? was.count : 1,
                         lower ? is.items : &is.node, lower ? is.count : 1);
@@ -244,7 +249,7 @@ static void differ_in_lists(Domain *d, const dol_Type *t, dol_List was, dol_List
         differ_in_parts(d, t, part_of_list(was), part_of_list(is));
         return;
     }
-    /* The root is the same, so the log names all leaves that have changed. */
+    /* Both lists have the same root, so any changed leaf was edited in place and is in the log. */
     const Head *root = dol_head(is.data);
     size_t from = dol_is_edited(d->ctx, root) ? d->ctx->inner->last_edit : SIZE_MAX;
     for (const ItemsChange *r; (r = dol_edited_leaf(d->ctx, root, from)); from = r->previous)
@@ -253,7 +258,8 @@ static void differ_in_lists(Domain *d, const dol_Type *t, dol_List was, dol_List
 
 static void differ(Domain *d, const dol_Type *t, const char *was, const char *is)
 {
-    bool same = dol_same_bytes(was, is, t->size); /* but items of its lists may differ */
+    /* If the bytes are the same, lists in the value may still have been edited in place. */
+    bool same = dol_same_bytes(was, is, t->size);
     if (same && !(t->flags & DOL_POINTS && d->ctx->inner->last_edit != SIZE_MAX))
         return;
     if (dol_has_items(t) && !same_type(t, d->type)) {

@@ -1,12 +1,11 @@
-/* Changes stored trees in place.
+/* Edits the trees of the stored state in place. A call may edit a stored node if only one list in
+   the state refers to it, and if no value created by this call or the previous one shares it.
 
-   A call may change a stored node if only one list of the state refers to it, and if no value that
-   this call or the previous one has made shares it. The log records what the changed items were.
-   With these records, a rollback restores them, and store.c, parts.c and domain.c find out what the
-   call has changed.
+   The undo log records the old contents of the edited items. A rollback restores them from the log,
+   and store.c, parts.c and domain.c read the log to find out what the call has changed.
 
-   Nodes are never split or merged in place. If that is necessary, or if others share a node, the
-   functions here leave the change to tree.c, which works on copies of nodes. */
+   Nodes are never split or merged in place. If a split or merge is needed, or if the node is
+   shared, the change is left to tree.c, which works on copies of the nodes. */
 #include "dol_tree.h"
 
 enum {
@@ -19,8 +18,9 @@ static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
     return (const ItemsChange *)(const void *)(inner->log.data + offset);
 }
 
-/* Whether the call may change nodes of the list that no other list refers to. A list inside an item
-   is shared by all copies of the item's leaf, so the list must be a member of the state itself. */
+/* Whether the running call may edit the unshared nodes of this list in place. The list must be a
+   direct member of the state struct, because a list nested in an item is shared by all copies of
+   the leaf that contains the item. */
 static inline bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
 {
     const dol_Inner *inner = ctx->inner;
@@ -94,12 +94,13 @@ static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void
                        root->way};
     inner->last_change = inner->last_edit = leaf->edits = start;
     inner->copied += size;
-    if (size) /* for a few bytes, memcpy may also wait for the next line of the cache */
+    if (size) /* for a few bytes, dol_copy_bytes avoids a cache-line stall that memcpy may incur */
         dol_copy_bytes((char *)(c + 1), at, size);
     return c;
 }
 
-/* Whether the record has saved these bytes. Items that moved are recorded on their own. */
+/* Whether the record `r` has already saved the `size` bytes at `from`. Records of insertions and
+   removals never count, because the items they saved have moved since. */
 static bool covers(const ItemsChange *r, const char *from, size_t size)
 {
     return r->change.tail == ITEMS_STAY && from >= r->change.at &&
@@ -135,7 +136,7 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     if (leaf->height || !dol_is_edited(ctx, leaf) || leaf->edits == SIZE_MAX)
         return;
     dol_save_items(ctx, record_at(ctx->inner, leaf->edits)->root, leaf, dol_items(leaf),
-                   leaf->count * dol_step(leaf->type)); /* for a rollback */
+                   leaf->count * dol_step(leaf->type)); /* so a rollback can undo this */
     for (size_t o = leaf->edits; o != SIZE_MAX;) {
         const ItemsChange *r = record_at(ctx->inner, o);
         memcpy(r->change.at, r + 1, r->change.size);
@@ -144,8 +145,8 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     }
 }
 
-/* Edits an item in a leaf that the call has not edited yet, or that is not the root's cached
-   leaf. */
+/* The slow path of dol_tree_touch, for an item whose leaf has not been edited by this call yet or
+   is not the root's cached leaf. */
 static DOL_APART void *edit_first(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     Head *root = dol_head(dol_list_load(list).data);
@@ -191,8 +192,9 @@ static void count_items(const ItemsChange *r, bool back)
     }
 }
 
-/* Records the items from `index` on, which are going to move in the root's cached leaf. `how` is
-   ITEM_INSERTED or ITEM_REMOVED. */
+/* Prepares an insertion or removal at `index` in the root's cached leaf: logs the items that will
+   shift, and updates the item counts and the list's length. `how` is ITEM_INSERTED or ITEM_REMOVED.
+   Returns the undo record; the caller then shifts the items. */
 static const Change *start_moving(dol_Context *ctx, void *list, uint64_t index, size_t size,
                                   size_t how)
 {
@@ -258,7 +260,7 @@ void dol_undo_edit(dol_Inner *inner, const ItemsChange *r)
     inner->last_edit = r->previous;
 }
 
-/* Returns the size of a record with the bytes that it has saved. */
+/* Returns the size in bytes of an undo record, including the saved bytes that follow it. */
 static size_t size_of(const Change *c)
 {
     size_t saved = c->kind == CHANGE_INSERTED ? 0 : c->size;
@@ -317,7 +319,8 @@ bool dol_may_move(const dol_Inner *inner)
 
 /* ---- the state before the call ---- */
 
-/* Swaps the bytes saved in the record with the current bytes. */
+/* Swaps the items saved in an undo record with the current items of its leaf. This undoes the edit
+   if `before` is set, and otherwise redoes it. Records other than CHANGE_ITEMS are ignored. */
 static void exchange(Change *c, bool before)
 {
     if (c->kind != CHANGE_ITEMS)
@@ -408,7 +411,8 @@ Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step)
     return d;
 }
 
-/* Appends items to the array at *to, which has *count of them and room for *room. */
+/* Appends `more` items to the array *to, whose length is *count and whose capacity is *room.
+   Reallocates the array if it is too small. */
 static inline void add_items(dol_Context *ctx, char **to, uint32_t *count, uint32_t *room,
                              const char *items, uint32_t more, size_t step)
 {
@@ -441,7 +445,8 @@ const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t
         add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
         add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }
-    /* Outside of laws, the program may still write to items that it has begun to edit. */
+    /* Cache the result only during law checks. Elsewhere, the program may still write through a
+       pointer to an edited item, which would not increment root->edits. */
     inner->finds.changed.root = inner->in_laws ? root : NULL;
     inner->finds.changed.edits = root->edits;
     return all;

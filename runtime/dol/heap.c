@@ -17,7 +17,7 @@ enum { EVEN = DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK, WORD = 64 };
 /* Free blocks are coalesced only if at least 1/WASTE of the heap is in free lists. */
 enum { WASTE = 4 };
 
-/* The header of memory that came from the allocator. */
+/* The header of a slab, or of a large block that was taken directly from the allocator. */
 struct dol_Slab {
     dol_Slab *next, **link; /* `link` is the address of the pointer to this slab */
     size_t size;
@@ -95,7 +95,8 @@ static dol_Free *sort(dol_Free *list, size_t n)
     return sorted;
 }
 
-/* Adds memory of any size as the largest blocks that fit into it. */
+/* Splits `size` bytes at `from` into the largest possible blocks and adds them to the free
+   lists. */
 static void add_memory(dol_Heap *heap, char *from, size_t size)
 {
     while (size) {
@@ -108,10 +109,11 @@ static void add_memory(dol_Heap *heap, char *from, size_t size)
     }
 }
 
-/* Returns the class of the smallest free blocks that are larger than those of `class`, or 0. */
+/* Returns the smallest size class that has a free block large enough to be split for a request of
+   `class`, or 0 if there is none. */
 static unsigned larger_class(const dol_Heap *heap, unsigned class)
 {
-    unsigned from = class + 2; /* a remainder of DOL_LEAST_BLOCK bytes is useless */
+    unsigned from = class + 2; /* skip class + 1, which would leave a uselessly small remainder */
     for (unsigned i = from / WORD; i < EVEN / WORD; i++) {
         uint64_t some = heap->some[i] & (i == from / WORD ? UINT64_MAX << from % WORD : UINT64_MAX);
         if (some)
@@ -137,8 +139,9 @@ static void *reuse(dol_Heap *heap, unsigned class)
     return block;
 }
 
-/* Coalesces adjacent free blocks. Returns false if that is unlikely to help. The cost is
-   proportional to the memory freed since the last coalescing. */
+/* Coalesces adjacent free blocks and returns true, or returns false without doing so if too little
+   memory is free or has been freed since the last time. That keeps the cost proportional to the
+   amount of memory freed. */
 static bool join(dol_Heap *heap)
 {
     if (heap->loose < heap->used / WASTE || heap->given < 4 * heap->loose)

@@ -20,8 +20,9 @@ typedef struct Invocation {
     dol_String *written; /* receives the result as JSON, or NULL */
 } Invocation;
 
-/* An argument may be the result of an earlier call on the system. It is copied, so that it lives as
-   long as the results of this call. */
+/* Fills `args` with pointers to the state, if any, and to the arguments. For a method, arguments
+   that contain references are copied, because they may be results of an earlier call on the system
+   and would otherwise be freed before the results of this call. */
 static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **args)
 {
     uint32_t state = v->system != NULL;
@@ -44,7 +45,7 @@ static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **arg
 
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args)
 {
-    for (uint32_t i = dol_running(ctx) != NULL; i < f->count; i++) /* the state is valid */
+    for (uint32_t i = dol_running(ctx) != NULL; i < f->count; i++) /* skip the state */
         if (f->params[i].type->flags & DOL_VALIDATED && !dol_valid(ctx, f->params[i].type, args[i]))
             dol_trap_input(ctx, f->params[i].type, args[i]);
 }

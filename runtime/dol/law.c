@@ -19,8 +19,8 @@ static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws)
     return f;
 }
 
-/* How much of the pre-call state the law checks need. Laws that have no parameters and do not use
-   `old` need none of it. */
+/* How much of the state before the call the laws need: none of it, everything except the items of
+   collections, or all of it. Laws that have no parameters and do not use `old` need none. */
 typedef enum Need { NOTHING, ALL_BUT_ITEMS, EVERYTHING } Need;
 
 static Need need_of(const dol_Laws *laws)
@@ -43,14 +43,14 @@ static dol_Region *enter(dol_Context *ctx)
     return before;
 }
 
-/* After a check, the outermost frame frees the memory of all checks. A law may itself create or
-   modify a system, whose laws are then checked in the same memory. */
+/* Frees the memory used by law checks, unless an enclosing method or check still needs it. Checks
+   nest because a law may itself create or modify a system, and nested checks share one region. */
 static inline void free_checks(dol_Inner *inner)
 {
     if (inner->law_frames || inner->region == &inner->law_memory)
         return;
     dol_region_empty(&inner->memory, &inner->law_memory);
-    dol_forget_all_finds(inner); /* cached positions may point into that memory */
+    dol_forget_all_finds(inner); /* cached key lookups may point into the freed memory */
 }
 
 void dol_instead(dol_Context *ctx)
@@ -62,8 +62,8 @@ void dol_instead(dol_Context *ctx)
     i->run(ctx, i->data);
 }
 
-/* Finds the offset of a state in the state of the running call: that of a nested system, or 0 for
-   the whole. Returns false if it is not part of that state. */
+/* Stores in *offset the position of `state` within the state of the running call: 0 for the whole
+   state, or the offset of a nested system. Returns false if `state` lies elsewhere. */
 static bool offset_of(const dol_Inner *inner, const dol_Type *type, const void *state,
                       size_t *offset)
 {
@@ -94,8 +94,9 @@ static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *val
     return false;
 }
 
-/* Returns the stored state if it is the same as `state` and can serve as the state before the
-   method. Its lists may change in place, but domain.c finds out what they contained. */
+/* Returns the stored counterpart of `state` if the call has not changed `state` yet, or NULL. The
+   counterpart can then serve as the state before the method without being copied: its lists may
+   later be edited in place, but domain.c recovers their old items from the undo log. */
 static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const void *state)
 {
     size_t offset = 0;
@@ -142,16 +143,17 @@ static bool is_known(const dol_System *system, const dol_Law *law, size_t offset
     return k != NULL;
 }
 
-/* Records that the law holds for all values of the stored state if this call succeeds. After a call
-   without law checks, this is recorded only for the whole state, because a nested system may have
-   been copied from another part of it. */
+/* Records that the law holds for all parameter values in the system at `offset`; the record is
+   dropped if the call traps. If an earlier call skipped the law checks, nothing is recorded for
+   nested systems, because an unchecked one may have been copied there from elsewhere in the
+   state. */
 static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
 {
     dol_System *system = dol_running(ctx);
     if (is_known(system, law, offset) || (system->doubtful && offset))
         return;
     Known *k = dol_heap_take(&system->heap, sizeof *k);
-    if (!k) /* without memory, the next check tries all values again */
+    if (!k) /* harmless: the next check just tries all values again */
         return;
     *k = (Known){system->known, law, offset};
     system->known = k;
@@ -166,7 +168,7 @@ void dol_forget_known(dol_System *system, const Known *until)
     }
 }
 
-/* Whether the call has changed a place that the law reads. */
+/* Whether the states `was` and `is` differ in any field listed in `reads` (see dol_Law.reads). */
 static bool has_changed(const dol_Context *ctx, const dol_Type *state, const uint32_t *reads,
                         const char *was, const char *is)
 {
@@ -231,8 +233,8 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* The state of checking a law with parameters. With a single parameter, the values are sorted only
-   if the law fails for one of them. */
+/* The state of checking a law that has parameters. A single parameter's values are first tried
+   unsorted, and are sorted only after a failure, to report the smallest failing value. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
@@ -335,7 +337,8 @@ static inline void check_laws(dol_Context *ctx, const dol_Laws *laws, const void
     }
     ctx->inner->in_laws = within;
     ctx->inner->finds.changed.root = NULL;
-    /* From here on, changing any block discards the results that are cached with it. */
+    /* The check may have cached results in existing blocks. Raise the floor above all of them, so
+       that the next write to a block takes the slow path and discards its cached results. */
     ctx->inner->looked_at = ctx->floor = ctx->serial += 2;
     dol_region_enter(ctx, region);
 }

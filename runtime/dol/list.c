@@ -1,6 +1,8 @@
-/* Lists: one block of elements, or a tree of blocks (tree.c). A block is changed in place if this
-   call made it or if the change is recorded. A block that has another owner (cap 0) or belongs to
-   the stored state of a system is copied first. */
+/* Lists. A list is either one block of elements or a tree of blocks (tree.c).
+
+   A block is changed in place if the running call allocated it; if a rollback may need its old
+   contents, the change is logged. A block that is borrowed (cap 0) or belongs to the stored state
+   of a system is copied before it is changed. */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -17,7 +19,8 @@ enum { MOVED_AT_MOST = 1 << 12 };
 
 void *dol_block(dol_Context *ctx, uint64_t cap, size_t size)
 {
-    if (cap > LEN_MAX || cap * size > SIZE_MAX / 2 - sizeof(uint64_t)) /* sizes have 32 bits */
+    /* `size` fits in 32 bits, so cap * size cannot overflow once `cap` is within its limit. */
+    if (cap > LEN_MAX || cap * size > SIZE_MAX / 2 - sizeof(uint64_t))
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
     uint64_t *head = dol_alloc(ctx, sizeof *head + (size_t)cap * size);
     *head = ctx->serial;
@@ -176,7 +179,7 @@ void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 
 void dol_list_reserve(dol_Context *ctx, void *list, uint64_t more, size_t size)
 {
-    enum { MOST = 1 << 20 }; /* a hint may be wrong, so it reserves at most a megabyte */
+    enum { MOST = 1 << 20 }; /* `more` is only a hint, so reserve at most 1 MiB */
     dol_List l = dol_list_load(list);
     uint64_t most = size ? MOST / size : MOST;
     if (is_in_heap(&l)) /* lists in a state grow block by block */
@@ -268,7 +271,7 @@ void dol_list_extend(dol_Context *ctx, void *list, const void *more, size_t size
     dol_list_store(list, l);
 }
 
-/* Returns an empty list with room for at least one element. */
+/* Returns an empty list with capacity for `count` elements, and for at least FIRST. */
 static dol_List empty_for(dol_Context *ctx, uint64_t count, size_t size)
 {
     uint64_t cap = count < FIRST ? FIRST : count;
@@ -335,7 +338,7 @@ void dol_list_dedup(dol_Context *ctx, const dol_Type *elem, const void *list, vo
 
 /* ---- sorting: a stable, bottom-up merge sort of indexes ---- */
 
-/* An array of keys, each at the start of `step` bytes. */
+/* An array of sort keys. Key i is at data + i * step. */
 typedef struct Keys {
     const dol_Type *type;
     const void *data;
@@ -357,7 +360,7 @@ static void merge(const Keys *keys, const uint32_t *from, uint32_t *to, uint32_t
     }
 }
 
-/* Returns the indexes of the keys in ascending order. */
+/* Returns the indexes 0 to n - 1, stably sorted by their keys in ascending order. */
 static const uint32_t *sorted(dol_Context *ctx, const Keys *keys, uint32_t n)
 {
     uint32_t *from = dol_block(ctx, n, sizeof *from), *to = dol_block(ctx, n, sizeof *to);

@@ -1,15 +1,15 @@
 /* Maps and sets. They are lists or trees in the order of their keys (search.c). */
 #include "dol_tree.h"
 
-/* ---- cache of recently sought keys ----
+/* ---- cache of recent key lookups ----
 
-   Programs look up the same few keys again and again. An item keeps its index until an item is
-   inserted or removed; then the cached positions of that list are discarded. If the list only moves
-   to other blocks, they are kept.
+   Programs look up the same few keys repeatedly, so the index found for each key is cached. The
+   cached indexes of a map or set are discarded when an item is inserted or removed, and kept when
+   the items only move to other blocks.
 
-   The host may use the memory of a key, or of a list that it made, for something else as soon as a
-   function has returned. So the cache knows only lists that belong to the running call or to its
-   system, and refers to no key but those in these lists. */
+   The host may reuse the memory of its own keys and lists as soon as a function has returned. The
+   cache therefore covers only collections that belong to the running call or its system, and points
+   only to keys inside those collections. */
 
 /* Whether only the running call can modify or free the list. */
 static bool is_ours(const dol_Context *ctx, dol_List l)
@@ -82,8 +82,8 @@ is_right(const dol_Type *type, dol_List l, const void *wanted, int64_t i)
            (at == l.len || dol_compare(key, dol_get(l, at, step), wanted) > 0);
 }
 
-/* Returns the result of look_up for a key in the cache. The item is probably read or changed next,
-   so its leaf is cached in the root. */
+/* Returns the index from the cache entry `known`. Also makes the entry's leaf the root's cached
+   leaf, because the item will probably be read or changed next. */
 static inline int64_t use(const Find *known, dol_List l)
 {
     if (known->leaf)
@@ -133,7 +133,7 @@ static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_Lis
 static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
                                       const void *wanted, int64_t least)
 {
-    enum { FEW = 8 }; /* up to this length, or for numbers, a search is as fast as the cache */
+    enum { FEW = 8 }; /* in flat lists this short, or with 8-byte keys, the cache saves nothing */
     dol_List l = dol_list_load(list);
     const dol_Type *key = key_of(type);
     const void *item;
@@ -151,14 +151,15 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, co
                    "a key that was found before is now elsewhere");
         return use(at, l);
     }
-    if (least == INT64_MIN) /* an insertion or removal follows, which would discard the entry */
+    if (least == INT64_MIN) /* don't cache: the caller will insert or remove an item */
         return dol_search_for(key, wanted, l, dol_step(type), &item);
     i = search_anew(known ? known : add_list(&ctx->inner->finds, l.data), type, l, wanted);
     return i < least ? least : i;
 }
 
-/* Returns the index of a key in a map or set. If it is missing, returns -1 - i, where i is the
-   index at which to insert it, but not less than `least`. */
+/* Returns the index of a key in a map or set. If the key is missing, returns max(-1 - i, least),
+   where i is the index at which to insert it. Callers pass -1 as `least` if they do not need i, and
+   INT64_MIN if they do. */
 static inline int64_t look_up(dol_Context *ctx, const dol_Type *type, const void *list,
                               const void *wanted, int64_t least)
 {
@@ -250,7 +251,8 @@ bool dol_set_remove(dol_Context *ctx, const dol_Type *set, void *s, const void *
 
 typedef enum Wanted { ONLY_A = 1, ONLY_B = 2, BOTH = 4 } Wanted;
 
-/* Merges two sets in key order. An element that is in both is taken from `a`. */
+/* Merges two sets in key order and stores in *out the elements that the mask `wanted` selects (see
+   Wanted). An element that is in both sets is taken from `a`. */
 static void combine(dol_Context *ctx, const dol_Type *elem, dol_List a, dol_List b, unsigned wanted,
                     void *out)
 {

@@ -25,7 +25,7 @@ static void multiply(uint64_t a, uint64_t b, uint64_t *high, uint64_t *low)
     *low = a * b;
 }
 
-/* Divides bit by bit. */
+/* Computes a * b / c by binary long division. Returns false if the quotient exceeds 64 bits. */
 static bool divide(uint64_t a, uint64_t b, uint64_t c, Quotient *q)
 {
     uint64_t rest, low;

@@ -13,7 +13,7 @@ enum {
 #define NAN_32 UINT32_C(0x7fc00000)
 #define NAN_64 UINT64_C(0x7ff8000000000000)
 
-/* Returns how many bytes at the beginning are below 0x80. */
+/* Returns the length of the longest prefix of bytes[0, n) in which every byte is below 0x80. */
 static inline size_t count_low_bytes(const char *bytes, size_t n)
 {
     size_t i = 0;
@@ -24,7 +24,9 @@ static inline size_t count_low_bytes(const char *bytes, size_t n)
     return i;
 }
 
-/* Returns the fields of a record if nothing is left to do after them, or else the whole value. */
+/* Returns the parts with which packing or unpacking a value starts. For a record with several
+   fields and no constraints, these are its fields, which saves one level of recursion. For any
+   other type, the whole value is the only part. */
 static inline const dol_Field *first_parts(const dol_Type *type, const void *value, dol_Parts *p)
 {
     bool fields = dol_is_record(type) && type->count > 1 && !type->constraint_count;
@@ -33,8 +35,8 @@ static inline const dol_Field *first_parts(const dol_Type *type, const void *val
 
 /* ---- packing ----
 
-   These functions write at `at` and return the address behind what they have written. The length
-   of the text is set only when it grows, and at the end. */
+   These functions write at `at` and return the address after the last byte written. The buffer's
+   `len` is updated only when the buffer has to grow. */
 
 static inline char *make_room(Text *t, char *at, size_t n)
 {
@@ -85,7 +87,7 @@ static inline char *pack_string(Text *t, char *at, const dol_String *s)
 
 static char *pack(Text *t, char *at, const dol_Field *f, uint32_t count, const char *value);
 
-/* The fast path for lists of UInt8, which are common because they represent signatures. */
+/* The fast path for lists of UInt8, which are common because cryptographic signatures use them. */
 static char *pack_bytes(Text *t, char *at, const char *bytes, size_t n)
 {
     size_t low = count_low_bytes(bytes, n);
@@ -116,7 +118,7 @@ static DOL_APART char *pack_items(Text *t, char *at, const dol_Type *type, dol_L
     return at;
 }
 
-/* There must be room for LARGEST_NUMBER bytes. */
+/* Writes one value. The buffer must have space for LARGEST_NUMBER bytes at `at`. */
 static inline char *pack_part(Text *t, char *at, const dol_Type *type, const void *value)
 {
     switch (type->kind) {
@@ -150,7 +152,7 @@ static inline char *pack_part(Text *t, char *at, const dol_Type *type, const voi
     case DOL_KIND_RECORD:
     case DOL_KIND_TUPLE:
     case DOL_KIND_NAMED:
-        if (type->count == 0) /* so that a list never has more items than bytes */
+        if (type->count == 0) /* emit one byte, so that a list's byte count bounds its item count */
             return pack_u64(at, 0);
         break;
     }
@@ -177,8 +179,8 @@ dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value)
 
 /* ---- unpacking ----
 
-   These functions read at `at` and return the address behind what they have read. The memory for a
-   value is all zeros before. */
+   These functions read at `at` and return the address after the last byte read. The memory at `out`
+   must be zeroed beforehand. */
 
 typedef struct Bytes {
     dol_Context *ctx;
@@ -404,7 +406,8 @@ static inline const char *unpack_part(Bytes *b, const char *at, const dol_Type *
     return p.count ? unpack(b, at, f, p.count, out) : at;
 }
 
-/* Each value is checked as soon as it is complete, which saves a second walk. */
+/* Reads the `count` fields `f` into `out`. The constraints of each field are checked as soon as it
+   has been read, which avoids a second traversal. */
 static const char *unpack(Bytes *b, const char *at, const dol_Field *f, uint32_t count, char *out)
 {
     if (++b->depth > DOL_NESTING)

@@ -1,9 +1,11 @@
-/* Computes sums, minima, maxima and quantifiers for laws incrementally. The result for a list is
-   combined from the results for its slices (compiler/hir/pass_parts.c), so results are cached in
-   the nodes of trees. The results of a stored node remain valid until the node is edited in place
-   (edit.c). After that, only the root keeps results, and only those that can be updated from the
-   old result and the changed items. A node that the running call allocated may still change, so its
-   results are cached only during law checks, and the next modification discards them (tree.c). */
+/* Computes sums, minima, maxima and quantifiers for laws incrementally. The result for a list can
+   be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
+   the result for the items under it.
+
+   The cached results of a stored node remain valid until the node is edited in place (edit.c). Of
+   the edited nodes, only the root keeps cached results, and only those that can be updated from the
+   changed items. A node that the running call allocated may still change, so its results are cached
+   only during law checks, and the next modification discards them (tree.c). */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -17,9 +19,9 @@ typedef struct Total {
 
 typedef enum How { SUM, SIGNED_SUM, LEAST, MOST, TEST } How;
 
-/* SUM uses `total`. SIGNED_SUM uses `span`: the sum, and the least and greatest partial sum, which
-   must fit as well. LEAST and MOST use `option`. For TEST, `total` is the number of parts that
-   fail. */
+/* The result of an aggregate over some items. SUM uses `total`. SIGNED_SUM uses `span`: the sum,
+   and the minimum and maximum prefix sums, which are needed to detect intermediate overflow. LEAST
+   and MOST store an Option in `option`. TEST counts the failing slices in `total`. */
 typedef union Result {
     Total total;
     struct {
@@ -30,14 +32,14 @@ typedef union Result {
 
 struct Kept {
     struct Kept *next;
-    const void *part; /* the function that computed it */
+    const void *part; /* the cache key: the callback that computed the result */
     bool known;       /* `result` is valid for the node as it was before the call */
-    bool updated;     /* it can be updated when items change */
+    bool updated;     /* the aggregate is invertible; see can_subtract */
     Result result;
-    Total newer; /* an edited root: the result after `edits` edits in the call `call` */
+    Total newer; /* edited root: the result as of edit number `edits` of call number `call` */
     uint64_t call;
     size_t edits;
-    uint64_t n, numbers[]; /* the arguments besides the list */
+    uint64_t n, numbers[]; /* the callback's `n` numeric arguments, which must also match */
 };
 
 /* An aggregate to compute, and the list to compute it over. */
@@ -49,17 +51,17 @@ typedef struct Parts {
     dol_PartTest *test;
     const dol_Type *option; /* LEAST, MOST: type of the result */
     How how;
-    bool expected; /* what `test` returns for a part that passes */
-    bool failed;   /* a partial sum overflows, so the whole list is summed again */
-    /* find_tree sets the following. */
+    bool expected; /* what `test` returns for a passing slice: true for all, false for any */
+    bool failed;   /* a prefix sum overflowed, so the whole list must be summed in order */
+    /* The following fields are set by find_tree. */
     const void *key; /* the cache key of the results */
     Head *root;
     size_t step;
     uint64_t n, numbers[MAX_NUMBERS];
 } Parts;
 
-/* Sets the fields one by one, because zeroing the whole struct would take longer than many sums
-   do. */
+/* Initialises `p`. The fields are set one by one, because zeroing the whole struct would take
+   longer than many sums do. */
 static inline void begin(Parts *p, dol_Context *ctx, const void *given, const dol_Type *type,
                          How how, dol_PartValue *value)
 {
@@ -72,7 +74,8 @@ static inline void begin(Parts *p, dol_Context *ctx, const void *given, const do
     p->failed = false;
 }
 
-/* Returns false if the list is not a tree. */
+/* Sets the fields of `p` that describe the tree and the numeric arguments. Returns false if the
+   list is not a tree. */
 static inline bool find_tree(Parts *p)
 {
     bool tuple = p->type->kind == DOL_KIND_TUPLE;
@@ -88,7 +91,7 @@ static inline bool find_tree(Parts *p)
     assert(p->n <= MAX_NUMBERS);
     for (uint32_t i = 0; i < p->n; i++) {
         const dol_Field *f = &p->type->fields[i + 1];
-        p->numbers[i] = 0; /* it may be narrower, and is compared as a whole */
+        p->numbers[i] = 0; /* zero-extend a narrower number, because all 64 bits are compared */
         memcpy(&p->numbers[i], (const char *)p->given + f->offset, f->type->size);
     }
     return true;
@@ -104,9 +107,9 @@ static struct Kept *find(const Parts *p, const Head *h)
     return k;
 }
 
-/* Whether the aggregate is invertible. If it is, the result for a modified block can be computed
-   from the result for its original and the items that differ, so blocks near the leaves need no
-   cached results. */
+/* Whether the aggregate is invertible, as sums and counts are. The result for a modified node can
+   then be computed from its old result and the changed items, so leaves need not cache their
+   results. */
 static bool can_subtract(const Parts *p)
 {
     return p->how == SUM || p->how == TEST;
@@ -122,8 +125,9 @@ static bool is_known(const Parts *p, const struct Kept *k)
     return k && k->known && has_numbers(p, k);
 }
 
-/* Returns the entry for a result, or NULL if there is no memory. `k` is what `find` returned; an
-   entry for other numbers is used again. */
+/* Returns the cache entry of node `h` for this aggregate, or NULL if there is no memory. `k` is the
+   result of `find`. If it is NULL, a new entry is allocated; otherwise it is reused, even if it was
+   computed for different numeric arguments. */
 static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct Kept *k)
 {
     if (!k) {
@@ -226,8 +230,8 @@ static void add(Result *a, Result b)
     a->total = plus(a->total, b.total);
 }
 
-/* Appends the partial sum b to a. In each, the minimum prefix sum is at most 0, the maximum is at
-   least 0, and the total lies between the two. */
+/* Combines the signed sum `a` with the signed sum `b` of the items that follow, and sets p->failed
+   on overflow. In both operands, least <= 0 <= most and least <= sum <= most. */
 static void go_on(Parts *p, Result *a, Result b)
 {
     int64_t sum = a->span.sum;
@@ -296,8 +300,8 @@ static Result of_items(const Parts *p, const void *items, uint32_t count)
     return p->type->kind == DOL_KIND_TUPLE ? of_tuple(p, l) : compute(p, &l);
 }
 
-/* Returns a copy of the items that a leaf had. Generated code needs one, because the log may move
-   while it runs. */
+/* Returns a copy of the removed items in `d`. They cannot be passed to a callback directly, because
+   they may be in the undo log, which can be reallocated while the callback runs. */
 static inline const void *copy_gone(const Parts *p, const Difference *d)
 {
     size_t size = d->gone * p->step;
@@ -334,8 +338,9 @@ static bool is_copy_of(const Head *h, const Head *was)
     return !dol_is_stored(h) && dol_is_in_heap(h) && h->origin == was;
 }
 
-/* Adds to `come` and `gone` the results of the items that only h has now, or that only `was` had
-   when the call began. Both are the same node if it was edited in place. */
+/* Compares node `h` with the node `was` as it was at the start of the call. Adds the result for the
+   removed items to *gone, and the result for the added items to *come. `was` equals `h` if the node
+   was edited in place. */
 static void compare(Parts *p, Head *was, Head *h, Result *gone, Result *come)
 {
     if ((was != h && !is_copy_of(h, was)) || h->height != was->height) {
@@ -393,19 +398,20 @@ static inline Total sum_of(const Parts *p, const void *items, uint32_t count)
     return (Total){sum, 0};
 }
 
-/* Updates the sum over a tree from the changed items. Addition is commutative, so the changed
-   leaves need not be located in the tree. The old sum must fit in 64 bits, so that all of its
-   partial sums do. */
+/* Returns the sum over an edited tree, computed from its old sum `before` by subtracting the
+   removed items and adding the new items. Their positions do not matter, because addition is
+   commutative. `before` must fit in 64 bits, so that summing the removed items cannot overflow. */
 static inline Total update_sum(const Parts *p, Total before)
 {
     const Difference *d = dol_tree_difference(p->ctx, p->root, p->step);
     const char *is = d->is;
-    uint32_t come = d->come; /* the first sum may ask for the difference of another tree */
+    uint32_t come = d->come; /* saved now, because the callback may overwrite *d */
     Total rest = minus(before, sum_of(p, d->was, d->gone));
     return plus(rest, sum_of(p, is, come));
 }
 
-/* Computes the result of a branch from that of `was` and from the children that differ. */
+/* Returns the result for branch `h`, computed from `before`, the result for the old branch `was`,
+   and from the children that differ between the two. */
 static Result of_changes(Parts *p, Result before, const Head *was, const Head *h)
 {
     Result gone = {{0, 0}};
@@ -434,13 +440,15 @@ static Result of_node(Parts *p, Head *h)
         before = find(p, h->origin);
     Result r =
         is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
-    /* If the result was decided early, some children may have been skipped. */
+    /* Do not cache an incomplete result of a branch whose evaluation stopped early. Leaves cache
+       only aggregates that are not invertible. */
     if (h->height ? !is_decided(p, &r) : !can_subtract(p))
         keep(p, h, r);
     return r;
 }
 
-/* Returns the result for an edited root, which keeps its invertible results and updates them. */
+/* Returns an invertible aggregate for a tree that was edited in place. If the root has a cached
+   result from before the call, that result is updated instead of being recomputed. */
 static inline Total of_edited_root(Parts *p)
 {
     Head *h = p->root;
@@ -454,7 +462,7 @@ static inline Total of_edited_root(Parts *p)
         total = update_sum(p, k->result.total);
     else
         total = of_changes(p, k->result, h, h).total;
-    if (p->how == SUM || !total.low) /* a test ends with the first part that fails */
+    if (p->how == SUM || !total.low) /* a failed test stopped early, so its count is incomplete */
         keep_newer(p, k, total);
     return total;
 }
@@ -469,8 +477,9 @@ static void run_whole(dol_Context *ctx, const void *data)
         p->test(ctx, p->given);
 }
 
-/* Computes the result from the parts. If a part traps, the function is run for the whole list, so
-   that the trap reports the right values. */
+/* Computes the aggregate of a tree from the results for its nodes. If the callback traps on a
+   slice, it is rerun on the whole list, so that the trap reports the same values as a plain loop
+   would. */
 static Result of_all(Parts *p)
 {
     dol_Inner *inner = p->ctx->inner;

@@ -1,5 +1,5 @@
-/* Calls functions by name with JSON arguments, and keeps the system that the last constructor
-   returned. */
+/* Calls functions by name with JSON arguments. Methods are called on the system that the most
+   recent constructor call created. */
 #include "dol_inner.h"
 
 static bool is_state(const dol_Program *p, const dol_Type *type)

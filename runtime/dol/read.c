@@ -154,8 +154,8 @@ static void read_escape(Reader *r, Text *t)
     dol_text_char(t, high);
 }
 
-/* Whether none of eight bytes is a quote, a backslash, a control character or outside of ASCII. The
-   word-at-a-time test can flag extra bytes after a special byte, but never misses one. */
+/* Whether none of the eight bytes at `p` is a quote, a backslash, a control character or non-ASCII.
+   All eight are tested at once, as one 64-bit word. */
 static inline bool all_plain(const char *p)
 {
     const uint64_t ones = UINT64_C(0x0101010101010101);
@@ -231,8 +231,9 @@ static bool at_number(const Reader *r)
     return r->p < r->end && (*r->p == '-' || (*r->p >= '0' && *r->p <= '9'));
 }
 
-/* Whether a string may represent the number: a word for a float, or digits for a 64-bit integer,
-   because many JSON readers round those. The keys of objects are always strings. */
+/* Whether the quoted string `text` is accepted in place of a JSON number of this type. Floats
+   accept only non-numeric strings, such as "NaN". 64-bit integers accept digits in quotes, because
+   many JSON implementations would round them otherwise. */
 static bool may_be_text(const dol_Type *type, dol_String text)
 {
     bool is_float = type->kind == DOL_KIND_F32 || type->kind == DOL_KIND_F64;
@@ -304,7 +305,9 @@ static bool is_seen(const Seen *s, uint32_t i)
     return s->bits[i / 64] >> (i % 64) & 1;
 }
 
-/* Sets each missing field to its default, which is never changed in place, or to None. */
+/* Sets each field that the JSON object omitted to its default value, or to None if it is an Option
+   without a default. Fails for any other field. A shallow copy of the default is enough, because it
+   is never changed in place. */
 static void fill_missing(Reader *r, const dol_Field *f, uint32_t count, const Seen *seen, char *out,
                          const char *place)
 {
@@ -350,7 +353,7 @@ static void read_object(Reader *r, const dol_Field *f, uint32_t count, char *out
         fill_missing(r, f, count, &seen, out, place);
 }
 
-/* ---- times of the prelude, which may also be texts ---- */
+/* ---- records; a Timestamp or Duration may also be written as a string ---- */
 
 static bool at_text(Reader *r)
 {
@@ -461,8 +464,8 @@ static const char *read_entry(Reader *r, const Entries *e, char *entry)
     return at;
 }
 
-/* Fails because entry number `again` has the same key as an earlier one. `start` is the position
-   after the opening bracket. */
+/* Reports that entry number `again` has the same key as an earlier entry. To find its line and
+   column, rereads the entries from `start`, the position after the opening bracket. */
 DOL_NORETURN static void fail_duplicate(Reader *r, const Entries *e, const char *start,
                                         uint32_t again)
 {

@@ -104,15 +104,15 @@ static bool read_float(const char *s, size_t n, bool single, double *out)
     return !isinf(*out);
 }
 
-/* ---- common forms of numbers inside a longer text ---- */
+/* ---- fast path for common number formats, read directly from the input ---- */
 
 static bool is_digit(char c)
 {
     return c >= '0' && c <= '9';
 }
 
-/* Appends the digits from p on to *v. Nineteen digits always fit; the caller checks their
-   number. */
+/* Accumulates the decimal digits at `p` into *v and returns the position after them. *v may
+   overflow after nineteen digits, so the caller must check how many were read. */
 static const char *take_digits(const char *p, const char *end, uint64_t *v)
 {
     while (p < end && is_digit(*p))
@@ -144,7 +144,8 @@ static const char *quick_int(const dol_Type *type, const char *s, const char *en
     return p;
 }
 
-/* Reads the exponent after an e. Returns NULL if it has no digits or more than three. */
+/* Reads the exponent that follows an `e` and adds it to *exponent. Returns the position after it,
+   or NULL if it has no digits or more than three. */
 static const char *quick_exponent(const char *p, const char *end, int *exponent)
 {
     uint64_t e = 0;

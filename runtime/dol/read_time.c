@@ -37,7 +37,7 @@ static bool take_date(const char **s, const char *end, int64_t *days)
     return day >= 1 && day <= before[month] - before[month - 1] + (leap && month == 2);
 }
 
-/* Reads a time of day such as "12:30", in minutes. */
+/* Reads a time such as "12:30" and converts it to minutes. */
 static bool take_clock(const char **s, const char *end, int64_t *minutes)
 {
     int64_t hour, minute;
@@ -47,8 +47,8 @@ static bool take_clock(const char **s, const char *end, int64_t *minutes)
     return hour < 24 && minute < 60;
 }
 
-/* Reads the digits after the decimal point, in milliseconds. Smaller parts of a second must be
-   0. */
+/* Reads the fractional digits of a second and converts them to milliseconds. Returns false if there
+   are no digits or if a digit after the third is not 0. */
 static bool take_fraction(const char **s, const char *end, int64_t *ms)
 {
     int64_t unit = 100, digit;
@@ -104,8 +104,8 @@ static uint64_t take_unit(const char **s, const char *end)
     return 0;
 }
 
-/* Computes *sum = a * b + c. Returns false if it does not fit. tcc, which compiles this file as
-   well, has no built-in functions for that. */
+/* Computes *sum = a * b + c, or returns false on overflow. The overflow built-ins are not used,
+   because this file must also compile with tcc. */
 static bool fits(uint64_t a, uint64_t b, uint64_t c, uint64_t *sum)
 {
     if (b && a > (UINT64_MAX - c) / b)

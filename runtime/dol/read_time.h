@@ -7,9 +7,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Reads a time of ISO 8601 in the form of RFC 3339: "2026-01-31T12:00:00Z",
-   "2026-01-31T14:00:00.250+02:00". *ms counts from 1970-01-01T00:00:00Z. Returns false for other
-   forms, invalid dates, earlier times and fractions of a millisecond. */
+/* Parses an RFC 3339 timestamp, such as "2026-01-31T12:00:00Z" or "2026-01-31T14:00:00.250+02:00",
+   into milliseconds since 1970-01-01T00:00:00Z. Returns false for other formats, invalid dates,
+   times before 1970, and fractions of a millisecond. */
 bool dol_read_point(const char *s, size_t n, uint64_t *ms);
 /* Reads a duration like "30s", "250ms" or "1h30m"; the units are ms, s, m, h, d. Returns false if
    the text has another form or the duration is too long. */

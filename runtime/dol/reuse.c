@@ -15,20 +15,20 @@
 #include <assert.h>
 
 enum { GRAIN = 8, WORD = 64 };   /* bytes per mark bit; bits per word */
-enum { LARGE_BUFFER = 1 << 20 }; /* larger ones are freed after use */
+enum { LARGE_BUFFER = 1 << 20 }; /* scratch buffers larger than this are freed after use */
 
 enum { LEAST = DOL_REUSE_AFTER, ALWAYS = LEAST == 0 };
 
-/* Memory that was allocated since the loop began, in one chunk. */
+/* The range of one chunk that was allocated since the loop began. */
 typedef struct Part {
     const char *start, *end;
-    size_t first; /* index of its first word */
+    size_t first; /* index of its first entry in Reuse.marks */
 } Part;
 
-/* The marks for WORD grains. */
+/* The mark bits for WORD consecutive grains. */
 typedef struct Marks {
     uint64_t live;
-    size_t before; /* the number of marked grains before these */
+    size_t before; /* the number of marked grains in all preceding Marks */
 } Marks;
 
 /* Values that are still to be searched for pointers. */
@@ -43,11 +43,11 @@ typedef struct Reuse {
     dol_Context *ctx;
     Part *parts; /* in the order of their addresses */
     size_t count;
-    const Part *latest; /* found by part_of */
+    const Part *latest; /* the last result of part_of, which is tried first */
     Marks *marks;
     size_t words;
-    size_t searched; /* bytes */
-    char *to;        /* where the memory in use is moved */
+    size_t searched; /* bytes scanned for pointers so far */
+    char *to;        /* the destination of the live data */
 } Reuse;
 
 static unsigned count_bits(uint64_t bits)
@@ -87,8 +87,9 @@ static const Part *part_of(Reuse *r, const void *address)
 
 typedef enum Age { OLDER, MARKED, NEW } Age;
 
-/* Marks the memory to which the pointer at `slot` refers. Returns MARKED if its first byte was
-   marked before. */
+/* Marks the `size` bytes at `from` as live, and records `slot`, the address of the pointer to them,
+   for updating. Returns OLDER, and does nothing, if the bytes predate the loop. Otherwise returns
+   MARKED if their first byte was already marked, and NEW if it was not. */
 static Age mark(Reuse *r, void *slot, const void *from, size_t size)
 {
     const Part *p = part_of(r, from);
@@ -117,8 +118,8 @@ static void search_later(Reuse *r, const dol_Type *type, void *at, uint32_t coun
         dol_buffer_add(r->ctx, &r->ctx->inner->todo, &t, sizeof t);
 }
 
-/* Marks a node of a tree and everything below it. `slot` has the address of its items if the node
-   is the root, otherwise the address of the node. */
+/* Marks the tree node `h` and everything under it. `slot` is the address of the pointer that refers
+   to the node: a list's data pointer for a root, and otherwise a child pointer. */
 static void search_node(Reuse *r, const dol_Type *type, void *slot, Head *h)
 {
     Age age = mark(r, slot, h, sizeof *h + dol_node_size(h, dol_step(type)));
@@ -172,7 +173,8 @@ static void search_value(Reuse *r, const dol_Type *type, char *at)
     }
 }
 
-/* Items that were changed in place, and what the log has saved of them, may refer to new memory. */
+/* Queues the leaves that were edited in place, and the old items saved in the undo log, for
+   scanning. Both may point to memory that the loop has allocated. */
 static void search_edits(Reuse *r)
 {
     const dol_Inner *inner = r->ctx->inner;
@@ -187,8 +189,8 @@ static void search_edits(Reuse *r)
     }
 }
 
-/* Values may be nested deeply, so list items are put on a work list instead of being visited
-   recursively. */
+/* Marks everything that is reachable from the loop's variables `live`. List items are put on a work
+   list instead of being visited recursively, because values may be nested deeply. */
 static void search_all(Reuse *r, const dol_Live *live, size_t count)
 {
     Buffer *todo = &r->ctx->inner->todo;
@@ -214,7 +216,7 @@ static void search_all(Reuse *r, const dol_Live *live, size_t count)
 
 /* ---- moving ---- */
 
-/* Numbers the marked grains. Returns the number of bytes in use. */
+/* Sets the `before` count of each Marks entry. Returns the total number of live bytes. */
 static size_t number_marks(Reuse *r)
 {
     size_t n = 0;
@@ -261,9 +263,10 @@ static void copy_marked(Reuse *r)
     }
 }
 
-/* ---- one round ---- */
+/* ---- one collection ---- */
 
-/* Lists the memory that is newer than the mark. */
+/* Fills r->parts, sorted by address, with the memory allocated since position `next` in the chunk
+   `stop`. */
 static void find_parts(Reuse *r, const dol_Chunk *stop, const char *next)
 {
     Buffer *b = &r->ctx->inner->parts;
@@ -287,7 +290,7 @@ static void find_parts(Reuse *r, const dol_Chunk *stop, const char *next)
     }
 }
 
-/* Frees the chunks after `stop`, and what follows `next` in `stop`. */
+/* Frees everything that was allocated since position `next` in the chunk `stop`. */
 static void free_parts(dol_Context *ctx, dol_Chunk *stop, const char *next)
 {
     dol_region_cut(&ctx->inner->memory, ctx->inner->region, stop);
@@ -316,12 +319,13 @@ static bool move(Reuse *r, size_t live, dol_Chunk *stop, const char *next)
     region->chunks = fresh;
     region->used += size;
     dol_region_show(r->ctx);
-    dol_forget_all_finds(inner); /* they may refer to memory that is free now */
+    dol_forget_all_finds(inner); /* cached key lookups may point into the freed memory */
     return true;
 }
 
-/* Returns the chunk that contains the start of the memory that the loop may free, and stores that
-   address in *next. The arguments of queued effects stay in place until the call ends. */
+/* Finds the position from which the loop may free memory, stores it in *next, and returns its
+   chunk. This is the allocation position at the start of the loop or, if later, after the last
+   queued effect, because the arguments of effects must stay in place until the call ends. */
 static dol_Chunk *find_start(const dol_Inner *inner, const dol_Loop *loop, const char **next)
 {
     dol_Chunk *c = inner->region->chunks;

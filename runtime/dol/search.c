@@ -1,6 +1,7 @@
-/* Finds keys in maps and sets, by binary search. Most keys are a number or a string inside a few
-   records, and are compared without their type descriptors. The branches of a tree hold the
-   prefixes of keys, so a search reads hardly any key before it reaches the leaf. */
+/* Finds keys in maps and sets by binary search. Most keys are a number or a string wrapped in a few
+   records, and are compared without consulting their type descriptors. Each branch of a tree caches
+   a prefix of the first key under each child, so a search rarely reads a key before it reaches the
+   leaf. */
 #include "dol_tree.h"
 
 #define SIGN (UINT64_C(1) << 63)
@@ -137,9 +138,9 @@ static inline int order_of_key(const char *key, const Sought *wanted)
 
 /* ---- prefixes ----
 
-   The first byte is the number of the case, or 0. Then comes a number, or 14 bytes of a text and
-   one byte for its length, which is 15 for all longer texts. All cases from LAST_TAG on have the
-   same prefix. */
+   The first byte of a Prefix is the key's variant tag, or 0. The other bytes contain either the
+   key's leading number, or the first 14 bytes of its leading string and one length byte, which is
+   capped at 15. All keys whose tag is LAST_TAG or greater have the same prefix. */
 
 enum { LAST_TAG = 254, TEXT_BYTES = 14 };
 
@@ -165,7 +166,7 @@ static inline Prefix prefix_of(const Sought *s)
     return p;
 }
 
-/* Whether no other key has the same prefix. */
+/* Whether the prefix identifies the key uniquely, so that equal prefixes imply equal keys. */
 static bool is_whole(const Sought *s)
 {
     return s->tag < LAST_TAG && !s->more && (s->kind != SOUGHT_TEXT || s->text.len <= TEXT_BYTES);
@@ -193,7 +194,8 @@ static DOL_APART void read_prefixes(const Head *h, const dol_Type *key)
     b->unread = false;
 }
 
-/* Chooses among child `last` and those before it that have the same prefix. */
+/* Returns the child in which the wanted key belongs when the prefixes cannot decide, because child
+   `last` has the same prefix as the key. Compares complete keys in a binary search. */
 static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought *wanted)
 {
     uint32_t lo = last, hi = last;
@@ -220,7 +222,7 @@ belongs_below(const Head *h, uint32_t k, const Sought *wanted)
 
 static inline const Prefix *step_over(const Prefix *at, uint32_t n, Prefix p)
 {
-    bool later = at[n].high < p.high + (at[n].low <= p.low); /* p.high + 1 fits: see LAST_TAG */
+    bool later = at[n].high < p.high + (at[n].low <= p.low); /* no overflow; see LAST_TAG */
     return (const Prefix *)(const void *)((const char *)at + (n * sizeof p & -(size_t)later));
 }
 
@@ -231,7 +233,7 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
     if (b->unread)
         read_prefixes(h, wanted->key);
     const Prefix *at = b->prefix;
-    if (h->count > 4) { /* roots often have fewer children */
+    if (h->count > 4) { /* skip the large steps for few children, which is common in roots */
         DOL_UNROLL(8)
         for (uint32_t half = FAN / 2; half > 2; half /= 2)
             at = step_over(at, half, p);
@@ -251,7 +253,7 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char *key,
                                      uint32_t count, size_t step)
 {
-    size_t at = 0; /* the index of `key`; computing the address from it would delay each step */
+    size_t at = 0; /* the index of `key`, tracked separately to keep it off the critical path */
     number ^= flip;
     for (size_t left = count; left > 1; left -= left / 2) {
         size_t half = left / 2;
@@ -290,7 +292,7 @@ static inline int64_t search_texts(const Sought *wanted, const char *key, uint32
     return order == 0 ? (int64_t)at : -1 - (int64_t)(at + (order < 0));
 }
 
-/* Returns the same as dol_search for an array of at least one item. */
+/* Like dol_search, for a contiguous array of `count` items. `count` must be at least 1. */
 static inline int64_t search_items(const Sought *wanted, const char *items, uint32_t count,
                                    size_t step)
 {
@@ -314,8 +316,8 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 
 /* ---- trees ---- */
 
-/* Prefetches the string keys of a leaf, which are stored elsewhere. If an item is a different
-   variant, its bytes may not be a valid address, which is safe for a prefetch. */
+/* Prefetches the bytes of a leaf's string keys, which are stored outside the leaf. A key with a
+   different variant tag may yield an invalid address, but prefetching one is harmless. */
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
@@ -336,7 +338,7 @@ static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size
     const char *first = dol_items(leaf), *last = first + (leaf->count - 1) * step;
     bool is_last = root->leaf_from + leaf->count == total;
     int from_first = order_of_key(first, wanted) <= 0, to_last = order_of_key(last, wanted) >= 0;
-    return from_first & (is_last | to_last); /* one well-predicted branch */
+    return from_first & (is_last | to_last); /* bitwise, to avoid hard-to-predict jumps */
 }
 
 /* Finds the leaf in which a key belongs, and caches it in the root. */
@@ -380,7 +382,8 @@ int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void 
     return at + from;
 }
 
-/* Most small maps have keys that start with a UInt64, which need no preprocessing. */
+/* Has a fast path without dol_seek for flat maps whose keys start with a UInt64, as the keys of
+   most small maps do. */
 int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
                        const void **item)
 {

@@ -1,23 +1,23 @@
-/* Stores what a call has changed in the state of a system.
+/* Commits the changes that a call has made to the state of a system.
 
-   The stored state is a graph of blocks with reference counts. A call begins with a backup of
-   the state's own struct. It changes items of trees in place (edit.c), or works on copies of the
-   blocks on the path to each change (tree.c, list.c). When the call has succeeded, this file
+   The stored state is a graph of reference-counted blocks. A call begins by backing up the
+   top-level state struct. It then edits tree items in place (edit.c), or works on copies of the
+   blocks on the path to each change (tree.c, list.c). After the call has succeeded, this file
    compares the old and the new state from the top and visits only the differences. It copies new
-   values into the system's memory and releases the blocks that are no longer needed. So the cost of
-   a call depends on what it has changed.
+   values into the system's memory and releases the blocks that are no longer needed, so the cost is
+   proportional to the change.
 
-   A block that began as a copy of a stored one has most references in common with it. Nearly always
-   the old block is released, and its references simply pass to the new one without any counting. If
-   the old block stays, because another part of the state refers to it, the references of the new
-   one must be counted. This is known only after everything has been stored, so such pairs are kept
-   until then. */
+   A modified copy of a stored block has most of its references in common with the original. Nearly
+   always the original is released, and those references pass to the copy with no change to any
+   reference count. If the original survives, because another part of the state refers to it, the
+   counts must be incremented. Which case applies is known only after everything has been stored, so
+   the two blocks are recorded as a Pair until then. */
 #include "dol_tree.h"
 
 #include <assert.h>
 
-/* A stored block, the changed copy that replaces it, and the number of items at both ends whose
-   references are the same. */
+/* A stored block `was` and the modified copy `is` that replaces it. Their first `before` and last
+   `behind` items contain the same references. */
 typedef struct Pair {
     Head *was, *is; /* `was` is NULL after it was released */
     const dol_Type *type;
@@ -49,8 +49,9 @@ static Blob *blob_of(const void *bytes)
     return (Blob *)(uintptr_t)bytes - 1;
 }
 
-/* Copies a string. The key of a map is often part of its value, too, so a string that is stored
-   twice in a row is copied once. */
+/* Copies a string into the system's memory and returns the copy. If the same string is stored twice
+   in a row, the copy is shared; this is common, because a map key is often also part of its
+   value. */
 static const char *add_text(Store *s, dol_String text)
 {
     if (text.data == s->text.data && text.len == s->text.len) {
@@ -73,8 +74,8 @@ static bool is_reference(const dol_Type *t)
     return (t->kind >= DOL_KIND_STRING && t->kind <= DOL_KIND_MAP) || t->kind == DOL_KIND_FUN;
 }
 
-/* Whether two references point to the same target. The items of a tree may have been inserted or
-   removed in place. */
+/* Whether two references point to the same target. Two trees with the same root count as the same
+   even if their lengths differ, because in-place insertions and removals are handled separately. */
 static inline bool is_same(const dol_Type *t, const char *one, const char *other)
 {
     if (!dol_has_items(t))
@@ -86,8 +87,9 @@ DOL_STATIC_ASSERT(sizeof(dol_String) == sizeof(dol_Fun), "is_same compares both 
 
 static Visit keep, let_go;
 
-/* Visits the references in the parts of a value that `other` does not have at the same place.
-   `other` is the value in the other state, or NULL. */
+/* Calls `visit` for each reference in the fields `f` of `value` that differs from the corresponding
+   reference in `other`. `other` is the same value in the other (old or new) state, or NULL to visit
+   all references. */
 static void each_own(Store *s, const dol_Field *f, uint32_t count, char *value, const char *other,
                      Visit *visit)
 {
@@ -106,7 +108,7 @@ static void each_own(Store *s, const dol_Field *f, uint32_t count, char *value, 
             theirs = NULL;
         dol_Parts p;
         const dol_Field *parts = dol_parts(t, ours, &p);
-        while (p.count && !(parts->type->flags & DOL_POINTS)) /* often saves a call */
+        while (p.count && !(parts->type->flags & DOL_POINTS)) /* avoid recursing needlessly */
             p.count--, parts++;
         if (p.count)
             each_own(s, parts, p.count, ours, theirs, visit);
@@ -139,14 +141,16 @@ static void each_in_items(Store *s, const dol_Type *t, char *items, const char *
     }
 }
 
-/* Whether a call has changed only values of a map that hold no references. */
+/* Whether the blocks of a pair certainly contain the same references: they belong to a map whose
+   values contain no references, and no entry was inserted or removed. */
 static bool has_same_items(const Pair *p)
 {
     return p->type->kind == DOL_KIND_MAP && !(p->type->elem->flags & DOL_POINTS) &&
            p->is->before != UNTOLD && p->is->changed == 0;
 }
 
-/* Visits the references that the block `h` of a pair has and the other one does not. */
+/* Visits the references that are in block `h` but not in the other block of the pair. `h` is p->was
+   or p->is. */
 static inline void each_of_pair(Store *s, const Pair *p, const Head *h, Visit *visit)
 {
     uint32_t count = h->count - p->before - p->behind;
@@ -177,7 +181,7 @@ static void compare(Pair *p)
         return;
     }
     if (!dol_items_point(p->type) || was->count == is->count)
-        return; /* each_in_items skips what is the same */
+        return; /* not needed: there are no references, or each_in_items skips equal items */
     size_t step = dol_step(p->type);
     const char *a = dol_items(was), *b = dol_items(is);
     while (p->before < least &&
@@ -189,8 +193,8 @@ static void compare(Pair *p)
         p->behind++;
 }
 
-/* Returns the first child of the branch `of`, from i on, that only one branch of the pair has. `of`
-   is one of the pair. */
+/* Returns the index of the first child of branch `of`, starting at i, that may not be shared with
+   the other branch of the pair, or of->count if there is none. `of` is p->was or p->is. */
 static uint32_t next_child(const Pair *p, const Head *of, uint32_t i)
 {
     if (p->was->count == p->is->count)
@@ -199,8 +203,9 @@ static uint32_t next_child(const Pair *p, const Head *of, uint32_t i)
     return i < of->count - p->behind ? i : of->count;
 }
 
-/* Pairs a new block with the stored block from which it was copied. Returns NULL if there is none,
-   or if that block already has a pair or another height. */
+/* Records and returns the Pair of a new block and the stored block from which it was copied.
+   Returns NULL if the block has no origin, or if its origin is already paired or has a different
+   height. */
 static const Pair *pair_up(Store *s, const dol_Type *t, Head *h)
 {
     Buffer *pairs = &s->ctx->inner->pairs;
@@ -222,7 +227,8 @@ static void keep_children(Store *s, const Pair *p, const dol_Type *t, Head *h)
         keep_node(s, t, dol_children(h)[i]);
 }
 
-/* Makes a block in the memory of the system part of the state. */
+/* Adds block `h`, which is in the system's memory, and everything that it refers to, to the stored
+   state. If the block is already stored, only its reference count will be incremented. */
 static void keep_node(Store *s, const dol_Type *t, Head *h)
 {
     if (dol_is_stored(h)) {
@@ -242,8 +248,8 @@ static void keep_node(Store *s, const dol_Type *t, Head *h)
         each_in_items(s, t, dol_items(h), NULL, h->count, keep);
 }
 
-/* Copies a list from elsewhere to blocks in the memory of the system. A short one gets no more
-   capacity than it needs, because the next change copies it anyway. */
+/* Copies a list that the system does not own into the system's memory, and stores the new list at
+   `place`. A short list gets no spare capacity, because the next change copies it anyway. */
 static void keep_copy(Store *s, const dol_Type *t, dol_List l, void *place)
 {
     size_t step = dol_step(t);
@@ -319,7 +325,7 @@ static void let_go_of_node(Store *s, const dol_Type *t, Head *h)
     s->system->deaths++;
     h->type = t;
     if (!h->heir)
-        return; /* its references are released later, because there may be many */
+        return; /* dol_reclaim releases its references later, as there may be many */
     Pair *p = (Pair *)(void *)s->ctx->inner->pairs.data + (h->heir - 1);
     for (uint32_t i = 0; h->height && (i = next_child(p, h, i)) < h->count; i++)
         let_go_of_node(s, t, dol_children(h)[i]);
@@ -410,20 +416,21 @@ typedef struct Edited {
     Difference items;
 } Edited;
 
-/* The result is valid until the log grows. */
+/* Returns the undo record at `offset` in the log. The pointer is valid until the log grows. */
 static const ItemsChange *record_at(const Store *s, size_t offset)
 {
     return (const ItemsChange *)(const void *)(s->ctx->inner->log.data + offset);
 }
 
-/* Whether the record is the first one of a leaf in this system. */
+/* Whether `r` is the oldest undo record of its leaf, and that leaf belongs to the system being
+   stored. */
 static bool begins_leaf(const Store *s, const ItemsChange *r)
 {
     return r->older == SIZE_MAX && r->leaf->system == s->system;
 }
 
-/* Whether references in a leaf may have changed. An edit of one item never changes the key of a
-   map. */
+/* Whether the edits to a leaf may have changed any reference. In a map whose values contain no
+   references, only an insertion or removal can, because editing an entry never changes its key. */
 static inline bool has_new_references(const Store *s, const Head *leaf)
 {
     const dol_Type *t = leaf->type;
@@ -435,8 +442,10 @@ static inline bool has_new_references(const Store *s, const Head *leaf)
     return false;
 }
 
-/* Finds the changed items that hold references. `keep` changes these once more. If a leaf was
-   changed more than once, it may also change the items between them, so all are recorded first. */
+/* Fills dol_Inner.differences with the changed items of each edited leaf whose references may have
+   changed. `keep` will rewrite the references in those items. If a leaf has several edits, its
+   difference also spans the unedited items between them, so the whole leaf is first saved in the
+   undo log. */
 static void note_edits(Store *s)
 {
     dol_Inner *inner = s->ctx->inner;
@@ -452,7 +461,7 @@ static void note_edits(Store *s)
             dol_save_items(s->ctx, r->root, r->leaf, dol_items(r->leaf),
                            r->leaf->count * dol_step(r->leaf->type));
     }
-    for (size_t i = 0; i < b->len; i += sizeof(Edited)) { /* the log does not move any more */
+    for (size_t i = 0; i < b->len; i += sizeof(Edited)) { /* nothing grows the log from here on */
         Edited *e = (Edited *)(void *)(b->data + i);
         e->type = e->leaf->type;
         e->items = dol_leaf_difference(s->ctx, e->leaf, dol_step(e->type));
@@ -488,8 +497,9 @@ static inline void settle_edits(const Store *s)
 
 /* ---- the whole state ---- */
 
-/* Separates the stored blocks from the others that the call has made. Those may still be part of a
-   result, so they are not freed yet, but added to the dead blocks. */
+/* Empties the lists of fresh blocks. Blocks that became part of the state are assigned to the
+   system. The others go on the dead list instead of being freed, because the call's result may
+   still refer to them. */
 static inline void sort_fresh(dol_System *s)
 {
     while (s->fresh) {
@@ -537,8 +547,8 @@ static inline uintptr_t address_at(const char *bytes)
     return word;
 }
 
-/* Returns the first place from `p` on that is either not a reference or a reference that has
-   changed. Every reference starts with an address and a length. */
+/* Skips the Places from `p` on that are references with the same address and length in the states
+   `was` and `is`. Returns the first other Place, which may be the sentinel. */
 static inline const Place *skip_same(const Place *p, const char *was, const char *is)
 {
     for (; !p->inner; p++) {
@@ -550,7 +560,8 @@ static inline const Place *skip_same(const Place *p, const char *was, const char
     return p;
 }
 
-/* Finds the places in the state's own struct that may have changed. */
+/* Appends to dol_Inner.places the fields of the top-level state struct whose references may differ
+   between `was` and `is`. */
 static void compare_states(Store *s, const char *was, const char *is)
 {
     for (const Place *p = s->system->places; (p = skip_same(p, was, is))->type; p++) {
@@ -558,12 +569,13 @@ static void compare_states(Store *s, const char *was, const char *is)
         if (p->type->kind != DOL_KIND_OPTION || *a != *b)
             dol_buffer_add(s->ctx, &s->ctx->inner->places, &p, sizeof p);
         else if (*a)
-            continue; /* both hold a value, whose places follow */
+            continue; /* Some in both states: compare the payload's Places, which come next */
         p += p->inner ? p->inner - 1 : 0;
     }
 }
 
-/* Visits the references that the state `ours` has at these places and `theirs` does not. */
+/* For the fields that compare_states has found, visits the references that are in the state `ours`
+   but not in the state `theirs`. */
 static inline void each_changed(Store *s, char *ours, const char *theirs, Visit *visit)
 {
     const Buffer *b = &s->ctx->inner->places;

@@ -6,7 +6,8 @@ static void take_state(dol_Context *ctx, void *given)
     memcpy(dol_state(ctx), given, ctx->inner->call->system->type->size);
 }
 
-/* Checks the laws after the state is stored, so that the results are cached for the first call. */
+/* Checks the laws of a new system. This runs as a separate call after the state has been stored, so
+   that the law results are cached for the first method call. */
 static void ask_laws(dol_Context *ctx, void *type)
 {
     dol_laws_of_parts(ctx, type, dol_state(ctx));
@@ -22,7 +23,7 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     memcpy(copy, state, made->type->size);
     call->outer_system = outer;
     call->made = call->system = ctx->inner->system = made;
-    ctx->serial += 2; /* blocks of the outer system are older than those of this one */
+    ctx->serial += 2; /* so that dol_store copies the outer system's blocks */
     dol_store(ctx, made, copy, ctx->serial);
     memcpy(made->state, copy, made->type->size);
     call->system = ctx->inner->system = outer;
@@ -115,7 +116,7 @@ static DOL_FLAT dol_String write_state(dol_Context *ctx, const dol_System *syste
                                        void (*write)(dol_Context *, void *))
 {
     Snapshot s = {system->type, system->state, {"", 0}, NULL};
-    dol_show_before(system, !ctx->inner->call); /* dol_call traps in a context that runs a call */
+    dol_show_before(system, !ctx->inner->call); /* if `ctx` is busy, dol_call traps at once */
     dol_call(ctx, NULL, write, &s);
     dol_show_before(system, false);
     return s.bytes;

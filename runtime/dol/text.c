@@ -214,7 +214,7 @@ static void close(Writer *w, char bracket)
     w->depth--;
 }
 
-/* Writes the name before a value. */
+/* Writes the key of an object member, followed by a colon. */
 static void write_name(Writer *w, const char *name)
 {
     dol_text_json_string(w->out, dol_str(name));
@@ -324,8 +324,8 @@ static void write_json_float(Text *t, double v, bool single)
         add_char(t, '"');
 }
 
-/* Traps, because no reader would accept such deep nesting. In the values of an error, null is
-   written instead. */
+/* Handles a value that is nested too deeply for any reader to accept. Traps, unless an error is
+   already being recorded; in that case writes null in place of the value. */
 static void fail_too_deep(Text *t)
 {
     if (!t->ctx->inner->failing)

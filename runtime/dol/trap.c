@@ -1,4 +1,5 @@
-/* How a call fails: the error is recorded in separate memory, then the call is unwound. */
+/* Traps. Each trap function records the error in a separate region, which outlives the failed call,
+   and then unwinds the call. */
 #include "dol_inner.h"
 
 static const struct {

@@ -1,10 +1,10 @@
-/* Large lists, maps and sets: a B+-tree of blocks. Its leaves hold the items in order, and its
-   branches store the number of items under each child. If the `cap` of a list is DOL_TREE, its
-   `data` is the contents of the root.
+/* Large lists, maps and sets, represented as B+-trees. The leaves contain the items in order, and
+   each branch stores the number of items under each child. If the `cap` of a list is DOL_TREE, its
+   `data` points just past the Head of the root.
 
-   Copies of a tree share the nodes that belong to the stored state of a system. So if edit.c cannot
-   change a stored node in place, this file changes a copy of it and of the nodes above it. The old
-   and the new tree share all other nodes. */
+   Copies of a tree share the nodes that belong to the stored state of a system. If edit.c cannot
+   change a stored node in place, this file copies the node and its ancestors and changes the copy.
+   The old and the new tree share all other nodes. */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -24,7 +24,8 @@ static uint32_t total_of(const Head *h)
 
 /* ---- reading ---- */
 
-/* Returns the index of the child that holds item `index`, or of the last child. */
+/* Returns the index of the child that contains item `index`, or of the last child if `index` is
+   past the end. */
 static inline uint32_t child_at(const Head *h, uint64_t index)
 {
     const uint32_t *end = dol_branch(h)->end;
@@ -87,11 +88,10 @@ const void *dol_tree_get(dol_List list, uint64_t index, size_t size)
 
 /* ---- nodes that may be changed ---- */
 
-/* Records that items of a node change, except for `before` items at its start and `behind` at its
-   end. */
+/* Records that all items of a node may change except the first `before` and the last `behind`. */
 static void note_change(Head *h, uint32_t before, uint32_t behind)
 {
-    if (h->before == UNTOLD) /* any item may have changed before */
+    if (h->before == UNTOLD) /* earlier changes were not tracked, so assume that all items differ */
         h->before = h->behind = 0;
     h->before = before < h->before ? (uint16_t)before : h->before;
     h->behind = behind < h->behind ? (uint16_t)behind : h->behind;
@@ -103,7 +103,7 @@ static void note_child(Head *h, uint32_t k)
     note_change(h, k, h->count - k - 1);
 }
 
-/* Records that the children or items from k on are shifted. */
+/* Records in h->changed that the children or items from index k on have shifted. */
 static void note_shift(Head *h, uint32_t k)
 {
     h->changed |= UINT64_MAX << (h->height ? k : 0);
@@ -126,7 +126,8 @@ Head *dol_block_in_heap(dol_Context *ctx, uint32_t room, size_t size)
     return h;
 }
 
-/* `room` is FAN for a branch. */
+/* Allocates an empty node, in the system's memory if `in_heap` is set and otherwise in the current
+   region. `room` is its capacity, which must be FAN for a branch. */
 static Head *new_node(dol_Context *ctx, bool in_heap, uint32_t height, uint32_t room, size_t step)
 {
     size_t size = height ? sizeof(Branch) : room * step;
@@ -184,7 +185,7 @@ static void set_count(Head *h, uint32_t count)
     }
 }
 
-/* Fills in child k of a branch. Those before it must be complete. */
+/* Makes `node` child k of branch `h`. The children before k must already be set. */
 static void set_child(Head *h, uint32_t k, Head *node)
 {
     dol_branch(h)->end[k] = dol_start_of(h, k) + total_of(node);
@@ -192,7 +193,9 @@ static void set_child(Head *h, uint32_t k, Head *node)
     dol_forget_prefix(h, k);
 }
 
-/* Returns the node itself if it may be changed, or a copy that replaces it. */
+/* Returns a writable version of node `h`. A stored node is copied, and the caller must replace it
+   with the copy. Any other node is returned itself, after its contents have been logged if a
+   rollback may need them. */
 static Head *changeable(dol_Context *ctx, Head *h, size_t step)
 {
     if (h->serial >= ctx->floor)
@@ -220,7 +223,7 @@ static Head *changeable(dol_Context *ctx, Head *h, size_t step)
 static void set_root(void *list, Head *root, uint32_t len)
 {
     dol_List l = {NULL, 0, 0};
-    if (len) /* a single leaf is a list without a tree */
+    if (len) /* if the root is a leaf, the result is a flat list */
         l = (dol_List){dol_items(root), len, root->height ? DOL_TREE : root->room};
     if (!root->height && !dol_is_stored(root))
         root->before = UNTOLD;
@@ -240,8 +243,8 @@ static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t inde
     return dol_at(dol_items(leaf), at, size);
 }
 
-/* Copies the nodes on the path to an item that cannot be modified in place, and returns the
-   item. */
+/* Makes the nodes on the path to item `index` writable, copying them where necessary, and returns
+   the address of the item. */
 static DOL_APART void *copy_way(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     dol_List l = dol_list_load(list);
@@ -295,7 +298,8 @@ static void open_gap(Head *h, uint32_t index, size_t step)
     h->count++;
 }
 
-/* Moves the upper half of a full node to a new one. */
+/* Splits the full node `h` and returns its new right sibling. The sibling receives the upper half
+   of the contents or, when an item is being appended, as little as possible. */
 static Head *split(Gap *g, Head *h)
 {
     uint32_t room = g->last && !h->height ? leaf_room(g->access, g->len, g->step) : h->room;
@@ -326,7 +330,8 @@ static Head *open_in_leaf(Gap *g, Head *h, uint32_t index)
     return right;
 }
 
-/* Inserts `node` after child k, from which it was split. */
+/* Inserts `node`, which was split off child k, after that child in branch `h`. If `h` must be split
+   too, returns its new right sibling; otherwise returns NULL. */
 static Head *add_child(Gap *g, Head *h, uint32_t k, Head *node)
 {
     Head *right = h->count == h->room ? split(g, h) : NULL;
@@ -340,7 +345,9 @@ static Head *add_child(Gap *g, Head *h, uint32_t k, Head *node)
     return right;
 }
 
-/* Opens a gap for one item below *slot. Returns the node that was split off, or NULL. */
+/* Makes room for one item at `index` in the subtree *slot, and stores the item's address in
+   g->item. If the subtree's root is split, returns its new right sibling; otherwise returns
+   NULL. */
 static Head *open_below(Gap *g, Head **slot, uint64_t index)
 {
     Head *h = *slot = changeable(g->ctx, *slot, g->step);
@@ -443,15 +450,16 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
     while (root->height && root->count == 1)
         root = dol_children(root)[0];
     if (!root->height && dol_is_stored(root) && root->system == dol_running(ctx))
-        root->system->lent = root->system->calls; /* a rollback makes it a leaf again */
+        /* A rollback would put this leaf back into a tree, so treat it as shared. */
+        root->system->lent = root->system->calls;
     set_root(list, root, l.len - 1);
 }
 
 /* ---- whole trees ---- */
 
-/* How many of `total` items or nodes go below each node of a new tree. A full node must be split
-   when an item is inserted. Maps and sets get new items anywhere, but lists mostly at their ends,
-   and full nodes need less memory. */
+/* Returns how many of `total` items or children to put in node `h` when building a tree. Nodes of
+   maps and sets keep a tenth of their capacity free, because insertions can happen anywhere and
+   would split a full node. Lists mostly grow at the end, so their nodes are filled completely. */
 static uint32_t filled(const Head *h, uint64_t total, Access access)
 {
     return total <= h->room ? (uint32_t)total : h->room - (access == BY_KEY ? h->room / 10 : 0);

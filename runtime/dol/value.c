@@ -1,4 +1,4 @@
-/* Operations on values of any type, which use its descriptor. */
+/* Comparison, copying and hashing of values of any type, driven by the type descriptors. */
 #include "dol_tree.h"
 
 #define READ(T, p) (*(const T *)(p))
@@ -29,8 +29,8 @@ int dol_string_compare(dol_String a, dol_String b)
     return order ? (order > 0) - (order < 0) : compare_u64(a.len, b.len);
 }
 
-/* Returns the order of two values that have these parts. With `equal`, only equality matters, and
-   NaN differs from everything. */
+/* Compares the `count` fields `f` of two values lexicographically. If `equal` is set, the result
+   only indicates equality (0) or inequality, and NaN is unequal to everything. */
 static int order_of(const dol_Field *f, uint32_t count, const char *a, const char *b, bool equal);
 
 static bool has_integers(const dol_Type *list)
@@ -132,7 +132,8 @@ bool dol_equal(const dol_Type *type, const void *a, const void *b)
 
 /* ---- copies ---- */
 
-/* Copies what the parts of a value point to. Its own bytes have already been copied. */
+/* Turns a shallow copy into a deep copy: replaces each reference in the `count` fields `f` of
+   `value` with a reference to a copy of its target. */
 static void own(dol_Context *ctx, const dol_Field *f, uint32_t count, char *value);
 
 void dol_own_item(dol_Context *ctx, const dol_Type *t, void *item)
@@ -142,16 +143,19 @@ void dol_own_item(dol_Context *ctx, const dol_Type *t, void *item)
     own(ctx, f, p.count, item);
 }
 
-/* Whether a copy can share the list's storage. Stored nodes with several owners are immutable. */
+/* Whether a copy can share the list's blocks. It can if they are unedited blocks of the running
+   system's stored state, which are copied on write once they are shared. */
 static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
 {
     return l->cap && dol_serial(l->data) == 0 && dol_running(ctx) &&
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
-/* Whether an in-place edit could modify a shared list. Only trees are edited, but a single-block
-   list can contain a tree or be a leaf of one. If it is a leaf, either the block has several
-   owners, or the tree has just shrunk to that leaf, which counts as sharing (dol_tree_close). */
+/* Whether a later in-place edit could modify the stored list `l`, so that sharing it must be
+   recorded in system->lent. Only trees are edited in place, but a flat list is affected too if its
+   items may contain a tree, or if its block is also a leaf of a tree. Such a block either has
+   several references, or its tree has just shrunk to that leaf, which sets `lent`
+   (dol_tree_close). */
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);

@@ -14,7 +14,8 @@ void dol_verify(bool good, const char *what)
     abort();
 }
 
-/* Checks that the whole state is valid after a call, which has checked only what it changed. */
+/* Checks that the whole state is valid after a call, and records its hash. The call itself has
+   validated only the parts that it changed. */
 void dol_verify_state(dol_Context *ctx, Call *call)
 {
     const dol_Type *type = call->system->type;
