@@ -1,16 +1,17 @@
-/* How primitives call libdol, for all targets. */
+/* The libdol function and calling convention of each primitive that all back ends call alike. */
 #ifndef DOLC_EMIT_CALLS_H
 #define DOLC_EMIT_CALLS_H
 
 #include "hir/hir.h"
 
 typedef enum RuntimeStyle {
-    CALL_OTHER,  /* the targets differ, or no function is called */
+    CALL_OTHER,  /* the back end translates the primitive itself */
     CALL_VALUES, /* name([context], arguments by value…, [source place]) */
     CALL_TYPED   /* name([context], descriptor of the container, addresses of the arguments…) */
 } RuntimeStyle;
 
-enum { CALL_CONTEXT = 1, CALL_PLACE = 2 }; /* RuntimeCall.how: with these arguments */
+/* Flags for RuntimeCall.how: whether the function takes the context and the source location. */
+enum { CALL_CONTEXT = 1, CALL_PLACE = 2 };
 
 typedef struct RuntimeCall {
     RuntimeStyle style;

@@ -1,5 +1,5 @@
-/* Sizes and offsets of values in memory. They are those that C compilers give to the types of the
-   C target, so that all back ends can use libdol. */
+/* Computes the sizes and offsets of values in memory. They match what C compilers choose for the C
+   target's output, so that all back ends can use libdol. */
 #include "emit/layout.h"
 
 static uint32_t round_up(uint32_t n, uint32_t align)
@@ -87,7 +87,7 @@ static void place_cases(Layouts *all, HType *t, Layout *l)
     uint32_t size = tag;
     for (uint32_t c = 0; c < t->cases.len; c++) {
         HCase *hc = &t->cases.data[c];
-        uint32_t end = round_up(tag, align); /* the union starts at its own alignment */
+        uint32_t end = round_up(tag, align); /* all payloads start at the same aligned offset */
         l->payloads[c] = place_fields(all, hc->fields.data, hc->fields.len, &end, &align);
         if (hc->fields.len && end > size)
             size = end;
@@ -121,7 +121,7 @@ static void compute(Layouts *all, HType *t, Layout *l)
     } else if (t->kind <= HT_F64) {
         l->size = sizes[t->kind];
         l->align = l->size > all->wide ? all->wide : l->size;
-    } else { /* a pointer plus a pointer, a size or two 32-bit numbers */
+    } else { /* a pointer, then a length (string), a pointer (function) or `len` and `cap` */
         bool pair = t->kind == HT_STRING || t->kind == HT_FUN;
         l->size = all->pointer + (pair ? all->pointer : 8);
         l->align = all->pointer;
@@ -134,7 +134,8 @@ static void note_part(const Layouts *all, Layout *l, const HType *part)
     l->points |= layout_of(all, part)->points;
 }
 
-/* Updates `points` from the parts of a type. Returns whether it has changed. */
+/* Sets the `points` flag of `t` if any of its fields has it set. Returns whether the flag
+   changed. */
 static bool gather(Layouts *all, const HType *t)
 {
     Layout *l = &all->of[t->id];
@@ -147,7 +148,8 @@ static bool gather(Layouts *all, const HType *t)
     return l->points != before;
 }
 
-/* By-value parts come first in hp->types, but elements of lists may come later. */
+/* One pass computes the sizes, because p->types lists each type after the types that it contains by
+   value. The element types of collections may come later, so map entries need a second pass. */
 void layouts_make(Layouts *all, const HProgram *p, Arena *a, uint32_t pointer, uint32_t wide)
 {
     uint32_t n = p->types.len;
@@ -175,7 +177,7 @@ void layouts_make(Layouts *all, const HProgram *p, Arena *a, uint32_t pointer, u
 
 uint32_t layout_desc_kind(const Layouts *all, const HType *t)
 {
-    switch ((int)t->kind) { /* the cast allows missing cases; numbers have their own kinds */
+    switch ((int)t->kind) { /* the cast silences -Wswitch */
     case HT_STRING: return DESC_STRING;
     case HT_LIST: return DESC_LIST;
     case HT_SET: return DESC_SET;

@@ -1,26 +1,28 @@
-/* How the values of a program are laid out in memory, and what libdol calls their types. All back
-   ends that use libdol share this, whatever the size of a pointer is. */
+/* The memory layout of a program's types, and the kinds and flags of their libdol descriptors. All
+   back ends that use libdol share this code, for both 32-bit and 64-bit pointers. */
 #ifndef DOLC_EMIT_LAYOUT_H
 #define DOLC_EMIT_LAYOUT_H
 
 #include "hir/hir.h"
 
-/* The layout that C compilers give to the types of the C target. */
+/* The layout of a type. It equals the layout that C compilers choose for the C target's output. */
 typedef struct Layout {
     uint32_t size, align;
-    uint32_t *offsets;   /* RECORD: of each field */
-    uint32_t **payloads; /* VARIANT: of each field of each case */
-    uint32_t entry;      /* MAP: bytes of an entry */
+    uint32_t *offsets;   /* RECORD: the offset of each field */
+    uint32_t **payloads; /* VARIANT: the offset of each payload field, by case */
+    uint32_t entry;      /* MAP: size of an entry in bytes */
     uint32_t value;      /* MAP: offset of the value in an entry */
-    HTypeKind kind;      /* BOOL to F64: a number; UNIT: nothing; else in memory. A record of one
-                            field that is a number is a number, too. */
-    bool points;         /* holds a string, list, map, set or function */
+    /* How the value is represented: HT_BOOL to HT_F64 for a number, HT_UNIT for no value, and any
+       other kind for a value in memory. A record whose only field is a number has that field's
+       kind. */
+    HTypeKind kind;
+    bool points; /* whether it contains a string, list, map, set or function */
 } Layout;
 
 typedef struct Layouts {
     const HProgram *hp;
     Arena *arena;
-    uint32_t pointer; /* bytes of a pointer and of size_t: 4 or 8 */
+    uint32_t pointer; /* size of a pointer and of size_t in bytes: 4 or 8 */
     uint32_t wide;    /* alignment of 64-bit fields: 8, or 4 on i386 */
     Layout *of;       /* by HType.id */
 } Layouts;
@@ -32,18 +34,22 @@ static inline const Layout *layout_of(const Layouts *all, const HType *t)
     return &all->of[t->id];
 }
 
-/* Returns the offset of the next member of a structure, and increases *end and *align. */
+/* Appends a member of type `t` to a struct whose size so far is *end and whose alignment is *align.
+   Updates both, and returns the member's offset. */
 uint32_t layout_place(const Layouts *all, const HType *t, uint32_t *end, uint32_t *align);
-/* Returns the offsets of the first n variables in the structure that holds them, and its size. */
+/* Lays out the first `n` locals as a struct and returns their offsets. Stores the size of the
+   struct in *size. */
 uint32_t *layout_locals(const Layouts *all, HLocal *const *locals, uint32_t n, uint32_t *size);
-/* Returns the captures of a closure as fields. Sets *points as Layout.points of their record. */
+/* Returns the captures of a closure as record fields, and sets *points to whether any of them
+   contains a string, list, map, set or function. */
 HField *layout_captures(const Layouts *all, const HFunc *closure, bool *points);
 /* Returns the offset of the member that a getter (HFunc.is_getter) returns. */
 uint32_t layout_getter(const Layouts *all, const HFunc *getter);
-uint32_t layout_tag_size(const HType *t);                  /* of a variant, in bytes */
+uint32_t layout_tag_size(const HType *t);                  /* size of a variant's tag in bytes */
 uint32_t layout_tag_value(const HType *t, uint32_t case_); /* the tag that is stored for a case */
 
-/* The flags and kinds of dol_Type in runtime/dol/dol.h. Smaller kinds equal HTypeKind. */
+/* Copies of the flags and kinds of dol_Type (runtime/dol/dol.h). The kinds below DESC_STRING have
+   the same values as in HTypeKind. */
 enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4 };
 enum {
     DESC_STRING = 13,
@@ -61,7 +67,7 @@ enum {
 };
 uint32_t layout_desc_kind(const Layouts *all, const HType *t);
 uint32_t layout_desc_flags(const Layouts *all, const HType *t);
-/* Returns the name of libdol's own descriptor for the type, or NULL. */
+/* Returns the symbol of the type's descriptor if libdol predefines one, or NULL. */
 const char *layout_own_desc(const HProgram *p, const HType *t);
 
 #endif

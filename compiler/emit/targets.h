@@ -23,28 +23,30 @@ typedef struct EmitEntry {
 /* The table through which JIT-compiled code is called. It uses libdol's types. */
 struct dol_Context;
 typedef struct EmitCode {
-    int64_t *left;               /* remaining steps (iterations and calls) before a trap */
-    const struct dol_Type *type; /* of EmitEntry.checked, or NULL */
-    bool (*valid)(struct dol_Context *ctx, const void *value); /* whether constraints hold */
-    const struct dol_Function *functions;                      /* a row for each in `called` */
+    /* The number of loop iterations and calls that remain before the code traps with step_limit. */
+    int64_t *left;
+    const struct dol_Type *type; /* the descriptor of EmitEntry.checked, or NULL */
+    bool (*valid)(struct dol_Context *ctx, const void *value); /* validates such a value */
+    const struct dol_Function *functions; /* one descriptor for each of EmitEntry.called */
 } EmitCode;
-#define EMIT_CODE "dolc_code" /* its symbol */
+#define EMIT_CODE "dolc_code" /* the symbol name of the EmitCode table */
 
 typedef struct EmitOptions {
-    bool single_file;    /* one unit for the whole program instead of one per module */
-    bool debug;          /* adds source locations for debuggers (-g) */
-    bool acsl;           /* C: adds contracts that Frama-C can prove */
-    bool with_main;      /* adds a program that calls functions by name, with JSON */
-    const char *program; /* C text for this program after the table `modules` of `MODULES` modules;
-                            NULL: dol_main */
-    int optimize;        /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
-    unsigned beside;     /* BESIDE_*: files beside a WASM module */
-    const char *name;    /* name of the single unit, or NULL */
-    const char *file;    /* For native code, the output file name; its suffix (.o, .s, .bc or .ll)
-                            selects the format. For C, the name of the single source and header
-                            without a suffix, or NULL. */
-    const char *triple;  /* native: a target triple, or NULL for the host */
-    const EmitEntry *entry; /* native: makes an object for jit/loader.h; or NULL */
+    bool single_file; /* emits one translation unit for the program instead of one per module */
+    bool debug;       /* adds source locations for debuggers (-g) */
+    bool acsl;        /* C: adds contracts that Frama-C can prove */
+    bool with_main;   /* adds an entry point that calls functions by name with JSON arguments */
+    /* C source for the main program that `with_main` adds, or NULL to call dol_main. It can use the
+       array `modules`, whose length is `MODULES`. */
+    const char *program;
+    int optimize;       /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
+    unsigned beside;    /* BESIDE_* flags that select companion files to emit */
+    const char *name;   /* the base name for single-file output, or NULL for the default */
+    const char *file;   /* For native code, the output file name; its suffix (.o, .s, .bc or .ll)
+                           selects the format. For C, the name of the single source and header
+                           without a suffix, or NULL. */
+    const char *triple; /* native: a target triple, or NULL for the host */
+    const EmitEntry *entry; /* native: if not NULL, emits an object for the JIT (jit/loader.h) */
 } EmitOptions;
 
 enum {
@@ -59,18 +61,19 @@ typedef VEC(EmitFile) EmitFiles;
 
 typedef struct EmitTarget {
     const char *name; /* as in --target */
-    /* Appends files in a fixed order; they are in the program's arena. The program must have gone
-       through all passes. Returns false after it has reported an error. */
+    /* Appends the output files to `files` in a deterministic order, allocating them in the
+       program's arena. All HIR passes must have been run. Returns false after reporting an
+       error. */
     bool (*emit)(HProgram *p, const EmitOptions *options, EmitFiles *files);
 } EmitTarget;
 
 extern const EmitTarget emit_targets[]; /* ends with a NULL name */
-/* Returns what is missing if dolc was built without this target. Returns NULL if dolc has the
-   target, or if there is no such target. */
+/* If target `name` was left out of this build, returns an error message that says what to install.
+   Returns NULL if the target is available or unknown. */
 const char *emit_missing(const char *name);
 const EmitTarget *emit_find(const char *name); /* NULL if there is no such target */
 
-/* Returns the name for a program in one file: EmitOptions.name, or `other` if there is none. */
+/* Returns the base name for single-file output: options->name, or `other` if that is NULL. */
 const char *emit_name(const EmitOptions *options, const char *other);
 
 /* Whether a header NAME.h would shadow a header of the C library, libdol or the main program. */
@@ -84,11 +87,11 @@ bool emit_is_constant(const HExpr *e);
 const char *emit_place(const HProgram *p, Span at);
 
 bool emit_c(HProgram *p, const EmitOptions *options, EmitFiles *files);
-/* Emits NAME.wasm and the files that `beside` selects. Only exists if configure found Binaryen's
-   header. */
+/* Emits NAME.wasm and the companion files that options->beside selects. Defined only if configure
+   found Binaryen's header. */
 bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
-/* Emits the file that `file` names, and headers if `beside` selects them. Only exists if configure
-   found the headers of LLVM. */
+/* Emits the file options->file, and C headers if options->beside has BESIDE_HEADER. Defined only if
+   configure found LLVM's headers. */
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits NAME.schema.json, which describes the public types of the requested modules. */
 bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files);

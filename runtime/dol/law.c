@@ -153,7 +153,7 @@ static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
     if (is_known(system, law, offset) || (system->doubtful && offset))
         return;
     Known *k = dol_heap_take(&system->heap, sizeof *k);
-    if (!k) /* harmless: the next check just tries all values again */
+    if (!k) /* without the record, the next check just tries all values again */
         return;
     *k = (Known){system->known, law, offset};
     system->known = k;

@@ -317,7 +317,7 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 /* ---- trees ---- */
 
 /* Prefetches the bytes of a leaf's string keys, which are stored outside the leaf. A key with a
-   different variant tag may yield an invalid address, but prefetching one is harmless. */
+   different variant tag may yield an invalid address, but prefetching one is safe. */
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;

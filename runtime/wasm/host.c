@@ -1,14 +1,16 @@
-/* libdol inside a WebAssembly module: its only context, its memory, and the functions that the host
-   calls. The back end loads the module linked from this directory and libdol, adds the program's
-   functions and data, and removes unused functions. The program's static data starts at
-   __heap_base. The heap follows that data, so the back end overwrites dol_wasm_heap. */
+/* The host interface of libdol inside a WebAssembly module: the single context, the allocator, and
+   the functions that the host calls. This directory and libdol are linked into a module, to which
+   the back end adds the program's functions and data.
+
+   The program's static data starts at __heap_base, and the real heap follows it. The back end
+   therefore initialises dol_wasm_heap with the end of that data. */
 #include "module.h"
 
 enum { PAGE = 65536 };
 
 /* ---- memory: blocks of fixed sizes, with a free list for each size */
 
-char *dol_wasm_heap; /* the back end sets it with a data segment */
+char *dol_wasm_heap; /* the start of unallocated memory; the back end sets its initial value */
 static dol_Free *waiting[DOL_SIZE_CLASSES];
 
 static void *take(void *user, size_t size)
@@ -55,14 +57,15 @@ dol_Context dol_wasm_context = {.serial = DOL_FIRST_SERIAL,
 
 extern unsigned char __global_base; /* the shadow stack begins here and grows downwards */
 
-/* Ends the call and returns to the host. Since the host made the call, the whole stack is free. */
+/* Returns to the host with a WebAssembly trap, after resetting the shadow stack pointer. A trap
+   unwinds every frame back to the host, so the whole shadow stack becomes free. */
 _Noreturn void dol_wasm_leave(void)
 {
     __asm__ volatile("local.get %0\n\tglobal.set __stack_pointer" : : "r"(&__global_base));
     __builtin_trap();
 }
 
-/* ---- functions for the host: those of libdol, applied to the only context */
+/* ---- functions for the host: wrappers around libdol that use the single context */
 
 typedef struct Allocation {
     size_t size;
@@ -75,7 +78,9 @@ static void allocate(dol_Context *ctx, void *data)
     a->block = dol_alloc(ctx, a->size);
 }
 
-/* Allocates memory that lives until dol_reset. If there is none left, only this call fails. */
+/* Allocates memory that is valid until dol_reset. Outside of a DOL call, an allocation that may
+   need more memory runs as its own call, so that running out of memory is reported as a normal
+   trap. */
 void *dol_wasm_alloc(size_t size)
 {
     Allocation a = {size, NULL};
@@ -97,20 +102,19 @@ void dol_wasm_reset(void)
     dol_context_reset(CTX);
 }
 
-/* Sends the remaining effects of a successful call after one of them has failed. Ends with a trap
-   for each effect that fails; when it returns, all have been sent. */
+/* Delivers the remaining effects of a successful call after one of its effects has failed. Traps
+   again if another effect fails, so the host must call this function until it returns normally. */
 void dol_wasm_send_rest(void)
 {
     dol_send_rest(CTX);
 }
 
-/* Calls a function with values. `result` has the same meaning as for dol_invoke. If this call or
-   one of those below fails, it ends with a WebAssembly trap, and dol_wasm_error then returns the
-   reason. */
+/* Calls a DOL function; `args` and `result` are as for dol_invoke. If this function or one of those
+   below fails, it ends with a WebAssembly trap, and dol_wasm_error then returns the reason. */
 void dol_wasm_invoke(dol_System *system, const dol_Function *f, void *const *args, void *result)
 {
     if (!dol_invoke(CTX, system, f, args, result))
-        __builtin_trap(); /* the system has another type */
+        __builtin_trap(); /* `f` is not a method of this system's type */
 }
 
 /* Calls a function that creates a system. */
@@ -164,7 +168,7 @@ static void collect(dol_Context *ctx, void *data)
 uint32_t dol_wasm_collect(const dol_Type *type, void *place, const void *items, uint32_t count)
 {
     Collection c = {type, place, items, count, UINT32_MAX};
-    if (CTX->inner->call) /* during a call, when a host function returns its result */
+    if (CTX->inner->call) /* the host is building the result of a host function */
         collect(CTX, &c);
     else
         dol_call(CTX, NULL, collect, &c);
@@ -229,7 +233,8 @@ dol_System *dol_wasm_restore(const dol_Type *type, const char *json, size_t len)
     return dol_system_new(CTX, type, k.restored);
 }
 
-/* Returns the hash of the state on which calls by name work, or 0 if there is none yet. */
+/* Returns the state hash of the system that dol_wasm_call has created, or 0 if there is none
+   yet. */
 uint64_t dol_wasm_state_hash(void)
 {
     return program.system ? dol_system_hash(program.system) : 0;
@@ -247,7 +252,7 @@ uint32_t dol_wasm_error_kind(void)
     return dol_error(CTX)->kind;
 }
 
-/* Returns "file.dol:line:column", NUL-terminated. */
+/* Returns the source location of the latest error as a NUL-terminated "file.dol:line:column". */
 const char *dol_wasm_error_at(void)
 {
     return dol_error(CTX)->at;
@@ -262,8 +267,8 @@ void dol_wasm_abandon(dol_TrapKind kind, const char *message, size_t len)
         dol_trap_text(CTX, kind, "", said);
 }
 
-/* Forgets the host's functions for one imported module, because the host does not provide them. The
-   keys of the tables are the names of the modules. */
+/* Unregisters the host functions of the imported module `name`, because the host does not provide
+   them; calling one then traps. Each host table's key is its module's name. */
 void dol_wasm_host_missing(const char *name, size_t len)
 {
     const Buffer *b = &CTX->inner->hosts;

@@ -1,5 +1,5 @@
-/* Makes the inline functions of libdol's headers callable. The WebAssembly back end of the compiler
-   calls them by their name in the header prefixed with "w". */
+/* Out-of-line wrappers for the inline functions in libdol's headers, so that the WebAssembly back
+   end can call them. The wrapper for dol_NAME is wdol_NAME. */
 #include "../dol/dol.h"
 
 #define WRAP(type, name, params, args) \
@@ -86,7 +86,7 @@ double wdol_rem_f64(dol_Context *ctx, double a, double b)
     return signbit(a) ? -rest : rest;
 }
 
-/* ---- traps for operations that the back end computes itself ---- */
+/* ---- trap handlers for the arithmetic that the back end generates inline ---- */
 
 #include "module.h"
 
@@ -110,9 +110,10 @@ FAIL_ONE(no_cast_i64, int64_t, dol_Int64_type, CAST)
 FAIL_ONE(no_cast_u64, uint64_t, dol_UInt64_type, CAST)
 FAIL_ONE(no_cast_f64, double, dol_Float64_type, CAST)
 
-/* ---- recursion: the shadow stack is limited, too ---- */
+/* ---- recursion: checks both the call depth and the remaining shadow stack ---- */
 
-enum { RESERVE = 1 << 15 }; /* for libdol and for functions that are not recursive */
+/* Bytes of shadow stack reserved for libdol and for functions that are not recursive. */
+enum { RESERVE = 1 << 15 };
 
 void wdol_enter(dol_Context *ctx, const char *at)
 {

@@ -4,8 +4,9 @@
 
 #include "../dol/dol_inner.h"
 
-/* The back end writes these structures byte by byte (compiler/emit/wasm/types.c, check.c, laws.c,
-   call.c, invoke.c, the loader), so it must be changed together with them. */
+/* The back end (types.c, check.c, laws.c, call.c and invoke.c in compiler/emit/wasm) and the
+   JavaScript loader hard-code the sizes and offsets of these structs. If an assertion here fails,
+   update them too. */
 #define AT(T, member, offset) _Static_assert(offsetof(T, member) == (offset), #T "." #member)
 #define SIZE(T, bytes) _Static_assert(sizeof(T) == (bytes), #T)
 SIZE(dol_Type, 56);

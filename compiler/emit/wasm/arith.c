@@ -1,5 +1,5 @@
-/* Arithmetic: checked for integers, IEEE for floats. An integer of up to 32 bits is in an i32 and
-   is always extended from its width, so comparisons and conversions need no masks. */
+/* Arithmetic: checked for integers, IEEE 754 for floats. An integer of up to 32 bits is kept in an
+   i32 and is always sign- or zero-extended, so comparisons and conversions need no masking. */
 #include "emit/wasm/wasm.h"
 
 #define B(f) ((f)->g->b)
@@ -103,9 +103,10 @@ static WExpr literal(WFunc *f, bool wide, uint64_t v)
     return wide ? wasm_i64(f->g, v) : wasm_i32(f->g, (uint32_t)v);
 }
 
-/* An operand that is used more than once. */
+/* An operand that has been evaluated once and can be read repeatedly: a constant or a wasm
+   local. */
 typedef struct Kept {
-    HExpr *constant; /* or NULL */
+    HExpr *constant; /* NULL if the value is in `local` */
     uint32_t local;
     BinaryenType type;
 } Kept;
@@ -122,7 +123,8 @@ static WExpr use(WFunc *f, Kept k)
     return k.constant ? wasm_value(f, k.constant) : wasm_get(f, k.local, k.type);
 }
 
-/* Makes the call fail if `cond` is true: calls name(place, a, …) of runtime/wasm/inline.c. */
+/* Appends code that traps if `cond` is true, by calling the function `name` of
+   runtime/wasm/inline.c with the source location and the `n` values. */
 static void fail_if(WFunc *f, WSeq *seq, WExpr cond, const char *name, Span at, const WExpr *values,
                     uint32_t n)
 {
@@ -174,8 +176,8 @@ static HExpr *constant_of(HExpr *e)
     return e->kind == HX_CONST ? e : NULL;
 }
 
-/* Makes an operand usable more than once. A variable in a wasm local needs no copy, because calls
-   only change memory. */
+/* Evaluates an operand so that it can be read more than once. Constants and variables in wasm
+   locals are used directly, because evaluating another operand can only change memory. */
 static Kept keep_operand(WFunc *f, WSeq *seq, HExpr *e)
 {
     uint32_t home = wasm_home_local(f, e);
@@ -209,7 +211,7 @@ static WExpr wide_add_sub(WFunc *f, HExpr *e, Op op)
     if (!is_signed(k)) {
         bad = op == ADD ? iop(f, LTU, true, use(f, r), use(f, a))
                         : iop(f, LTU, true, use(f, a), use(f, b));
-    } else { /* the sign of the result contradicts those of the operands */
+    } else { /* overflow if the result's sign is impossible for the operands' signs */
         WExpr x = iop(f, XOR, true, use(f, a), op == ADD ? use(f, r) : use(f, b));
         WExpr y = op == ADD ? iop(f, XOR, true, use(f, b), use(f, r))
                             : iop(f, XOR, true, use(f, a), use(f, r));
@@ -242,7 +244,8 @@ static WExpr wide_mul(WFunc *f, HExpr *e)
     return finish(f, &seq, B(f)->If(M(f), small, fast, slow), i64);
 }
 
-/* Computes a * b / c with a 128-bit product. Most products fit 64 bits. */
+/* Computes a * b / c. If a and b fit in 32 bits and c is not 0, this is done inline; otherwise
+   libdol does it with a 128-bit product. */
 WExpr wasm_mul_div(WFunc *f, HExpr *e)
 {
     HExpr *const *args = e->prim.args.data;
@@ -260,7 +263,8 @@ WExpr wasm_mul_div(WFunc *f, HExpr *e)
     return finish(f, &seq, B(f)->If(M(f), small, fast, slow), i64);
 }
 
-/* Computes a quotient or remainder. The remainder of the minimum value by -1 is 0. */
+/* Computes a checked quotient, or the remainder if `rem` is set. Dividing the minimum signed value
+   by -1 traps, but the remainder of that division is 0. */
 static WExpr int_div(WFunc *f, HExpr *e, bool rem)
 {
     HTypeKind k = e->type->kind;
@@ -310,7 +314,7 @@ static WExpr float_binary(WFunc *f, HBinary op, bool wide, WExpr a, WExpr b)
         ROW(HB_LT, Lt)
         ROW(HB_LE, Le)
         ROW(HB_GT, Gt) ROW(HB_GE, Ge) case HB_REM : return float_remainder(f, wide, a, b);
-    case HB_POW: break; /* the checker allows no powers of floats */
+    case HB_POW: break; /* the type checker rejects ** on floats */
     }
 #undef ROW
     return n->Unreachable(M(f));
@@ -326,8 +330,8 @@ WExpr wasm_compare_numbers(WFunc *f, HBinary op, HTypeKind k, WExpr a, WExpr b)
     return iop(f, table[op - HB_EQ][is_signed(k)], is_wide(k), a, b);
 }
 
-/* Compares values in memory by calling libdol: strings and other values for equality, or by the
-   order of maps. */
+/* Translates a comparison of two values by calling libdol. == and != use structural equality; the
+   other operators use the total order of map keys. */
 static WExpr compare_in_memory(WFunc *f, HExpr *e)
 {
     WGen *g = f->g;
@@ -351,7 +355,8 @@ static WExpr compare_in_memory(WFunc *f, HExpr *e)
     return wasm_compare_numbers(f, e->binary.op, HT_I32, order, wasm_i32(g, 0));
 }
 
-/* Compares numbers directly. A record of one float is compared like a float only for equality. */
+/* Translates a comparison. Numbers are compared inline, except that ordering a record that wraps a
+   float goes through libdol, because records use the total order in which NaN comes last. */
 static WExpr compare(WFunc *f, HExpr *e)
 {
     HType *t = e->binary.left->type;
@@ -440,7 +445,8 @@ static WExpr int_to_int(WFunc *f, HExpr *e, HTypeKind from, HTypeKind to)
                          use(f, r), wasm_site(f->g, e->span)),
                       B(f)->TypeInt32());
     if (!is_wide(to)) {
-        /* an unsigned 64-bit source above 2^63 must not look negative */
+        /* Reject a UInt64 of 2^63 or more first: the signed range check would take it for a
+           negative number. */
         if (is_wide(from) && !s && is_signed(to))
             fail_cast_if(f, &seq, negative, source, e->span, r);
         fail_cast_if(f, &seq, outside(f, r, to), source, e->span, r);
@@ -514,7 +520,7 @@ WExpr wasm_convert(WFunc *f, HExpr *e)
     return int_to_int(f, e, from, to);
 }
 
-/* ---- prims on numbers ---- */
+/* ---- numeric primitives ---- */
 
 WExpr wasm_min_max(WFunc *f, HExpr *e, bool max)
 {
@@ -524,7 +530,7 @@ WExpr wasm_min_max(WFunc *f, HExpr *e, bool max)
     Kept x = keep_operand(f, &seq, e->prim.args.data[0]);
     Kept y = keep_operand(f, &seq, e->prim.args.data[1]);
     BinaryenType t = wasm_type(f->g, e->type);
-    if (k == HT_F64) /* these instructions give NaN if either operand is NaN */
+    if (k == HT_F64) /* these instructions return NaN if either operand is NaN */
         return finish(f, &seq,
                       op2(f, max ? n->MaxFloat64() : n->MinFloat64(), use(f, x), use(f, y)), t);
     if (k == HT_F32)

@@ -1,5 +1,6 @@
-/* Binaryen's C API. It is loaded when the WASM target is used and never linked, because it would
-   slow down `dolc check` and `--version`. */
+/* A table of pointers to Binaryen's C API. The library is loaded with dlopen when the WASM target
+   is used, because linking it would slow down the start of every command, including
+   `dolc check`. */
 #ifndef DOLC_EMIT_WASM_BINARYEN_H
 #define DOLC_EMIT_WASM_BINARYEN_H
 

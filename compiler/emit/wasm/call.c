@@ -8,8 +8,9 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-/* Evaluates arguments. An argument of type unit is not passed, so its evaluation goes to `before`.
-   This keeps the order, because only one operand has effects (hir.h). */
+/* Appends the code for the call's arguments to `out`. An argument of type unit is not passed, so
+   its code goes to `before` instead. That does not reorder side effects, because at most one
+   operand has any (hir.h). */
 static void arguments(WFunc *f, HExpr *const *args, uint32_t n, const bool *refs, WSeq *before,
                       WSeq *out)
 {
@@ -37,8 +38,8 @@ static const bool *refs_of(const WFunc *f, const HFunc *callee, uint32_t n)
     return refs;
 }
 
-/* Calls an incremental aggregate, whose result for a list libdol combines from its results for
-   slices of the list. */
+/* Translates a call of an incremental aggregate (sum, minimum, maximum, all or any) into a call of
+   libdol, which runs the callee on slices of the list and combines the results. */
 static WExpr call_in_parts(WFunc *f, HExpr *e, const WDest *to)
 {
     WGen *g = f->g;
@@ -133,7 +134,7 @@ WExpr wasm_call(WFunc *f, HExpr *e, const WDest *to)
 
 /* ---- function values ---- */
 
-enum { CODE_SIZE = 12 }; /* dol_Code: call, env, name */
+enum { CODE_SIZE = 12 }; /* size of dol_Code in bytes */
 
 static uint32_t env_descriptor(WGen *g, const HFunc *fn)
 {

@@ -14,7 +14,9 @@ static bool has_function(const HType *t)
 
 static const char *check_function(WGen *g, HType *t);
 
-/* Returns the argument for a check: the value at local 0 + offset, or the number in local 0. */
+/* Returns the argument for a call made by a validation function. If `number` is set, the validated
+   value is a number in local 0, and is passed as it is. Otherwise local 0 is its address, and the
+   argument is the part of type `t` at `offset`. */
 static WExpr argument(WFunc *f, const HType *t, uint32_t offset, bool number)
 {
     if (number)
@@ -38,7 +40,8 @@ static void and_then(WGen *g, WExpr *all, WExpr one)
     *all = *all ? g->b->If(g->module, *all, one, wasm_i32(g, 0)) : one;
 }
 
-/* Adds the conditions of a constraint. A constraint without conjuncts has a function of its own. */
+/* Extends the conjunction *all with a call for each conjunct of the constraint `c`. If `c` has no
+   conjuncts, its `holds` function is called instead. */
 static void constraint_of(WFunc *f, const HType *t, const HConstraint *c, WExpr *all)
 {
     WGen *g = f->g;
@@ -49,8 +52,8 @@ static void constraint_of(WFunc *f, const HType *t, const HConstraint *c, WExpr 
     }
 }
 
-/* Generates the function that checks a value. Parts are checked first, because a constraint of the
-   whole may rely on those of its parts. */
+/* Returns the name of the validation function for record type `t`, generating it on first use. It
+   checks the fields first, because the record's constraints may assume that they are valid. */
 static const char *check_function(WGen *g, HType *t)
 {
     const char *name = map_get(&g->checks, map_key(t));
@@ -130,7 +133,7 @@ static uint32_t shown_rows(WGen *g, const HConjunct *c)
         HFunc *fn = c->values.data[i];
         uint32_t label = wasm_text(g, c->labels.data[i], strlen(c->labels.data[i]));
         uint32_t type = wasm_descriptor(g, fn->result);
-        bool member = fn->is_getter; /* most operands are members, which need no function */
+        bool member = fn->is_getter; /* a plain member is read by its offset, without a function */
         uint32_t words[] = {label, type, member ? 0 : wasm_untyped_slot(g, fn, true),
                             member ? layout_getter(&g->layouts, fn) : 0};
         for (uint32_t j = 0; j < sizeof words / sizeof *words; j++)

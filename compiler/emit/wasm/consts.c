@@ -95,7 +95,7 @@ static void put_closure(WGen *g, uint32_t address, const HExpr *e)
 
 void wasm_put_constant(WGen *g, uint32_t address, const HExpr *e)
 {
-    switch ((int)e->kind) { /* the cast allows missing cases; constants have no other kinds */
+    switch ((int)e->kind) { /* the cast silences -Wswitch; constants have no other kinds */
     case HX_CONST: put_number(g, address, e->type, e->bits); return;
     case HX_STRING: {
         uint32_t text = wasm_text(g, e->str.text, e->str.len);

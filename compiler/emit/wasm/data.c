@@ -94,8 +94,8 @@ void wasm_add_table(WGen *g)
                                wasm_i32(g, g->table_base));
 }
 
-/* Adds the static data. The heap begins after it: a second segment overwrites libdol's variable
-   with the start of the heap. */
+/* Adds the program's static data to the module. The heap must start after that data, so a second
+   data segment sets libdol's variable dol_wasm_heap to the end of the data. */
 void wasm_add_data(WGen *g)
 {
     const Binaryen *b = g->b;

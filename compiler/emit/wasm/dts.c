@@ -25,7 +25,8 @@ static bool is_reserved(const char *s, size_t n)
     return false;
 }
 
-/* Writes a component of a name as an identifier, with its type arguments if it is an instance. */
+/* Writes one component of a DOL name as a TypeScript identifier. Punctuation, such as the brackets
+   around type arguments, becomes '_', and a reserved word gets a trailing '_'. */
 static void identifier(Out *o, const char *s, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
@@ -39,7 +40,8 @@ static void identifier(Out *o, const char *s, size_t n)
         out_char(o, '_');
 }
 
-/* Returns the number of bytes before the last dot outside of "<…>", or 0 if there is none. */
+/* Returns the length of the module prefix of a qualified type name, or 0 if there is none. Dots
+   inside type arguments are ignored. */
 static size_t module_length(const char *name)
 {
     size_t end = strcspn(name, "<");
@@ -314,7 +316,8 @@ static int by_name(const void *a, const void *b)
     return strcmp((*(const HFunc *const *)a)->name, (*(const HFunc *const *)b)->name);
 }
 
-/* Writes the functions [lo, hi), whose names share the first `at` bytes. */
+/* Declares the functions fs[lo, hi) as nested objects, one level for each component of their dotted
+   names. The functions are sorted by name, and their names share the first `at` bytes. */
 static void tree(WGen *g, Out *o, const Funcs *fs, uint32_t lo, uint32_t hi, size_t at,
                  unsigned indent)
 {

@@ -5,7 +5,7 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-/* ---- small makers ---- */
+/* ---- helpers that build small expressions ---- */
 
 WExpr wasm_i32(const WGen *g, uint32_t v)
 {
@@ -96,8 +96,9 @@ WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset
     return B(f)->Store(M(f), size, offset, size, address, value, wasm_number_type(f->g, k));
 }
 
-/* Copies a few bytes word by word, because memory.copy is a slow call in engines. The alignment is
-   1, since values are only aligned as their types require. */
+/* Small values are copied with loads and stores, because engines implement memory.copy as a slow
+   call. These declare an alignment of 1, since a value may be less aligned than the words used to
+   copy it. */
 WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size)
 {
     enum { BY_WORDS = 48 };
@@ -150,7 +151,8 @@ WExpr wasm_tag(WFunc *f, HExpr *e)
     WExpr tag = b->Load(M(f), size, false, 0, size, b->TypeInt32(), wasm_address(f, e, false));
     if (t->variant_origin != HV_RESULT)
         return tag;
-    return b->Unary(M(f), b->EqZInt32(), tag); /* `ok` is true for case 0 */
+    /* A Result stores an `ok` flag instead of a tag. Ok is case 0, so negate the flag. */
+    return b->Unary(M(f), b->EqZInt32(), tag);
 }
 
 static WExpr is_case(WFunc *f, HExpr *e)
@@ -159,7 +161,7 @@ static WExpr is_case(WFunc *f, HExpr *e)
                         wasm_i32(f->g, e->is.case_));
 }
 
-/* Loads a number from a place or from a value in memory. */
+/* Reads the number in a variable, field, payload or collection item. */
 static WExpr load_value(WFunc *f, HExpr *e)
 {
     uint32_t home = wasm_home_local(f, e);
@@ -201,8 +203,8 @@ static WExpr select_value(WFunc *f, HExpr *e)
     return B(f)->If(M(f), cond, then, wasm_value(f, e->select.else_));
 }
 
-/* Returns the value of a single-field record whose field is a number or unit. Such a record is
-   represented by its field. */
+/* Translates the construction of a single-field record whose field is a number or unit. Such a
+   record has the same representation as its field. */
 static WExpr single_value(WFunc *f, HExpr *e)
 {
     return wasm_value(f, e->make.args.data[0]);
@@ -241,7 +243,7 @@ static WExpr value(WFunc *f, HExpr *e)
     case HX_CLOSURE:
     case HX_COUNT: break;
     }
-    return B(f)->Unreachable(M(f)); /* the others are in memory */
+    return B(f)->Unreachable(M(f)); /* not reached: these values are in memory */
 }
 
 WExpr wasm_value(WFunc *f, HExpr *e)
@@ -251,7 +253,7 @@ WExpr wasm_value(WFunc *f, HExpr *e)
     return v;
 }
 
-/* ---- into memory ---- */
+/* ---- evaluating into memory ---- */
 
 static void store_parts(WFunc *f, WDest to, HExpr *e, const uint32_t *offsets, WSeq *seq)
 {
@@ -274,7 +276,8 @@ static void store_variant(WFunc *f, WDest to, HExpr *e, WSeq *seq)
              b->Store(M(f), size, to.offset, size, wasm_get32(f, to.local), tag, b->TypeInt32()));
 }
 
-/* Returns the capacity for a block of `len` elements. libdol has no blocks for a single one. */
+/* Returns the capacity for a list of `len` elements. A capacity of 1 is not allowed, because that
+   value (DOL_TREE) marks a tree. */
 static uint32_t room_for(uint32_t len)
 {
     return len == 1 ? 2 : len;
@@ -431,7 +434,7 @@ WExpr wasm_store(WFunc *f, WDest to, HExpr *e)
     case HX_AND:
     case HX_OR:
     case HX_IS_CASE:
-    case HX_COUNT: break; /* these are numbers */
+    case HX_COUNT: break; /* not reached: these are numbers */
     }
     return wasm_seq(f, &seq, B(f)->TypeNone());
 }

@@ -45,8 +45,8 @@ static bool returns_in_memory(const WGen *g, const HFunc *fn)
     return wasm_in_memory(g, fn->result);
 }
 
-/* Returns the number of leading parameters that are captures. A closure gets them as the address of
-   their record. */
+/* Returns the index of the first real parameter. In a closure it follows the captures, which are
+   passed together as the address of one record. */
 static uint32_t first_param(const HFunc *fn)
 {
     return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
@@ -96,8 +96,8 @@ static void mark_aliases(void *user, HBlock *b)
     }
 }
 
-/* An engine's compile time grows with the number of variables times the number of branches, so
-   variables beyond this limit are kept in memory. */
+/* The maximum number of wasm locals for variables; further variables go in the frame. An engine's
+   compile time grows with the number of locals times the number of branches. */
 enum { VARIABLES = 1000 };
 
 static void place_variable(WFunc *f, const HLocal *l, bool addressed)
@@ -192,7 +192,7 @@ WFunc wasm_func_open(WGen *g, uint32_t nparams)
     return f;
 }
 
-enum { PARAMS = 1000, LOCALS = 50000 }; /* limits of the engines */
+enum { PARAMS = 1000, LOCALS = 50000 }; /* per-function limits of WebAssembly engines */
 
 static void refuse(WFunc *f, const char *what)
 {
@@ -228,10 +228,11 @@ void wasm_func_close(WFunc *f, const char *name, BinaryenType params, BinaryenTy
     wasm_apply_marks(f, fn);
 }
 
-/* What is needed to undo an atomic function: libdol's mark, and copies of its `mut` parameters. */
+/* The frame offsets of the data needed to roll back an atomic function: its savepoint (dol_Mark)
+   and the original values of its `mut` parameters. */
 typedef struct Atomic {
     uint32_t mark;
-    uint32_t *before; /* by parameter: offset of its copy in the frame */
+    uint32_t *before; /* the offset of each parameter's copy, by parameter index */
 } Atomic;
 
 enum { MARK_SIZE = 24 }; /* size of dol_Mark */
@@ -287,8 +288,8 @@ static void close_atomic(WFunc *f, const Atomic *a, WSeq *seq)
     vec_push(g->arena, seq, keep);
 }
 
-/* Writes the body as a block that `return` leaves. The code after the block runs on every exit
-   path. */
+/* Appends the function's body as a labelled block. `return` branches to the end of that block, so
+   the code that follows the block runs on every return. */
 static void body(WFunc *f, WSeq *seq)
 {
     WGen *g = f->g;
@@ -306,7 +307,7 @@ void wasm_function(WGen *g, HFunc *fn)
     BinaryenType result, params = wasm_signature(g, fn, &result);
     WFunc f = wasm_func_open(g, g->b->TypeArity(params));
     f.fn = fn;
-    if (f.nparams >= PARAMS) { /* the export may have one more parameter */
+    if (f.nparams >= PARAMS) { /* its export wrapper may need one more parameter */
         refuse(&f, arena_printf(g->arena, "a function of %d parameters", PARAMS));
         return;
     }

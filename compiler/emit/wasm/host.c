@@ -1,6 +1,6 @@
-/* Host functions. Each is imported by name from a WebAssembly module that is named after its DOL
-   module. Numbers are passed by value, strings as address and length, and other values by address.
-   The first argument is the address for a result in memory. */
+/* Calls to host functions. Each host function is imported by name from a WebAssembly import module
+   that is named after its DOL module. Numbers are passed by value, strings as address and length,
+   and other values by address. If the result is in memory, its address is the first argument. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>
@@ -11,8 +11,8 @@ static const char *short_name(const HHost *h)
     return dot ? dot + 1 : h->name;
 }
 
-/* Returns the key of the host functions of a module (dol_context_set_host): the address of its
-   name. */
+/* Returns the key under which the host functions of h's module are registered with
+   dol_context_set_host: the address of the module's name. */
 static uint32_t key_of(WGen *g, const HHost *h)
 {
     return wasm_text(g, h->module, strlen(h->module));
@@ -39,7 +39,9 @@ static const char *import(WGen *g, const HHost *h)
     return name;
 }
 
-/* Adds an argument in the form that the import takes. It is in a wasm local or in memory. */
+/* Appends a value to `args` in the form that the import expects. If `in_memory` is set or the value
+   is not a number, it is at the address in wasm local `local` plus `offset`; otherwise it is in
+   that local. */
 static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool in_memory,
                  WSeq *args)
 {
@@ -60,7 +62,8 @@ static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool
     vec_push(g->arena, args, wasm_load32(g, wasm_get32(f, local), offset + 4));
 }
 
-/* Returns the import's parameter types, which are the same as for a function written in DOL. */
+/* Returns the parameter types of the wrapper around a host function, and stores their number in *n.
+   The wrapper has the calling convention of a function written in DOL. */
 static BinaryenType signature(WGen *g, const HHost *h, uint32_t *n)
 {
     VEC(BinaryenType) types = {0};
@@ -73,7 +76,8 @@ static BinaryenType signature(WGen *g, const HHost *h, uint32_t *n)
     return g->b->TypeCreate(types.data, types.len);
 }
 
-/* Checks and copies the result, because it comes from outside. */
+/* Appends code that validates the host function's result at `at` and makes a deep copy of it,
+   because the host may return an invalid value or reuse the memory. */
 static void take_result(WFunc *f, HHost *h, WDest at, WSeq *seq)
 {
     WGen *g = f->g;
@@ -138,7 +142,8 @@ static uint32_t *argument_offsets(WGen *g, const HHost *h, uint32_t *size)
     return offsets;
 }
 
-/* Generates the function send(ctx, table, args), which calls the host. */
+/* Generates the callback send(ctx, table, args) that delivers a queued effect to the host, and
+   returns its index in the function table. */
 static uint32_t sender(WGen *g, HHost *h)
 {
     const Binaryen *b = g->b;

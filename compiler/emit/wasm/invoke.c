@@ -15,9 +15,10 @@ bool wasm_is_shown(const HFunc *f)
     return kind && f->is_pub && !strchr(f->name, '<');
 }
 
-/* ---- rows ---- */
+/* ---- dol_Function descriptors ---- */
 
-/* Generates the function invoke(ctx, args, result), where args are pointers to the values. */
+/* Generates the adapter dol_Function.invoke for `fn`, and returns its index in the function table.
+   The adapter receives an array of pointers to the arguments, and a pointer for the result. */
 static uint32_t invoker(WGen *g, const HFunc *fn)
 {
     const Binaryen *b = g->b;
@@ -85,8 +86,9 @@ static WExpr slot_address(WFunc *f, uint32_t offset)
     return wasm_add(f->g, wasm_get32(f, f->fp), offset);
 }
 
-/* Stores the addresses of the export's parameters for libdol. Numbers are put into the frame, so
-   that they have an address. */
+/* Fills the array at frame offset `args` with pointers to the export's arguments, from parameter
+   `first` on, as dol_invoke expects. Numbers are first stored in the frame to give them an
+   address. */
 static void take_params(WFunc *f, const HFunc *fn, uint32_t first, uint32_t args, WSeq *seq)
 {
     WGen *g = f->g;
@@ -109,8 +111,9 @@ static void take_params(WFunc *f, const HFunc *fn, uint32_t first, uint32_t args
     }
 }
 
-/* Exports a function. It returns a number directly, the state of a system as a handle, and any
-   other result at the address in the first parameter. */
+/* Generates and exports the wrapper for a public function; `row` is the address of its
+   dol_Function. The wrapper returns a number directly and a new system as a handle. It writes any
+   other result to the address in its first parameter. */
 static void export_function(WGen *g, const HFunc *fn, uint32_t row)
 {
     const Binaryen *b = g->b;
@@ -196,7 +199,8 @@ static void add_program(WGen *g, uint32_t rows, uint32_t n)
     b->AddFunctionExport(g->module, "dol_wasm_state_hash", "dol_state_hash");
 }
 
-/* Exports the address of {address of the rows, number of rows}. */
+/* Exports a global `name` that points to two 32-bit words: the address `rows` of a descriptor
+   table, and its length `n`. */
 static void export_rows(WGen *g, const char *name, uint32_t rows, uint32_t n)
 {
     const Binaryen *b = g->b;
@@ -207,8 +211,8 @@ static void export_rows(WGen *g, const char *name, uint32_t rows, uint32_t n)
     b->AddGlobalExport(g->module, name, name);
 }
 
-/* Exports a table of the host functions that the program calls, as dol_Function descriptors with no
-   function pointer. */
+/* Exports dol_hosts, a table of dol_Function descriptors for the host functions that the program
+   calls. In place of the function pointer, each has a flag that says whether it is an effect. */
 static void export_hosts(WGen *g)
 {
     uint32_t n = g->imports.len, rows = wasm_data_space(g, (size_t)n * FUNCTION_SIZE, 4);
@@ -257,7 +261,7 @@ void wasm_exports(WGen *g)
                {"dol_flat", "dol_wasm_flat"},
                {"dol_snapshot", "dol_wasm_snapshot"},
                {"dol_restore", "dol_wasm_restore"}};
-    enum { ALWAYS = sizeof own / sizeof *own - 2 }; /* the last two are for systems */
+    enum { ALWAYS = sizeof own / sizeof *own - 2 }; /* the last two exports require a system */
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)
         n += wasm_is_shown(g->hp->funcs.data[i]);

@@ -7,8 +7,8 @@
 
 enum { LAWS_SIZE = 12, LAW_SIZE = 28, FRAME_SIZE = 16 };
 
-/* Generates the function that libdol calls for a law, with the context and the addresses of the
-   arguments. */
+/* Generates the adapter dol_Law.holds for the law function `fn`, and returns its index in the
+   function table. The adapter receives the context and an array of pointers to the arguments. */
 static uint32_t caller(WGen *g, const HFunc *fn)
 {
     const char *name = arena_printf(g->arena, "%s#holds", wasm_name(g, fn));
@@ -63,7 +63,9 @@ static void put_law(WGen *g, const HSystem *s, const HLaw *l, uint32_t at)
 
 uint32_t wasm_laws(WGen *g, const HSystem *s)
 {
-    uint32_t n = hir_checked_laws(s), state = wasm_descriptor(g, s->state); /* may call wasm_laws */
+    /* Building the state's descriptor may call this function recursively, so do that before
+       consulting the cache. */
+    uint32_t n = hir_checked_laws(s), state = wasm_descriptor(g, s->state);
     uintptr_t known = (uintptr_t)map_get(&g->laws, map_key(s));
     if (known)
         return (uint32_t)known;
@@ -87,8 +89,8 @@ static WExpr table(WGen *g, const HSystem *s)
     return wasm_i32(g, wasm_laws(g, s));
 }
 
-/* Returns the address of the state: of the system in a method, and of the result in a
-   `provides`. */
+/* Returns the address of the state whose laws are checked: the receiver of a method, or the result
+   of a function that constructs the system. */
 static WExpr state_of(WFunc *f, const HSystem *s, WSeq *seq)
 {
     WGen *g = f->g;

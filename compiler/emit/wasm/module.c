@@ -7,7 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Functions keep their DOL name, unless libdol has a function of that name. */
+/* Chooses the wasm name of each function: its DOL name, with a ' appended if libdol has a function
+   of that name. */
 static void name_functions(WGen *g)
 {
     g->names = ARENA_ARRAY(g->arena, const char *, g->hp->funcs.len + 1);
@@ -35,8 +36,8 @@ static void add_functions(WGen *g)
     }
 }
 
-/* Adds a start function that registers each module's host functions with libdol, because all
-   imports exist at instantiation. */
+/* Adds a start function that registers the host functions of every imported module with libdol.
+   This can be done at once, because instantiation has already resolved all imports. */
 static void add_start(WGen *g)
 {
     const Binaryen *b = g->b;
@@ -127,7 +128,8 @@ bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
         wasm_add_table(&g);
         wasm_add_data(&g);
         wasm_sections(&g);
-        ok = g.unsupported == 0 && write_module(&g, files); /* exports may fail, too */
+        /* An export wrapper can exceed the engines' limits too, so check `unsupported` again. */
+        ok = g.unsupported == 0 && write_module(&g, files);
     }
     ok = ok && write_beside(&g, files);
     out_free(&g.data);

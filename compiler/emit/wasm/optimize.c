@@ -1,6 +1,6 @@
-/* Optimises the module with Binaryen. Its default passes give small code. When optimising for
-   speed, a single round of passes after inlining produces the same code as running further rounds,
-   and takes less time. */
+/* Optimises the module with Binaryen. Its default pipeline is used for small code. For speed, the
+   back end runs inlining and then one round of selected passes, because further rounds take longer
+   and produce the same code. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -26,8 +26,8 @@ static const char *const one_round[] = {"dce",
                                         "optimize-instructions",
                                         "vacuum",
                                         "duplicate-function-elimination"};
-/* The passes for large functions. Their time does not grow with the square of a function's size,
-   but for most of them it grows with the square of its nesting depth. */
+/* The passes for a module that has a very large function. None of them takes time quadratic in a
+   function's size, although most are quadratic in its nesting depth. */
 static const char *const large[] = {REMOVE,
                                     "dce",
                                     "remove-unused-brs",
@@ -39,13 +39,8 @@ static const char *const large[] = {REMOVE,
                                     "reorder-locals",
                                     "duplicate-function-elimination"};
 
-enum { LARGE = 4000, DEEP = 1500 }; /* nodes in a function; its nesting depth */
-enum {
-    INLINE_SIZE = 70,
-    ROUGH_INLINE_SIZE = 140,
-    ALWAYS_SIZE = 8
-}; /* sizes in nodes of
-      Binaryen */
+enum { LARGE = 4000, DEEP = 1500 }; /* thresholds for a function's HIR nodes and nesting depth */
+enum { INLINE_SIZE = 70, ROUGH_INLINE_SIZE = 140, ALWAYS_SIZE = 8 }; /* in Binaryen nodes */
 
 #define RUN(g, passes) \
     (g)->b->ModuleRunPasses((g)->module, (const char **)(passes), sizeof(passes) / sizeof *(passes))

@@ -14,7 +14,8 @@ void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text)
     out_free(text);
 }
 
-/* Writes loader.js with the name of the module in it. */
+/* Writes the JavaScript loader: the template loader.js, with @NAME@ replaced by the module's
+   name. */
 static void write_loader(WGen *g, const char *name, EmitFiles *files)
 {
     static const char mark[] = "@NAME@";
@@ -71,7 +72,7 @@ void wasm_package(WGen *g, const char *name, EmitFiles *files)
 
 static void show(const WGen *g, bool *shown, HType *t)
 {
-    if (shown[t->id] || wasm_is_state(g->hp, t)) /* the host has only a handle of a system */
+    if (shown[t->id] || wasm_is_state(g->hp, t)) /* the host sees a system only as a handle */
         return;
     shown[t->id] = true;
     if (t->elem)

@@ -1,4 +1,4 @@
-/* Addresses of places and values. */
+/* Computes the addresses of expressions: variables, fields, payloads, items and temporaries. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -8,7 +8,7 @@
 
 uint32_t wasm_home_local(const WFunc *f, const HExpr *e)
 {
-    /* a record of one number is that number */
+    /* A record that wraps one number has the same representation as that number. */
     while (e->kind == HX_FIELD && wasm_is_number(f->g, e->field.base->type))
         e = e->field.base;
     if (e->kind != HX_LOCAL || f->homes[e->local->index].kind != HOME_LOCAL)
@@ -35,8 +35,8 @@ static WExpr item_at(WFunc *f, WExpr data, WExpr index, uint32_t size, uint32_t 
     return wasm_add(f->g, sum, offset);
 }
 
-/* Returns the address of an item, in a contiguous list or in a tree. The wasm local `list` has the
-   address of the list's head, and `index` has the index. */
+/* Returns the address of an item of a flat list or a tree. `list` and `index` are the wasm locals
+   that contain the address of the dol_List and the item's index. */
 static WExpr item_of(WFunc *f, uint32_t list, uint32_t index, uint32_t size)
 {
     WGen *g = f->g;
@@ -50,7 +50,8 @@ static WExpr item_of(WFunc *f, uint32_t list, uint32_t index, uint32_t size)
                          wasm_get(f, index, b->TypeInt64()), size, 0));
 }
 
-/* Returns the address of an item of a list, set or map without a check of the index. */
+/* Returns the address of item `number` of the list, set or map `base`, plus `offset`. The index is
+   not bounds-checked. */
 static WExpr item(WFunc *f, HExpr *base, HExpr *number, uint32_t size, uint32_t offset)
 {
     WSeq seq = {0};
@@ -145,7 +146,7 @@ static WExpr payload(WFunc *f, HExpr *e, bool change)
 
 WExpr wasm_address(WFunc *f, HExpr *e, bool change)
 {
-    switch ((int)e->kind) { /* the cast allows missing cases; other values go in the frame */
+    switch ((int)e->kind) { /* the cast silences -Wswitch; other kinds are copied to the frame */
     case HX_LOCAL: return local_address(f, e);
     case HX_FIELD:
         if (wasm_home_local(f, e) != UINT32_MAX)
@@ -169,7 +170,8 @@ WExpr wasm_address(WFunc *f, HExpr *e, bool change)
     return wasm_copied(f, e);
 }
 
-/* Whether the value is in memory of this function that no caller can refer to. */
+/* Whether `e` is certainly not stored inside a collection: it is a temporary or (part of) one of
+   the function's own variables, and is not reached through a pointer. */
 static bool is_own(const WFunc *f, const HExpr *e)
 {
     switch ((int)e->kind) {

@@ -1,4 +1,4 @@
-/* Primitives: mostly calls of libdol. */
+/* Translates primitive operations, mostly into calls of libdol. */
 #include "emit/wasm/wasm.h"
 
 #include "emit/calls.h"
@@ -23,8 +23,8 @@ static BinaryenType i32(const WFunc *f)
     return B(f)->TypeInt32();
 }
 
-/* Returns an argument for functions of libdol that take it by value. For a string this is the
-   address of a copy, because C functions may change their arguments. */
+/* Returns an argument for a libdol function that takes it by value. A struct, such as a string, is
+   passed as the address of a copy, because the wasm C ABI lets the callee modify it. */
 static WExpr plain(WFunc *f, HExpr *e)
 {
     return wasm_in_memory(f->g, e->type) ? wasm_copied(f, e) : wasm_value(f, e);
@@ -35,7 +35,9 @@ static void add(WFunc *f, WSeq *args, WExpr v)
     vec_push(f->g->arena, args, v);
 }
 
-/* Calls name([to], [ctx], args…, [place]) with arguments made by `plain`. */
+/* Calls the libdol function `name` with the primitive's arguments by value. They are preceded by
+   the result address if `to` is set and by the context if `how` has CALL_CONTEXT, and followed by
+   the source location if `how` has CALL_PLACE. */
 static WExpr plain_call(WFunc *f, HExpr *e, const char *name, int how, const WDest *to)
 {
     WGen *g = f->g;
@@ -57,8 +59,8 @@ static WExpr number_call(WFunc *f, HExpr *e, const char *name, int how)
     return plain_call(f, e, arena_printf(f->g->arena, "wdol_%s_%s", name, k), how, NULL);
 }
 
-/* Returns the address of the container of an operation, prepared for a change if the operation
-   changes it. */
+/* Returns the address of the primitive's first argument, a collection. The address is writable if
+   the primitive modifies the collection. */
 static WExpr container(WFunc *f, HExpr *e)
 {
     return wasm_address(f, arg(e, 0), hir_prim(e->prim.op)->mutates);
@@ -93,7 +95,8 @@ static WExpr round_float(WFunc *f, HExpr *e)
     return b->Unary(M(f), op, wasm_value(f, arg(e, 0)));
 }
 
-/* Tests a float: NaN differs from itself, and x - x is 0 only for finite numbers. */
+/* Translates is_nan and is_finite: only NaN differs from itself, and x - x is 0 only if x is
+   finite. */
 static WExpr float_class(WFunc *f, HExpr *e)
 {
     const Binaryen *b = B(f);
@@ -128,7 +131,8 @@ static WExpr difference(WFunc *f, HExpr *e)
     return number_call(f, e, "abs_diff", is_signed ? CALL_CONTEXT | CALL_PLACE : 0);
 }
 
-/* Makes an Option: `call` writes its payload and returns whether there is one. */
+/* Builds an Option at `to` by storing the result of `call` as its `some` flag. `call` itself writes
+   the payload. */
 static WExpr option(WFunc *f, WDest to, WExpr call)
 {
     return B(f)->Store(M(f), 1, to.offset, 1, wasm_get32(f, to.local), call, i32(f));
@@ -189,7 +193,8 @@ static WExpr validate(WFunc *f, HExpr *e, WDest to)
 
 /* ---- lists ---- */
 
-/* Evaluates the item first, because it may read the list. */
+/* Appends an item to a list. The item is evaluated before the list grows, because its expression
+   may read the list. */
 static WExpr push(WFunc *f, HExpr *e)
 {
     WGen *g = f->g;
@@ -288,14 +293,14 @@ static WExpr sort_keys(WFunc *f, HExpr *e, WDest to)
               wasm_desc(g, arg(e, 1)->type->elem), keys, wasm_dest(f, to));
 }
 
-/* Calls name(ctx, &element type, list, out). */
+/* Calls name(ctx, descriptor of the element type, list, to). */
 static WExpr by_element(WFunc *f, HExpr *e, const char *name, WDest to)
 {
     WExpr list = container(f, e);
     return RT(f->g, name, none(f), wasm_desc(f->g, arg(e, 0)->type->elem), list, wasm_dest(f, to));
 }
 
-/* ---- operations on any container, with its descriptor: name([ctx], &type, addresses…) ---- */
+/* ---- collection operations that take a type descriptor and their arguments by address ---- */
 
 static WExpr generic(WFunc *f, HExpr *e, const char *name, int how, HType *type)
 {
@@ -312,7 +317,8 @@ static WExpr generic(WFunc *f, HExpr *e, const char *name, int how, HType *type)
     return g->b->Call(g->module, name, args.data, args.len, wide ? g->b->TypeInt64() : i32(f));
 }
 
-/* Changes a map, and returns the old value as an Option. */
+/* Calls dol_map_insert or dol_map_remove, and stores the key's previous value at `to` as an
+   Option. */
 static WExpr map_change(WFunc *f, HExpr *e, const char *name, WDest to)
 {
     WGen *g = f->g;
@@ -343,7 +349,7 @@ static WExpr chars(WFunc *f, HExpr *e, const char *name, WDest to)
 static WExpr prim_number(WFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* the cast allows missing cases; see prim_memory */
+    switch ((int)e->prim.op) { /* the cast silences -Wswitch; prim_memory has the other cases */
     case HP_SQRT:
     case HP_FLOOR:
     case HP_CEIL:
@@ -385,7 +391,7 @@ static WExpr prim_number(WFunc *f, HExpr *e)
 
 static WExpr prim_memory(WFunc *f, HExpr *e, WDest to)
 {
-    switch ((int)e->prim.op) { /* the cast allows missing cases; see prim_number */
+    switch ((int)e->prim.op) { /* the cast silences -Wswitch; prim_number has the other cases */
     case HP_CHK_ADD: return checked(f, e, "add", to);
     case HP_CHK_SUB: return checked(f, e, "sub", to);
     case HP_CHK_MUL: return checked(f, e, "mul", to);
@@ -411,7 +417,8 @@ static WExpr prim_memory(WFunc *f, HExpr *e, WDest to)
     }
 }
 
-/* Removes a value from a list. The element may be of any type. */
+/* Removes the element at an index from a list. The element is stored at `to` or, if `to` is NULL
+   because it is a number or unit, becomes the value of the returned expression. */
 static WExpr remove_value(WFunc *f, HExpr *e, const WDest *to)
 {
     if (to)

@@ -1,15 +1,17 @@
-/* Puts returned variables directly into the memory for the result, so that `return` copies nothing.
+/* Named return value optimisation: places returned variables directly in the result buffer, so that
+   `return` copies nothing. This is safe because nothing else refers to the buffer, and the caller
+   does not read it until the function returns.
 
-   That memory is fresh: nothing else refers to it, and it is not read until the function returns. A
-   variable may be there if no other returned expression and no alias mentions it. Two variables may
-   share the memory if the scope of one ends before the other is declared. */
+   A variable qualifies if it appears in no alias, and in no `return` except as the whole returned
+   expression. Two variables can share the buffer if the scope of one ends before the other is
+   declared. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
 
 typedef struct Returns {
     WFunc *f;
-    bool *candidates; /* by HLocal.index */
+    bool *candidates; /* whether each variable qualifies, by HLocal.index */
 } Returns;
 
 static void drop_mentioned(void *user, HExpr **e)
@@ -50,7 +52,7 @@ static void drop_others(void *user, HBlock *b)
 
 typedef struct Placing {
     Returns *returns;
-    bool taken; /* a variable in scope is already there */
+    bool taken; /* a variable that is in scope already occupies the result buffer */
 } Placing;
 
 static void place(void *user, HBlock *b)

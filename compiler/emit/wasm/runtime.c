@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-/* libdol exports everything. This keeps the addresses of its data and removes the exports, so that
-   a program only exports its own functions. */
+/* The embedded libdol exports all its symbols. Records the addresses of its global variables in
+   g->objects, then removes every export except the memory, so that the module exports only the
+   program's interface. */
 static void take_exports(WGen *g)
 {
     const Binaryen *b = g->b;

@@ -1,6 +1,6 @@
-/* Data of a module besides its code: source locations for debuggers (-g, a source map), and custom
-   sections with JSON: dol.modules (name, version, exegesis), dol.constraints (gene, name, exegesis,
-   conditions). */
+/* Adds metadata to the module: source locations for the source map (-g), and two custom sections in
+   JSON. dol.modules has the name, version and exegesis of each module; dol.constraints has the
+   gene, name, exegesis and conditions of each constraint. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>

@@ -14,7 +14,7 @@ static const char *label_name(WFunc *f, const char *kind, uint32_t label)
     return arena_printf(f->g->arena, "%s%u", kind, label);
 }
 
-/* Returns the memory of a variable that belongs to this function. */
+/* Returns the location of a variable that lives in the frame or in the result buffer. */
 static WDest home_of(const WFunc *f, const HLocal *l)
 {
     WHome h = f->homes[l->index];
@@ -54,8 +54,8 @@ static void count_root(void *user, HExpr **e)
         *root = NULL;
 }
 
-/* Whether the value can be built directly in the variable, because it does not read the old
-   value. */
+/* Whether `value` can be evaluated directly into `place`, without a temporary. It can if `place` is
+   one of the function's own variables, has no alias, and is not read by `value`. */
 static bool is_independent(const WFunc *f, HExpr *place, HExpr *value)
 {
     if (place->kind != HX_LOCAL || !has_own_home(f, place->local))
@@ -108,7 +108,7 @@ static WExpr expr_stmt(WFunc *f, HExpr *e)
     return B(f)->Drop(M(f), number ? wasm_value(f, e) : wasm_address(f, e, false));
 }
 
-enum { LIVE_SIZE = 8, LOOP_SIZE = 24 }; /* dol_Live, dol_Loop */
+enum { LIVE_SIZE = 8, LOOP_SIZE = 24 }; /* sizes of dol_Live and dol_Loop in bytes */
 
 /* The code that lets a loop reclaim memory. The loop's dol_Loop is in the frame. */
 typedef struct Reuse {
@@ -151,8 +151,8 @@ static WExpr loop_stmt(WFunc *f, HStmt *s)
     return B(f)->Block(M(f), out, loop, 2, B(f)->TypeNone());
 }
 
-/* Writes a range loop. The variable never goes beyond the last value, so the upper bound may be the
-   maximum integer. */
+/* Translates a loop over an integer range. The counter is never incremented past the upper bound,
+   so an inclusive range can end at the type's maximum without overflowing. */
 static WExpr range_stmt(WFunc *f, HStmt *s)
 {
     const Binaryen *b = B(f);
@@ -253,7 +253,8 @@ static bool is_dense(const HStmt *s, bool wide, Dense *d)
     return true;
 }
 
-/* Writes a switch as nested blocks. The body of a case follows the block that its label leaves. */
+/* Translates a switch into a br_table inside nested blocks, one per case. Each case's body follows
+   the end of its block, which is where a branch to that block's label continues. */
 static WExpr switch_table(WFunc *f, HStmt *s, uint32_t subject, Dense d)
 {
     const Binaryen *b = B(f);
@@ -388,7 +389,7 @@ static WExpr switch_stmt(WFunc *f, HStmt *s)
     return b->Block(M(f), NULL, steps, 2, b->TypeAuto());
 }
 
-/* ---- leaving ---- */
+/* ---- returns, traps and constraint checks ---- */
 
 static WExpr return_stmt(WFunc *f, HExpr *value)
 {
@@ -435,7 +436,8 @@ static WExpr check_stmt(WFunc *f, HStmt *s)
                   wasm_address(f, e, false), wasm_address(f, s->check.parts, false),
                   wasm_site(g, s->span));
     WSeq seq = {0};
-    /* A value that is not a place is evaluated only once, though the report needs it, too. */
+    /* Both the check and the trap need the value. Unless it is a place, which can be read twice,
+       evaluate it once and refer to it through a temporary alias. */
     uint32_t at = wasm_temp(f, g->b->TypeInt32());
     bool again = hir_is_place(e);
     if (!again)
@@ -497,7 +499,7 @@ WExpr wasm_block(WFunc *f, const char *label, const HBlock *blk)
         WExpr e = stmt(f, s);
         wasm_mark(f, e, s->span);
         vec_push(f->g->arena, &seq, e);
-        if (s->kind != HS_ALIAS) /* an alias may name a value in the frame */
+        if (s->kind != HS_ALIAS) /* an alias may still refer to a temporary in the frame */
             wasm_temps_end(f, temps);
         if (is_jump(s->kind))
             break;

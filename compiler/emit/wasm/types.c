@@ -74,7 +74,8 @@ static uint32_t case_rows(WGen *g, const HType *t)
     return rows;
 }
 
-/* Writes the element and key types, which dol_Type also has for Option and Result. */
+/* Fills in `elem`, `key`, `offset` and `entry` of the descriptor at `at`. They apply to
+   collections, and also to Option and Result. */
 static void put_held(WGen *g, const HType *t, uint32_t at)
 {
     HType *elem = t->elem, *key = t->key;
@@ -124,7 +125,8 @@ uint32_t wasm_descriptor(WGen *g, HType *t)
     const Layout *l = wasm_layout(g, t);
     const char *name = t->name ? t->name : "";
     uint32_t text = wasm_text(g, name, strlen(name)), at = wasm_data_space(g, TYPE_SIZE, 4);
-    map_put(g->arena, &g->descriptors, map_key(t), (void *)(uintptr_t)at); /* t can be recursive */
+    /* Cache the address before filling in the descriptor, because the type may be recursive. */
+    map_put(g->arena, &g->descriptors, map_key(t), (void *)(uintptr_t)at);
     wasm_put32(g, at + T_NAME, text);
     wasm_put32(g, at + T_KIND, layout_desc_kind(&g->layouts, t));
     wasm_put32(g, at + T_BYTES, l->size);

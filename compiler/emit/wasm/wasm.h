@@ -1,16 +1,15 @@
-/* Declarations that the files of the WebAssembly back end share. Its entry is emit_wasm of
-   emit/targets.h.
+/* Internal declarations of the WebAssembly back end. Its entry point is emit_wasm (emit/targets.h).
 
-   A module is libdol, as clang made it (runtime/wasm/), with the program's functions, static
-   data and descriptors added in libdol's own layout. Functions that are never called are removed.
-   There is only one context, so the program's functions do not take it as a parameter; functions
-   of libdol get its constant address.
+   The back end starts from libdol as compiled by clang (runtime/wasm/), adds the program's
+   functions, static data and type descriptors in libdol's layout, and removes unused functions.
+   There is only one context, so the program's functions do not take it as a parameter; calls to
+   libdol pass its constant address.
 
-   A value is a number (kinds Bool to F64; an enumeration without payload, and a record of one
-   field that is a number, are numbers too) and is in a wasm local, or it is in memory and is passed
-   by address: of a place, of static data, or of a slot in the frame on libdol's shadow stack. The
-   first parameter of a function is the address for its result, unless that is a number. Then come
-   its own parameters, without those of type unit. */
+   A value is either a "number" or "in memory". Numbers are the kinds Bool to F64, enumerations
+   without payload, and records whose only field is a number; they are kept in wasm locals. All
+   other values are passed by address, and live in a variable, in static data, or in a slot of the
+   frame on libdol's shadow stack. If a function's result is in memory, its first parameter is the
+   address for the result. The declared parameters follow, except those of type unit. */
 #ifndef DOLC_EMIT_WASM_WASM_H
 #define DOLC_EMIT_WASM_WASM_H
 
@@ -29,26 +28,26 @@ typedef struct WGen {
     Session *session;
     Arena *arena;
     const EmitOptions *options;
-    Layouts layouts;    /* with pointers of four bytes */
-    const char **names; /* by HFunc.id */
-    bool *recursive;    /* by HFunc.id */
-    Out data;           /* static data, from data_base */
+    Layouts layouts;    /* type layouts for four-byte pointers */
+    const char **names; /* the wasm name of each function, by HFunc.id */
+    bool *recursive;    /* whether each function is recursive, by HFunc.id */
+    Out data;           /* the program's static data, which is loaded at address `data_base` */
     uint32_t data_base, context;
     const char *table;
-    uint32_t table_base;     /* the functions of libdol come first */
-    VEC(const char *) slots; /* the functions after those of libdol */
+    uint32_t table_base;     /* the number of function table slots that libdol uses */
+    VEC(const char *) slots; /* the names of the functions that the program adds to the table */
     Map slot_of;             /* interned name -> slot + 1 */
     Map texts;               /* interned string -> its address */
     Map sites;               /* source location -> address of its string */
     Map descriptors;         /* HType -> address */
-    Map checks;              /* HType -> name of its function */
+    Map checks;              /* HType -> name of its validation function */
     Map codes;               /* HFunc of a closure -> address of its code object */
     Map globals;             /* HConst -> address of its value */
-    Map laws;                /* HSystem -> address of its table */
-    Map imports;             /* HHost -> name of its function */
+    Map laws;                /* HSystem -> address of its dol_Laws */
+    Map imports;             /* HHost -> name of the wrapper that calls the import */
     uint32_t unsupported;    /* number of functions that cannot be translated */
     Map files;               /* -g: SourceFile -> its index + 1 in the source map */
-    Map objects;             /* name of static data of libdol -> address */
+    Map objects;             /* name of a global variable of libdol -> its address */
 } WGen;
 
 enum { WASM_PAGE = 65536 };
@@ -58,8 +57,8 @@ typedef enum WHomeKind {
     HOME_LOCAL,
     HOME_FRAME,
     HOME_POINTER,
-    HOME_STORED, /* in memory whose address is in the frame */
-    HOME_RESULT  /* in the memory for the result: its address is wasm local 0 */
+    HOME_STORED, /* in memory, at an address that is stored in the frame */
+    HOME_RESULT  /* in the result buffer, whose address is in wasm local 0 */
 } WHomeKind;
 typedef struct WHome { /* where a variable lives */
     WHomeKind kind;
@@ -82,18 +81,18 @@ typedef struct WFunc {
     VEC(BinaryenType) vars; /* wasm locals after the parameters */
     uint32_t nparams;       /* wasm parameters */
     bool sret;              /* parameter 0 is the address for the result */
-    WHome *homes;           /* by HLocal.index */
-    HExpr **alias_of;       /* by HLocal.index */
+    WHome *homes;           /* where each variable lives, by HLocal.index */
+    HExpr **alias_of;       /* the place that each alias refers to, by HLocal.index */
     uint32_t fp;            /* wasm local with the address of the frame */
     WTemps temps;
     uint32_t most;                         /* peak size of the frame, in bytes */
     VEC(uint32_t) pool[WASM_NUMBER_TYPES]; /* locals for temporaries, by type */
     uint32_t next_label;
-    uint32_t result;  /* wasm local of the result if that is a number */
+    uint32_t result;  /* the wasm local for the result, if the result is a number */
     VEC(WMark) marks; /* -g: source locations of expressions */
 } WFunc;
 
-typedef struct WDest { /* memory at local + offset */
+typedef struct WDest { /* the address in wasm local `local`, plus `offset` */
     uint32_t local, offset;
 } WDest;
 
@@ -115,26 +114,30 @@ static inline bool wasm_in_memory(const WGen *g, const HType *t)
     return wasm_kind(g, t) > HT_F64;
 }
 BinaryenType wasm_number_type(const WGen *g, HTypeKind k);
-BinaryenType wasm_type(const WGen *g, const HType *t); /* type of a parameter, or none */
+/* i32 for a value in memory; none for unit */
+BinaryenType wasm_type(const WGen *g, const HType *t);
 
 /* ---- runtime.c: libdol ---- */
-void wasm_runtime_read(WGen *g); /* reads it into g->module */
-/* Calls a function of libdol. `args` does not include the context. */
+void wasm_runtime_read(WGen *g); /* loads the embedded libdol as g->module */
+/* Returns a call to the libdol function `name`. The context is prepended to `args`. */
 WExpr wasm_rt(WGen *g, const char *name, BinaryenType result, const WExpr *args, uint32_t n);
 #define RT(g, name, result, ...) \
     wasm_rt(g, name, result, (WExpr[]){__VA_ARGS__}, sizeof(WExpr[]){__VA_ARGS__} / sizeof(WExpr))
 WExpr wasm_context(const WGen *g);
-uint32_t wasm_runtime_address(WGen *g, const char *object); /* address of static data of libdol */
+/* Returns the address of a global variable of libdol. */
+uint32_t wasm_runtime_address(WGen *g, const char *object);
 
-/* ---- data.c: static data, the function table, trap places ---- */
-uint32_t wasm_data_space(WGen *g, size_t n, uint32_t align); /* returns zeroed bytes */
+/* ---- data.c: static data, the function table, source locations of traps ---- */
+/* Reserves `n` zeroed bytes of static data and returns their address. */
+uint32_t wasm_data_space(WGen *g, size_t n, uint32_t align);
 void wasm_put32(WGen *g, uint32_t address, uint32_t v);
 void wasm_put64(WGen *g, uint32_t address, uint64_t v);
-uint32_t wasm_text(WGen *g, const char *s, size_t n); /* returns a NUL-terminated copy */
-uint32_t wasm_slot(WGen *g, const char *function);    /* its index in the table */
-uint32_t wasm_site_address(WGen *g, Span at);         /* address of the text
-                                                         "file.dol:line:column" */
-WExpr wasm_site(WGen *g, Span at);                    /* the same as an expression */
+/* Returns the address of a NUL-terminated copy of s[0, n) in the static data. */
+uint32_t wasm_text(WGen *g, const char *s, size_t n);
+/* Returns the index of a function in the function table, adding it if necessary. */
+uint32_t wasm_slot(WGen *g, const char *function);
+uint32_t wasm_site_address(WGen *g, Span at); /* address of the string "file.dol:line:column" */
+WExpr wasm_site(WGen *g, Span at);            /* that address as an i32 constant */
 void wasm_add_table(WGen *g);
 void wasm_add_data(WGen *g);
 
@@ -147,19 +150,21 @@ uint32_t wasm_record_descriptor(WGen *g, const char *name, uint32_t size, bool p
 uint32_t wasm_fields(WGen *g, const HField *fields, const uint32_t *offsets, uint32_t n);
 
 /* ---- consts.c ---- */
-uint32_t wasm_global(WGen *g, HConst *c);       /* returns the address of the value */
-uint32_t wasm_literal(WGen *g, const HExpr *e); /* returns the address of the head of a string */
+uint32_t wasm_global(WGen *g, HConst *c); /* returns the address of the value */
+/* Emits a string literal as static data and returns the address of its dol_String. */
+uint32_t wasm_literal(WGen *g, const HExpr *e);
 void wasm_put_constant(WGen *g, uint32_t address, const HExpr *e);
 
 /* ---- func.c ---- */
 WFunc wasm_func_open(WGen *g, uint32_t nparams); /* begins a function that has no HIR */
-/* Adds the function to the module. `seq` leaves the result, if there is one, in f->result. */
+/* Adds the finished function to the module, wrapping the body `seq` in code that sets up and
+   releases the frame. If the function has a result, `seq` must leave it in the local f->result. */
 void wasm_func_close(WFunc *f, const char *name, BinaryenType params, BinaryenType result,
                      WSeq *seq);
 void wasm_function(WGen *g, HFunc *fn);
-uint32_t wasm_local(WFunc *f, BinaryenType t); /* a local that is not reused */
-/* Returns a local for an intermediate value. Such locals, and frame space, are reused after
-   wasm_temps_end. */
+uint32_t wasm_local(WFunc *f, BinaryenType t); /* adds a wasm local that is never reused */
+/* Returns a wasm local for an intermediate value. wasm_temps_end releases all such locals, and all
+   frame slots, that were taken since the matching wasm_temps. */
 uint32_t wasm_temp(WFunc *f, BinaryenType t);
 static inline WTemps wasm_temps(const WFunc *f)
 {
@@ -174,10 +179,11 @@ const char *wasm_name(const WGen *g, const HFunc *fn);
 BinaryenType wasm_signature(WGen *g, const HFunc *fn, BinaryenType *result);
 
 /* ---- result.c ---- */
-void wasm_place_results(WFunc *f); /* puts returned variables directly into the result's memory */
+/* Places returned variables directly in the result buffer, so that `return` need not copy them. */
+void wasm_place_results(WFunc *f);
 
-/* ---- sections.c: places for debuggers, custom sections ---- */
-void wasm_mark(WFunc *f, WExpr e, Span at); /* with -g */
+/* ---- sections.c: source locations for debuggers, custom sections ---- */
+void wasm_mark(WFunc *f, WExpr e, Span at); /* with -g, records the source location of `e` */
 void wasm_apply_marks(WFunc *f, BinaryenFunctionRef fn);
 void wasm_sections(WGen *g);
 
@@ -185,8 +191,9 @@ void wasm_sections(WGen *g);
 WExpr wasm_block(WFunc *f, const char *label, const HBlock *b);
 
 /* ---- expr.c ---- */
-WExpr wasm_value(WFunc *f, HExpr *e);           /* for numbers, and for unit (no value) */
-WExpr wasm_store(WFunc *f, WDest to, HExpr *e); /* evaluates into fresh memory */
+WExpr wasm_value(WFunc *f, HExpr *e); /* evaluates a number, or a unit for its side effects */
+/* Evaluates `e` into the memory at `to`, which `e` must not read. */
+WExpr wasm_store(WFunc *f, WDest to, HExpr *e);
 WExpr wasm_load(WFunc *f, const HType *t, WExpr address, uint32_t offset);
 WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset, WExpr value);
 /* Copies `size` bytes from one address to another. Each address is evaluated once. */
@@ -195,19 +202,23 @@ WExpr wasm_tag(WFunc *f, HExpr *e); /* index of the case of a variant */
 WExpr wasm_dest(WFunc *f, WDest to);
 
 /* ---- place.c ---- */
-/* The address of a place, or of a value that is stored in the frame. With `change`, the place is
-   prepared for a change. */
+/* Returns the address of `e`. If `e` has no address, it is first evaluated into a frame slot. If
+   `change` is set, the address is for writing: lists on the path to it are copied or logged as
+   needed. */
 WExpr wasm_address(WFunc *f, HExpr *e, bool change);
 /* Copies a value into the frame, and returns the address of the copy. */
 WExpr wasm_copied(WFunc *f, HExpr *e);
-/* Like wasm_address for reading, but with an address at which the call cannot change the value. */
+/* Returns the address of `e` for passing to a function that modifies a collection. If `e` could be
+   part of that collection, it is first copied into the frame. */
 WExpr wasm_own_address(WFunc *f, HExpr *e);
 /* Returns the index of the WebAssembly local that holds the number `e`, or UINT32_MAX if none
    does. */
 uint32_t wasm_home_local(const WFunc *f, const HExpr *e);
 
 /* ---- call.c ---- */
-WExpr wasm_call(WFunc *f, HExpr *e, const WDest *to); /* CALL, CALL_VALUE, CALL_HOST */
+/* Translates HX_CALL, HX_CALL_VALUE or HX_CALL_HOST. `to` receives a result in memory, and is NULL
+   for other results. */
+WExpr wasm_call(WFunc *f, HExpr *e, const WDest *to);
 void wasm_closure(WFunc *f, WDest to, HExpr *e, WSeq *seq);
 uint32_t wasm_code(WGen *g, HFunc *fn);
 
@@ -223,45 +234,48 @@ WExpr wasm_bits(WFunc *f, HExpr *e, HPrim op);
 WExpr wasm_compare_numbers(WFunc *f, HBinary op, HTypeKind k, WExpr a, WExpr b);
 
 /* ---- prim.c ---- */
-WExpr wasm_prim(WFunc *f, HExpr *e, const WDest *to); /* `to` receives a result in memory */
+WExpr wasm_prim(WFunc *f, HExpr *e, const WDest *to); /* `to` is as for wasm_call */
 
 /* ---- check.c: constraints ---- */
-/* Adds a function of one value to the function table, in the form in which libdol calls it: with
-   the context, the address of the value and, with `to_memory`, the address of the result. */
+/* Generates an adapter through which libdol can call the one-parameter function `fn`, and returns
+   its index in the function table. The adapter takes the context and the address of the argument.
+   With `to_memory` it also takes an address for the result; otherwise it returns a Bool. */
 uint32_t wasm_untyped_slot(WGen *g, const HFunc *fn, bool to_memory);
-WExpr wasm_valid(WFunc *f, HExpr *e);         /* i32: whether e is valid */
-uint32_t wasm_constraints(WGen *g, HType *t); /* returns the table for the descriptor of t */
+WExpr wasm_valid(WFunc *f, HExpr *e); /* returns an i32: whether `e` satisfies its constraints */
+/* Emits the dol_Constraint array of type `t` and returns its address. */
+uint32_t wasm_constraints(WGen *g, HType *t);
 
-/* ---- laws.c: code around methods that change or make a system with laws ---- */
+/* ---- laws.c: law checks in functions that change or create a system ---- */
 typedef struct WLaws {
     const HSystem *system; /* NULL if no laws are checked */
-    uint32_t frame;        /* where libdol's record of the running method is in the frame */
+    uint32_t frame;        /* offset of the method's dol_LawFrame in the frame */
 } WLaws;
-uint32_t wasm_laws(WGen *g, const HSystem *s); /* the address of its table */
+uint32_t wasm_laws(WGen *g, const HSystem *s); /* returns the address of the system's dol_Laws */
 void wasm_laws_begin(WFunc *f, WLaws *laws, WSeq *seq);
 void wasm_laws_end(WFunc *f, const WLaws *laws, WSeq *seq);
 
 /* ---- host.c, invoke.c: imported and exported functions ---- */
 const char *wasm_host(WGen *g, HHost *h);
 void wasm_exports(WGen *g);
-bool wasm_is_shown(const HFunc *f);                    /* the host can call it */
-bool wasm_is_state(const HProgram *p, const HType *t); /* it is the state of a system */
+bool wasm_is_shown(const HFunc *f);                    /* whether `f` is exported to the host */
+bool wasm_is_state(const HProgram *p, const HType *t); /* whether `t` is the state of a system */
 
-/* ---- package.c, dts.c, wit.c, layout_json.c: files beside the module (EmitOptions.beside) ---- */
-void wasm_package(WGen *g, const char *name, EmitFiles *files); /* loader, package.json */
-void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text); /* frees it */
+/* ---- package.c, dts.c, wit.c, layout_json.c: companion files (EmitOptions.beside) ---- */
+/* Adds the JavaScript loader and package.json to `files`. */
+void wasm_package(WGen *g, const char *name, EmitFiles *files);
+void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text); /* frees `text` */
 void wasm_dts(WGen *g, const char *name, EmitFiles *files);
 bool wasm_wit(WGen *g, const char *name, EmitFiles *files); /* false after an error */
 void wasm_layout_json(WGen *g, const char *name, EmitFiles *files);
-bool wasm_has_name(const HType *t); /* it is a declared record or variant */
-/* Returns, by type id, the types that a host needs to know: those in the signatures of public
-   functions and imports, and the types that these contain. */
+bool wasm_has_name(const HType *t); /* whether `t` is a declared record or enumeration */
+/* Returns an array of flags, indexed by HType.id, that marks the types visible to the host: those
+   in the signatures of exported and imported functions, and all types that they contain. */
 bool *wasm_shown_types(WGen *g);
 
 /* ---- optimize.c ---- */
-void wasm_optimize(WGen *g); /* as EmitOptions.optimize says */
+void wasm_optimize(WGen *g); /* at the level EmitOptions.optimize */
 
-/* ---- small makers ---- */
+/* ---- helpers that build small expressions ---- */
 WExpr wasm_i32(const WGen *g, uint32_t v);
 WExpr wasm_i64(const WGen *g, uint64_t v);
 WExpr wasm_get(const WFunc *f, uint32_t local, BinaryenType t);

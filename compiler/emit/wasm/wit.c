@@ -8,7 +8,7 @@
 typedef struct Wit {
     WGen *g;
     Out *o;
-    Map taken;          /* names, in kebab case */
+    Map taken;          /* the set of names already used, in kebab case */
     const char **names; /* names of records, variants and systems, by HType.id */
 } Wit;
 
@@ -25,8 +25,8 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
-/* Writes "enr.core.ResourceType" as "enr-core-resource-type". Every word must begin with a
-   letter. */
+/* Writes a name in kebab case: "enr.core.ResourceType" becomes "enr-core-resource-type". WIT words
+   cannot begin with a digit, so no hyphen is written before one. */
 static void kebab(Out *o, const char *s, size_t n)
 {
     bool start = true;
@@ -44,21 +44,22 @@ static void kebab(Out *o, const char *s, size_t n)
     }
 }
 
-/* Writes an identifier. With '%' it may be a keyword of WIT. */
+/* Writes a name as a WIT identifier. The '%' prefix keeps it from being read as a keyword. */
 static void id(Out *o, const char *s)
 {
     out_char(o, '%');
     kebab(o, s, strlen(s));
 }
 
-/* Whether WIT has a definition of the record or variant. The state of a system has none, because a
-   system is a resource. */
+/* Whether the WIT file defines `t` as a record, variant or type alias. The state of a system is not
+   defined that way, because a system becomes a resource. */
 static bool is_written(const Wit *w, const HType *t)
 {
     return w->names[t->id] && !wasm_is_state(w->g->hp, t);
 }
 
-/* Makes a name unique. Different names can collide in kebab case, as `Rise` and `rise` do. */
+/* Returns a unique name and adds it to `taken`: `name`, with the suffix `what` appended as often as
+   needed. Different names can collide in kebab case, as `Rise` and `rise` do. */
 static const char *claim(WGen *g, Map *taken, const char *name, const char *what)
 {
     for (;; name = arena_printf(g->arena, "%s-%s", name, what)) {
@@ -117,7 +118,7 @@ static void type(Wit *w, const HType *t)
         [HT_U32] = "u32",      [HT_U64] = "u64",   [HT_F32] = "f32", [HT_F64] = "f64",
         [HT_STRING] = "string"};
     switch ((int)t->kind) {
-    case HT_UNIT: out_str(w->o, "tuple<bool>"); return; /* WIT has no type without values */
+    case HT_UNIT: out_str(w->o, "tuple<bool>"); return; /* WIT has no unit type */
     case HT_LIST:
     case HT_SET: list(w, "list<", t->elem, NULL, ">"); return;
     case HT_MAP: list(w, "list<tuple<", t->key, t->elem, ">>"); return;
@@ -128,7 +129,7 @@ static void type(Wit *w, const HType *t)
             id(w->o, w->names[t->id]);
         return;
     case HT_VARIANT: variant(w, t); return;
-    case HT_FUN: out_str(w->o, "u32"); return; /* functions cannot be used outside */
+    case HT_FUN: out_str(w->o, "u32"); return; /* a placeholder; the host cannot call it */
     default: out_str(w->o, numbers[t->kind]); return;
     }
 }
@@ -256,8 +257,8 @@ static void hosts(Wit *w)
 
 /* ---- named types ----------------------------------------------------------------------------- */
 
-/* Whether the type is recursive. `seen` is 0 for new types, 1 while their parts are visited, and 2
-   after that. */
+/* Whether `t` is or contains a recursive type. `seen` has the depth-first search state of each
+   type: 0 for unvisited, 1 for in progress, and 2 for finished. */
 static bool holds_itself(uint8_t *seen, const HType *t)
 {
     if (!t || seen[t->id] == 2 || t->kind == HT_FUN)
@@ -275,8 +276,8 @@ static bool holds_itself(uint8_t *seen, const HType *t)
     return found;
 }
 
-/* Reports recursive types, but only one of those that contain each other. Returns whether there are
-   none. */
+/* Reports an error for each recursive type, which WIT cannot express; mutually recursive types get
+   one error together. Returns true if there are none. */
 static bool none_holds_itself(const Wit *w)
 {
     HProgram *p = w->g->hp;

@@ -1,5 +1,5 @@
-/* WebAssembly has no long jumps. A call that fails leaves the module by a trap, which the host
-   catches. Before that, context.c has restored the state. */
+/* WebAssembly has no longjmp. A failed call instead leaves the module through a WebAssembly trap,
+   which the host catches. dol_unwind (context.c) has already restored the state by then. */
 #ifndef DOL_WASM_SETJMP_H
 #define DOL_WASM_SETJMP_H
 typedef char jmp_buf[1]; /* never used */
