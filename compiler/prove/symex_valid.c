@@ -6,7 +6,8 @@
 
 #include <assert.h>
 
-/* Constraints can read elements that have constraints of their own. */
+/* Assuming one constraint can read an element whose own constraints are then assumed. Beyond this
+   nesting depth, nothing is assumed. */
 enum { MAX_ASSUME_DEPTH = 3 };
 
 static Formulas *formulas(SymExec *ex)

@@ -143,10 +143,10 @@ static bool is_known(const dol_System *system, const dol_Law *law, size_t offset
     return k != NULL;
 }
 
-/* Records that the law holds for all parameter values in the system at `offset`; the record is
-   dropped if the call traps. If an earlier call skipped the law checks, nothing is recorded for
-   nested systems, because an unchecked one may have been copied there from elsewhere in the
-   state. */
+/* Caches that the law holds, for all parameter values, for the system at byte `offset` of the
+   running system's state. The entry is dropped if the call traps. Once a call has skipped the law
+   checks, only offset 0 is cached: a nested system may have been overwritten with a copy that was
+   never checked. */
 static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
 {
     dol_System *system = dol_running(ctx);

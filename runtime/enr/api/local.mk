@@ -8,7 +8,8 @@ libnode_la_SOURCES += \
     runtime/enr/api/parameters.c \
     runtime/enr/api/payment_routes.c \
     runtime/enr/api/status.c
-runtime/enr/api/libnode_la-api.lo: enr.gen/node/page.h
+# A rule that named the one object would replace the rule that Automake generates for it.
+$(libnode_la_OBJECTS): enr.gen/node/page.h
 endif
 
 # Replaces the line "schemas": {} of the template with the `$defs` of the generated JSON Schema.
