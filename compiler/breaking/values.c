@@ -132,7 +132,7 @@ static const Term *term_of_elements(Reading *r, const HType *t, const Seq *s)
     TermVec parts = {0};
     const Layout *y = layout_of(&r->layouts, t);
     for (uint64_t i = 0; i < s->len && r->left; i++) {
-        const Word *x = s->items + i * y->stride;
+        const Word *x = seq_item(s, i, y->stride);
         if (t->key)
             vec_push(r->layouts.arena, &parts, term_of(r, t->key, x));
         vec_push(r->layouts.arena, &parts, term_of(r, t->elem, x + y->key));
