@@ -210,13 +210,7 @@ static Type *put_arguments(TypeTable *tt, Type *owner, Type *declared)
 {
     if (!owner->args.len || !owner->def)
         return declared;
-    enum { SMALL = 8 };
-    Def *params[SMALL];
-    uint32_t n = owner->args.len < SMALL ? owner->args.len : SMALL;
-    const Type *generic = owner->def->type;
-    for (uint32_t i = 0; i < n; i++)
-        params[i] = generic->args.data[i]->def;
-    return type_subst(tt, declared, params, owner->args.data, n);
+    return type_subst_instance(tt, declared, owner->def->type, owner);
 }
 
 Type *sema_extended(TypeTable *tt, Type *t)

@@ -208,6 +208,16 @@ Type *type_subst(TypeTable *tt, Type *t, Def *const *params, Type *const *args, 
     return rebuild(tt, t, out, t->result ? type_subst(tt, t->result, params, args, n) : NULL);
 }
 
+Type *type_subst_instance(TypeTable *tt, Type *t, const Type *generic, const Type *instance)
+{
+    uint32_t n = instance->args.len;
+    Def *small[SMALL_ARGS];
+    Def **params = n <= SMALL_ARGS ? small : ARENA_ARRAY(tt->a, Def *, n);
+    for (uint32_t i = 0; i < n; i++)
+        params[i] = generic->args.data[i]->def;
+    return type_subst(tt, t, params, instance->args.data, n);
+}
+
 /* ---- printing ------------------------------------------------------------------------------ */
 
 static const char *const basic_names[] = {

@@ -82,6 +82,9 @@ bool type_mentions(TypeTable *tt, const Type *v, Type *t);
 /* Substitutes `args` for the type parameters `params` (DEF_TYPARAM). Other type parameters are left
    unchanged. */
 Type *type_subst(TypeTable *tt, Type *t, Def *const *params, Type *const *args, uint32_t n);
+/* Substitutes the type arguments of `instance` for the type parameters of `generic`, the declared
+   type that it instantiates. */
+Type *type_subst_instance(TypeTable *tt, Type *t, const Type *generic, const Type *instance);
 /* Returns the type in source syntax: "Map<NodeId, List<Credits>>", "SeptalGate.state". */
 const char *type_written(TypeTable *tt, Type *t);
 /* Like type_written, for messages: qualifies a name that several modules declare, as in
