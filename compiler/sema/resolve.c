@@ -119,6 +119,17 @@ static bool resolve_next(Sema *sm, const PathSeg *seg, Target *t)
     return false;
 }
 
+/* Returns the module with this full name, or NULL. `use a.b` may be the only reason that a.b was
+   loaded, so a path such as `a.b.f` counts as a use of that import. */
+static Module *use_module(Sema *sm, Sym name)
+{
+    Module *found = module_find(sm, name), *here = sm->scope.module;
+    for (uint32_t i = 0; found && i < here->import_list.len; i++)
+        if (here->import_list.data[i]->def == found->def)
+            here->import_list.data[i]->used = true;
+    return found;
+}
+
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
 {
     /* The longest prefix that names a module, or a declaration with dots in its name, takes
@@ -128,7 +139,7 @@ bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
     for (uint32_t k = n; k > 1 && !found; k--) {
         Sym joined = intern_path(sm, p, k);
         Def *d = lookup_global(sm, joined);
-        Module *m = d ? NULL : module_find(sm, joined);
+        Module *m = d ? NULL : use_module(sm, joined);
         if (m)
             d = m->def;
         if (d && target_of(sm, d, &p->segs.data[k - 1], out)) {
@@ -137,7 +148,7 @@ bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
         }
     }
     if (!found && !resolve_first(sm, &p->segs.data[0], out)) {
-        Module *m = module_find(sm, p->segs.data[0].name.sym);
+        Module *m = use_module(sm, p->segs.data[0].name.sym);
         if (!m)
             return false;
         out->def = m->def;
