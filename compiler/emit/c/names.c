@@ -207,7 +207,7 @@ static const char *const derived[] = {
     "args",   "body",   "cases",  "code",      "conjuncts",  "constraints", "data",
     "env",    "fields", "call",   "functions", "holds",      "host",        "host_key",
     "invoke", "laws",   "module", "params",    "reads",      "rows",        "send",
-    "shown",  "tag",    "type",   "valid",     "violations",
+    "shown",  "tag",    "type",   "valid",     "violations", "case_count",
 #define OP(kind, verb) verb,
 #include "emit/c/ops.def"
 #undef OP
@@ -532,6 +532,8 @@ static void claim_all_added(Cg *g)
         claim_added(g, c->name, "type");
         if (t->kind == HT_RECORD && t->origin == HR_SYSTEM)
             claim_added(g, c->name, "laws");
+        if (t->kind == HT_VARIANT && t->variant_origin == HV_ENUM)
+            claim_added(g, c->name, "case_count");
         if (t->constraints.len) {
             claim_added(g, c->name, "valid");
             claim_added(g, c->name, "violations");

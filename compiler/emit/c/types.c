@@ -62,6 +62,9 @@ static void define_enum(Cg *g, CText *o, const HType *t, const char *name)
         c_printf(o, "    %s%s\n", c_case(g, t, i), i + 1 < t->cases.len ? "," : "");
     }
     c_printf(o, "} %s;\n", name);
+    /* A macro, because compilers warn about an extra enumerator in every exhaustive switch, and
+       about comparisons between different enums. */
+    c_printf(o, "#define %s %u\n", c_derived(g, type_name(g, t), "case_count"), t->cases.len);
 }
 
 static void define_payload(Cg *g, CText *o, const HCase *c)

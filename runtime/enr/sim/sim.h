@@ -42,7 +42,6 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions);
 
 /* The kinds of faults: the actions of specs/chaos/scenarios.dol. */
 typedef chaos_scenarios_ChaosAction_action_type sim_FaultKind;
-enum { SIM_FAULT_KINDS = chaos_scenarios_ChaosAction_action_type_JumpClock + 1 };
 
 /* The strength of PartitionNetwork: which frames of the affected nodes are lost. The order is that
    of DIRECTIONS in specs/chaos/scenarios.dol. */
@@ -78,14 +77,15 @@ typedef struct sim_Node {
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;
-    uint32_t side;                    /* the partition that isolates it, or 0 */
-    uint32_t faults[SIM_FAULT_KINDS]; /* the fault of each kind that affects it, or 0 */
-    sim_Time paused_until;            /* the node is paused until this time */
-    sim_Time wake;                    /* time of the next event for its timers, or SIM_NEVER */
-    uint64_t wanted;                  /* the last result of core_next_deadline */
-    int64_t skew, drift;              /* clock offset in ms, and drift in parts per million */
-    uint64_t lives;                   /* how often it has been started */
-    sim_Time served;                  /* when it last bought or sold something */
+    uint32_t side; /* the partition that isolates it, or 0 */
+    /* The fault of each kind that affects it, or 0. */
+    uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];
+    sim_Time paused_until; /* the node is paused until this time */
+    sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
+    uint64_t wanted;       /* the last result of core_next_deadline */
+    int64_t skew, drift;   /* clock offset in ms, and drift in parts per million */
+    uint64_t lives;        /* how often it has been started */
+    sim_Time served;       /* when it last bought or sold something */
     /* Credits definitely spent and earned, and the amounts of purchases with an unknown result. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
     uint64_t surcharges; /* the part of `spent` that went to the pool, which may return it */
@@ -99,17 +99,14 @@ typedef struct sim_Node {
     uint32_t service_addresses; /* how many replicas the node has last reported */
 } sim_Node;
 
-/* The number of cases of PaymentResult. sim_new checks it against the generated type. */
-enum { SIM_RESULT_KINDS = economy_calls_PaymentResult_Traded + 1 };
-
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
     uint64_t asked;                       /* purchases started */
-    uint64_t ended[SIM_RESULT_KINDS];     /* purchases by result */
     uint64_t abandoned;                   /* purchases whose buyer died */
     uint64_t overcharged;                 /* purchases that cost more than the buyer's limit */
     uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
     uint64_t service_starts;
+    uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;
 
 /* Callbacks for when a region elects a leader and when a node fails. */

@@ -433,7 +433,6 @@ static bool fill(sim_World *world)
 sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **why)
 {
     assert(plan->nexuses > 0);
-    assert(economy_calls_PaymentResult_type.count == SIM_RESULT_KINDS);
     sim_World *world = calloc(1, sizeof *world);
     *why = NULL;
     if (!world)

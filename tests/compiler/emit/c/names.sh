@@ -43,6 +43,18 @@ done
 first=$scratch/$(sed -n '1s/ .*//p' "$scratch/compilers")
 check "dol: its functions" [ "$("$first" dol.context_new '[]')" = 3 ]
 
+# --- the number of cases of an enumeration
+dolc compile "$here/names/derived.dol" --target c -o "$scratch/counts" || exit 1
+cat >"$scratch/counts.c" <<'EOF'
+#include "derived.h"
+_Static_assert(derived_E_case_count == 3, "with payloads");
+_Static_assert(derived_Plain_case_count == 2, "without payloads");
+_Static_assert(derived_Clashing_case_count == 0, "a case keeps its name");
+_Static_assert(derived_Clashing_case_count_ == 1, "the count is renamed");
+EOF
+# shellcheck disable=SC2086
+check "case counts" ${CC:-cc} -I"$scratch/counts" -I"$srcdir/runtime" -fsyntax-only "$scratch/counts.c"
+
 # --- host functions with the same name in one table, and one that is named like its first member
 mkdir "$scratch/hosts"
 for module in one two; do
