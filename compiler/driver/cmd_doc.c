@@ -11,7 +11,7 @@ static int write_files(Driver *d, const char *dir, const DocFiles *files)
 {
     int err = fs_mkdirs(dir);
     if (err)
-        return driver_error(d, "cannot make the folder '%s': %s", dir, strerror(-err));
+        return driver_error(d, "cannot create the directory '%s': %s", dir, strerror(-err));
     for (uint32_t i = 0; i < files->files.len; i++) {
         const DocFile *f = &files->files.data[i];
         const char *path = path_join(d->session->arena, dir, f->path);

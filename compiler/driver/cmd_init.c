@@ -76,7 +76,7 @@ int cmd_INIT(Driver *d)
     const char *toml = path_join(d->arena, dir, PROJECT_FILE);
     const char *file = path_join(d->arena, dir, "shop.dol");
     if (d->options.args.len > 1)
-        return driver_error(d, "init takes one folder");
+        return driver_error(d, "init takes one directory");
     if (fs_exists(toml) || fs_exists(file))
         return driver_error(d, "'%s' exists already", fs_exists(toml) ? toml : file);
     int err = fs_mkdirs(dir);

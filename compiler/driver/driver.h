@@ -32,10 +32,6 @@ bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
    EXIT_USAGE. */
 int driver_error(Driver *d, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* Parses an option's value as an integer from 1 to `most` inclusive. Returns false after reporting
-   a usage error. Leaves *value unchanged if the option was not given. */
-bool driver_number(Driver *d, OptionId id, uint64_t most, uint64_t *value);
-
 /* The entry points of the commands. Each is defined in its own file, cmd_NAME.c. */
 #define COMMAND(id, name, args, help) int cmd_##id(Driver *d);
 #include "driver/commands.def"

@@ -139,7 +139,7 @@ static void note_stdlib(Sema *sm, Diag *d)
     while (last[1])
         last++;
     diag_note(sm->d, d,
-              "the standard library is not in %s: give its folder with --stdlib or "
+              "the standard library is not in %s: give its directory with --stdlib or "
               "DOLC_STDLIB",
               *last);
 }
@@ -235,11 +235,12 @@ static void report_foreign(Sema *sm, const Module *m, const UseDecl *u)
     const char *colon = memchr(text, ':', (size_t)(end - text));
     if (!name || (colon && colon < name)) {
         diag_note(sm->d, d,
-                  "put its files into a folder that is given with `-I`, and import them "
+                  "put its files into a directory that is given with `-I`, and import them "
                   "by the names of their modules");
         return;
     }
-    diag_note(sm->d, d, "put its files into a folder that is given with `-I`, and write `use %.*s`",
+    diag_note(sm->d, d,
+              "put its files into a directory that is given with `-I`, and write `use %.*s`",
               (int)((colon ? colon : end) - name) - 1, name + 1);
 }
 

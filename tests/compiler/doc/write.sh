@@ -43,7 +43,7 @@ find c -name '*.??????' | grep -v '\.html$\|index\.js$' | sed 's/^/not ok left b
 
 # Errors
 fails 'no -o' 2 'needs -o DIR' dolc doc small
-fails 'a file in the way' 2 'cannot make the folder' dolc doc small -o small/small.dol
+fails 'a file in the way' 2 'cannot create the directory' dolc doc small -o small/small.dol
 fails 'no such source' 2 'E0001' dolc doc missing.dol -o d
 [ ! -e d ] && echo "ok nothing is written of what cannot be read" || echo "not ok d is there"
 printf 'module small\n\ngene B { has n: Missing }\n' >small/bad.dol
