@@ -64,7 +64,7 @@ static Out run(Arena *a, const EmitFiles *files)
         "cd \"$1\" && ${CC:-cc} -std=c11 -O0 -w -ffp-contract=off -I. $(find . -name '*.c') "
         "-o replay ${DOLC_LIBDOL:-$(pkg-config --cflags --libs libdol)} && echo compiled && "
         "./replay; rm -rf \"$1\"";
-    enum { PATIENCE = 120000 };
+    enum { REPLAY_TIMEOUT_MS = 120000 };
     const char *tmp = getenv("TMPDIR");
     char *folder = arena_printf(a, "%s/dolc-replay-XXXXXX", tmp && *tmp ? tmp : "/tmp");
     char *const argv[] = {shell, option, script, name, folder, NULL};
@@ -77,7 +77,7 @@ static Out run(Arena *a, const EmitFiles *files)
         fs_mkdirs(arena_strndup(a, path, (size_t)(slash - path)));
         fs_write_output(path, f->bytes, f->len); /* a write error makes the compilation fail */
     }
-    process_run(argv, &none, &answer, PATIENCE);
+    process_run(argv, &none, &answer, REPLAY_TIMEOUT_MS);
     return answer;
 }
 

@@ -45,7 +45,7 @@ dol_Context *dol_context_new(const dol_Allocator *allocator)
     ctx->inner = inner;
     ctx->serial = ctx->floor = DOL_FIRST_SERIAL;
     ctx->depth_limit = DOL_CALLS_DEEP;
-    ctx->patience = DOL_REUSE_AFTER - (size_t)1;
+    ctx->max_growth = DOL_REUSE_AFTER - (size_t)1;
     return ctx;
 }
 
@@ -280,7 +280,7 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     dol_region_empty(&inner->memory, &inner->law_memory);
     ctx->floor = call->first = ctx->serial += 2;
     ctx->depth = 0;
-    ctx->patience = DOL_REUSE_AFTER - (size_t)1;
+    ctx->max_growth = DOL_REUSE_AFTER - (size_t)1;
     if (system) {
         dol_Region oldest = results->before;
         if (system->dead || system->dead_before || system->dead_blobs || system->dead_blobs_before)

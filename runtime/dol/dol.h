@@ -497,8 +497,8 @@ struct dol_Context {
     bool logging;     /* writes to older blocks go to the undo log */
     uint32_t depth, depth_limit;
     struct dol_Inner *inner;
-    size_t used;     /* size of the region in use, in bytes */
-    size_t patience; /* bytes of growth allowed before a loop reclaims memory */
+    size_t used;       /* size of the region in use, in bytes */
+    size_t max_growth; /* bytes of growth allowed before a loop reclaims memory */
 };
 
 DOL_NORETURN DOL_API DOL_COLD void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at);
@@ -570,7 +570,7 @@ typedef struct dol_Loop {
 static inline dol_Loop dol_loop(dol_Context *ctx, const dol_Live *live, size_t count)
 {
     dol_Loop loop;
-    loop.limit = ctx->used + ctx->patience;
+    loop.limit = ctx->used + ctx->max_growth;
     loop.ctx = ctx;
     loop.next = ctx->next;
     loop.end = ctx->end;

@@ -375,7 +375,7 @@ void dol_reuse(dol_Loop *loop)
     /* The more memory a collection scans, the longer the next one is delayed. The threshold carries
        over to later loops. */
     size_t cost = 2 * (r.searched + live);
-    cost = cost > ctx->patience / 2 ? cost : ctx->patience / 2;
-    ctx->patience = (ALWAYS || cost < LEAST ? LEAST : cost) - (size_t)1;
-    loop->limit = ctx->used + ctx->patience - (moved ? LEAST : 0);
+    cost = cost > ctx->max_growth / 2 ? cost : ctx->max_growth / 2;
+    ctx->max_growth = (ALWAYS || cost < LEAST ? LEAST : cost) - (size_t)1;
+    loop->limit = ctx->used + ctx->max_growth - (moved ? LEAST : 0);
 }

@@ -53,7 +53,7 @@ dol_Context dol_wasm_context = {.serial = DOL_FIRST_SERIAL,
                                 .floor = DOL_FIRST_SERIAL,
                                 .depth_limit = DOL_CALLS_DEEP,
                                 .inner = &inner,
-                                .patience = DOL_REUSE_AFTER - 1};
+                                .max_growth = DOL_REUSE_AFTER - 1};
 
 extern unsigned char __global_base; /* the shadow stack begins here and grows downwards */
 

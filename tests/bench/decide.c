@@ -10,14 +10,14 @@
 enum { MAX_PROVIDERS = 1024, ROUNDS = 2000 };
 
 typedef struct Asking {
-    gateway_balancer_RoutingInput question;
+    gateway_balancer_RoutingInput input;
     gateway_balancer_Decision decision;
 } Asking;
 
 static void decide(dol_Context *ctx, void *data)
 {
     Asking *asking = data;
-    asking->decision = gateway_balancer_decide(ctx, &asking->question);
+    asking->decision = gateway_balancer_decide(ctx, &asking->input);
 }
 
 static double now(void)
@@ -39,8 +39,8 @@ static double median(dol_Context *ctx, Asking *asking)
     uint64_t draw = 1;
     for (int i = 0; i < ROUNDS; i++) {
         draw = draw * UINT64_C(6364136223846793005) + 1442695040888963407;
-        asking->question.draw = draw;
-        asking->question.turn = (uint64_t)i;
+        asking->input.draw = draw;
+        asking->input.turn = (uint64_t)i;
         dol_context_reset(ctx);
         double start = now();
         if (!dol_call(ctx, NULL, decide, asking) || !asking->decision.provider.some)
@@ -63,17 +63,17 @@ int main(void)
                                         .slots = 4,
                                         .busy = i * 7 % 5,
                                         .offers = true,
-                                        .well = true,
+                                        .healthy = true,
                                         .loaded = i % 3 == 0,
                                         .speed = {.latency = 100 + i % 50, .measured = true}};
     for (uint32_t s = 0; s < 4; s++) {
         Asking asking = {{.request = {.model = dol_str("m"), .tokens = 100},
                           .strategy = (gateway_config_Strategy)s,
                           .overflow = {30000}}};
-        asking.question.providers.data = providers;
-        asking.question.providers.len = 64;
+        asking.input.providers.data = providers;
+        asking.input.providers.len = 64;
         double few = median(ctx, &asking);
-        asking.question.providers.len = MAX_PROVIDERS;
+        asking.input.providers.len = MAX_PROVIDERS;
         printf("  %-16s%12.2f%12.2f\n", names[s], few, median(ctx, &asking));
     }
     dol_context_free(ctx);

@@ -133,14 +133,15 @@ static void on_closed(void *user, node_Stream *stream)
 static void take_stream(const uint8_t *data, size_t size)
 {
     static const char other[] = "00000000000000000000000000000000";
-    static const node_Transport carrier = {.send = ignore_bytes, .end = ignore_end};
+    static const node_Transport transport = {.send = ignore_bytes, .end = ignore_end};
     node_Identity me = {.name = "0"};
     uv_loop_t loop;
     size_t part = size ? data[0] % size : 0;
     if (uv_loop_init(&loop) != 0)
         abort();
     crypto_sign_keypair(me.key, me.secret);
-    node_Listener listener = {NULL, &loop, &me, on_ready, on_message, on_closed, 0, NULL, &carrier};
+    node_Listener listener = {NULL,      &loop, &me,  on_ready,  on_message,
+                              on_closed, 0,     NULL, &transport};
     node_transport_received(&listener, other, 1, true,
                             (const uint8_t[]){'E', 'N', 'R', MESH_FORMAT}, 4);
     if (!listener.streams)

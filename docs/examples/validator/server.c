@@ -127,9 +127,9 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     int port = open_port(argv[1]);
-    const struct timeval patience = {.tv_sec = 5};
+    const struct timeval timeout = {.tv_sec = 5};
     for (int client; port >= 0 && (client = accept(port, NULL, NULL)) >= 0; close(client)) {
-        setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+        setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
         serve(client, v);
     }
     return 1;

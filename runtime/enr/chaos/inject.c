@@ -46,7 +46,7 @@ static uint32_t untargeted_machine(const Real *real, const real_Effect *effect, 
 typedef struct ByzantineNode {
     const Real *real;
     real_Byzantine *byzantine;
-    mesh_messages_MemberUpdate false_updates[SIM_RUMOURS];
+    mesh_messages_MemberUpdate false_updates[SIM_MAX_FALSE_UPDATES];
     enr_types_NodeRecord record; /* template for forged member updates */
 } ByzantineNode;
 

@@ -241,7 +241,7 @@ static void observe(dol_Context *ctx, void *data)
     Observation *observation = data;
     Real *real = observation->real;
     node_status_NodeStatus statuses[UP_MAX_NODES];
-    chaos_runner_Life lives[UP_MAX_NODES];
+    chaos_runner_NodeTruth nodes[UP_MAX_NODES];
     chaos_observation_Traffic traffic[2] = {{0}};
     const node_status_NodeStatus *newest = NULL;
     uint32_t seen = 0;
@@ -271,15 +271,16 @@ static void observe(dol_Context *ctx, void *data)
         const real_Machine *machine = &real->machines[i];
         uint32_t side = atomic_load(&machine->side);
         cut_off |= side;
-        lives[i] = (chaos_runner_Life){.id = {dol_str(machine->node->name)},
-                                       .alive = machine->alive,
-                                       .side = side,
-                                       .cut_off = !atomic_load(&real->writes[side]),
-                                       .served = {atomic_load(&machine->served)}};
+        nodes[i] = (chaos_runner_NodeTruth){.id = {dol_str(machine->node->name)},
+                                            .alive = machine->alive,
+                                            .side = side,
+                                            .cut_off = !atomic_load(&real->writes[side]),
+                                            .served = {atomic_load(&machine->served)}};
     }
     if (!cut_off)
         atomic_store(&real->unpartitioned_at, real_now(real));
-    observation->truth.lives = (dol_List_chaos_runner_Life){lives, (uint32_t)real->up.count, 0};
+    observation->truth.nodes =
+        (dol_List_chaos_runner_NodeTruth){nodes, (uint32_t)real->up.count, 0};
     observation->truth.traffic = (dol_List_chaos_observation_Traffic){traffic, cut_off ? 2 : 1, 0};
     observation->truth.contradictions = real->contradictions;
     observation->injections =

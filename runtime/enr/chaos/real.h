@@ -30,7 +30,7 @@ typedef struct real_Machine {
     uv_thread_t customer;
 } real_Machine;
 
-enum { REAL_PERIOD_MS = 200 /* ms */ };
+enum { REAL_PERIOD_MS = 200 };
 
 /* The state of one scenario action: the nodes that it targets, and how often it had an effect. */
 typedef struct real_Effect {

@@ -27,7 +27,7 @@ typedef struct Run {
     uint64_t mismatches;
     bool lost_quorum; /* a region lost its quorum without a partition */
     uint32_t count;
-    chaos_runner_Life *lives;
+    chaos_runner_NodeTruth *nodes;
     uint32_t *targets;
     bool *inactive;                        /* per node: whether it was last traced as inactive */
     sim_Time *mismatch_since;              /* per node: when its balance became unexplained, or 0 */
@@ -103,12 +103,13 @@ static void observe(dol_Context *ctx, void *data)
     Run *run = observation->run;
     for (uint32_t i = 0; i < run->count; i++) {
         const sim_Node *node = sim_node(run->world, i);
-        run->lives[i] = (chaos_runner_Life){.id = {dol_str(node->name)},
-                                            .region = {sim_region_id(run->world, node->region)},
-                                            .alive = sim_is_alive(node),
-                                            .side = node->side != 0,
-                                            .cut_off = !sim_can_write(run->world, node),
-                                            .served = since_start(node->served)};
+        run->nodes[i] =
+            (chaos_runner_NodeTruth){.id = {dol_str(node->name)},
+                                     .region = {sim_region_id(run->world, node->region)},
+                                     .alive = sim_is_alive(node),
+                                     .side = node->side != 0,
+                                     .cut_off = !sim_can_write(run->world, node),
+                                     .served = since_start(node->served)};
     }
     chaos_runner_ScenarioRun *state = dol_state(ctx);
     dol_List_node_status_NodeStatus statuses = sim_statuses(run->world, ctx);
@@ -189,8 +190,8 @@ static bool step(Run *run)
     Observation observation = {
         .run = run,
         .truth = {.at = since_start(sim_now(world)),
-                  .epoch = {SIM_EPOCH},
-                  .lives = {run->lives, run->count, 0},
+                  .epoch = {SIM_EPOCH_MS},
+                  .nodes = {run->nodes, run->count, 0},
                   .supply = {sim_supply(world)},
                   .traffic = {traffic, cut ? 2 : 1, 0},
                   .contradictions = sim_contradictions(world) + run->mismatches,
@@ -321,7 +322,7 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
         .skew = 200,
         .drift = 50,
-        .one_writer = options->no_consensus};
+        .no_consensus = options->no_consensus};
     sim_Listener listener = {run, on_leader, on_fault};
     char *why;
     sim_World *world = sim_new(&config, &listener, &why);
@@ -334,11 +335,11 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
     const chaos_runner_ScenarioRun *state = dol_system_state(run->system);
     run->action_count = state->scenario.chaos_actions.len;
     run->count = sim_count(world);
-    run->lives = calloc(run->count, sizeof *run->lives);
+    run->nodes = calloc(run->count, sizeof *run->nodes);
     run->targets = calloc(run->count, sizeof *run->targets);
     run->inactive = calloc(run->count, sizeof *run->inactive);
     run->mismatch_since = calloc(run->count, sizeof *run->mismatch_since);
-    if (!run->lives || !run->targets || !run->inactive || !run->mismatch_since) {
+    if (!run->nodes || !run->targets || !run->inactive || !run->mismatch_since) {
         enr_error("out of memory");
         return false;
     }
@@ -370,7 +371,7 @@ bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_O
         dol_system_free(run.system);
     if (run.ctx)
         dol_context_free(run.ctx);
-    free(run.lives);
+    free(run.nodes);
     free(run.targets);
     free(run.inactive);
     free(run.mismatch_since);

@@ -59,8 +59,8 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
                        const gateway_balancer_Decision *decision)
 {
     char name[64] = "(none)";
-    if (decision->provider.some && decision->provider.value < record->question.providers.len) {
-        dol_String text = record->question.providers.data[decision->provider.value].name;
+    if (decision->provider.some && decision->provider.value < record->input.providers.len) {
+        dol_String text = record->input.providers.data[decision->provider.value].name;
         snprintf(name, sizeof name, "%.*s", (int)text.len, text.data);
     }
     for (size_t i = 0; i < replay->count; i++)
@@ -98,14 +98,14 @@ static void replay_decision(dol_Context *ctx, void *data)
     gateway_balancer_Record record;
     dol_json_read(ctx, &gateway_balancer_Record_type, replay->text, &record);
     check_signature(ctx, replay, &record);
-    gateway_balancer_Decision now = gateway_decide(ctx, replay->rule, &record.question);
+    gateway_balancer_Decision now = gateway_decide(ctx, replay->rule, &record.input);
     count_of(replay, &record, &record.decision)->before++;
     count_of(replay, &record, &now)->now++;
     if (dol_equal(&gateway_balancer_Decision_type, &record.decision, &now))
         return;
     if (replay->different++ < MAX_SHOWN) {
-        dol_String before = gateway_balancer_in_words(ctx, &record.question, &record.decision);
-        dol_String after = gateway_balancer_in_words(ctx, &record.question, &now);
+        dol_String before = gateway_balancer_in_words(ctx, &record.input, &record.decision);
+        dol_String after = gateway_balancer_in_words(ctx, &record.input, &now);
         printf("line %" PRIu64 ": %.*s\n  now: %.*s\n", replay->line, (int)before.len, before.data,
                (int)after.len, after.data);
     }

@@ -422,7 +422,7 @@ int cmd_sim(int argc, char **argv)
     config.trade_every = o->trade * SIM_SECOND;
     config.service_replicas = (uint32_t)o->service;
     config.link.loss = (uint32_t)o->loss * PERCENT;
-    config.one_writer = o->no_consensus;
+    config.no_consensus = o->no_consensus;
     sim_Listener listener = {&run, on_leader, on_fault};
     struct rusage before = {0};
     char *why;

@@ -284,9 +284,9 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
 static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
-    bool many = status->entries >= driver->most_entries + driver->kept_entries &&
+    bool many = status->entries >= driver->max_entries + driver->kept_entries &&
                 voter->commands >= status->entries / 2;
-    if (!many && voter->added < driver->most_bytes)
+    if (!many && voter->added < driver->max_bytes)
         return false;
     voter->added = voter->commands = 0;
     dol_String snapshot = core_snapshot(node);

@@ -30,9 +30,9 @@ typedef struct core_VoterDriver {
     /* Called when the leader starts to replace a member that lost its log. May be NULL. */
     void (*renews)(void *user, dol_String name);
     uint32_t message_bytes; /* see ConsensusOptions */
-    /* The log is compacted when it has grown by `most_entries` entries or `most_bytes` bytes. The
+    /* The log is compacted when it has grown by `max_entries` entries or `max_bytes` bytes. The
        latest `kept_entries` entries are retained. */
-    uint64_t most_entries, most_bytes, kept_entries;
+    uint64_t max_entries, max_bytes, kept_entries;
 } core_VoterDriver;
 
 /* Drivers may read the first three fields. A zeroed voter is stopped. A running voter must not be

@@ -105,18 +105,18 @@ static bool take_loaded(Provider *provider, const JsonValue *response)
 
 /* ---- health checks ---- */
 
-static void set_health(Provider *provider, bool well, const char *why)
+static void set_health(Provider *provider, bool healthy, const char *why)
 {
     dol_String name = provider->config->name;
     const log_Logger *logger = &provider->gateway->logger;
-    bool changed = well != provider->seen.well || !provider->known;
-    if (changed && well)
+    bool changed = healthy != provider->seen.healthy || !provider->known;
+    if (changed && healthy)
         log_write(logger, LOG_LEVEL_INFO, "gateway.provider_up", "Provider %.*s is healthy.",
                   (int)name.len, name.data);
     else if (changed)
         log_write(logger, LOG_LEVEL_WARN, "gateway.provider_down",
                   "Provider %.*s failed its health check: %s", (int)name.len, name.data, why);
-    provider->seen.well = well;
+    provider->seen.healthy = healthy;
     provider->known = true;
 }
 
@@ -153,7 +153,7 @@ static void on_end(void *user, CURLcode code)
                               : "GET /models did not return a model list");
     /* Some servers do not implement GET /models. If the configuration lists their models, any
        HTTP response counts as healthy. */
-    bool well = good || provider->second || (code == CURLE_OK && provider->config->models.len);
+    bool healthy = good || provider->second || (code == CURLE_OK && provider->config->models.len);
     gateway_config_ProviderKind kind = provider->config->kind;
     bool more =
         kind == gateway_config_ProviderKind_Exo || kind == gateway_config_ProviderKind_Ollama;
@@ -162,8 +162,8 @@ static void on_end(void *user, CURLcode code)
         if (ask(provider))
             return;
     }
-    set_health(provider, well, why);
-    if (well)
+    set_health(provider, healthy, why);
+    if (healthy)
         requests_retry(gateway, provider);
 }
 
@@ -200,7 +200,7 @@ void providers_tick(Gateway *gateway)
     for (size_t i = 0; i < gateway->provider_count; i++) {
         Provider *provider = &gateway->providers[i];
         uint64_t pause =
-            provider->seen.well || every < UNHEALTHY_INTERVAL_MS ? every : UNHEALTHY_INTERVAL_MS;
+            provider->seen.healthy || every < UNHEALTHY_INTERVAL_MS ? every : UNHEALTHY_INTERVAL_MS;
         if (now - provider->asked >= pause)
             provider_probe(provider);
     }

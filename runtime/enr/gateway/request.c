@@ -125,7 +125,7 @@ static bool read_body(Request *request, const JsonValue *body)
 
 typedef struct RoutingCall {
     Request *request;
-    gateway_balancer_RoutingInput question;
+    gateway_balancer_RoutingInput input;
     gateway_balancer_Decision decision;
     dol_String words;
 } RoutingCall;
@@ -149,7 +149,7 @@ static void fill_input(RoutingCall *call)
         seen->size = model ? model->size : 0;
         seen->tried = request->tried[i];
     }
-    call->question =
+    call->input =
         (gateway_balancer_RoutingInput){.at = {now},
                                         .strategy = gateway->config.strategy,
                                         .shared = gateway->config.shared,
@@ -166,12 +166,12 @@ static void decide(dol_Context *ctx, void *data)
 {
     RoutingCall *call = data;
     const Gateway *gateway = call->request->gateway;
-    call->decision = gateway_decide(ctx, gateway->rule, &call->question);
+    call->decision = gateway_decide(ctx, gateway->rule, &call->input);
     if (!call->decision.provider.some)
-        call->words = gateway_balancer_in_words(ctx, &call->question, &call->decision);
+        call->words = gateway_balancer_in_words(ctx, &call->input, &call->decision);
     if (gateway->record) {
         gateway_Digits digits;
-        gateway_balancer_Record record = {.question = call->question, .decision = call->decision};
+        gateway_balancer_Record record = {.input = call->input, .decision = call->decision};
         if (gateway->identity)
             gateway_seal(ctx, gateway->identity, &digits, &record);
         dol_String line = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
@@ -185,7 +185,7 @@ static void decide(dol_Context *ctx, void *data)
 
 static void refuse(Request *request, const RoutingCall *call)
 {
-    bool unknown = call->decision.reason == gateway_balancer_Reason_NobodyHasTheModel;
+    bool unknown = call->decision.reason == gateway_balancer_Reason_UnknownModel;
     bool wrong = call->decision.reason == gateway_balancer_Reason_ContextTooLong;
     /* The last provider's error is more informative than a generic one, so it is forwarded. 401
        and 403 are not: they concern the gateway's API key, not the client's. */

@@ -8,13 +8,13 @@
 typedef dol_Fun gateway_Rule;
 
 /* Runs the rule. Must be called inside dol_call. */
-static inline gateway_balancer_Decision
-gateway_decide(dol_Context *ctx, gateway_Rule rule, const gateway_balancer_RoutingInput *question)
+static inline gateway_balancer_Decision gateway_decide(dol_Context *ctx, gateway_Rule rule,
+                                                       const gateway_balancer_RoutingInput *input)
 {
     typedef gateway_balancer_Decision Call(dol_Context *, const void *,
                                            const gateway_balancer_RoutingInput *);
-    return rule.code ? ((Call *)rule.code->call)(ctx, rule.env, question)
-                     : gateway_balancer_decide(ctx, question);
+    return rule.code ? ((Call *)rule.code->call)(ctx, rule.env, input)
+                     : gateway_balancer_decide(ctx, input);
 }
 
 /* Loads a custom rule from a DOL file. Returns false after reporting an error. */

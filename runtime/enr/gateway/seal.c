@@ -5,7 +5,7 @@ static const char purpose[] = "decision";
 /* Returns the bytes to sign: the packed record without its seal. */
 static dol_String sealed_part(dol_Context *ctx, const gateway_balancer_Record *record)
 {
-    gateway_balancer_Record bare = {.question = record->question, .decision = record->decision};
+    gateway_balancer_Record bare = {.input = record->input, .decision = record->decision};
     return dol_pack(ctx, &gateway_balancer_Record_type, &bare);
 }
 

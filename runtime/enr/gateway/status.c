@@ -79,7 +79,7 @@ static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gatewa
 {
     uint32_t busy = provider->seen.busy, slots = provider->seen.slots;
     gateway_presence_Member member = {.name = provider->config->name,
-                                      .healthy = provider->seen.well};
+                                      .healthy = provider->seen.healthy};
     gateway_presence_Activity activity = {
         .queue = busy,
         .busy = {.some = true, .value = busy * UINT64_C(1000000) / slots},
@@ -99,7 +99,7 @@ static gateway_status_ProviderStatus provider_status(dol_Context *ctx, const Pro
     return (gateway_status_ProviderStatus){.name = member->name,
                                            .presence =
                                                gateway_presence_Member_presence(ctx, member),
-                                           .healthy = provider->seen.well,
+                                           .healthy = provider->seen.healthy,
                                            .in_flight = provider->seen.busy,
                                            .slots = provider->seen.slots,
                                            .expected_ms = provider->seen.speed.latency,
@@ -117,7 +117,7 @@ static uint64_t expected_wait(const Gateway *gateway, const Request *request, ui
     uint64_t slots = 0, latency = 0;
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
-        if (!provider->seen.well || !provider_model(provider, request->model))
+        if (!provider->seen.healthy || !provider_model(provider, request->model))
             continue;
         slots += provider->seen.slots;
         latency += provider->seen.speed.latency * provider->seen.slots;
@@ -214,7 +214,7 @@ static void add_provider_metrics(http_Metrics *metrics, const Gateway *gateway)
                                      (double)p->tokens,
                                      (double)p->credits,
                                      p->seen.busy,
-                                     p->seen.well,
+                                     p->seen.healthy,
                                      (double)p->seen.speed.latency / 1000};
             static_assert(DOL_COUNT(values) == DOL_COUNT(families), "one value per family");
             http_metric_sample(metrics, "provider", p->config->name, values[k]);

@@ -284,7 +284,7 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
         peer = add_peer(peers, key);
     memcpy(peer->record, record, NODE_RECORD);
     peer->stamp = stamp;
-    peer->life = (uint32_t)generation;
+    peer->generation = (uint32_t)generation;
     peer->address = (struct sockaddr_in6){
         .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)node_load_le(record + PORT, 2))};
     memcpy(peer->address.sin6_addr.s6_addr, record + ADDRESS, 16);

@@ -37,7 +37,7 @@ typedef struct node_Peer {
     char name[NODE_NAME + 1];
     uint8_t record[NODE_RECORD]; /* the signed record, in wire format */
     struct sockaddr_in6 address; /* the port is 0 if the address is unknown */
-    uint32_t life;               /* generation of its Raft log: see node_member */
+    uint32_t generation;         /* generation of its Raft log: see node_member */
     uint64_t stamp;              /* timestamp of the record in Unix ms; 0 if there is none */
     /* The replay window: the highest sequence number received, and a bitmap of the 63 numbers
        before it. */

@@ -89,9 +89,9 @@ void node_stream_close(node_Stream *stream)
     if (stream->phase != OPEN)
         stream->listener->handshakes -= !stream->initiator;
     stream->listener->closed(stream->listener->user, stream);
-    const node_Transport *carrier = stream->listener->carrier;
+    const node_Transport *transport = stream->listener->transport;
     if (stream->stream_id)
-        carrier->end(carrier->user, stream->other, stream->stream_id);
+        transport->end(transport->user, stream->other, stream->stream_id);
     uv_close((uv_handle_t *)&stream->tcp, on_closed);
     uv_close((uv_handle_t *)&stream->timeout, on_closed);
 }
@@ -143,10 +143,10 @@ static void on_written(uv_write_t *request, int status)
 /* Writes the bytes and takes ownership of them. */
 static void write_out(node_Stream *stream, node_Bytes *bytes)
 {
-    const node_Transport *carrier = stream->listener->carrier;
+    const node_Transport *transport = stream->listener->transport;
     if (stream->stream_id) {
-        carrier->send(carrier->user, stream->other, stream->stream_id, stream->initiator,
-                      bytes->data, bytes->len);
+        transport->send(transport->user, stream->other, stream->stream_id, stream->initiator,
+                        bytes->data, bytes->len);
         node_bytes_free(bytes);
         return;
     }
@@ -415,7 +415,7 @@ static node_Stream *bus_stream_new(node_Listener *listener, const char *other, u
 
 node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name)
 {
-    assert(listener->carrier);
+    assert(listener->transport);
     uint64_t stream_id;
     randombytes_buf(&stream_id, sizeof stream_id);
     node_Stream *stream = bus_stream_new(listener, name, stream_id | 1, true);
@@ -436,7 +436,7 @@ static node_Stream *find_bus_stream(const node_Listener *listener, const char *f
 void node_transport_received(node_Listener *listener, const char *from, uint64_t stream_id,
                              bool initiator, const uint8_t *data, size_t len)
 {
-    const node_Transport *carrier = listener->carrier;
+    const node_Transport *transport = listener->transport;
     node_Stream *stream = find_bus_stream(listener, from, stream_id);
     /* Only a hello opens a stream. Other data for an unknown id belongs to a stream that was closed
        or that predates a restart, and the sender is told to close it. */
@@ -447,7 +447,7 @@ void node_transport_received(node_Listener *listener, const char *from, uint64_t
     if (stream && stream->initiator != initiator)
         receive_bytes(stream, data, len);
     else
-        carrier->end(carrier->user, from, stream_id);
+        transport->end(transport->user, from, stream_id);
 }
 
 void node_transport_closed(node_Listener *listener, const char *from, uint64_t stream_id)

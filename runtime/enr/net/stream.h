@@ -45,9 +45,9 @@ typedef struct node_Listener {
     bool (*ready)(void *user, node_Stream *stream);
     void (*message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);
     void (*closed)(void *user, node_Stream *stream);
-    size_t handshakes;             /* number of inbound streams still in the handshake */
-    node_Stream *streams;          /* the open streams */
-    const node_Transport *carrier; /* for node_stream_connect_bus, or NULL */
+    size_t handshakes;               /* number of inbound streams still in the handshake */
+    node_Stream *streams;            /* the open streams */
+    const node_Transport *transport; /* for node_stream_connect_bus, or NULL */
 } node_Listener;
 
 /* Opens a stream over TCP. Messages may be sent immediately, and are queued until the key exchange

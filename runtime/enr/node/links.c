@@ -20,8 +20,8 @@ void node_connect_peer(node_Node *node, node_Peer *peer)
         now < peer->tried + RECONNECT_INTERVAL_MS)
         return;
     peer->tried = now;
-    peer->stream = node->listener.carrier ? node_stream_connect_bus(&node->listener, peer->name)
-                                          : node_stream_connect(&node->listener, &peer->address);
+    peer->stream = node->listener.transport ? node_stream_connect_bus(&node->listener, peer->name)
+                                            : node_stream_connect(&node->listener, &peer->address);
 }
 
 void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
@@ -43,9 +43,9 @@ static void send_datagram(node_Node *node, const node_Peer *peer, dol_String fra
     uint8_t datagram[NODE_DATAGRAM];
     size_t len = node_datagram_sign(&node->me, &node->network, ++node->number, frame.data,
                                     frame.len, datagram);
-    const node_Transport *carrier = node->listener.carrier;
-    if (carrier) {
-        carrier->datagram(carrier->user, peer->name, datagram, len);
+    const node_Transport *transport = node->listener.transport;
+    if (transport) {
+        transport->datagram(transport->user, peer->name, datagram, len);
         return;
     }
     uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)len);
@@ -59,8 +59,8 @@ void node_send_frame(void *user, dol_String to, dol_String frame)
     if (to.len == NODE_NAME && !memcmp(to.data, node->me.name, NODE_NAME)) {
         uint8_t size[4];
         node_store_le(size, frame.len, 4);
-        node_bytes_append(&node->echoes, size, 4);
-        node_bytes_append(&node->echoes, frame.data, frame.len);
+        node_bytes_append(&node->loopback, size, 4);
+        node_bytes_append(&node->loopback, frame.data, frame.len);
         return;
     }
     node_Peer *peer = node_peer_named(&node->peers, to.data, to.len);

@@ -51,14 +51,14 @@ bool node_open_bus(node_Node *node)
     char network[2 * NODE_NETWORK + 1];
     const char *why;
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
-    node->carrier = (node_Transport){node_bus_open(&node->loop, node->config.bus, network,
-                                                   node->me.name, on_message, node, &why),
-                                     send_stream,
-                                     close_stream,
-                                     send_datagram,
-                                     close_bus,
-                                     free_bus};
-    node->listener.carrier = &node->carrier;
+    node->transport = (node_Transport){node_bus_open(&node->loop, node->config.bus, network,
+                                                     node->me.name, on_message, node, &why),
+                                       send_stream,
+                                       close_stream,
+                                       send_datagram,
+                                       close_bus,
+                                       free_bus};
+    node->listener.transport = &node->transport;
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
                        node->config.bus, why);

@@ -114,16 +114,16 @@ bool node_submit(node_Node *node, core_ChannelId channel, const void *call)
 
 static bool take_echoes(node_Node *node)
 {
-    node_Bytes echoes = node->echoes;
-    node->echoes = (node_Bytes){0};
-    for (size_t at = 0; at < echoes.len;) {
-        size_t len = node_load_le(echoes.data + at, 4);
-        dol_String frame = {(const char *)echoes.data + at + 4, len};
+    node_Bytes loopback = node->loopback;
+    node->loopback = (node_Bytes){0};
+    for (size_t at = 0; at < loopback.len;) {
+        size_t len = node_load_le(loopback.data + at, 4);
+        dol_String frame = {(const char *)loopback.data + at + 4, len};
         node_input(node, NODE_IN_FRAME, 0, frame);
         at += 4 + len;
     }
-    bool any = echoes.len > 0;
-    node_bytes_free(&echoes);
+    bool any = loopback.len > 0;
+    node_bytes_free(&loopback);
     return any;
 }
 
@@ -524,14 +524,14 @@ static void end(node_Node *node)
     node_api_end(node);
     node_subsystems_stop(&node->subsystems);
     node_stream_close_all(&node->listener);
-    const node_Transport *carrier = node->listener.carrier;
-    if (carrier)
-        carrier->close(carrier->user);
+    const node_Transport *transport = node->listener.transport;
+    if (transport)
+        transport->close(transport->user);
     uv_walk(&node->loop, close_handle, NULL);
     uv_run(&node->loop, UV_RUN_DEFAULT);
     uv_loop_close(&node->loop);
-    if (carrier)
-        carrier->free(carrier->user);
+    if (transport)
+        transport->free(transport->user);
     if (node->raft)
         node_raft_end(node);
     node_sql_export_close(node->view);
@@ -550,7 +550,7 @@ static void end(node_Node *node)
     node_peers_end(&node->peers);
     free(node->network.founders);
     free(node->reported);
-    node_bytes_free(&node->echoes);
+    node_bytes_free(&node->loopback);
     node_inbox_clear(&node->inbox);
     sodium_memzero(&node->me, sizeof node->me);
 }

@@ -82,7 +82,7 @@ typedef struct node_Node {
     node_Network network;
     node_Peers peers;
     node_Listener listener;
-    node_Transport carrier; /* used if gossip.bus is set */
+    node_Transport transport; /* used if gossip.bus is set */
     uv_loop_t loop;
     uv_udp_t udp;
     char receive_buffer[NODE_DATAGRAM + 1]; /* the extra byte reveals an oversized datagram */
@@ -102,8 +102,8 @@ typedef struct node_Node {
     const node_Plugin *companion;
     node_Subsystems subsystems;
     node_SqlExport *view;
-    uint64_t viewed;   /* index of the last entry passed to `view` */
-    node_Bytes echoes; /* frames that the node sends to itself: length (4), bytes */
+    uint64_t viewed;     /* index of the last entry passed to `view` */
+    node_Bytes loopback; /* frames that the node sends to itself: length (4), bytes */
     node_Payment *payments;
     uint64_t requests;
     node_Counts counts;

@@ -150,7 +150,7 @@ static uint64_t id_of(void *user, dol_String name)
     ConsensusStatus status;
     if (!peer)
         return 0;
-    uint64_t id = node_member(peer->key, peer->life);
+    uint64_t id = node_member(peer->key, peer->generation);
     if (peer->stamp)
         return id;
     /* Without the peer's record its generation is unknown, so prefer the id in the Raft
@@ -278,8 +278,8 @@ static bool join_group(node_Node *node)
                                             .work = do_work,
                                             .leader = on_leader,
                                             .renews = on_member_reset,
-                                            .most_entries = 4096,
-                                            .most_bytes = 16 << 20,
+                                            .max_entries = 4096,
+                                            .max_bytes = 16 << 20,
                                             .kept_entries = 256};
     node_Raft *raft = node->raft;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
@@ -337,8 +337,9 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
     core_Voter *voter = &node->raft->voter;
     if (!voter->member && !join_group(node))
         return;
-    core_MessageResult result = core_voter_message(
-        voter, node_now(node), node_member(from->key, from->life), (ConsensusBytes){data, len});
+    core_MessageResult result =
+        core_voter_message(voter, node_now(node), node_member(from->key, from->generation),
+                           (ConsensusBytes){data, len});
     node->counts.verdicts[NODE_MALFORMED] += result == MESH_MALFORMED;
     if (result == MESH_OPPOSED)
         node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",

@@ -5,7 +5,7 @@
 
 enum {
     SLOT_BITS = 24,
-    SOON = 50 * SIM_MS,
+    NEAR_HORIZON_US = 50 * SIM_MS,
     USUAL = 384 /* large enough for nearly all frames */
 };
 #define SLOTS ((size_t)1 << SLOT_BITS)
@@ -75,7 +75,7 @@ sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node
     if (count_events(events) == events->cap)
         grow(events);
     uint32_t slot = events->unused[count_events(events)];
-    sim_Heap *heap = at < events->latest + SOON ? &events->soon : &events->later;
+    sim_Heap *heap = at < events->latest + NEAR_HORIZON_US ? &events->soon : &events->later;
     /* Times in the heap start at 1, so that `before` can subtract without underflow. */
     rise(heap->tickets, heap->len++,
          (sim_Ticket){at + (at != SIM_NEVER), events->added++ << SLOT_BITS | slot});

@@ -8,10 +8,10 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SLOW = 200 * SIM_MS, /* maximum event delay on a slow machine */
-    BUSY = 50 * SIM_MS,  /* maximum event delay under CPU contention */
-    SCARCE = 100,        /* when memory is scarce, one in this many calls on a node fails */
-    DRAINS = 10          /* attempts to empty a wallet, a second apart */
+    MAX_SLOW_DELAY_US = 200 * SIM_MS, /* maximum event delay on a slow machine */
+    MAX_BUSY_DELAY_US = 50 * SIM_MS,  /* maximum event delay under CPU contention */
+    SCARCE = 100, /* when memory is scarce, one in this many calls on a node fails */
+    DRAINS = 10   /* attempts to empty a wallet, a second apart */
 };
 
 static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_FaultKind kind)
@@ -124,11 +124,11 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node)
     sim_Time delay = 0;
     if (slow) {
         slow->effects++;
-        delay += sim_below(&world->disks, SLOW);
+        delay += sim_below(&world->disks, MAX_SLOW_DELAY_US);
     }
     if (busy) {
         busy->effects++;
-        delay += sim_below(&world->disks, BUSY);
+        delay += sim_below(&world->disks, MAX_BUSY_DELAY_US);
     }
     return delay;
 }
@@ -214,15 +214,15 @@ void sim_invert(enr_core_ResourceGradient *gradient)
 }
 
 bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
-                const mesh_messages_MemberUpdate *rumour,
-                mesh_messages_MemberUpdate room[SIM_RUMOURS])
+                const mesh_messages_MemberUpdate *false_update,
+                mesh_messages_MemberUpdate room[SIM_MAX_FALSE_UPDATES])
 {
     uint32_t others = 0;
-    if (updates->len + 1u >= SIM_RUMOURS)
+    if (updates->len + 1u >= SIM_MAX_FALSE_UPDATES)
         return false;
     for (; others < updates->len; others++)
         room[others] = updates->data[others];
-    room[others] = *rumour;
+    room[others] = *false_update;
     *updates = (dol_List_mesh_messages_MemberUpdate){room, others + 1, 0};
     return true;
 }
@@ -237,10 +237,10 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
             victim = &world->nodes[(node->index + i) % world->count];
     if (!victim)
         return;
-    const mesh_messages_MemberUpdate rumour = {.record = world->records[victim->index],
-                                               .state = mesh_messages_MemberState_Suspect,
-                                               .incarnation = world->now / SIM_SECOND};
-    fault->effects += sim_spread(updates, &rumour, world->rumours);
+    const mesh_messages_MemberUpdate false_update = {.record = world->records[victim->index],
+                                                     .state = mesh_messages_MemberState_Suspect,
+                                                     .incarnation = world->now / SIM_SECOND};
+    fault->effects += sim_spread(updates, &false_update, world->false_updates);
 }
 
 void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message)

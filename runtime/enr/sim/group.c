@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 enum {
-    SYNC = 2 * SIM_MS,
-    RETRY = SIM_SECOND, /* delay before a failed write is retried */
-    NODE_BITS = 16      /* the low bits of a member id identify its node */
+    SYNC_DELAY_US = 2 * SIM_MS,
+    WRITE_RETRY_US = SIM_SECOND, /* delay before a failed write is retried */
+    NODE_BITS = 16               /* the low bits of a member id identify its node */
 };
 
 typedef struct Buffer {
@@ -98,7 +98,7 @@ static void store(sim_World *world, const sim_Node *node, RaftMember *raft,
     write->replace = work->replace;
     write->bytes.len = 0;
     append(&write->bytes, work->log.data, work->log.size);
-    sim_schedule(world, world->now + SYNC, SIM_STORED, node);
+    sim_schedule(world, world->now + SYNC_DELAY_US, SIM_STORED, node);
 }
 
 /* Completes the earliest write, or only its first bytes. */
@@ -248,8 +248,8 @@ static const core_VoterDriver driver = {.id_of = id_named,
                                         .work = do_work,
                                         .leader = tell_leader,
                                         .message_bytes = 1100,
-                                        .most_entries = 96,
-                                        .most_bytes = UINT64_MAX,
+                                        .max_entries = 96,
+                                        .max_bytes = UINT64_MAX,
                                         .kept_entries = 32};
 
 /* ---- members ---- */
@@ -434,7 +434,7 @@ static void happen(sim_World *world, const sim_Event *event)
         if (!raft->write_count)
             break; /* the member that requested the write has left */
         if (sim_disk_is_full(world, node)) {
-            sim_postpone(&world->events, event, event->at + RETRY);
+            sim_postpone(&world->events, event, event->at + WRITE_RETRY_US);
             break;
         }
         consensus_stored(raft->voter.member, finish_write(raft, raft->writes[0].bytes.len));

@@ -24,7 +24,7 @@ typedef struct sim_Event {
     sim_Kind kind;
     uint32_t node; /* or the index of a region */
     uint32_t from;
-    uint64_t life;       /* the node's `lives`; the event is void after a restart */
+    uint64_t starts;     /* copied from the node; the event is void after a restart */
     bool late;           /* a slow machine has already delayed it */
     bool damaged;        /* the signature is invalid */
     unsigned char *data; /* the bytes of a frame or message, from sim_keep_bytes; or NULL */
@@ -137,7 +137,7 @@ struct sim_World {
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
     uint64_t drains;
-    mesh_messages_MemberUpdate rumours[SIM_RUMOURS]; /* see sim_spread */
+    mesh_messages_MemberUpdate false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
     sim_Purchase *deals;
     uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
 };
@@ -147,7 +147,7 @@ static inline sim_Event *sim_schedule(sim_World *world, sim_Time at, sim_Kind ki
                                       const sim_Node *node)
 {
     sim_Event *event = sim_add(&world->events, at, kind, node->index);
-    event->life = node->lives;
+    event->starts = node->starts;
     return event;
 }
 

@@ -6,11 +6,11 @@
 
 enum {
     LOWEST = 8,
-    PRICES = 5,          /* prices range from LOWEST to LOWEST + PRICES - 1 */
-    MAX_UNITS = 5,       /* so that one sale does not refill a wallet that a fault has emptied */
-    RESOURCES = 2,       /* few resource types are traded, so that orders match */
-    LONGEST = 60 * 1000, /* lifetime of an order in ms */
-    FICKLE = 5           /* one in this many orders is cancelled */
+    PRICES = 5,    /* prices range from LOWEST to LOWEST + PRICES - 1 */
+    MAX_UNITS = 5, /* so that one sale does not refill a wallet that a fault has emptied */
+    RESOURCES = 2, /* few resource types are traded, so that orders match */
+    MAX_ORDER_TTL_MS = 60 * 1000, /* lifetime of an order */
+    FICKLE = 5                    /* one in this many orders is cancelled */
 };
 
 /* Market request ids have the top bit set, which distinguishes them from purchases. */
@@ -47,7 +47,7 @@ void sim_trade(sim_World *world, sim_Node *node)
                                           .buys = sim_below(random, 2),
                                           .price = {LOWEST + sim_below(random, PRICES)},
                                           .quantity = 1 + sim_below(random, MAX_UNITS),
-                                          .ttl = {1 + sim_below(random, LONGEST)}};
+                                          .ttl = {1 + sim_below(random, MAX_ORDER_TTL_MS)}};
         call.tag = economy_calls_EconomyCall_Trade;
         call.as.Trade.request = request_of(node);
         call.as.Trade.offer = offer;

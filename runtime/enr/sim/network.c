@@ -5,9 +5,9 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SIGNATURE = 64,        /* signature size in bytes; only the size is simulated */
-    QUEUE = 500 * SIM_MS,  /* maximum queueing delay on a saturated link */
-    OVERFLOW_PARTS = 50000 /* drop rate of a saturated link, in parts per million */
+    SIGNATURE = 64,                    /* signature size in bytes; only the size is simulated */
+    MAX_QUEUE_DELAY_US = 500 * SIM_MS, /* maximum queueing delay on a saturated link */
+    OVERFLOW_PARTS = 50000             /* drop rate of a saturated link, in parts per million */
 };
 
 bool sim_reaches(const sim_Node *a, const sim_Node *b)
@@ -37,7 +37,7 @@ sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to)
         latency->effects++;
     }
     if (full) {
-        time += sim_below(&world->network, QUEUE);
+        time += sim_below(&world->network, MAX_QUEUE_DELAY_US);
         full->effects++;
     }
     if (slow) {

@@ -20,7 +20,7 @@ void sim_configure_services(sim_World *world, sim_Node *node)
         .as.Configure = {.services = {&service, 1, 0},
                          .host = dol_str(node->name),
                          .capacity = {.cpu = MACHINE_MILLICORES, .memory = MACHINE_MEMORY_MB},
-                         .seed = (uint64_t)node->index << 40 | node->lives << 20}};
+                         .seed = (uint64_t)node->index << 40 | node->starts << 20}};
     sim_call(world, node, CORE_CHANNEL_scheduler, &call);
 }
 

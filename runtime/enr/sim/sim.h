@@ -14,7 +14,7 @@ typedef uint64_t sim_Time; /* microseconds since the start of the run */
 #define SIM_MS 1000u
 #define SIM_SECOND 1000000u
 #define SIM_NEVER UINT64_MAX
-#define SIM_EPOCH 1798761600000u /* ms since 1970 at the beginning of every run: 2027-01-01 */
+#define SIM_EPOCH_MS 1798761600000u /* Unix time at the start of every run: 2027-01-01 */
 
 /* Properties of the network. Probabilities are in parts per million. */
 typedef struct sim_Link {
@@ -32,7 +32,7 @@ typedef struct sim_Config {
     sim_Link link;
     uint32_t skew;             /* maximum initial clock offset, in ms */
     uint32_t drift;            /* maximum clock drift, in parts per million */
-    bool one_writer;           /* no consensus groups, even if the build has them */
+    bool no_consensus;         /* no consensus groups, even if the build has them */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
 } sim_Config;
 
@@ -84,7 +84,7 @@ typedef struct sim_Node {
     sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
     uint64_t wanted;       /* the last result of core_next_deadline */
     int64_t skew, drift;   /* clock offset in ms, and drift in parts per million */
-    uint64_t lives;        /* how often it has been started */
+    uint64_t starts;       /* how often it has been started */
     sim_Time served;       /* when it last bought or sold something */
     /* Credits definitely spent and earned, and the amounts of purchases with an unknown result. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
@@ -195,14 +195,14 @@ uint64_t sim_hash(sim_World *world);
 
 /* ---- Byzantine behaviour, shared with real nodes ---- */
 
-enum { SIM_RUMOURS = 16 };
+enum { SIM_MAX_FALSE_UPDATES = 16 };
 /* Inverts a gradient. */
 void sim_invert(enr_core_ResourceGradient *gradient);
 /* Appends a false membership update to a list, using `room` as the list's new storage. Returns
    false if the list is too long. */
 bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
-                const mesh_messages_MemberUpdate *rumour,
-                mesh_messages_MemberUpdate room[SIM_RUMOURS]);
+                const mesh_messages_MemberUpdate *false_update,
+                mesh_messages_MemberUpdate room[SIM_MAX_FALSE_UPDATES]);
 
 /* ---- random numbers: SplitMix64 ---- */
 

@@ -6,11 +6,11 @@
 #include <stdlib.h>
 
 enum {
-    DEAREST = 3,                       /* maximum price, as a multiple of the base price */
-    CROSS_REGION = 10,                 /* one in this many purchases is made in another region */
-    PATIENT = 5,                       /* one in this many purchases waits for low prices */
-    MAX_CREDITS = 20,                  /* maximum amount of a purchase */
-    IN_TIME = SIM_SECOND + 50 * SIM_MS /* maximum latency of a refusal */
+    DEAREST = 3,       /* maximum price, as a multiple of the base price */
+    CROSS_REGION = 10, /* one in this many purchases is made in another region */
+    PATIENT = 5,       /* one in this many purchases waits for low prices */
+    MAX_CREDITS = 20,  /* maximum amount of a purchase */
+    MAX_REFUSAL_US = SIM_SECOND + 50 * SIM_MS /* maximum latency of a refusal */
 };
 
 /* A request id encodes the 1-based index in `deals` and the deal's serial number. */
@@ -155,7 +155,7 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_call
     /* While the ledger has no quorum, a prompt refusal is the correct result. */
     if ((end.tag == economy_calls_PaymentResult_Refused ||
          end.tag == economy_calls_PaymentResult_Unknown) &&
-        world->now - deal->at <= IN_TIME && !world->consensus_mode->writes(world, buyer))
+        world->now - deal->at <= MAX_REFUSAL_US && !world->consensus_mode->writes(world, buyer))
         buyer->served = world->now;
     close_deal(world, deal);
 }

@@ -9,7 +9,7 @@
 /* Returns the reading of a node's clock `ms` milliseconds after the start of the run. */
 static uint64_t clock_at(const sim_Node *node, int64_t ms)
 {
-    return SIM_EPOCH + (uint64_t)(ms + node->skew + ms * node->drift / 1000000);
+    return SIM_EPOCH_MS + (uint64_t)(ms + node->skew + ms * node->drift / 1000000);
 }
 
 uint64_t sim_clock(const sim_World *world, const sim_Node *node)
@@ -20,7 +20,7 @@ uint64_t sim_clock(const sim_World *world, const sim_Node *node)
 /* Returns the first time at which the clock of a node shows `clock` or more. */
 static sim_Time moment_of(const sim_Node *node, uint64_t clock)
 {
-    int64_t shown = (int64_t)(clock - SIM_EPOCH) - node->skew;
+    int64_t shown = (int64_t)(clock - SIM_EPOCH_MS) - node->skew;
     int64_t ms = shown - shown * node->drift / 1000000 - 1;
     if (ms < 0)
         ms = 0;
@@ -184,7 +184,7 @@ static void happen(sim_World *world, const sim_Event *event)
     }
     sim_Node *node = &world->nodes[event->node];
     if (event->kind == SIM_REBOOT) {
-        if (event->life != node->lives)
+        if (event->starts != node->starts)
             return;
         if (node->mesh) {
             sim_kill(world, node);
@@ -196,7 +196,7 @@ static void happen(sim_World *world, const sim_Event *event)
         return;
     }
     bool from_others = event->kind == SIM_FRAME || event->kind == SIM_GROUP;
-    if (!node->mesh || (!from_others && event->life != node->lives))
+    if (!node->mesh || (!from_others && event->starts != node->starts))
         return;
     if (event->damaged) {
         world->counts.damaged++;
@@ -259,7 +259,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .flexible = world->consensus_mode != &sim_writer,
     };
     node->wake = SIM_NEVER;
-    node->lives++;
+    node->starts++;
     node->mesh = core_node_new(world->core, &genesis, sim_clock(world, node), node);
     if (!node->mesh)
         return false;
@@ -361,7 +361,7 @@ static void name_nodes(sim_World *world)
             .uptime = 0.96 + (double)sim_below(&world->births, 40) / 1000,
             .bandwidth = 20000000 + sim_below(&world->births, 100000000),
             .reputation = 0.75 + (double)sim_below(&world->births, 200) / 1000,
-            .joined_at = {SIM_EPOCH},
+            .joined_at = {SIM_EPOCH_MS},
             .health_passing = true,
         };
     }
@@ -450,7 +450,7 @@ sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **
     world->traders.state = sim_draw(&seeds);
     world->consensus_mode = &sim_writer;
 #ifdef SIM_CONSENSUS
-    if (!plan->one_writer)
+    if (!plan->no_consensus)
         world->consensus_mode = &sim_consensus;
 #endif
     if (fill(world))

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 enum {
-    REVIEW = 250 * SIM_MS,    /* how often a region checks its writer */
-    TIMEOUT = 2 * SIM_SECOND, /* how long the writer may be silent */
-    IGNORE = 4 * SIM_SECOND   /* how long a voter's complaint about the writer counts */
+    REVIEW_INTERVAL_US = 250 * SIM_MS,  /* how often a region checks its writer */
+    WRITER_TIMEOUT_US = 2 * SIM_SECOND, /* how long the writer may be silent */
+    COMPLAINT_TTL_US = 4 * SIM_SECOND   /* how long a voter's complaint about the writer counts */
 };
 
 typedef struct Entry {
@@ -78,7 +78,7 @@ static bool begin(sim_World *world)
         if (!region->voter_count)
             return false;
         appoint(world, i, 0);
-        sim_add(&world->events, world->now + REVIEW, SIM_REVIEW, i);
+        sim_add(&world->events, world->now + REVIEW_INTERVAL_US, SIM_REVIEW, i);
     }
     return true;
 }
@@ -91,7 +91,7 @@ static void ignore(sim_World *world, const sim_Node *node)
     uint32_t against = 0, next = region->leader;
     region->ignores[position(region, node)] = world->now;
     for (uint32_t i = 0; i < region->voter_count; i++)
-        against += region->ignores[i] && world->now - region->ignores[i] < IGNORE;
+        against += region->ignores[i] && world->now - region->ignores[i] < COMPLAINT_TTL_US;
     if (against * 2 <= region->voter_count)
         return;
     do
@@ -166,7 +166,7 @@ static void review(sim_World *world, uint32_t number)
         region->missed = SIM_NEVER;
     else if (region->missed == SIM_NEVER)
         region->missed = world->now;
-    else if (world->now - region->missed >= TIMEOUT)
+    else if (world->now - region->missed >= WRITER_TIMEOUT_US)
         for (uint32_t i = 0; i < region->voter_count; i++) {
             const sim_Node *voter = &world->nodes[region->voters[i]];
             if (sim_is_alive(voter) && voter->paused_until <= world->now) {
@@ -180,7 +180,7 @@ static void review(sim_World *world, uint32_t number)
         if (region->read[i] < region->len)
             tell(world, region, i, SIM_LEDGER);
     }
-    sim_add(&world->events, world->now + REVIEW, SIM_REVIEW, number);
+    sim_add(&world->events, world->now + REVIEW_INTERVAL_US, SIM_REVIEW, number);
 }
 
 static void start(sim_World *world, sim_Node *node)

@@ -8,7 +8,7 @@ verdict() { # name, whether it is so
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
 enr route --replay "$record" >"$scratch/out" 2>&1 && grep -q '^0 of 3 decisions' "$scratch/out"
-verdict "the same questions have the same answers" $?
+verdict "the same inputs yield the same decisions" $?
 sed 's/"ModelLoaded"/"LowestLoad"/' "$record" >"$scratch/forged"
 enr route --replay "$scratch/forged" >"$scratch/out" 2>&1
 [ $? = 1 ] && grep -q '^1 of 3 decisions' "$scratch/out"
@@ -24,9 +24,9 @@ cloud                                    2           1
 1 of 3 decisions are different.
 O
 verdict "a rule of one's own decides otherwise" $?
-echo '{"question": 5}' >"$scratch/broken"
+echo '{"input": 5}' >"$scratch/broken"
 enr route --replay "$scratch/broken" >"$scratch/out" 2>&1
-[ $? = 2 ] && grep -q "broken:1: column 14: expected '{'" "$scratch/out"
+[ $? = 2 ] && grep -q "broken:1: column 11: expected '{'" "$scratch/out"
 verdict "a broken record is refused with its line" $?
 echo 'module other' >"$scratch/other.dol"
 enr route --replay "$record" --with "$scratch/other.dol" >"$scratch/out" 2>&1

@@ -317,7 +317,7 @@ def decisions_are_recorded_and_signed(gateway, _):
     with open(path, encoding="utf-8") as file:
         line = file.readline()
     record = json.loads(line)
-    assert record["decision"]["provider"] == 0 and record["question"]["request"]["model"] == "m"
+    assert record["decision"]["provider"] == 0 and record["input"]["request"]["model"] == "m"
     route = ["enr", "route", "--replay", path]
     good = subprocess.run(route, capture_output=True, text=True, check=True)
     assert good.stdout.endswith("1 signatures are valid, 0 invalid.\n")

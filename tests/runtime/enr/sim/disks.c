@@ -111,8 +111,8 @@ static void test_backlog(void **state)
                                             .work = write_later,
                                             .leader = ignore_leader,
                                             .message_bytes = 1100,
-                                            .most_entries = 96,
-                                            .most_bytes = UINT64_MAX,
+                                            .max_entries = 96,
+                                            .max_bytes = UINT64_MAX,
                                             .kept_entries = 32};
     static const char entry[ENTRY];
     Disk disk = {0};

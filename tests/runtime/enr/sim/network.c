@@ -296,7 +296,7 @@ static void test_pairs_survive_drift(void **state)
     sim_Config plan = plan_of_24;
     plan.link.loss = 0;
     plan.pay_every = 0;
-    plan.one_writer = true; /* so that no heartbeats are counted */
+    plan.no_consensus = true; /* so that no heartbeats are counted */
     plan.drift = 5000;
     sim_World *world = begin_with(plan);
     sim_run(world, 900 * SIM_SECOND);
@@ -318,7 +318,7 @@ static void forge(sim_World *world, uint32_t from, const sim_Node *to, core_Chan
                                        dol_str(to->name), message);
     assert_true(bytes.len > 0);
     int64_t ms = (int64_t)(sim_now(world) / SIM_MS);
-    uint64_t clock = SIM_EPOCH + (uint64_t)(ms + to->skew + ms * to->drift / 1000000);
+    uint64_t clock = SIM_EPOCH_MS + (uint64_t)(ms + to->skew + ms * to->drift / 1000000);
     assert_true(core_frame(to->mesh, clock, bytes));
     core_context_free(core);
 }
@@ -410,13 +410,13 @@ static void test_false_loss(void **state)
     const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->mesh.leadership.voters;
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
-    mesh_messages_MemberUpdate rumour = {.record = core_state(voter->mesh)->mesh.record,
-                                         .state = mesh_messages_MemberState_Dead};
-    rumour.record.id.value = dol_str(voter->name);
+    mesh_messages_MemberUpdate false_update = {.record = core_state(voter->mesh)->mesh.record,
+                                               .state = mesh_messages_MemberState_Dead};
+    false_update.record.id.value = dol_str(voter->name);
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&rumour, 1, 0};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&false_update, 1, 0};
     while (sim_now(world) < 45 * SIM_SECOND) {
-        rumour.incarnation = core_state(voter->mesh)->mesh.members.me.incarnation;
+        false_update.incarnation = core_state(voter->mesh)->mesh.members.me.incarnation;
         forge(world, 0, nexus, CORE_CHANNEL_mesh, &gossip);
         sim_run(world, sim_now(world) + 2 * SIM_MS);
         bool votes = false;
