@@ -246,6 +246,7 @@ static bool read_resource(http_Request *request, enr_types_ResourceType *resourc
                                         [enr_types_ResourceType_Gpu] = "gpu",
                                         [enr_types_ResourceType_Storage] = "storage",
                                         [enr_types_ResourceType_Bandwidth] = "bandwidth"};
+    static_assert(DOL_COUNT(names) == enr_types_ResourceType_case_count, "one name per resource");
     const char *text = api_required(request, "resource");
     if (!text)
         return false;

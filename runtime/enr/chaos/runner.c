@@ -118,11 +118,11 @@ static void observe(dol_Context *ctx, void *data)
     run->mismatches += count_mismatches(ctx, run, &state->auditor); /* reported in the next step */
 }
 
-static const char *const kinds[] = {
-    "PartitionNetwork",  "AddLatency",   "DropPackets",        "CorruptMessages", "KillNode",
-    "PauseNode",         "SlowNode",     "FillDisk",           "SpikeCpu",        "ExhaustMemory",
-    "SaturateBandwidth", "DrainCredits", "SendFalseGradients", "DelayResponses",  "ColludeNodes",
-    "TakeLinkDown",      "JumpClock"};
+static const char *name_of_kind(sim_FaultKind kind)
+{
+    assert(kind < chaos_scenarios_ChaosAction_action_type_case_count);
+    return chaos_scenarios_ChaosAction_action_type_type.cases[kind].name;
+}
 
 /* Prints the results of purchases during a partition. */
 static void trace_traffic(const Run *run)
@@ -144,7 +144,7 @@ static void inject(Run *run, const chaos_runner_FaultInjection *fault)
     if (fault->over) {
         if (fault->kind == chaos_scenarios_ChaosAction_action_type_PartitionNetwork)
             trace_traffic(run);
-        trace(run, "%s ends", kinds[fault->kind]);
+        trace(run, "%s ends", name_of_kind(fault->kind));
         sim_heal(run->world, run->faults[fault->action]);
         return;
     }
@@ -156,7 +156,7 @@ static void inject(Run *run, const chaos_runner_FaultInjection *fault)
         if (used < sizeof names - 1)
             used += (size_t)snprintf(names + used, sizeof names - used, " %s", node->name);
     }
-    trace(run, "%s starts on%s", kinds[fault->kind], names);
+    trace(run, "%s starts on%s", name_of_kind(fault->kind), names);
     run->faults[fault->action] = sim_inject_fault(
         run->world, fault->kind, run->targets, fault->nodes.len, fault->strength, fault->variance,
         fault->until.some ? fault->until.value.ms * SIM_MS : SIM_NEVER);
@@ -409,7 +409,7 @@ static void read_catalogue(dol_Context *ctx, void *data)
         for (uint32_t k = 0; k < to->action_count && k < SCENARIO_MAX_ACTIONS; k++) {
             const chaos_scenarios_ChaosAction *action = &from->chaos_actions.data[k];
             snprintf(to->actions[k], sizeof to->actions[k], "%s at %" PRIu64 " s",
-                     kinds[action->action_type], action->start_time.ms / 1000);
+                     name_of_kind(action->action_type), action->start_time.ms / 1000);
         }
         to->expectation_count = from->expected_behaviors.len;
         for (uint32_t k = 0; k < to->expectation_count && k < SCENARIO_MAX_EXPECTATIONS; k++) {
