@@ -109,21 +109,28 @@ static void put_value(Reader *r, const JsonValue *v, const dol_Type *type)
 
 /* ---- reporting errors ---- */
 
-/* Returns the file offset of the value at a key such as "entropy.network_weight". If the file does
-   not set that key, returns the offset of the innermost enclosing table. */
-static uint32_t offset_of(const Reader *r, dol_String path)
+/* Returns the element of `array` whose index begins `digits`, or NULL if there is none. */
+static const JsonValue *element_at(const JsonValue *array, const char *digits)
+{
+    unsigned long index = strtoul(digits, NULL, 10);
+    return array->kind == JSON_ARRAY && index < array->len ? &array->items[index] : NULL;
+}
+
+/* Returns the file offset of the value at a key such as "node.region" or "services[1].port". If the
+   file does not set that key, returns the offset of the innermost enclosing table. */
+static uint32_t offset_of(const Reader *r, const char *key)
 {
     const JsonValue *v = r->tree;
     uint32_t offset = 0;
-    for (size_t at = 0; at < path.len;) {
-        size_t len = 0;
-        while (at + len < path.len && path.data[at + len] != '.')
-            len++;
-        v = v ? json_member(v, path.data + at, len) : NULL;
+    while (*key) {
+        bool is_index = *key == '[';
+        key += is_index || *key == '.';
+        size_t len = strcspn(key, ".[");
+        v = is_index ? element_at(v, key) : json_member(v, key, len);
         if (!v)
             break;
         offset = v->offset;
-        at += len + 1;
+        key += len;
     }
     return offset;
 }
@@ -144,7 +151,7 @@ static void read_value(dol_Context *ctx, void *data)
         for (uint32_t k = 0; k < v->values.len && n > 0 && (size_t)n < sizeof why; k++)
             n += snprintf(why + n, sizeof why - (size_t)n, "%s%.*s", k ? ", " : "; with ",
                           (int)v->values.data[k].len, v->values.data[k].data);
-        report_error(r, offset_of(r, v->path), key, why);
+        report_error(r, offset_of(r, key), key, why);
     }
     r->good = r->violations.len == 0;
     if (r->good)
@@ -152,25 +159,23 @@ static void read_value(dol_Context *ctx, void *data)
                                             &(prelude_Timestamp){0});
 }
 
-/* Stores the dotted key, such as "node.region", of the last setting that starts at or before
-   `offset`. */
-static void key_at(const Reader *r, uint32_t offset, char *key, size_t size)
+/* Searches `v`, whose key is in the first `len` bytes of `key`, for the key or value at
+   `offset`. On success, `key` is its full key, such as "services[1].port". */
+static bool find_key(const JsonValue *v, uint32_t offset, char *key, size_t len, size_t size)
 {
-    const JsonValue *v = r->tree;
-    size_t len = 0;
-    *key = 0;
-    while (v && v->kind == JSON_OBJECT && len < size) {
-        const JsonValue *inner = NULL;
-        for (uint32_t i = 0; i < v->len; i++)
-            if (v->items[2 * i].offset <= offset &&
-                (!inner || v->items[2 * i].offset >= inner->offset))
-                inner = &v->items[2 * i];
-        if (inner)
-            len += (size_t)snprintf(key + len, size - len, "%s%s", len ? "." : "", inner->text);
-        v = inner ? inner + 1 : NULL;
-        if (v && v->kind == JSON_OBJECT && inner->offset == offset)
-            return;
+    bool object = v->kind == JSON_OBJECT;
+    for (uint32_t i = 0; (object || v->kind == JSON_ARRAY) && i < v->len; i++) {
+        const JsonValue *item = &v->items[i << object];
+        if (object)
+            snprintf(key + len, size - len, "%s%.*s", len ? "." : "", (int)item->len, item->text);
+        else
+            snprintf(key + len, size - len, "[%u]", (unsigned)i);
+        if ((object && item->offset == offset) ||
+            find_key(item + object, offset, key, strlen(key), size))
+            return true;
     }
+    key[len] = 0;
+    return v->offset == offset;
 }
 
 /* Reports a JSON decoding error at the corresponding line of enr.toml. */
@@ -184,7 +189,7 @@ static void report_dol_error(const Reader *r, const dol_Error *error)
     if (sscanf(why, "line %u, column %u: %n", &line, &column, &rest) == 2 && line >= 2 &&
         (line - 1) * sizeof offset <= r->offsets.len)
         memcpy(&offset, r->offsets.data + (line - 2) * sizeof offset, sizeof offset);
-    key_at(r, offset, key, sizeof key);
+    find_key(r->tree, offset, key, 0, sizeof key);
     report_error(r, offset, key, why + rest);
 }
 
@@ -302,7 +307,7 @@ static bool parse_address(const Reader *r, const char *key, dol_String text,
     snprintf(copy, sizeof copy, "%.*s", (int)text.len, text.data);
     if (node_read_address(copy, address))
         return true;
-    report_error(r, offset_of(r, dol_str(key)), key,
+    report_error(r, offset_of(r, key), key,
                  "invalid address; expected the form \"10.0.0.1:7946\" or \"[::1]:7946\"");
     return false;
 }
@@ -327,7 +332,7 @@ static bool set_key_file(const Reader *r, node_Config *config)
     bool absolute = file.len && *file.data == '/';
     char name[NODE_PATH];
     if (file.len >= (absolute ? NODE_PATH : NODE_FILE)) {
-        report_error(r, offset_of(r, dol_str(key)), key, "the path is too long");
+        report_error(r, offset_of(r, key), key, "the path is too long");
         return false;
     }
     memcpy(name, file.data, file.len);
@@ -347,7 +352,7 @@ static bool set_bus(const Reader *r, node_Config *config)
     bool good = !bus.len ||
                 (bus.len > len && bus.len < sizeof config->bus && !memcmp(bus.data, scheme, len));
     if (!good)
-        report_error(r, offset_of(r, dol_str(key)), key,
+        report_error(r, offset_of(r, key), key,
                      "invalid URL; expected the form \"nats://10.0.0.1:4222\"");
     else
         snprintf(config->bus, sizeof config->bus, "%.*s", (int)bus.len, bus.data);
@@ -360,7 +365,7 @@ static bool set_seeds(const Reader *r, node_Config *config)
     dol_List_String seeds = r->config.gossip.seed_addresses;
     bool good = true;
     if (seeds.len > NODE_SEEDS) {
-        report_error(r, offset_of(r, dol_str(key)), key, "too many addresses; the maximum is 16");
+        report_error(r, offset_of(r, key), key, "too many addresses; the maximum is 16");
         return false;
     }
     for (uint32_t i = 0; i < seeds.len; i++)

@@ -295,3 +295,7 @@ refused '16: credits.min_balance: violates' '^.gossip.$' '[credits]\nmin_balance
 refused '16: revival.tax_rate: this setting is network-wide' '^.gossip.$' '[revival]\ntax_rate = 0.01\n[gossip]'
 refused "16: gateway.cache_lasts: this setting was renamed to 'cache_ttl'" '^.gossip.$' \
     '[gateway]\ncache_lasts = 5\n[gossip]'
+services='[[services]]\nname = "a"\ncommand = ["a"]\nport = 1\n[[services]]\nname = "b"\ncommand = ["b"]'
+refused '22: services.1..port: violates' '^.gossip.$' "$services\nport = 0\n[gossip]"
+refused '22: services.1..port: expected' '^.gossip.$' "$services\nport = true\n[gossip]"
+refused '19: services.1.: missing field port' '^.gossip.$' "$services\n[gossip]"
