@@ -1,6 +1,7 @@
 /* enr status, members, balance, gates and top, and the request helpers of all client commands. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/common/log.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -40,13 +41,15 @@ static void print_gateway(const JsonValue *status)
     const JsonValue *waiting = client_member(gateway, "waiting");
     if (!providers)
         return;
-    printf("\n%s\n", client_string(gateway, "message"));
+    putchar('\n');
+    log_print_line("%s", client_string(gateway, "message"));
     for (uint32_t i = 0; i < providers->len; i++)
-        printf("  %-20s%s\n", client_string(&providers->items[i], "name"),
-               client_string(&providers->items[i], "presence"));
+        log_print_line("  %-20s%s", client_string(&providers->items[i], "name"),
+                       client_string(&providers->items[i], "presence"));
     for (uint32_t i = 0; waiting && i < waiting->len; i++)
-        printf("  A request for %s is queued. %s\n", client_string(&waiting->items[i], "model"),
-               client_string(&waiting->items[i], "reason"));
+        log_print_line("  A request for %s is queued. %s",
+                       client_string(&waiting->items[i], "model"),
+                       client_string(&waiting->items[i], "reason"));
 }
 
 static int print_status(const JsonValue *status)
@@ -73,7 +76,7 @@ static int print_status(const JsonValue *status)
            client_string(log, "records"), client_string(log, "bytes"),
            client_string(log, "applied"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
-        printf("  - %s\n", client_string(&events->items[i], "text"));
+        log_print_line("  - %s", client_string(&events->items[i], "text"));
     print_gateway(status);
     return ENR_EXIT_OK;
 }

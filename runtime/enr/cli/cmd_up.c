@@ -1,6 +1,7 @@
 /* enr up: runs a demo cluster on this machine. Each node is an ordinary process, with its data in a
    temporary directory that is removed on exit. */
 #include "enr/cli/cli.h"
+#include "enr/common/log.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/identity/setup.h"
 
@@ -211,7 +212,7 @@ static void print_events(up_Network *up)
     for (uint32_t i = 0; i < events->len; i++) {
         uint64_t at = client_u64(&events->items[i], "at");
         if (at > up->last_event_ms) {
-            printf("  %s\n", client_string(&events->items[i], "text"));
+            log_print_line("  %s", client_string(&events->items[i], "text"));
             up->last_event_ms = at;
         }
     }

@@ -98,6 +98,23 @@ static void write_json(Out *out, const Line *line)
     out_char(out, '}');
 }
 
+void log_print_line(const char *format, ...)
+{
+    char *message;
+    va_list args;
+    va_start(args, format);
+    if (vasprintf(&message, format, args) < 0)
+        message = NULL;
+    va_end(args);
+
+    Out out = {0};
+    write_escaped(&out, message ? message : format);
+    out_char(&out, '\n');
+    fwrite(out.data, 1, out.len, stdout);
+    out_free(&out);
+    free(message);
+}
+
 void log_write(const log_Logger *logger, log_Level level, const char *event, const char *format,
                ...)
 {

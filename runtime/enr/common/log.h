@@ -35,6 +35,10 @@ typedef struct log_Logger {
 __attribute__((format(printf, 4, 5))) void log_write(const log_Logger *logger, log_Level level,
                                                      const char *event, const char *format, ...);
 
+/* Prints a message and a newline to standard output, escaped as by log_write. Use it for strings
+   that come from a peer, a client or a configuration file. */
+__attribute__((format(printf, 1, 2))) void log_print_line(const char *format, ...);
+
 /* Returns "debug", "info", "warn" or "error". */
 const char *log_level_name(log_Level level);
 /* Parses a name that log_level_name returns. Returns false for any other string. */

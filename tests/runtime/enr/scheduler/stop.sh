@@ -21,7 +21,7 @@ sed -i "s/\"[^\"]*:7946/\"127.0.0.1:$DOLC_TEST_PORT/; s/:7947/:$((DOLC_TEST_PORT
 cat >>"$config" <<END
 
 [[services]]
-name = "stubborn"
+name = "stubborn\\u001b[2J"
 command = ["sh", "-c", "trap '' TERM; echo \$\$ >$scratch/pid; exec sleep 600"]
 port = 5353
 END
@@ -34,9 +34,12 @@ python3 - "$((DOLC_TEST_PORT + 1))" <<'END'
 import json, sys, urllib.request
 opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 [service] = json.load(opener.open(f"http://127.0.0.1:{sys.argv[1]}/v1/services"))["services"]
-assert service["name"] == "stubborn" and service["runs_here"] and len(service["addresses"]) == 1
+assert service["name"] == "stubborn\x1b[2J" and service["runs_here"] and len(service["addresses"]) == 1
 END
 verdict "the API lists the replica" $?
+enr status >"$scratch/status"
+grep -qF 'stubborn\u{1b}[2J' "$scratch/status" && ! grep -q "$(printf '\033')" "$scratch/status"
+verdict "enr status escapes control characters" $?
 kill $node
 eventually grep -q service.killed "$scratch/log" && wait $node && ! kill -0 "$(cat "$scratch/pid")" 2>/dev/null
 verdict "the node kills the service and exits" $?
