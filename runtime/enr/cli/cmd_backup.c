@@ -87,6 +87,8 @@ int cmd_backup(int argc, char **argv)
     int code;
     if (!parse_arguments(argc, argv, backup_usage, &config, &to, &code))
         return code;
+    if (!enr_check_log_name(config.directory))
+        return ENR_EXIT_ERROR;
     if (mkdir(to, 0700) != 0)
         return enr_error("%s: %s", to, strerror(errno));
     bool ok = copy_file(config.directory, to, "node.key", true) &&
@@ -144,6 +146,8 @@ int cmd_restore(int argc, char **argv)
     int code;
     if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
         return code;
+    if (!enr_check_log_name(config.directory) || !enr_check_log_name(from))
+        return ENR_EXIT_ERROR;
     if (!is_alone(&config))
         return enr_error("this node has peers: start it, and it fetches the ledger from them");
     node_log_check(config.directory, &report, NULL);

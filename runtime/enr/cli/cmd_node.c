@@ -341,6 +341,14 @@ static void print_log_json(const node_LogReport *report)
     jw_end_object(&w);
 }
 
+bool enr_check_log_name(const char *directory)
+{
+    const char *remedy = node_log_obsolete_name(directory);
+    if (remedy)
+        enr_error("%s has a log under an obsolete name: %s", directory, remedy);
+    return !remedy;
+}
+
 int cmd_log(int argc, char **argv)
 {
     char path[NODE_PATH];
@@ -352,7 +360,8 @@ int cmd_log(int argc, char **argv)
         return ENR_EXIT_OK;
     if (arg_count != 1 || strcmp(argv[optind], "verify") != 0)
         return enr_error("expected 'enr log verify'; see 'enr log --help'");
-    if (sodium_init() < 0 || !node_read_config(path, &config))
+    if (sodium_init() < 0 || !node_read_config(path, &config) ||
+        !enr_check_log_name(config.directory))
         return ENR_EXIT_ERROR;
     node_log_check(config.directory, &report, NULL);
     if (json)

@@ -31,4 +31,8 @@ void enr_default_config(char path[NODE_PATH]);
 int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
                            bool *json);
 
+/* Returns false after reporting an error if the directory has a write-ahead log under its obsolete
+   file name. */
+bool enr_check_log_name(const char *directory);
+
 #endif
