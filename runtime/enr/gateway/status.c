@@ -8,15 +8,11 @@
 
 /* ---- GET /v1/models ---- */
 
-static bool is_duplicate(const Gateway *gateway, size_t provider, size_t model)
+static bool is_listed(const gateway_openai_ModelEntry *entries, uint32_t count, const char *name)
 {
-    const char *name = gateway->providers[provider].models[model].name;
-    for (size_t i = 0; i <= provider; i++) {
-        const Provider *other = &gateway->providers[i];
-        for (size_t k = 0; k < other->model_count && (i < provider || k < model); k++)
-            if (!strcmp(other->models[k].name, name))
-                return true;
-    }
+    for (uint32_t i = 0; i < count; i++)
+        if (!strcmp(entries[i].id.data, name))
+            return true;
     return false;
 }
 
@@ -46,7 +42,7 @@ void status_handle_models(http_Request *http, void *user)
             continue;
         for (size_t k = 0; k < provider->model_count; k++) {
             const char *name = provider->models[k].name;
-            if (!is_duplicate(gateway, i, k))
+            if (!is_listed(entries, count, name))
                 entries[count++] = (gateway_openai_ModelEntry){.id = dol_str(name),
                                                                .object = dol_str("model"),
                                                                .owned_by = provider->config->name,

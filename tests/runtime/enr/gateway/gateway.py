@@ -417,6 +417,16 @@ def budgets_are_enforced():
         provider.stop()
 
 
+@setting(("remote", stub.fine, {"toml": ['kind = "Gateway"'], "stub": {"models": ["m", "r"]}}),
+         ("local", stub.fine, {"stub": {"models": ["m", "l"]}}))
+def another_gateway_sees_every_local_model(gateway, remote, local):
+    def models(headers):
+        listed = json.loads(ask(gateway, None, "/v1/models", "GET", headers)[1])["data"]
+        return sorted(model["id"] for model in listed)
+    assert until(lambda: models({}) == ["l", "m", "r"])
+    assert models({"X-Enr-Gateway": "1"}) == ["l", "m"]
+
+
 def two_gateways_serve_as_one():
     class Place:
         def __init__(self):
