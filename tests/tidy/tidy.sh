@@ -47,6 +47,23 @@ xargs grep -nE '/(home|root|Users)/[a-z]|//[a-z]+:[0-9]+/' <"$scratch/text" |
 grep -rnE --include='*.c' '\\"[a-z_]+\\": |strstr\(.*\\"(paid|refused)' runtime |
     verdict "no JSON is written with printf or read with strstr"
 
+# The C back end generates E_case_count, which stays right when a case is added.
+grep -rnE --include='*.[ch]' '[a-z]_[A-Z][A-Za-z]*[a-z](_[a-z_]+)?_[A-Z][a-z][A-Za-z]* \+ 1\b' runtime/enr |
+    verdict "no number of cases is derived from the last case"
+
+grep -rhE '^const [A-Z_]+: U?Int' specs | grep -vE '_(MS|S):' |
+    grep -E '^const ([A-Z]+_)*(TIMEOUT|INTERVAL|PERIOD|DELAY|TTL|GRACE)[A-Z_]*:' |
+    verdict "integer time constants in specs/ name their unit"
+grep -rnE --include='*.[ch]' '\b[A-Z_]+ = ([0-9]+ \* )?SIM_(MS|SECOND)\b' runtime/enr | grep -v '_US = ' |
+    verdict "time constants of the simulator name their unit"
+
+grep -E '^ +(Machine|Buy|Spend|PayOut|Trade|Cancel|Drain|Ended)( \{|\(|,|$)' specs/*/messages.dol |
+    grep -v '^specs/ledger/' | verdict "calls of local clients are not wire messages"
+
+grep -rnE --include='*.[ch]' '^[a-z].* enr_[a-z_]+\(' runtime/enr/cli | grep -wF "$(
+    grep -oE '\benr_[a-z_]+\(' runtime/enr/client/enr_client.h | tr -d '(')" |
+    verdict "the command line defines no function of libenr"
+
 # Only the driver prints and ends the process.
 find compiler -name '*.[cy]' -o -name '*.re' | grep -vE '^compiler/(driver/|syntax/(lexer|parser)\.c)' |
     xargs grep -nwE '(printf|puts|putchar|perror|fprintf|fputs|exit|_exit)\(' |
