@@ -1,8 +1,8 @@
 /* enr up: runs a demo cluster on this machine. Each node is an ordinary process, with its data in a
    temporary directory that is removed on exit. */
 #include "enr/cli/cli.h"
-#include "enr/common/log.h"
 #include "enr/cli/cmd_up.h"
+#include "enr/common/log.h"
 #include "enr/identity/setup.h"
 
 #include <assert.h>

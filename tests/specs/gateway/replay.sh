@@ -3,7 +3,7 @@
 # the example of docs/enr/how-to/gateway.md. The record is written by hand.
 set -u
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
-record=$srcdir/tests/specs/routing/record.jsonl
+record=$srcdir/tests/specs/gateway/record.jsonl
 verdict() { # name, whether it is so
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
