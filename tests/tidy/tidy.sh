@@ -57,8 +57,9 @@ grep -rhE '^const [A-Z_]+: U?Int' specs | grep -vE '_(MS|S):' |
 grep -rnE --include='*.[ch]' '\b[A-Z_]+ = ([0-9]+ \* )?SIM_(MS|SECOND)\b' runtime/enr | grep -v '_US = ' |
     verdict "time constants of the simulator name their unit"
 
-grep -E '^ +(Machine|Buy|Spend|PayOut|Trade|Cancel|Drain|Ended)( \{|\(|,|$)' specs/*/messages.dol |
-    grep -v '^specs/ledger/' | verdict "calls of local clients are not wire messages"
+sed -n '/^gene [A-Za-z]*Message {/,/^}/p' specs/*/*.dol |
+    grep -E '^ +(Machine|Buy|Spend|PayOut|Trade|Cancel|Drain|Ended)\b' |
+    verdict "calls of local clients are not wire messages"
 
 grep -rnE --include='*.[ch]' '^[a-z].* enr_[a-z_]+\(' runtime/enr/cli | grep -wF "$(
     grep -oE '\benr_[a-z_]+\(' runtime/enr/client/enr_client.h | tr -d '(')" |
