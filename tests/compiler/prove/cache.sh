@@ -73,6 +73,6 @@ step "the function itself" yes
 write 1001 1003 6
 step "a law about what a function creates" no
 for file in cache/dolc/*; do
-    sed -i '2s/[0-9]/7/' "$file"
+    sed -i '2s/^/7/' "$file"
 done
 step "damaged files" yes
