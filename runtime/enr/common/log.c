@@ -98,13 +98,18 @@ static void write_json(Out *out, const Line *line)
     out_char(out, '}');
 }
 
-void log_print_line(const char *format, ...)
+/* Returns a string that the caller must free, or NULL if memory is exhausted. */
+__attribute__((format(printf, 1, 0))) static char *format_message(const char *format, va_list args)
 {
     char *message;
+    return vasprintf(&message, format, args) < 0 ? NULL : message;
+}
+
+void log_print_line(const char *format, ...)
+{
     va_list args;
     va_start(args, format);
-    if (vasprintf(&message, format, args) < 0)
-        message = NULL;
+    char *message = format_message(format, args);
     va_end(args);
 
     Out out = {0};
@@ -122,11 +127,9 @@ void log_write(const log_Logger *logger, log_Level level, const char *event, con
     if (level < logger->min_level)
         return;
     int saved_errno = errno;
-    char *message;
     va_list args;
     va_start(args, format);
-    if (vasprintf(&message, format, args) < 0)
-        message = NULL;
+    char *message = format_message(format, args);
     va_end(args);
 
     Line line = {

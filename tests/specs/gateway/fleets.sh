@@ -2,37 +2,18 @@
 # Checks the statistics of the simulations in fleets.dol and faults.dol. `make check-all` performs
 # the full number of runs.
 set -u
-. "$srcdir/tests/harness/values.sh"
+. "$srcdir/tests/harness/statistics.inc"
 runs=20
 [ "${DOLC_TEST_SLOW:-no}" = no ] || runs=1000
-seed=${SEED:-1}
 files="-I $srcdir/specs $srcdir/specs/gateway
     $srcdir/tests/specs/gateway/fleets.dol $srcdir/tests/specs/gateway/faults.dol"
-optimize=-O2
 
-# compute EXPRESSION...: writes one value per line to $scratch/compiled
-compute() {
-    for expression in "$@"; do
-        shift
-        set -- "$@" -e "$expression"
-    done
-    compile_values "$@" || { echo "not ok the simulation builds"; exit 1; }
-}
 compute "completion($runs, 0.5, $seed)" "completion($runs, 0.7, $seed)" \
     "completion($runs, 0.9, $seed)" "worst_share(RoundRobin, $runs, $seed)" \
     "worst_share(LeastLoaded, $runs, $seed)" "worst_share(LatencyAware, $runs, $seed)" \
     "affinity(ModelAffinity, $runs, $seed)" "affinity(RoundRobin, $runs, $seed)" \
     "estimate_error(1000, $seed)" "served($runs, $seed)"
 
-# holds NAME LINE CONDITION: checks an awk condition on the numbers $1, $2, … of that output line
-holds() {
-    line=$(sed -n "$2p" "$scratch/compiled")
-    if echo "$line" | tr -c '0-9.\n' ' ' | awk -v runs="$runs" "{ exit !($3) }"; then
-        echo "ok $1"
-    else
-        echo "not ok $1 (seed $seed): $line"
-    fi
-}
 for load in 50 70 90; do
     holds "at $load % load, least loaded is at most 20 % slower than shortest job first" \
         $((load / 20 - 1)) '$1 >= 0.99 && $1 <= 1.2'

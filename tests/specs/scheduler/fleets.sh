@@ -2,36 +2,17 @@
 # Checks the statistics of the simulations in fleets.dol and faults.dol. `make check-all` performs
 # the full number of runs.
 set -u
-. "$srcdir/tests/harness/values.sh"
+. "$srcdir/tests/harness/statistics.inc"
 runs=20 races=1000
 [ "${DOLC_TEST_SLOW:-no}" = no ] || { runs=1000 races=100000; }
-seed=${SEED:-1}
 files="-I $srcdir/specs $srcdir/specs/scheduler
     $srcdir/tests/specs/scheduler/fleets.dol $srcdir/tests/specs/scheduler/faults.dol"
-optimize=-O2
 
-# compute EXPRESSION...: writes one value per line to $scratch/compiled
-compute() {
-    for expression in "$@"; do
-        shift
-        set -- "$@" -e "$expression"
-    done
-    compile_values "$@" || { echo "not ok the simulation builds"; exit 1; }
-}
 compute "calls($runs, 1, 0.3, $seed)" "calls($runs, 50, 0.3, $seed)" \
     "repeated($runs, $seed)" "races($races, $seed)" \
     "jobs($runs, 0.3, $seed)" "writes($runs, $seed)" \
     "inference($runs, 1.0, $seed)" "fanned($runs, $seed)"
 
-# holds NAME LINE CONDITION: checks an awk condition on the numbers $1, $2, … of that output line
-holds() {
-    line=$(sed -n "$2p" "$scratch/compiled")
-    if echo "$line" | tr -c '0-9.\n' ' ' | awk -v runs="$runs" "{ exit !($3) }"; then
-        echo "ok $1"
-    else
-        echo "not ok $1 (seed $seed): $line"
-    fi
-}
 holds "with 30 % loss a machine is found within 250 ms" 1 '$1 == 0 && $2 >= 0.95 * runs'
 holds "50 callers at once fill the machines" 2 '$1 == 0 && $2 > 20 * runs && $2 <= 28 * runs'
 holds "a recurring failure affects fewer jobs" 3 '$1 > 0 && $3 < $1 && $2 <= $1'
