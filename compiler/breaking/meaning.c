@@ -400,6 +400,16 @@ static const Term *mean_assign(Reader *r, Expr *e)
     return make(r, arena_printf(r->arena, "%s=", op), parts, 2);
 }
 
+/* An invariant can trap, so it is part of the meaning of the loop. */
+static const Term *mean_loop_body(Reader *r, Invariants invariants, Expr *body)
+{
+    const Term *t = mean_expr(r, body);
+    if (!invariants.len)
+        return t;
+    const Term *checks = mean_all(r, TERM_OTHER, "invariants", invariants.data, invariants.len);
+    return make(r, "invariant", (const Term *[]){checks, t}, 2);
+}
+
 static const Term *mean_for(Reader *r, Expr *e)
 {
     const Term *parts[2] = {mean_expr(r, e->for_.seq), NULL};
@@ -407,7 +417,7 @@ static const Term *mean_for(Reader *r, Expr *e)
     const Term *variable = mean_variable(r, NULL);
     if (e->for_.pat)
         mean_pattern(r, e->for_.pat, variable);
-    parts[1] = mean_expr(r, e->for_.body);
+    parts[1] = mean_loop_body(r, e->for_.invariants, e->for_.body);
     r->level = level;
     return make(r, "for", parts, 2);
 }
@@ -523,7 +533,8 @@ static const Term *mean_kind(Reader *r, Expr *e)
     case EX_WHILE:
     case EX_LOOP:
         return make(r, "while",
-                    (const Term *[]){mean_or(r, e->while_.cond, ""), mean_expr(r, e->while_.body)},
+                    (const Term *[]){mean_or(r, e->while_.cond, ""),
+                                     mean_loop_body(r, e->while_.invariants, e->while_.body)},
                     2);
     case EX_RETURN: return term_with(r->terms, "return", mean_or(r, e->ret.value, "()"));
     case EX_BREAK: return term_with(r->terms, "break", mean_or(r, e->ret.value, "()"));

@@ -24,7 +24,7 @@ static const char *value_text(Eval *ev, const HType *t, const Word *v)
 static bool is_condition(HTrap kind)
 {
     return kind == HTRAP_ASSERT || kind == HTRAP_REQUIRES || kind == HTRAP_ENSURES ||
-           kind == HTRAP_LAW;
+           kind == HTRAP_INVARIANT || kind == HTRAP_LAW;
 }
 
 /* Keeps the operands of the latest comparison if that is a part of the failed condition. */

@@ -133,13 +133,28 @@ void fmt_break_items(Printer *p, uint32_t open)
     }
 }
 
-/* Whether the '{' at `brace` follows a `requires` or `ensures` clause that begins a line. Such a
-   '{' goes on its own line too. */
+bool fmt_is_clause(const Token *t)
+{
+    return t->pkind == T_K_REQUIRES || t->pkind == T_K_ENSURES || t->pkind == T_K_INVARIANT;
+}
+
+bool fmt_ends_head(const Printer *p, uint32_t brace)
+{
+    const Token *next = &p->t->data[p->t->data[brace].match + 1];
+    return p->t->data[brace].pkind == T_LB_BLOCK &&
+           (next->flags & TF_TERM || next->kind == T_SEMI || next->kind == T_COMMA ||
+            next->kind == T_EOF || is_closer(next));
+}
+
+/* Whether the '{' at `brace` opens the body after a clause that begins a line. Such a '{' goes on
+   its own line too. */
 static bool head_has_clauses(const Printer *p, uint32_t brace)
 {
     const Token *data = p->t->data;
+    if (!fmt_ends_head(p, brace))
+        return false;
     for (uint32_t i = brace; i-- > 0;) {
-        if (data[i].pkind == T_K_REQUIRES || data[i].pkind == T_K_ENSURES)
+        if (fmt_is_clause(&data[i]))
             return p->t->data[i].flags & TF_NEWLINE;
         if (data[i].flags & TF_ITEM || is_opener(&data[i]))
             return false;

@@ -52,6 +52,10 @@ uint32_t fmt_width(const Printer *p, uint32_t i);  /* columns of the first line 
 void fmt_breaks(Printer *p);
 /* Whether `open` is the '{' of a declaration body, block, match or enumeration. */
 bool fmt_is_body(const Token *open);
+bool fmt_is_clause(const Token *t); /* `requires`, `ensures` or `invariant` as a keyword */
+/* Whether the opening bracket at `brace` opens a block that ends its item. Such a block is the body
+   of a function or loop, as opposed to a block inside one of its clauses. */
+bool fmt_ends_head(const Printer *p, uint32_t brace);
 void fmt_expand_body(Printer *p, uint32_t open);
 /* Adds blank lines around the item at token `i` if it needs them. Call it after wrapping the item,
    which may have turned it into a multi-line item. */

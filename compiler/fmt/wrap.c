@@ -98,13 +98,12 @@ static bool break_operators(Line *l, int depth)
     return true;
 }
 
-/* Puts `requires` and `ensures` of a function on their own lines, and the '{' after them, too. */
+/* Puts the clauses of a function or loop on their own lines, and the '{' after them, too. */
 static bool break_clauses(Line *l, int depth)
 {
     uint32_t last = 0;
     FOR_DEPTH (l, i, depth) {
-        uint8_t k = l->data[i].pkind;
-        if (i > l->from && (k == T_K_REQUIRES || k == T_K_ENSURES)) {
+        if (i > l->from && fmt_is_clause(&l->data[i])) {
             last = i;
             l->p->nl[i] = 1;
         }
@@ -112,7 +111,7 @@ static bool break_clauses(Line *l, int depth)
     if (!last)
         return false;
     for (uint32_t i = last + 1; !(l->data[i].flags & TF_TERM) && !is_closer(&l->data[i]); i++) {
-        if (l->data[i].pkind == T_LB_BLOCK) {
+        if (is_opener(&l->data[i]) && fmt_ends_head(l->p, i)) {
             l->p->nl[i] = 1;
             break;
         }

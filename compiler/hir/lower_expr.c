@@ -486,8 +486,8 @@ static HExpr *lw_index(Fn *fn, Expr *e)
     return hx_slot(fn, hx_clone(fn, out[0]), hx_clone(fn, slot), e->span);
 }
 
-/* Lowers old(e). In a law, that is e in the previous state; in `ensures`, it is the value saved at
-   the start of the function. */
+/* Lowers old(e). In a law, that is e in the previous state; in `ensures` and in a loop invariant,
+   it is the value saved at the start of the function. */
 static HExpr *lw_old(Fn *fn, Expr *e)
 {
     if (fn->old_this) {
@@ -500,6 +500,8 @@ static HExpr *lw_old(Fn *fn, Expr *e)
     for (uint32_t i = 0; i < fn->old_exprs.len; i++)
         if (fn->old_exprs.data[i] == e)
             return hx_local(fn, fn->olds.data[i], e->span);
+    if (fn->f->kind == HF_CLOSURE)
+        lower_unsupported(fn->lw, e->span, "`old` in a closure that is stored or passed on");
     return lw_value(fn, e->old.operand);
 }
 

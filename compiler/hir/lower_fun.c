@@ -201,7 +201,7 @@ static void bind_signature(Fn *fn)
     }
 }
 
-static void condition(Fn *fn, Expr *e, HTrap kind)
+void lw_condition(Fn *fn, Expr *e, HTrap kind)
 {
     HExpr *c = lw_value(fn, e);
     const char *text = span_text(fn->lw, e->span);
@@ -246,7 +246,7 @@ static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
     if (fn->frame->result)
         fn->result = hx_local(fn, fn->frame->result, fn->f->span);
     for (uint32_t i = 0; i < d->ensures.len; i++)
-        condition(fn, d->ensures.data[i], HTRAP_ENSURES);
+        lw_condition(fn, d->ensures.data[i], HTRAP_ENSURES);
     fn_return(fn, fn->result ? hx_clone(fn, fn->result) : NULL, fn->f->span);
 }
 
@@ -258,7 +258,9 @@ void lower_fun_body(Lower *lw, Job *job)
     bind_signature(&fn);
     const FunDecl *d = info->decl;
     for (uint32_t i = 0; d && i < d->requires.len; i++)
-        condition(&fn, d->requires.data[i], HTRAP_REQUIRES);
+        lw_condition(&fn, d->requires.data[i], HTRAP_REQUIRES);
+    if (info->invariant_has_old)
+        keep_old(&fn, info->body);
     for (uint32_t i = 0; i < info->params.len; i++)
         fn_own_param(&fn, info->params.data[i]);
     if (!info->body)

@@ -285,6 +285,8 @@ HExpr *lw_checked(Fn *fn, HExpr *made, Span at);
 
 /* ---- lower_stmt.c ---------------------------------------------------------------------------- */
 bool lw_statement(Fn *fn, Expr *e); /* returns false if e is not a statement */
+/* Emits a check of the condition `e` that traps with its source text as the message. */
+void lw_condition(Fn *fn, Expr *e, HTrap kind);
 void lw_loop(Fn *fn, Expr *e, Dest d);
 /* Declares a local and binds its value: for `x = e`, a name in a pattern, or a parameter of an
    inlined closure. */
@@ -354,6 +356,12 @@ bool seq_is_chain(Expr *e); /* whether `e` is an iterator chain or a range */
 typedef void SeqBody(Fn *fn, Value *elem, void *data);
 /* Emits the loop over a sequence. `body` is called once to emit the statements inside the loop. */
 void seq_run(Fn *fn, Seq *s, const char *name, SeqBody *body, void *data, Span at);
+/* Makes seq_run call `head` at the start of each iteration, before the element is read. Its `elem`
+   argument is the loop counter. */
+void seq_on_head(Seq *s, SeqBody *head, void *data);
+/* For a half-open range without stages, returns the value of the counter after the last iteration:
+   max(lo, hi). Must be called before seq_run, because it stores the bounds in variables. */
+HExpr *seq_range_end(Fn *fn, Seq *s);
 Seq *seq_of_list(Fn *fn, HExpr *list); /* `list` must be safe to re-evaluate */
 Seq *seq_again(Fn *fn, const Seq *s);  /* a new sequence over the source of `s`, without stages */
 HType *seq_elem(const Seq *s);         /* the element type of the source */

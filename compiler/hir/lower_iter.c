@@ -2,6 +2,8 @@
    stages, with no intermediate lists. */
 #include "hir/lower_impl.h"
 
+#include <assert.h>
+
 typedef enum Source { SRC_LIST, SRC_ENTRIES, SRC_KEYS, SRC_VALUES, SRC_SET, SRC_RANGE } Source;
 
 typedef struct Stage {
@@ -24,6 +26,8 @@ struct Seq {
     VEC(Stage) stages;
     uint32_t next, leave;
     HLocal *index; /* the counter of the loop */
+    SeqBody *head; /* see seq_on_head; may be NULL */
+    void *head_data;
     Span at;
 };
 
@@ -247,6 +251,20 @@ Seq *seq_of_list(Fn *fn, HExpr *list)
     return new_seq(fn, SRC_LIST, list, list->type->elem, list->span);
 }
 
+void seq_on_head(Seq *s, SeqBody *head, void *data)
+{
+    s->head = head;
+    s->head_data = data;
+}
+
+HExpr *seq_range_end(Fn *fn, Seq *s)
+{
+    assert(s->source == SRC_RANGE && !s->inclusive && !s->stages.len);
+    s->lo = fn_settled(fn, s->lo);
+    s->hi = fn_settled(fn, s->hi);
+    return hx_prim2(fn, HP_MAX, s->elem, hx_clone(fn, s->lo), hx_clone(fn, s->hi), s->at);
+}
+
 HType *seq_elem(const Seq *s)
 {
     return s->elem;
@@ -465,6 +483,7 @@ static void run_flat(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
         HExpr *list = fn_temp(fn, lw_apply(fn, &st->f, &v, 1, st->at));
         f.inner = new_seq(fn, SRC_LIST, list, list->type->elem, st->at);
     }
+    seq_on_head(f.inner, r->s->head, r->s->head_data);
     seq_run(fn, f.inner, NULL, flat_body, &f, st->at);
 }
 
@@ -661,6 +680,8 @@ void seq_run(Fn *fn, Seq *s, const char *name, SeqBody *body, void *data, Span a
     loop->range.inclusive = s->inclusive;
     fn_emit(fn, loop);
     Scope outer = fn_enter(fn, &loop->range.body);
+    if (s->head)
+        s->head(fn, value_of(fn, hx_local(fn, s->index, s->at)), s->head_data);
     run_stages(fn, &r, 0, element(fn, s));
     fn_leave(fn, outer);
 }

@@ -194,14 +194,36 @@ static void push_loop(Fn *fn, LoopTarget *t, Sym name, uint32_t next, uint32_t l
 typedef struct ForLoop {
     Expr *e;
     Seq *seq;
+    uint32_t leave; /* with invariants: the label of the block that `break` leaves; otherwise 0 */
 } ForLoop;
+
+static void check_invariants(Fn *fn, Invariants list)
+{
+    for (uint32_t i = 0; i < list.len; i++)
+        lw_condition(fn, list.data[i], HTRAP_INVARIANT);
+}
+
+/* Returns the variable of `for i in a..b`, which the invariants may mention, or NULL. */
+static Def *range_variable(const Expr *e)
+{
+    bool half_open = e->for_.seq->kind == EX_RANGE && !e->for_.seq->range.inclusive;
+    return half_open && e->for_.pat->kind == PAT_NAME ? e->for_.pat->def : NULL;
+}
+
+static void for_invariants(Fn *fn, Value *counter, void *data)
+{
+    const ForLoop *loop = data;
+    if (range_variable(loop->e))
+        bind(fn, range_variable(loop->e), counter);
+    check_invariants(fn, loop->e->for_.invariants);
+}
 
 static void for_body(Fn *fn, Value *elem, void *data)
 {
     ForLoop *loop = data;
     LoopTarget target;
     push_loop(fn, &target, loop->e->for_.label.sym, seq_next_label(fn, loop->seq),
-              seq_leave_label(fn, loop->seq), drop);
+              loop->leave ? loop->leave : seq_leave_label(fn, loop->seq), drop);
     pat_bind(fn, loop->e->for_.pat, elem);
     lw_into(fn, loop->e->for_.body, drop);
     fn->loops = target.outer;
@@ -219,15 +241,37 @@ static const char *pattern_name(const Pat *p)
     return p->kind == PAT_NAME ? p->name.sym->text : NULL;
 }
 
+/* Emits the invariants as the first statements of each iteration, and again after the last one. A
+   block encloses both, so that `break` skips the final check. The prover relies on this shape. */
+static void run_with_invariants(Fn *fn, ForLoop *loop)
+{
+    Expr *e = loop->e;
+    const char *name = pattern_name(e->for_.pat);
+    HExpr *end = range_variable(e) ? seq_range_end(fn, loop->seq) : NULL;
+    HStmt *block = hir_stmt(fn->hp, HS_BLOCK, e->span);
+    block->loop.label = loop->leave = fn_label(fn);
+    fn_emit(fn, block);
+    Scope outer = fn_enter(fn, &block->loop.body);
+    seq_on_head(loop->seq, for_invariants, loop);
+    seq_run(fn, loop->seq, name, for_body, loop, e->span);
+    if (end)
+        end = hx_local(fn, fn_let(fn, name, end->type, end, e->for_.pat->span), e->for_.pat->span);
+    for_invariants(fn, end ? value_of(fn, end) : NULL, loop);
+    fn_leave(fn, outer);
+}
+
 static void lw_for(Fn *fn, Expr *e)
 {
     bool changes = e->for_.is_mut || is_iter_mut(e->for_.seq);
-    ForLoop loop = {e, changes ? seq_of_mut(fn, e->for_.seq) : seq_of_loop(fn, e)};
+    ForLoop loop = {e, changes ? seq_of_mut(fn, e->for_.seq) : seq_of_loop(fn, e), 0};
     if (!loop.seq) {
         lower_unsupported(fn->lw, e->for_.seq->span, "a loop over this");
         return;
     }
-    seq_run(fn, loop.seq, pattern_name(e->for_.pat), for_body, &loop, e->span);
+    if (e->for_.invariants.len)
+        run_with_invariants(fn, &loop);
+    else
+        seq_run(fn, loop.seq, pattern_name(e->for_.pat), for_body, &loop, e->span);
 }
 
 static bool is_true(const Expr *e)
@@ -243,6 +287,7 @@ void lw_loop(Fn *fn, Expr *e, Dest d)
     LoopTarget target;
     push_loop(fn, &target, NULL, s->loop.label, s->loop.label, d);
     Scope outer = fn_enter(fn, &s->loop.body);
+    check_invariants(fn, e->while_.invariants);
     Expr *cond = e->while_.cond;
     if (!is_true(cond)) {
         HExpr *c = lw_cond(fn, cond);

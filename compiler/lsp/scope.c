@@ -66,7 +66,8 @@ static void expression(Locals *l, Expr *e)
         break;
     case EX_CLOSURE: params(l, e->closure.params.data, e->closure.params.len); break;
     case EX_FOR:
-        if (inside(e->for_.body, l->offset))
+        if (e->for_.invariants.len ? l->offset > e->for_.seq->span.hi
+                                   : inside(e->for_.body, l->offset))
             pattern(l, e->for_.pat);
         break;
     case EX_IF:

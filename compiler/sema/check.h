@@ -81,7 +81,9 @@ typedef struct Body {
     Def *owner; /* the enclosing type, which Self refers to */
     Type *self; /* type of `this`, or NULL */
     Frame *frame;
-    bool in_ensures;          /* `result` and `old` are allowed */
+    bool in_ensures; /* `result` and `old` are allowed */
+    /* the frame of the loop whose invariant is being checked, or NULL */
+    const Frame *invariant_frame;
     bool temporal, two_state; /* whether the body contains `eventually` and `old`, respectively */
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
@@ -405,5 +407,11 @@ void report_deprecated(Sema *sm, const Def *d, Span at);
 void check_sentences(Sema *sm, Module *m);
 Version def_version(const Def *d); /* span.lo is 0 if there is none */
 void check_evolves(Sema *sm, Module *m);
+
+/* ---- check_invariant.c ----------------------------------------------------------------------- */
+
+/* Checks the `invariant` clauses of a loop. The pattern of a `for` loop must be in scope. */
+void check_invariants(Sema *sm, Expr *loop);
+Type *check_invariant_old(Sema *sm, Expr *e); /* `old(…)` in a loop invariant of a function */
 
 #endif

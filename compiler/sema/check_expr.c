@@ -710,6 +710,8 @@ static Type *check_range(Sema *sm, Expr *e, Type *hint)
 static Type *check_old(Sema *sm, Expr *e)
 {
     Body *b = sm->work.body;
+    if (b->invariant_frame && b->kind == BODY_FUN && !b->in_ensures)
+        return check_invariant_old(sm, e);
     if (!b->in_ensures && b->kind != BODY_LAW)
         diag_add(sm->d, DIAG_OLD_PLACE, e->span);
     else if (b->kind == BODY_LAW && !sm->scope.owner)

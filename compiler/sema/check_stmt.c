@@ -364,6 +364,7 @@ static Type *check_for(Sema *sm, Expr *e)
     if (e->for_.is_mut && e->for_.pat->kind == PAT_NAME)
         e->for_.pat->is_mut = true;
     check_pattern(sm, e->for_.pat, elem);
+    check_invariants(sm, e);
     check_loop_body(sm, e->for_.body);
     scope_leave(sm, mark);
     return unit(sm, e);
@@ -374,6 +375,7 @@ static Type *check_while(Sema *sm, Expr *e)
     bool forever = !e->while_.cond || (e->while_.cond->kind == EX_BOOL && e->while_.cond->boolean);
     if (e->while_.cond)
         check_condition(sm, e->while_.cond);
+    check_invariants(sm, e);
     bool broke = check_loop_body(sm, e->while_.body);
     return forever && !broke ? never(sm, e) : unit(sm, e);
 }

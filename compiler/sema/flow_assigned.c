@@ -122,7 +122,14 @@ static void walk_loop(Walk *w, Expr *e)
     memset(breaks, 1, w->count);
     vec_push(w->scratch, &w->breaks, breaks);
     Expr *head = e->kind == EX_FOR ? e->for_.seq : e->while_.cond;
-    if (head) {
+    Invariants invariants = loop_invariants(e);
+    if (e->kind == EX_FOR) {
+        walk(w, head);
+    }
+    for (uint32_t i = 0; i < invariants.len; i++) {
+        walk(w, invariants.data[i]);
+    }
+    if (e->kind == EX_WHILE) {
         walk(w, head);
     }
     bool *skipped = state_copy(w);

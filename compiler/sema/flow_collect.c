@@ -506,6 +506,15 @@ static bool walk_match(Collect *c, Expr *e)
     return open && any;
 }
 
+static void walk_invariants(Collect *c, Invariants list)
+{
+    for (uint32_t i = 0; i < list.len; i++) {
+        walk(c, list.data[i]);
+        collect_effect(c, EFF_TRAPS, list.data[i]->span);
+        vec_push(c->scratch, &c->invariants, list.data[i]);
+    }
+}
+
 static bool walk_loop(Collect *c, Expr *e)
 {
     uint32_t mark = lint_mark(&c->lint);
@@ -519,6 +528,7 @@ static bool walk_loop(Collect *c, Expr *e)
             lint_pattern(&c->lint, e->for_.pat, NULL);
         }
     }
+    walk_invariants(c, loop_invariants(e));
     uint32_t outer = c->breaks;
     c->breaks = 0;
     walk(c, e->kind == EX_FOR ? e->for_.body : e->while_.body);
@@ -651,6 +661,7 @@ bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root)
     c->changes = false;
     c->methods = false;
     c->unset.len = 0;
+    c->invariants.len = 0;
     c->broken = root->body->incomplete || (fun->decl && (fun->decl->flags & FUN_BROKEN));
     c->idle = c->asks && root->fun && root->fun->checked && !c->broken;
     for (uint32_t i = 0; i < fun->params.len; i++) {

@@ -25,8 +25,9 @@ typedef struct Collect {
     bool idle;       /* also collect statements that have no effect */
     bool changes;    /* the body has an assignment or a possibly mutating call */
     bool methods;    /* the body calls a method that may mutate its receiver */
-    VEC(FlowFun *) called; /* nodes that have callers, in the order of their first calls */
-    VEC(Def *) unset;      /* locals of the body declared without an initialiser */
+    VEC(FlowFun *) called;  /* nodes that have callers, in the order of their first calls */
+    VEC(Def *) unset;       /* locals of the body declared without an initialiser */
+    VEC(Expr *) invariants; /* the loop invariants of the body */
     VEC(IdleStatement) idlers;
     Exhaust exhaust;
     Lint lint;

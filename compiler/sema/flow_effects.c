@@ -172,6 +172,11 @@ static void collect_root(void *user, const FlowRoot *root)
         Later later = {*root, places, c->methods};
         vec_push(c->scratch, &p->later, later);
     }
+    for (uint32_t i = 0; c->asks && i < c->invariants.len; i++) {
+        FlowRoot invariant = {ROOT_INVARIANT, c->invariants.data[i], .module = root->module};
+        Later later = {invariant, false, false};
+        vec_push(c->scratch, &p->later, later);
+    }
 }
 
 static void settle(Pass *p)

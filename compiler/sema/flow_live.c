@@ -437,6 +437,10 @@ static void loop_body(Live *l, Expr *e, const Span *after, const Span *head)
         state_join(l->now, after, l->count);
         live(l, e->while_.cond);
     }
+    Invariants invariants = loop_invariants(e);
+    for (uint32_t i = invariants.len; i-- > 0;) {
+        live(l, invariants.data[i]);
+    }
     l->loops.len--;
 }
 

@@ -523,6 +523,9 @@ static void visit(void *user, Expr *e)
     case EX_FOR:
         visit(p, e->for_.seq);
         check_for(p, e);
+        for (uint32_t i = 0; i < e->for_.invariants.len; i++) {
+            visit(p, e->for_.invariants.data[i]);
+        }
         visit(p, e->for_.body);
         return;
     case EX_IF:

@@ -7,6 +7,7 @@ typedef struct Pass {
     DiagBag *diags;
     const FlowRoot *root;
     uint32_t forbidden; /* set of Effect */
+    uint32_t closures;  /* closure nesting depth of the current expression */
 } Pass;
 
 static const char *root_text(FlowRootKind k)
@@ -18,6 +19,7 @@ static const char *root_text(FlowRootKind k)
     case ROOT_LAW: return "a law";
     case ROOT_REQUIRES:
     case ROOT_ENSURES: return "a contract";
+    case ROOT_INVARIANT: return "a loop invariant";
     case ROOT_DEFAULT: return "a default value";
     case ROOT_FUN:
     case ROOT_MIGRATE: break;
@@ -83,18 +85,24 @@ static Diag *report(Pass *p, Span at, const char *verb)
     return d;
 }
 
-static bool changes_outside(const Expr *place)
+/* Reports the mutation at `at` unless `place` is temporary or belongs to the checked body. */
+static void check_change(Pass *p, const Expr *place, Span at)
 {
-    Place p = place_of(place);
-    return p.root == PLACE_THIS || p.root == PLACE_GLOBAL;
+    Place changed = place_of(place);
+    bool outer_local = changed.root == PLACE_LOCAL && p->root->kind == ROOT_INVARIANT &&
+                       changed.def->span.lo < p->root->body->span.lo;
+    if (changed.root == PLACE_THIS || changed.root == PLACE_GLOBAL) {
+        report(p, at, "changes its record");
+    } else if (outer_local) {
+        report(p, at, "changes a variable");
+    }
 }
 
 static void check_call(Pass *p, const CallTarget *t, const Expr *receiver, Span at)
 {
     FunInfo *fun = flow_callee(t);
-    if (t && t->kind == CALL_BUILTIN && builtin_changes_receiver(t->builtin) && receiver &&
-        changes_outside(receiver)) {
-        report(p, at, "changes its record");
+    if (t && t->kind == CALL_BUILTIN && builtin_changes_receiver(t->builtin) && receiver) {
+        check_change(p, receiver, at);
     }
     if (!fun || !fun->flow) {
         return;
@@ -104,8 +112,8 @@ static void check_call(Pass *p, const CallTarget *t, const Expr *receiver, Span 
         uint32_t bit;
         const char *verb = effect_verb(bad, &bit);
         explain(p, report(p, at, verb), fun->flow, bit);
-    } else if (fun->self == SELF_MUT && receiver && changes_outside(receiver)) {
-        report(p, at, "changes its record");
+    } else if (fun->self == SELF_MUT && receiver) {
+        check_change(p, receiver, at);
     }
 }
 
@@ -114,12 +122,25 @@ static void visit(void *user, Expr *e)
     Pass *p = user;
     const ClosureInfo *info;
     switch ((int)e->kind) {
-    case EX_CALL: check_call(p, e->call.target, e->call.receiver, e->span); break;
+    case EX_CALL:
+        check_call(p, e->call.target, e->call.receiver, e->span);
+        for (uint32_t i = 0; e->call.target && i < e->call.args.len; i++) {
+            if (call_changes_argument(e, i)) {
+                check_change(p, e->call.args.data[i], e->span);
+            }
+        }
+        break;
+    case EX_RETURN:
+    case EX_TRY:
+        if (p->root->kind == ROOT_INVARIANT && !p->closures) {
+            report(p, e->span, "can return from the function");
+        }
+        break;
     case EX_BINARY: check_call(p, e->binary.target, e->binary.left, e->span); break;
     case EX_UNARY: check_call(p, e->unary.target, e->unary.operand, e->span); break;
     case EX_ASSIGN:
-        if (!e->assign.declares && changes_outside(e->assign.place)) {
-            report(p, e->span, "changes its record");
+        if (!e->assign.declares) {
+            check_change(p, e->assign.place, e->span);
         }
         break;
     case EX_CLOSURE:
@@ -127,7 +148,10 @@ static void visit(void *user, Expr *e)
         if (info && info->escapes) {
             return; /* an escaping closure runs later, so its effects count where it is called */
         }
-        break;
+        p->closures++;
+        flow_children(e, visit, p);
+        p->closures--;
+        return;
     default: break;
     }
     flow_children(e, visit, p);

@@ -113,10 +113,12 @@ void flow_children(Expr *e, FlowExprFn *f, void *user)
         break;
     case EX_FOR:
         VISIT(e->for_.seq);
+        VISIT_ALL(e->for_.invariants);
         VISIT(e->for_.body);
         break;
     case EX_WHILE:
     case EX_LOOP:
+        VISIT_ALL(e->while_.invariants);
         VISIT(e->while_.cond);
         VISIT(e->while_.body);
         break;

@@ -136,6 +136,7 @@ typedef struct FunInfo {
     VEC(Def *) locals;              /* every DEF_LOCAL of the body, parameters first */
     uint32_t effects;               /* set of Effect: declared for externs, else inferred */
     bool checked;                   /* body was checked without an error */
+    bool invariant_has_old;         /* a loop invariant in the body contains `old` */
     VEC(struct CallTarget *) calls; /* all resolved calls in the body (for effects and dead code) */
     VEC(Def *) consts;              /* referenced constants, and fields whose defaults it uses */
     Def *trait_method;              /* the trait method that it implements, or NULL */

@@ -256,6 +256,8 @@ typedef struct Real {
     float f32;
 } Real;
 
+typedef SLICE(Expr *) Invariants; /* the `invariant` clauses of a loop */
+
 struct Expr {
     ExprKind kind : 8;
     bool parens : 1;     /* written in parentheses */
@@ -414,10 +416,12 @@ struct Expr {
             Expr *seq;
             Expr *body;
             Name label;
+            Invariants invariants;
         } for_;
         struct {
             Expr *cond;
             Expr *body;
+            Invariants invariants;
         } while_; /* cond is NULL for EX_LOOP */
         struct {
             Expr *value;
@@ -442,6 +446,12 @@ static inline const Real *literal_real(const Expr *e)
 static inline bool expr_is_bare(const Expr *e)
 {
     return e->kind == EX_NAME && (!e->name.path || e->name.path->segs.len == 1);
+}
+
+/* `loop` must be an EX_FOR, EX_WHILE or EX_LOOP. */
+static inline Invariants loop_invariants(const Expr *loop)
+{
+    return loop->kind == EX_FOR ? loop->for_.invariants : loop->while_.invariants;
 }
 /* Returns the path of an EX_NAME. For an unqualified name, the single segment is stored in *one,
    which must outlive the result. */

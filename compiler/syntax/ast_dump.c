@@ -463,11 +463,13 @@ static void dump_control(Dump *d, const Expr *e)
     case EX_FOR:
         CHILD(d, "", dump_pat(d, e->for_.pat));
         child(d, "in", e->for_.seq);
+        exprs(d, "invariant", e->for_.invariants.data, e->for_.invariants.len);
         child(d, "", e->for_.body);
         break;
     case EX_WHILE:
     case EX_LOOP:
         child(d, "", e->while_.cond);
+        exprs(d, "invariant", e->while_.invariants.data, e->while_.invariants.len);
         child(d, "", e->while_.body);
         break;
     case EX_BLOCK:

@@ -677,6 +677,16 @@ Expr *mk_while(Parser *p, Expr *cond, Expr *body, Span at)
     return mk_done(p, e, max_u32(depth_of(cond), body->depth));
 }
 
+Expr *mk_invariants(Parser *p, Expr *loop, uint32_t mark)
+{
+    Invariants list;
+    TAKE(p, mark, list);
+    if (!list.len || loop->kind == EX_ERROR)
+        return loop;
+    *(loop->kind == EX_FOR ? &loop->for_.invariants : &loop->while_.invariants) = list;
+    return mk_done(p, loop, max_u32(loop->depth - 1u, expr_depths(list.data, list.len)));
+}
+
 Expr *mk_return(Parser *p, ExprKind k, Expr *value, Span at)
 {
     Expr *e = mk_expr(p, k, at);

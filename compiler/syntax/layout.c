@@ -84,7 +84,13 @@ void layout_expect_body(Layout *l, FrameKind kind, AfterBody after, bool quantif
         if (!l->pending)
             abort();
     }
-    l->pending[l->pending_len++] = (Pending){(uint8_t)kind, (uint8_t)after, quantifier};
+    l->pending[l->pending_len++] = (Pending){(uint8_t)kind, (uint8_t)after, quantifier, false};
+}
+
+static void expect_loop_body(Layout *l)
+{
+    layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false);
+    l->pending[l->pending_len - 1].loop = true;
 }
 
 static bool has_pending(Layout *l)
@@ -109,24 +115,12 @@ static void start_item(Layout *l, Frame *f)
 
 /* ---- newlines --------------------------------------------------------------------------- */
 
-/* Whether a line starting with `requires` or `ensures` is a clause of the preceding signature.
-   `requires a.b >= 1.0.0` after a trait method is a sentence instead. */
-static bool starts_clause(const Layout *l, uint32_t i, const Frame *f)
+/* Whether the word at `i` begins an `invariant` clause of the loop whose head is being read. */
+static bool starts_invariant(const Layout *l, uint32_t i, const Frame *f)
 {
-    const Token *t = l->tok;
-    uint32_t k = layout_keyword(l, i);
-    if (k == T_K_ENSURES)
-        return t[i + 1].kind != T_COLON;
-    if (k != T_K_REQUIRES || t[i + 1].kind == T_COLON)
-        return false;
-    if (f->kind == FRAME_DECLS || !is_word(&t[i + 1]))
-        return true;
-    uint32_t j = layout_dotted_end(l, i + 1);
-    if (t[j].flags & TF_NEWLINE)
-        return false;
-    return !((t[j].kind == T_GE || t[j].kind == T_GT || t[j].kind == T_ASSIGN) &&
-             t[j + 1].kind == T_VERSION) &&
-           !is_word(&t[j]);
+    return l->pending_len > f->pending && l->pending[l->pending_len - 1].loop &&
+           layout_keyword(l, i) == T_K_INVARIANT && !f->pattern &&
+           (l->operand || l->tok[l->prev].pkind == T_LOOP);
 }
 
 static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
@@ -142,7 +136,7 @@ static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
     case T_NAME:
         if (t->sym->keyword == T_K_WHERE && t[1].kind != T_COLON)
             return f->item == ITEM_FIELD || f->item == ITEM_FUN;
-        return f->item == ITEM_FUN && starts_clause(l, i, f);
+        return f->item == ITEM_FUN && layout_starts_clause(l, i, f);
     default: return (token_class[t->kind] & TC_BEFORE) != 0;
     }
 }
@@ -219,6 +213,8 @@ static bool item_ends(Layout *l, uint32_t i, Frame *f, bool soft_end)
         return false;
     if (f->ended)
         return true;
+    if (starts_invariant(l, i, f))
+        return false;
     if (t->flags & TF_NEWLINE)
         return ends_at_newline(l, i, f);
     if (f->kind == FRAME_MEMBERS || f->kind == FRAME_EVOLVES)
@@ -420,10 +416,10 @@ static void reserved_word(Layout *l, uint32_t i)
         if (f->item == ITEM_IMPL && !f->pattern)
             break;
         f->pattern = true;
-        layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false);
+        expect_loop_body(l);
         break;
     case T_WHILE:
-    case T_LOOP: layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, false); break;
+    case T_LOOP: expect_loop_body(l); break;
     case T_MATCH: layout_expect_body(l, FRAME_ARMS, AFTER_SOFT, false); break;
     case T_FORALL:
     case T_EXISTS: layout_expect_body(l, FRAME_BLOCK, AFTER_SOFT, true); break;
@@ -486,6 +482,12 @@ static void soft_word(Layout *l, uint32_t i)
             f->value = true;
             f->angles = 0;
             f->clauses = f->item == ITEM_FUN;
+        }
+        break;
+    case T_K_INVARIANT:
+        if (starts_invariant(l, i, f)) {
+            t->pkind = T_K_INVARIANT;
+            f->clauses = true;
         }
         break;
     case T_K_EXTENDS:

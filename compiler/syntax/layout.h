@@ -43,8 +43,8 @@ typedef struct Frame {
     bool at_start; /* the next token begins an item */
     bool begun;    /* the item's leading attributes or `pub` have been read */
     bool ended;    /* the body of the item is closed, so the next token begins a new item */
-    /* The function's signature has a `requires`, `ensures` or `where` clause, so the '{' of its
-       body may be on its own line. */
+    /* The item is a function with a `requires`, `ensures` or `where` clause, or a loop with an
+       `invariant` clause, so the '{' of its body may be on its own line. */
     bool clauses;
     bool value;       /* inside a member's value, where `<` is a comparison */
     uint16_t angles;  /* number of open `<` around type arguments in a member */
@@ -59,6 +59,7 @@ typedef struct Pending {
     /* Until the '{', `,` and `:` are part of a quantifier's binders or a closure's result type, and
        do not end the item. */
     bool quantifier;
+    bool loop; /* the body of a loop: until the '{', `invariant` after an operand is a keyword */
 } Pending;
 
 typedef struct Layout {
@@ -98,6 +99,10 @@ bool layout_typo_of_member(Layout *l, uint32_t i);
 bool layout_typo_of_statement(Layout *l, uint32_t i);
 bool layout_typo_of_operand(Layout *l, uint32_t i);
 bool layout_typo_of_else(Layout *l, uint32_t i);
+
+/* --- layout_clauses.c: whether the line at token `i`, which follows a function's signature, is a
+   `requires` or `ensures` clause of that function. */
+bool layout_starts_clause(const Layout *l, uint32_t i, const Frame *f);
 
 #define LAYOUT_NONE UINT32_MAX
 /* --- layout_items.c: recognises the item that begins at token `i` of frame `f`, and marks its

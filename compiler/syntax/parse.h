@@ -140,6 +140,8 @@ Expr *mk_let(Parser *p, int word, Pat *pat, TypeExpr *type, Expr *init, Span at)
 Expr *mk_assign(Parser *p, Expr *place, int op, Expr *value, Span at); /* `op` is -1 for `=` */
 Expr *mk_for(Parser *p, Pat *pat, Expr *seq, Expr *body, Span at);
 Expr *mk_while(Parser *p, Expr *cond, Expr *body, Span at); /* cond is NULL for `loop` */
+/* Moves the expressions above `mark` into `loop` as its invariants, and returns `loop`. */
+Expr *mk_invariants(Parser *p, Expr *loop, uint32_t mark);
 Expr *mk_return(Parser *p, ExprKind k, Expr *value, Span at);
 void push_closure_param(Parser *p, Pat *pat, TypeExpr *type);
 

@@ -85,7 +85,7 @@ static void dolc_yyerror(Span *at, Parser *p, const char *text)
 %token <tok> EXISTS K_MODULE K_MOD K_USE K_PUB K_PRIVATE K_GENE K_GEN
 %token <tok> K_STRUCT K_TYPE K_TRAIT K_SYSTEM K_CONSTRAINT K_RULE K_EVOLVES K_EVO K_IMPL
 %token <tok> K_ENUM K_EXTENDS K_SEX K_EXTERN K_EFFECT K_ATOMIC K_OPERATOR K_REQUIRES
-%token <tok> K_ENSURES K_WHERE K_HAS K_IS K_STATE K_LAW K_PROVIDES K_USES
+%token <tok> K_ENSURES K_INVARIANT K_WHERE K_HAS K_IS K_STATE K_LAW K_PROVIDES K_USES
 %token <tok> K_EMITS K_NEVER K_MATCHES K_DERIVES K_FROM K_EACH K_ALL K_NO
 %token <tok> K_ADDS K_REMOVES K_DEPRECATES K_BECAUSE K_MIGRATE K_LET K_VAL K_VAR
 %token <tok> K_TRY K_OLD K_EVENTUALLY K_WITHIN K_SPIRIT K_TEST
@@ -120,7 +120,7 @@ static void dolc_yyerror(Span *at, Parser *p, const char *text)
 %type <mark> param_parens type_parens types type_args type_list type_item tpath thead targs bounds
 %type <mark> type_params type_param
 %type <mark> variants variant variant_fields variant_field
-%type <mark> params param_list param clauses
+%type <mark> params param_list param clauses invariants
 %type <mark> pats pat_list pat_item pat_fields pat_field_list pat_field alts
 %type <mark> items item_list item fields field_list field map_items map_item idiom_items
 %type <mark> eitem arms arm stmts binders binder cparams cparam
@@ -868,20 +868,29 @@ stmt:
         { $$ = mk_let(p, T_MUT, mk_pat_mut(p, $NAME, @NAME), $opt_type, $expr, @$); }
   | CONST NAME opt_type ASSIGN expr
         { $$ = mk_let(p, T_CONST, mk_pat_mut(p, $NAME, @NAME), $opt_type, $expr, @$); }
-  | FOR pat1 IN expr block              { $$ = mk_for(p, $pat1, $expr, $block, @$); }
+  | FOR pat1 IN expr invariants block
+        { $$ = mk_invariants(p, mk_for(p, $pat1, $expr, $block, @$), $invariants); }
   | FOR pat1 IN error block             { $$ = mk_for(p, $pat1, mk_error(p, @error), $block, @$); }
   | FOR error                           { $$ = mk_error(p, @$); }
   | FOR pat1 IN error                   { $$ = mk_error(p, @$); (void)$2; }
   | WHILE error                         { $$ = mk_error(p, @$); }
   | FOR error block                     { $$ = mk_for(p, NULL, mk_error(p, @error), $block, @$); }
-  | WHILE expr block                    { $$ = mk_while(p, $expr, $block, @$); }
+  | WHILE expr invariants block
+        { $$ = mk_invariants(p, mk_while(p, $expr, $block, @$), $invariants); }
   | WHILE error block                   { $$ = mk_while(p, mk_error(p, @error), $block, @$); }
-  | LOOP block                          { $$ = mk_while(p, NULL, $block, @$); }
+  | LOOP invariants block
+        { $$ = mk_invariants(p, mk_while(p, NULL, $block, @$), $invariants); }
   | fun                                 { $$ = mk_decl_stmt(p, $1, false, @$); }
   | K_SEX fun                           { $$ = mk_decl_stmt(p, $2, true, @$); }
   | K_GIVEN stmt                        { $$ = $2; } /* these three occur only in a `test` */
   | K_WHEN stmt                         { $$ = $2; }
   | K_THEN expr                         { $$ = mk_condition(p, $2); }
+  ;
+
+invariants:
+    %empty                              { $$ = MARK; }
+  | invariants K_INVARIANT expr         { $$ = $1; PUSH($expr); }
+  | invariants K_INVARIANT error        { $$ = $1; Expr *e = mk_error(p, @error); PUSH(e); }
   ;
 
 let_word:

@@ -305,11 +305,13 @@ static void statement_parts(const Visit *v, Expr *e)
     case EX_FOR:
         pat(v, e->for_.pat);
         expr(v, e->for_.seq);
+        EACH(e->for_.invariants, expr);
         expr(v, e->for_.body);
         break;
     case EX_WHILE:
     case EX_LOOP:
         expr(v, e->while_.cond);
+        EACH(e->while_.invariants, expr);
         expr(v, e->while_.body);
         break;
     case EX_RETURN:

@@ -9,11 +9,15 @@ typedef struct Finder {
     Arena *arena;
     Mutations *mutations;
     HFunc *fn;
-    Map initialized; /* set of the variables that were declared with an initial value */
+    Map initialized;  /* set of the variables that were declared with an initial value */
+    VEC(Span) checks; /* the postconditions and loop invariants of `fn` */
 } Finder;
 
 static void add(Finder *f, Mutation mutation)
 {
+    for (uint32_t i = 0; i < f->checks.len; i++)
+        if (f->checks.data[i].lo <= mutation.span.lo && mutation.span.hi <= f->checks.data[i].hi)
+            return;
     mutation.fn = f->fn;
     if (mutation.span.lo)
         vec_push(f->arena, f->mutations, mutation);
@@ -68,11 +72,16 @@ static void visit_tree(void *user, HExpr **e)
     hir_expr_tree(e, visit_expr, user);
 }
 
-static bool traps_with(const HStmt *s, HTrap kind)
+static void collect_checks(void *user, HBlock *b)
 {
-    return s->kind == HS_IF && s->if_.then.stmts.len == 1 &&
-           s->if_.then.stmts.data[0]->kind == HS_TRAP &&
-           s->if_.then.stmts.data[0]->trap.kind == kind;
+    Finder *f = user;
+    for (uint32_t i = 0; i < b->stmts.len; i++) {
+        HStmt *s = b->stmts.data[i];
+        if (s->kind == HS_TRAP &&
+            (s->trap.kind == HTRAP_ENSURES || s->trap.kind == HTRAP_INVARIANT))
+            vec_push(f->arena, &f->checks, s->span);
+        hir_stmt_blocks(s, collect_checks, f);
+    }
 }
 
 /* Whether the expression updates a temporary list that lowering created for a method chain. */
@@ -119,8 +128,6 @@ static void visit_block(void *user, HBlock *b)
     Finder *f = user;
     for (uint32_t i = 0; i < b->stmts.len; i++) {
         HStmt *s = b->stmts.data[i];
-        if (traps_with(s, HTRAP_ENSURES))
-            continue;
         if (s->kind == HS_LET && s->let.init)
             map_put(f->arena, &f->initialized, map_key(s->let.local), f);
         if (can_skip(f, s))
@@ -139,12 +146,18 @@ static bool is_mutable_code(const HFunc *f)
            f->kind == HF_CLOSURE;
 }
 
+static void visit_function(Finder *f, HFunc *fn)
+{
+    f->fn = fn;
+    f->checks.len = 0;
+    collect_checks(f, &fn->body);
+    visit_block(f, &fn->body);
+}
+
 static void visit_constraints(Finder *f, HType *t)
 {
-    for (uint32_t i = 0; i < t->constraints.len; i++) {
-        f->fn = t->constraints.data[i].holds;
-        visit_block(f, &f->fn->body);
-    }
+    for (uint32_t i = 0; i < t->constraints.len; i++)
+        visit_function(f, t->constraints.data[i].holds);
 }
 
 void mutations_find(HProgram *p, Arena *a, Mutations *out)
@@ -154,9 +167,9 @@ void mutations_find(HProgram *p, Arena *a, Mutations *out)
         if (p->types.data[i]->module && hir_is_requested(p, p->types.data[i]->module))
             visit_constraints(&f, p->types.data[i]);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
-        f.fn = p->funcs.data[i];
-        if (is_mutable_code(f.fn) && f.fn->module[0] && hir_is_requested(p, f.fn->module))
-            visit_block(&f, &f.fn->body);
+        HFunc *fn = p->funcs.data[i];
+        if (is_mutable_code(fn) && fn->module[0] && hir_is_requested(p, fn->module))
+            visit_function(&f, fn);
     }
 }
 

@@ -23,8 +23,8 @@ typedef struct Mutation {
 } Mutation;
 typedef VEC(Mutation) Mutations;
 
-/* Lists the possible mutations in the functions and constraints of the requested modules. Laws and
-   postconditions are not mutated, because they act as tests. */
+/* Lists the possible mutations in the functions and constraints of the requested modules. Laws,
+   postconditions and loop invariants are not mutated, because they act as tests. */
 void mutations_find(HProgram *p, Arena *a, Mutations *out);
 /* Applies the mutation to the HIR in place. It cannot be undone. */
 void mutation_apply(HProgram *p, const Mutation *s);

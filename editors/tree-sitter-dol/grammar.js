@@ -65,6 +65,7 @@ module.exports = grammar({
     'requires',
     'ensures',
     'where',
+    'invariant',
     $._error_sentinel,
   ],
 
@@ -700,11 +701,18 @@ module.exports = grammar({
         field('pattern', $._pattern),
         'in',
         field('sequence', $._expression),
+        repeat($.invariant_clause),
         field('body', $.block),
       ),
     while_statement: ($) =>
-      seq('while', field('condition', $._expression), field('body', $.block)),
-    loop_statement: ($) => seq('loop', field('body', $.block)),
+      seq(
+        'while',
+        field('condition', $._expression),
+        repeat($.invariant_clause),
+        field('body', $.block),
+      ),
+    loop_statement: ($) => seq('loop', repeat($.invariant_clause), field('body', $.block)),
+    invariant_clause: ($) => seq('invariant', $._expression),
 
     // --- expressions
 

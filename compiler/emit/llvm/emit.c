@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-_Static_assert(HTRAP_DEPTH == 18, "helpers.c has this number");
+_Static_assert(HTRAP_DEPTH == 19, "helpers.c has this number");
 
 /* IR equivalents of the structs in runtime/dol/dol.h. LLVM lays them out as C does. */
 static const char types[] =

@@ -2,7 +2,7 @@
    refers to. It counts loop iterations and calls, so that non-terminating code traps. */
 #include "emit/llvm/llvm.h"
 
-_Static_assert(HTRAP_STEPS == 17, "helpers.c has this number");
+_Static_assert(HTRAP_STEPS == 18, "helpers.c has this number");
 
 void ll_count(LFunc *f, Span at)
 {

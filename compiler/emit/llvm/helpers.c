@@ -174,7 +174,7 @@ static const Helper helpers[] = {
      "  %new = call ptr @dol_alloc_slow(ptr %ctx, ptr %bytes)\n"
      "  ret ptr %new\n"
      "}\n", NULL},
-    /* dol_enter: checks the call depth. 18 is DOL_TRAP_DEPTH, which emit.c asserts. */
+    /* dol_enter: checks the call depth. 19 is DOL_TRAP_DEPTH, which emit.c asserts. */
     {"enter", "dol_trap", "declare void @dol_trap(ptr, i32, ptr) cold noreturn",
      "define internal void @dol.enter(ptr %ctx, ptr %at) #1 {\n"
      "  %depth.at = getelementptr %Context, ptr %ctx, i64 0, i32 5\n"
@@ -188,10 +188,10 @@ static const Helper helpers[] = {
      "good:\n"
      "  ret void\n"
      "bad:\n"
-     "  call void @dol_trap(ptr %ctx, i32 18, ptr %at)\n"
+     "  call void @dol_trap(ptr %ctx, i32 19, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* For ll_count: charges one step. 17 is DOL_TRAP_STEPS, which entry.c asserts. */
+    /* For ll_count: charges one step. 18 is DOL_TRAP_STEPS, which entry.c asserts. */
     {"count", "dol_trap", "declare void @dol_trap(ptr, i32, ptr) cold noreturn",
      "define internal void @dol.count(ptr %ctx, ptr %at) #1 {\n"
      "  %left = load i64, ptr @dol.left\n"
@@ -202,7 +202,7 @@ static const Helper helpers[] = {
      "good:\n"
      "  ret void\n"
      "bad:\n"
-     "  call void @dol_trap(ptr %ctx, i32 17, ptr %at)\n"
+     "  call void @dol_trap(ptr %ctx, i32 18, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
     /* dol_loop, which here returns its result through a pointer, followed by dol_again. */

@@ -35,7 +35,7 @@ const KINDS = ['Unit', 'Bool', 'Char', 'I8', 'I16', 'I32', 'I64', 'U8', 'U16', '
   'Result', 'Fun']
 const RANGES = { I8: [-128, 127], I16: [-32768, 32767], I32: [-2147483648, 2147483647],
   U8: [0, 255], U16: [0, 65535], U32: [0, 4294967295] }
-const TRAP_DEPTH = 18, TRAP_HOST = 20
+const TRAP_DEPTH = 19, TRAP_HOST = 21
 const NESTING = 2000 // maximum nesting depth of values, as in JSON
 const MAX_BYTES = 2 ** 31 - 1 // maximum size of a block of memory
 const NO_INDEX = 2 ** 32 - 1

@@ -19,7 +19,7 @@ function! s:code(lnum) abort
 endfunction
 
 let s:infix = '\%([?%^*/+<>=]\|\.\.\@!\|||\|&&\|\<\%(and\|or\|implies\|as\|in\)\>\|-\s\)'
-let s:clause = '\%(requires\|ensures\)\>'
+let s:clause = '\%(requires\|ensures\|invariant\ze\s\+[^=.:+*/-]\)\>'
 
 " The line begins with what continues the one before; it ends with what the next one continues.
 function! s:continues(line) abort

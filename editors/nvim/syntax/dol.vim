@@ -44,6 +44,7 @@ syntax match dolKeyword "\v%(^\s*|\{\s*)@<=type\ze\s*:"
 syntax match dolStructure +\v^\s*test\ze\s+"+
 syntax match dolKeyword "\v^\s*%(given|when|then)>\ze\s+[^:=.,)}\] \t\/+*<>]"
 syntax match dolKeyword "\v<%(requires|ensures|where)>\ze\s+[^:=.,)}\] \t\/\-]"
+syntax match dolKeyword "\v%(^\s*|[A-Za-z0-9_)}\]\"]\s+)@<=%(<%(for|while|if|in|not|and|or|implies|return|match|let|var|val|mut)\s+)@<!<invariant>\ze\s+%(%(and|or|implies|as|in)>)@!%([A-Za-z0-9_(\[!\"]|-\S)"
 syntax match dolKeyword "\v<has>\ze\s+\h[A-Za-z0-9_.]*%(\s+is>|\s*[:=]|\s*$|\s*\})"
 syntax match dolKeyword "\v<is>\ze\s+enum\s*\{"
 syntax match dolKeyword "\v<is>\ze\s+\h\w*\s*[(<]"

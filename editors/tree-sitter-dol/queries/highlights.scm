@@ -95,8 +95,8 @@
 (function_declaration "is" @keyword.function)
 (function_signature "is" @keyword.function)
 
-["has" "state" "where" "requires" "ensures" "adds" "removes" "deprecates" "because" "migrate"
- "let" "val" "var" "const" "eventually" "within" "old" "try" "exegesis" "docs"] @keyword
+["has" "state" "where" "requires" "ensures" "invariant" "adds" "removes" "deprecates" "because"
+ "migrate" "let" "val" "var" "const" "eventually" "within" "old" "try" "exegesis" "docs"] @keyword
 (field_declaration "is" @keyword)
 (sex_block "sex" @keyword.modifier)
 

@@ -22,6 +22,7 @@
 
 (requires_clause) @indent.begin
 (ensures_clause) @indent.begin
+(invariant_clause) @indent.begin
 
 ["}" ")" "]"] @indent.end @indent.branch
 

@@ -27,6 +27,7 @@ enum Token { /* in the order of `externals` in grammar.js */
     REQUIRES,
     ENSURES,
     WHERE,
+    INVARIANT,
     ERROR_SENTINEL
 };
 
@@ -515,6 +516,8 @@ static bool line_goes_on(TSLexer *lx, const bool *valid)
         }
         if ((is(&a, "requires") && valid[REQUIRES]) || (is(&a, "ensures") && valid[ENSURES]))
             return is_clause(lx, &a);
+        if (is(&a, "invariant") && valid[INVARIANT])
+            return true;
     }
     if (is(&a, "-") || is(&a, "*") || is(&a, "&") || is(&a, "|"))
         return is_blank(lx->lookahead);
@@ -533,7 +536,8 @@ static bool word_ends_item(TSLexer *lx, const bool *valid, bool after_brace)
     read_line(lx, &line);
     const Ahead *word = &line.at[0];
     if (is_one_of(word->text, infix_words) || (valid[WHERE] && is(word, "where")) ||
-        (valid[REQUIRES] && is(word, "requires")) || (valid[ENSURES] && is(word, "ensures")))
+        (valid[REQUIRES] && is(word, "requires")) || (valid[ENSURES] && is(word, "ensures")) ||
+        (valid[INVARIANT] && is(word, "invariant")))
         return false;
     return after_brace || is_keyword_member(&line, 0);
 }
