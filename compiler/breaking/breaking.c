@@ -59,8 +59,9 @@ static void add_parts(Arena *a, const Module *m, const TypeInfo *info, Defs *out
             add_private(a, m, e->variants.data[i].fields.data[k].type, out);
 }
 
-/* Compares the private genes that are reachable from public types. Users cannot name them, but
-   stored data may contain their values, so only WIRE breaks are reported. */
+/* Compares the private genes that are reachable from public types. Only changes to their serialized
+ * form (WIRE) are reported: users cannot name these genes in code, but stored data may contain
+ * their values. */
 static void compare_private(Comparison *c)
 {
     Defs found = {0};

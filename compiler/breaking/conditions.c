@@ -1,5 +1,5 @@
-/* Whether two versions of a condition accept the same values, and if not, which edit is the
-   cause. */
+/* Decides whether two versions of a condition accept the same values. If they do not, finds the
+ * edit that caused the difference. */
 #include "breaking/inner.h"
 
 #include <inttypes.h>
@@ -46,8 +46,9 @@ static const Term *mean_said(Reader *r, const Said *s)
     return s->parts.len == 1 ? parts[0] : term_and(r->terms, parts, s->parts.len);
 }
 
-/* Translates a condition that is too large for inlining. The term combines the condition, in which
-   calls stay as names, with the term of each constant and function that it depends on. */
+/* Builds the term for a condition that is too large to have its calls inlined. The term has one
+ * part for the condition, with calls represented by name, and one part for the definition of each
+ * constant and function that the condition depends on. */
 static const Term *mean_by_names(Reader *r, const Said *s)
 {
     TermVec parts = {0};
@@ -109,8 +110,9 @@ static void add_way(const Reader *before, const Reader *after, uint32_t i, Cause
     vec_push(before->arena, &cause->new, same_name(after, n->def));
 }
 
-/* Compares the conditions without inlining. If they are equal that way, searches their dependencies
-   breadth-first for the first one whose meaning changed. */
+/* Finds the edited declaration that makes two versions of a condition differ. The conditions are
+ * first compared without inlining. If they are equal that way, their dependencies are searched
+ * breadth-first for one whose meaning changed. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new)
 {
     Cause cause = {0};

@@ -56,8 +56,8 @@ static const Formula *read_equal(Reading *r, const Term *a, const Term *b)
         return float_equal(&r->syms, real(r, a), real(r, b));
     if (is_constant(a) || is_constant(b))
         return f_equal(r->syms.f, number(r, a), number(r, b));
-    /* Keep the equality uninterpreted: the operands may be floats, whose equality is not
-       identity. */
+    /* Represent the equality as an opaque Boolean variable. The operands may be floats, for which
+     * == does not behave like integer equality (NaN != NaN). */
     const Formula *parts[2] = {number(r, a->id < b->id ? a : b), number(r, a->id < b->id ? b : a)};
     return f_bool_var(r->syms.f, "equal", parts, 2);
 }

@@ -25,7 +25,8 @@ typedef struct Comparison {
     Session *session;
     Program *before, *after;
     Module *old_module, *new_module; /* the modules that are being compared */
-    const Def *gene;                 /* the new gene whose members are being compared, or NULL */
+    /* the new version of the gene whose members are being compared, or NULL */
+    const Def *gene;
     /* Mask of the kinds of breakage (SOURCE, WIRE, ABI) to report. SOURCE is cleared while private
        declarations are compared. */
     unsigned counts;
@@ -45,8 +46,8 @@ void change_through(const Comparison *c, ChangeKind kind, Sym name, Span old, Sp
 /* same.c: whether a type of the old and one of the new program are equal by name and structure. */
 bool same_type(const Comparison *c, const Type *a, const Type *b);
 
-/* conditions.c: one version of a condition or value to compare. It is either the conjunction of the
-   expressions `parts`, or the declaration `def`. */
+/* conditions.c: a condition or value in one version of the program, as input to a comparison. It is
+ * either the conjunction of the expressions `parts`, or the declaration `def`. */
 typedef struct Said {
     SLICE(Expr *) parts;
     /* parameters that `parts` may use; the two versions are matched by position */

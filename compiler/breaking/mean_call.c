@@ -91,7 +91,8 @@ static const Term *call_target(Reader *r, const CallTarget *t, const Type *recei
         types[i] = known_type(r, t->targs.data[i]);
     Def *d = own_method(t->def, t->targs.len ? types[0] : receiver);
     TypeArgs all = {d->fun->tparams.data, types, t->targs.len};
-    if (d != t->def) { /* the type parameters of the implementing method are those of its type */
+    /* the call resolved to a type's own method, which takes that type's type arguments */
+    if (d != t->def) {
         all.args = t->targs.len ? types[0]->args.data : NULL;
         all.n = t->targs.len ? types[0]->args.len : 0;
     }
@@ -109,7 +110,8 @@ static const Term *call_builtin(Reader *r, const Expr *e, Builtin b, const Term 
     if (b == BI_LIST_CONTAINS && n == 2)
         return term_make(r->terms, TERM_IN, "", (const Term *[]){all[1], all[0]}, 2);
     const char *name = sema_builtin_name(b);
-    if (b == BI_STR_PARSE) /* its result also depends on the expected type */
+    /* include the result type in the name, because parse() behaves differently for each type */
+    if (b == BI_STR_PARSE)
         name = arena_printf(r->arena, "parse %s", type_name(r->program->types, e->type));
     return term_make(r->terms, TERM_OTHER, name, all, n);
 }

@@ -196,9 +196,9 @@ static const Term *mean_binary(Reader *r, Expr *e)
     return make(r, binary_op_text(op), parts, 2);
 }
 
-/* Call after translating a subexpression with r->partial cleared. Returns whether all its
-   comparisons are total orders, and merges `partial`, the flag's earlier value, back into
-   r->partial. */
+/* Returns whether the subexpression that was just translated compares only totally ordered values
+ * (no floats). The caller clears r->partial before translating it and passes the flag's old value
+ * as `partial`, which this function merges back into r->partial. */
 static bool is_total(Reader *r, bool partial)
 {
     bool total = !r->partial;
@@ -344,7 +344,8 @@ static const Term *mean_match(Reader *r, Expr *e)
     if (n == 0)
         return term_with(r->terms, "match", subject);
     sort_arms(arms, n);
-    const Term *all = arms[n - 1].body; /* the last arm needs no condition */
+    /* the match is exhaustive, so the last arm needs no condition */
+    const Term *all = arms[n - 1].body;
     for (uint32_t i = n - 1; i-- > 0;)
         all = term_choose(r->terms, arms[i].cond, arms[i].total, arms[i].body, all);
     return all;

@@ -22,8 +22,8 @@ typedef struct TypeArgs {
 /* A constant or function that a condition depends on, directly or indirectly. */
 typedef struct Named {
     Def *def;
-    /* What first referred to `def`: 0 for the condition itself, otherwise 1 + the index of the
-       referring declaration in Reader.named. */
+    /* Which declaration first referred to `def`, as its index in Reader.named plus 1. It is 0 if
+     * the condition itself refers to `def`. */
     uint32_t by;
 } Named;
 
@@ -39,15 +39,18 @@ typedef struct Reader {
     const Expr *body;   /* body of the function; a `return` at its end is its value */
     TypeArgs types;
     uint32_t level; /* number of symbolic variables in scope; used to name the next one */
-    bool changes;   /* the body mutates variables, so they stay symbolic and are not inlined */
-    bool either;    /* in the second or a later alternative of a pattern `a | b` */
+    /* the body mutates variables, so no variable may be replaced by its initial value */
+    bool changes;
+    /* the pattern being translated is not the first alternative of an or-pattern `a | b` */
+    bool either;
     /* Set when a comparison is translated whose operands may lack a total order, such as floats.
        `!(a < b)` must then not be rewritten to `b <= a`. */
     bool partial;
     uint32_t left; /* remaining budget of expression nodes; at 0 the term is incomplete */
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
     VEC(Named) named; /* READ_NAMES only: the constants and functions used, in order of first use */
-    uint32_t by;      /* the declaration being translated, encoded like Named.by */
+    /* the declaration being translated: its index in `named` plus 1, or 0 for the condition */
+    uint32_t by;
 } Reader;
 
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode);

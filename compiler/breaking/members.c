@@ -63,9 +63,9 @@ static const FieldInfo *field_named(const TypeInfo *info, Sym name)
     return d && d->kind == DEF_FIELD ? d->field : NULL;
 }
 
-/* Sets order[i] to the rank of field `i` of `of` among the fields that `other` also has, or to
-   UINT32_MAX. Comparing ranks means that inserting a field does not count as moving the later
-   ones. */
+/* Numbers the fields that `of` and `other` have in common, in the order of `of`. order[i] receives
+ * the number of field `i`, or UINT32_MAX if `other` lacks that field. Comparing these numbers
+ * instead of indexes means that inserting a field does not count as moving the later fields. */
 static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *order)
 {
     uint32_t n = 0;

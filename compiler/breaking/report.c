@@ -24,7 +24,8 @@ static bool announces_breaks(Version new, Version old)
     return old.minor || new.minor != old.minor ? new.minor > old.minor : true;
 }
 
-/* Returns the `evolves` of the gene from the old to the new version. */
+/* Returns the `evolves` declaration that leads from the old version of the current gene to the new
+ * one. */
 static const EvolvesInfo *evolution(const Comparison *c)
 {
     for (uint32_t i = 0; c->gene && i < c->new_module->defs.len; i++) {

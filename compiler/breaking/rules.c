@@ -7,8 +7,8 @@
 
 static const Span nowhere = {0, 0};
 
-/* Formats the note "`what` was valid, and is not any more", with `was` as the adjective. Returns
-   NULL if `what`, the counterexample, is NULL. */
+/* Returns a note such as "`x` was valid, and is not any more", where `what` is the counterexample
+ * and `was` is the adjective ("valid"). Returns NULL if `what` is NULL. */
 static const char *no_longer(const Comparison *c, const char *what, const char *was)
 {
     return what ? arena_printf(c->session->arena, "`%s` was %s, and is not any more", what, was)
@@ -77,7 +77,7 @@ void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new
         bool looser = d == SAME || d == LOOSER;
         if (looser && was && same_text(c->session, was->body->span, k->body->span))
             continue;
-        /* Terms ignore that parts of a condition may trap; the prover accounts for traps. */
+        /* Also ask the prover: the comparison of terms above ignores that a condition may trap. */
         const Acceptance accepts = compare_acceptance(c, k);
         if (accepts.kind == ACCEPTS_ALL || (looser && accepts.kind == ACCEPTANCE_UNKNOWN))
             continue;
@@ -120,8 +120,8 @@ static Said said_by_law(LawInfo *l)
     return s;
 }
 
-/* Returns the old law with the name of `l`, or NULL. Sets *held if an old law already implies
-   `l`. */
+/* Returns the law in `old` that has the same name as the new law `l`, or NULL. Sets *held to
+ * whether some old law implies `l`; in that case the search stops early. */
 static LawInfo *law_before(Comparison *c, LawInfo *const *old, uint32_t n, LawInfo *l, bool *held)
 {
     LawInfo *named = NULL;
@@ -171,8 +171,8 @@ static bool is_finite(const Type *t)
     return true;
 }
 
-/* Whether all parameters are Bool or enumerations without payload. `dolc check` tests such a law
-   exhaustively, so it cannot fail at run time. */
+/* Whether all parameters of the law are Bool or enumerations without payload. `dolc check` tests
+ * such a law for all arguments, so it cannot fail at run time. */
 static bool is_tried_out(const LawInfo *l)
 {
     for (uint32_t i = 0; i < l->params.len; i++)
@@ -233,8 +233,8 @@ static void compare_requires(Comparison *c, const Def *old, const Def *new)
     }
 }
 
-/* Reports any change in the meaning of the postconditions: callers may rely on a weakened one, and
-   a strengthened one may fail at run time. */
+/* Reports any change in the meaning of a function's postconditions. Weakening them can break
+ * callers that rely on them, and strengthening them can make calls fail at run time. */
 static void compare_ensures(Comparison *c, const Def *old, const Def *new)
 {
     FunDecl *a = old->fun->decl, *b = new->fun->decl;

@@ -30,7 +30,8 @@ static Sym key_of(Terms *t, const Term *model, size_t text_len)
     out_bytes(&o, (const char *)&model->integer, sizeof model->integer);
     for (uint32_t i = 0; i < model->parts.len; i++)
         out_bytes(&o, (const char *)&model->parts.data[i]->id, sizeof model->parts.data[i]->id);
-    out_char(&o, '\0'); /* separates the text from the parts, which have a fixed length */
+    /* a separator, so that keys are unambiguous: the text varies in length, the parts do not */
+    out_char(&o, '\0');
     out_u64(&o, model->parts.len);
     out_char(&o, ' ');
     out_bytes(&o, model->text, text_len);
@@ -127,8 +128,9 @@ static void insert_part(Arena *a, TermVec *parts, const Term *x)
     parts->data[at] = x;
 }
 
-/* Builds a TERM_AND or TERM_OR with flattened, sorted and deduplicated operands. Below, `idle` is
-   the operator's identity element and `final` its absorbing element. */
+/* Builds a TERM_AND or TERM_OR with flattened, sorted and deduplicated operands. The constant
+ * `idle` is dropped from the operands (true for AND), and the constant `final` decides the result
+ * (false for AND). */
 static const Term *junction(Terms *t, TermKind kind, const Term *const *parts, uint32_t n)
 {
     TermKind idle = kind == TERM_AND ? TERM_TRUE : TERM_FALSE;

@@ -13,7 +13,8 @@ typedef enum DataFormat {
     DATA_FORMATS
 } DataFormat;
 
-DataFormat data_format_named(const char *name);   /* returns DATA_FORMATS if there is none */
+/* returns DATA_FORMATS if no format has this name */
+DataFormat data_format_named(const char *name);
 DataFormat data_format_of_file(const char *path); /* from the suffix; DATA_FORMATS if unknown */
 
 /* Returns the type with this name in DOL syntax: a gene ("module.Gene", or "Gene" if it is unique),
@@ -23,7 +24,7 @@ HType *data_type_named(HProgram *p, const char *name, const char **near);
 
 typedef struct DataCheck {
     Session *session;
-    HProgram *program; /* all passes have run on it */
+    HProgram *program; /* the program, after all HIR passes have run on it */
     HType *type;
 } DataCheck;
 
@@ -60,7 +61,8 @@ typedef struct DataText {
     uint32_t lines_before; /* number of lines before it in the file */
     uint64_t bytes_before;
     SourceFile *source; /* NULL until there is an error */
-    /* running total of bytes copied into the source map; NULL if `source` is preset */
+    /* Points to the number of bytes of the file that have been copied into the source map so far.
+     * NULL if the caller has already set `source`. */
     size_t *kept;
 } DataText;
 

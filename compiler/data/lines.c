@@ -15,7 +15,7 @@ typedef struct Lines {
     const DataCheck *check;
     DataBatch batch;
     JitChecker *quick; /* the compiled checker, or NULL */
-    uint64_t pays;     /* input size in bytes at which to try compiling `quick` next */
+    uint64_t pays;     /* try to compile `quick` once this many bytes of input have been read */
     const char *path;
     Out text;       /* text that was read but not checked yet */
     uint32_t line;  /* number of lines checked so far */

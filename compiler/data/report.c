@@ -174,8 +174,8 @@ void data_check_value(DataBatch *b, DataText *t, const JsonValue *json)
         if (errors.data[i].lost)
             vec_push(b->arena, &lost.places, errors.data[i].lost);
     }
-    /* Skip the constraints if the error limit was reached, because `lost` may then be
-       incomplete. */
+    /* Skip the constraints if reading stopped at the error limit. `lost`, the list of parts that
+     * could not be read, may then be incomplete, and a constraint could read a missing part. */
     if (value.words && errors.len < EVAL_JSON_MAX_ERRORS)
         check_constraints(b, t, json, value, &lost);
 }

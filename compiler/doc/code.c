@@ -127,7 +127,7 @@ static const Ref *ref_at(const Site *s, uint32_t lo, uint32_t hi)
     return NULL;
 }
 
-/* Writes a name, with a link to its declaration unless this is the declaration. */
+/* Writes a name as a link to its declaration. The name in the declaration itself gets no link. */
 static void name(Site *s, const Page *from, Margin *m, const Ref *r, const char *look,
                  const char *text, uint32_t len, Inlines *to)
 {
@@ -206,7 +206,7 @@ static void paint_span(Site *s, const Page *from, Paint *p, const Exegesis *x, u
         const Ref meant = {{0, 0}, x ? (Def *)(uintptr_t)example_def(x, t, i) : NULL};
         lo = k->hi;
         while (r && i + 1 < t->len && t->data[i + 1].hi + shift <= r->span.hi &&
-               t->data[i + 1].hi <= hi) /* one reference can span several tokens: "a.b" */
+               t->data[i + 1].hi <= hi) /* merge the tokens of one reference, such as "a.b" */
             lo = t->data[++i].hi;
         name(s, from, &m, meant.def ? &meant : r, token_look(t, k), text + (start - base),
              lo - start, to);

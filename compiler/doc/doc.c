@@ -55,7 +55,7 @@ static const char drawing_style[] =
     "}\n"
     "</style>\n";
 
-/* Markdown cannot embed SVG, so each diagram is written to its own file next to the page. */
+/* Writes each diagram to its own SVG file next to its page, because Markdown cannot embed SVG. */
 static void add_drawings(Site *s, DocFiles *files)
 {
     for (uint32_t i = 0; i < s->graphs.len; i++) {

@@ -60,7 +60,8 @@ typedef struct DocExample {
 } DocExample;
 typedef struct DocExamples {
     Session *session; /* the session of the examples; the caller frees it */
-    Program *program; /* without errors; NULL if there are no examples */
+    /* the program made from the examples, which has no errors; NULL if there are no examples */
+    Program *program;
     VEC(DocExample) all;
     uint32_t broken; /* number of examples that were skipped because of errors */
 } DocExamples;

@@ -115,8 +115,9 @@ static bool is_declaration(const char *word)
     return is_one_of(word, words) || *word == '@' || *word == '#';
 }
 
-/* Writes the example's imports: everything that the documented module exports and, unless the
-   example has its own imports, everything that the module imports. */
+/* Writes the `use` lines for an example. They import everything that the documented module exports.
+ * Unless `own_imports` says that the example has `use` lines of its own, they also repeat the
+ * module's imports. */
 static void put_imports(Collector *c, Out *o, bool own_imports)
 {
     const Module *m = c->page->module;
@@ -281,7 +282,8 @@ static void mention(Site *s, const Session *own, const Program *p, const Example
         if (!x)
             continue;
         Span at = place_in(x, p->refs.data[i].span);
-        if (at.lo != x->fence.lo) /* the span is in the example, not in its wrapper */
+        /* report only references in the example's own text, not in generated wrapper code */
+        if (at.lo != x->fence.lo)
             site_mention_ref(s, own, p, i, at);
     }
 }
@@ -340,7 +342,8 @@ DocExamples doc_examples(Session *session, Program *program, const char *const *
     const DocOptions options = {.private_too = true};
     DocExamples out = {0};
     DiagBag *diags = session->diags;
-    session->diags = diags_new(session->arena); /* discard: `dolc doc --check` reports them */
+    /* discard the diagnostics; `dolc doc --check` is the command that reports them */
+    session->diags = diags_new(session->arena);
     Site s = {.session = session,
               .program = program,
               .arena = session->arena,

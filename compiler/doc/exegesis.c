@@ -15,7 +15,7 @@ typedef struct Reader {
     void *user;
     const Doc *doc;
     uint32_t top;  /* the smallest heading level in the text */
-    uint32_t last; /* level of the previous heading on the page, so that no level is skipped */
+    uint32_t last; /* level of the previous heading, used to avoid skipping a heading level */
 } Reader;
 
 /* ---- lines --------------------------------------------------------------------------------- */
@@ -172,7 +172,8 @@ static uint32_t read_fence(Reader *r, const Line *lines, uint32_t n, Blocks *to)
     uint32_t word = 0;
     while (word < f.info.len && !strchr(" ,{", f.info.text[word]))
         word++;
-    uint32_t plain = 0; /* length of the prefix that can be a language name */
+    /* length of the longest prefix of the info string that is a valid language name */
+    uint32_t plain = 0;
     while (plain < word && (is_alnum(f.info.text[plain]) || strchr("+-_#.", f.info.text[plain])))
         plain++;
     if (r->x) {
@@ -481,8 +482,9 @@ const char *exegesis_summary(Site *s, const Doc *doc)
 
 /* ---- source locations ---------------------------------------------------------------------- */
 
-/* Doc.text has the same lines as the source, in the same order, but without their indentation and
-   comment markers. The span is therefore found by searching the source for the lines. */
+/* Doc.text is a copy of the documentation without indentation and comment markers, so its offsets
+ * differ from those in the source. To find the span, search the source for each line of Doc.text in
+ * turn. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len)
 {
     uint32_t size;

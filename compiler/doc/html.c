@@ -169,7 +169,8 @@ static void put_graph(Out *o, const Graph *g)
         return;
     out_printf(o, "<figure class=\"graph\">%s</figure>\n", g->svg);
     if (g->note)
-        out_printf(o, "<p>%s</p>\n", g->note); /* notes are plain string constants: no escaping */
+        /* notes are string constants without markup, so they need no escaping */
+        out_printf(o, "<p>%s</p>\n", g->note);
 }
 
 static void put_block(Out *o, const Block *b)

@@ -268,7 +268,7 @@ static uint32_t scan_bracket(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, 
     uint32_t text_lo = at + 1, text_hi = close;
     if (close + 1 < hi && s->text[close + 1] == '(' &&
         (end = address_end(s, close + 1, hi, &lo, &stop))) {
-        /* address_end has set lo, stop and end */
+        /* an inline link, [text](url): address_end has already stored its bounds */
     } else if (close + 1 < hi && s->text[close + 1] == '[' &&
                (stop = bracket_end(s, close + 1, hi)) > close + 2) {
         lo = close + 2;

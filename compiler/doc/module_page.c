@@ -86,7 +86,8 @@ static void signature(Site *s, Page *p, const Def *d, Blocks *to)
     }
 }
 
-/* Whether the declaration's head contains more than its keyword and name. */
+/* Whether the part of the declaration before its '{' contains more than the keyword and the
+ * name. */
 static bool says_more(const Def *d)
 {
     if (d->kind == DEF_CONST)

@@ -155,8 +155,8 @@ static const Def *in_scope(const Asked *q, Sym name)
     return v.found ? v.found : m ? m->def : NULL;
 }
 
-/* Looks for a documented top-level declaration with this name in all modules, and returns the first
-   or NULL. If there are several, sets *other to another one. */
+/* Searches all modules for a documented top-level declaration with this name. Returns the first
+ * match, or NULL. If the name is ambiguous, stores a second match in *other. */
 static const Def *anywhere(const Asked *q, Sym name, const Def **other)
 {
     const Def *found = NULL;

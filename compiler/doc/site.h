@@ -26,7 +26,8 @@ struct Entry {
 /* The tokens of a file, for syntax highlighting. The file is lexed again in a separate session. */
 typedef struct Paint {
     Session *session;
-    SourceFile *file; /* a copy of `shown` in that session, so its offsets differ */
+    /* the copy of `shown` that was lexed; its offsets differ from those of `shown` */
+    SourceFile *file;
     const SourceFile *shown;
     Tokens tokens;
 } Paint;
@@ -123,7 +124,8 @@ Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len)
 /* Whether the documentation is an `exegesis { … }`, in which unpaired braces need a backslash. */
 bool doc_has_braces(const Session *s, const Doc *doc);
 
-/* A fenced block. `info` is the text after the fence: "dol,ignore the reason". */
+/* A fenced code block. `info` is the text after the opening fence, such as "dol,ignore the
+ * reason". */
 typedef struct Fence {
     Line info;
     const Line *lines; /* the lines between the fences */
@@ -147,7 +149,8 @@ void site_examples(Site *s);
 void module_page(Site *s, Page *p);
 /* Documents the members of a declaration, with headings of `level` + 1. */
 void members_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);
-/* Writes the documentation of a declaration; the topmost headings in it are of `level`. */
+/* Writes the documentation of a declaration. Its headings are shifted so that the highest ones have
+ * level `level`. */
 void doc_blocks(Site *s, Page *p, const Def *d, uint32_t level, Blocks *to);
 /* Writes heading, signature, documentation, contract, effects and uses of a function. */
 void fun_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);

@@ -28,7 +28,8 @@ typedef struct Place {
 typedef struct Known {
     Place place;
     States states;
-    bool replaces; /* the place was assigned, so that earlier facts are invalid */
+    /* the fact comes from an assignment, so it overrides earlier facts about the place */
+    bool replaces;
 } Known;
 
 /* A change of state, as callers of the function see it. */
@@ -38,10 +39,11 @@ typedef struct Change {
     Place subject;
     States from;
     States to;
-    const Def *to_param; /* parameter that holds the new state, used instead of `to` */
-    const Def *where;    /* the function that contains the change */
-    bool begins;         /* the change constructs a value, so there is no old state */
-    bool allows;         /* the transition is permitted by a predicate; see relation() */
+    /* if not NULL, the new state is the argument for this parameter, not `to` */
+    const Def *to_param;
+    const Def *where; /* the function that contains the change */
+    bool begins;      /* the change constructs a value, so there is no old state */
+    bool allows;      /* the transition is permitted by a predicate; see relation() */
 } Change;
 typedef VEC(Change) Changes;
 
@@ -58,8 +60,8 @@ typedef struct Reader {
     States all;
     Map summaries; /* maps a FunInfo to its Summary */
     bool related;
-    /* allowed[to] is the set of states from which some predicate permits a transition to `to`; see
-       relation(). */
+    /* allowed[to] is the set of states that may change to the state `to`, according to the
+     * program's transition predicates (see relation()). */
     States allowed[MAX_STATES];
     uint32_t depth;
 } Reader;
@@ -178,9 +180,9 @@ static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
     return s && out->place.known;
 }
 
-/* Records what follows from knowing that at least one operand of `e` evaluates to `sense`.
-   Something follows only if both operands constrain the same place, which then has the union of
-   their states. */
+/* Narrows the known states for a condition `a or b` that is true, or `a and b` that is false.
+ * Either operand may be the one with the value `sense`. So if both operands test the same place,
+ * that place is in a state that one of the tests allows; otherwise nothing is learnt. */
 static void suppose_either(Walk *w, const Expr *e, bool sense)
 {
     uint32_t mark = w->known.len;
@@ -253,7 +255,8 @@ typedef struct Target {
     bool begins;
 } Target;
 
-/* Records the change of state that results from storing `value` in the Target `user`. */
+/* Records the change of state caused by storing `value` in a place. `user` points to the Target
+ * that describes the place. */
 static void value_leaf(Walk *w, const Expr *value, void *user)
 {
     const Target *t = user;
@@ -460,7 +463,7 @@ static void visit_block(Walk *w, const Expr *e)
 static void visit_loop(Walk *w, const Expr *e)
 {
     for (uint32_t round = 0; round < (w->loops < FEW_LOOPS ? 2 : 1); round++) {
-        Parts parts = {.count = 1}; /* counts the path that does not enter the loop */
+        Parts parts = {.count = 1}; /* count starts at 1 for the path that skips the loop */
         uint32_t mark = w->known.len;
         w->loops++;
         node_children(node_expr((Expr *)(uintptr_t)e), visit_child, w);
@@ -502,9 +505,9 @@ static void visit_assign(Walk *w, const Expr *e)
     learn(w, t.subject, s ? s : w->r->all, true);
 }
 
-/* Returns the function's only parameter of type `gene`, counting `this`, or an unknown place if
-   there is not exactly one. A literal of that gene is assumed to be an updated copy of this
-   parameter. */
+/* Guesses which value a literal of type `gene` is an updated copy of. Returns the function's
+ * parameter of that type (`this` included) if there is exactly one, and otherwise an unknown
+ * place. */
 static Place made_from(const Walk *w, const Def *gene)
 {
     Place found = nowhere();
@@ -680,8 +683,8 @@ static void mapping(Walk *w, const FunInfo *f)
     uint32_t before = w->sum->changes.len;
     if (only.known && is_state(w->r, f->result))
         leaves(w, f->body, &t);
-    /* These changes are not propagated to callers, because what callers do with the result is
-       unknown. */
+    /* Do not propagate these changes to callers, because it is unknown what a caller does with the
+     * returned state. */
     for (uint32_t i = before; i < w->sum->changes.len; i++)
         w->sum->changes.data[i].subject = nowhere();
 }
@@ -725,8 +728,8 @@ static void add_step(Reader *r, Machine *m, uint32_t from, uint32_t to, const De
     vec_push(r->arena, &s->where, where);
 }
 
-/* Adds the transitions of a change. If it creates a value in a constructor, the new state is an
-   initial state. */
+/* Adds the transitions that the change `c` can make to the state machine. If `c` creates a value
+ * inside a constructor (`provides`), its new state is added as an initial state. */
 static void add_steps(Reader *r, Machine *m, const Change *c)
 {
     for (uint32_t to = 0; to < m->states->variants.len; to++) {

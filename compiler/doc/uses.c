@@ -39,7 +39,8 @@ static void add_user(Site *s, Map *seen, Entry *used, Entry *user)
     for (uint32_t i = 0; d->kind == DEF_TRAIT && i < d->trait->implementors.len; i++)
         if (d->trait->implementors.data[i] == by)
             return; /* the page lists implementations separately */
-    if (d->kind == DEF_FIELD && is_of(by, d->parent)) /* skip uses within the field's own type */
+    /* a use of a field inside its own type is not listed */
+    if (d->kind == DEF_FIELD && is_of(by, d->parent))
         return;
     uint64_t key = (uint64_t)used->index << 32 | user->index;
     if (!map_put(s->arena, seen, key, user))

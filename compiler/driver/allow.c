@@ -8,9 +8,10 @@ static const char marker[] = "dolc:allow(";
 
 /* --- #[allow(name, "reason")] */
 
-/* Returns the warning group named by an argument of #[allow], with '_' replaced by '-', which
-   identifiers cannot contain. Returns NULL for a string literal, which is the reason. For any other
-   expression, returns its source text, which is later reported as an unknown group. */
+/* Returns the name of the warning group that an argument of #[allow] refers to. An identifier
+ * cannot contain '-', so each '_' in it is replaced by '-'. Returns NULL for a string literal,
+ * which states the reason and names no group. Any other expression is returned as source text, and
+ * is later reported as an unknown group. */
 static const char *group_of(Session *s, const AttrArg *arg)
 {
     const Expr *v = arg->value;

@@ -66,7 +66,8 @@ static char *copy_text(const char *text, size_t length)
     return p;
 }
 
-/* Editors replace large documents often, so the old content is freed immediately. */
+/* Sets the contents of the file `path`. The previous contents are freed immediately, because
+ * editors replace large documents often. */
 void dolc_set_text(Dolc *d, const char *path, const char *text, size_t length)
 {
     Overlay *o = NULL;

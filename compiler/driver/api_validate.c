@@ -59,8 +59,8 @@ static void make(void *user)
     v->owner = d;
     v->type = t;
     vec_push(d->session->arena, &d->validators, v);
-    /* The amount of input is not known in advance. Passing SIZE_MAX makes the JIT compile the
-       checker regardless of the cost. */
+    /* Force the JIT to compile the checker by passing SIZE_MAX as the input size. The real amount
+     * of input is not known in advance. */
     v->quick = jit_checker_new(d->build.hir, t, SIZE_MAX);
     m->made = v;
 }
@@ -93,7 +93,8 @@ static void validate(void *user)
     }
     *s = *v->owner->session;
     s->arena = s->sources.arena = v->arena = arena_new(0, api_out_of_memory, v->owner);
-    /* Force the next push to reallocate, because the array is shared with the owner's session. */
+    /* The array of files is shared with the owner's session. Mark it as full, so that adding a file
+     * copies the array instead of writing to it. */
     s->sources.files.cap = s->sources.files.len;
     s->diags = diags_new(v->arena);
     diags_set_sources(s->diags, &s->sources);

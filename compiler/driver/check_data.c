@@ -39,8 +39,9 @@ static void add_matches(Driver *d, Strings *files, const char *pattern)
     }
 }
 
-/* If the shell expands a pattern, as in `--data orders/a.json orders/b.json`, all files but the
-   first become source arguments. This function moves those files back to the list of data files. */
+/* Moves data files that were mistaken for sources to the list of data files. That happens when the
+ * shell expands a pattern, as in `--data orders/a.json orders/b.json`: only the first file belongs
+ * to --data, and the others look like source arguments. */
 static void take_data_from_sources(Driver *d, Strings *files)
 {
     Options *o = &d->options;

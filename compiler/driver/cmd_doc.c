@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-/* Only writes files that have changed. Pages of modules that no longer exist are not deleted. */
+/* Writes the generated files to `dir`, skipping those that are unchanged. Pages of modules that no
+ * longer exist are not deleted. */
 static int write_files(Driver *d, const char *dir, const DocFiles *files)
 {
     int err = fs_mkdirs(dir);

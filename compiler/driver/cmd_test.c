@@ -40,8 +40,9 @@ static void run_all(Tests *t, Eval *ev)
         fprintf(stderr, "\r\x1b[K");
 }
 
-/* Lowers the program and its tests again, this time with all passes, for the JIT. The evaluator
-   runs tests on unoptimized HIR, because the passes remove source locations that tests report. */
+/* Lowers the program and its tests a second time, with all passes, for the JIT. The evaluator's HIR
+ * cannot be reused: it is unoptimized, because the passes remove source locations that test reports
+ * need. */
 static HProgram *finished(void *user)
 {
     const Build *b = user;

@@ -6,7 +6,7 @@
 typedef struct Edit {
     Span span;
     const char *text;
-    uint32_t order; /* orders insertions at the same offset by their diagnostics */
+    uint32_t order; /* the position of its diagnostic; orders insertions at the same offset */
 } Edit;
 typedef VEC(Edit) Edits;
 
@@ -21,7 +21,8 @@ static int by_place(const void *x, const void *y)
 static bool overlap(Span a, Span b)
 {
     if (a.lo == b.lo)
-        return true; /* two edits at the same offset have no defined order */
+        /* two edits at the same offset conflict, because their order would be ambiguous */
+        return true;
     return a.lo < b.hi && b.lo < a.hi;
 }
 
@@ -107,7 +108,7 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
                 continue;
             applied++;
             fixed_file(a, files, sources_find(&s->sources, list[i]->span.lo))->fixes++;
-            break; /* the other certain fixes of a diagnostic are alternatives */
+            break; /* apply only one fix per diagnostic; its other fixes are alternatives */
         }
     if (edits.len)
         qsort(edits.data, edits.len, sizeof *edits.data, by_place);
@@ -120,7 +121,8 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
     return applied;
 }
 
-enum { MAX_ROUNDS = 20 }; /* a fix can cause new diagnostics, so fixing might never end */
+/* limits the rounds of fixing, because a fix can cause new diagnostics without end */
+enum { MAX_ROUNDS = 20 };
 
 static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)
 {

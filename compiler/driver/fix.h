@@ -6,7 +6,7 @@
 
 typedef struct FixedFile {
     const char *path;
-    const char *before, *text; /* the original text; the text with all fixes so far */
+    const char *before, *text; /* the original text, and the text with all fixes so far applied */
     size_t before_len, len;
     uint32_t fixes; /* number of fixes applied so far */
 } FixedFile;

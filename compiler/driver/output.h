@@ -6,9 +6,9 @@
 #include "emit/targets.h"
 
 const char *output_suffix(const char *path); /* returns the extension, such as ".c", or "" */
-/* Returns the path to which `f` is written. `output`, the value of -o, normally names a directory.
-   It names the file itself if `f` is the only output (`only`), the extensions match, and it is not
-   an existing directory. */
+/* Returns the path to which `f` is written. `output` is the value of -o, and normally names a
+ * directory. It names the file itself if all of these are true: `f` is the only output (`only`),
+ * the extensions match, and `output` is not an existing directory. */
 const char *output_path(Arena *a, const char *output, const EmitFile *f, bool only);
 /* These write one or all generated files, creating directories as needed, and return an exit
    code. */

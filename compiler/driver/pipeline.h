@@ -27,7 +27,8 @@ Build build_start(Driver *d);
 bool build_parse(Build *b);
 bool build_check(Build *b);
 /* Evaluates the constants and tests the laws that do not depend on a system's state, reporting
-   failures as errors. Requires a successful build_check. Callers of build_hir need not call it. */
+ * failures as errors. Requires a successful build_check. build_hir performs the same checks, so its
+ * callers need not call this function. */
 bool build_constants(Build *b);
 /* Lowers the program to HIR. Calls build_check first, unless that was done before. An input that
    ends in .hir is read as HIR text instead, for tests of passes. `after` is the last pass to run

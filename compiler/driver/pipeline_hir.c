@@ -84,8 +84,8 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
         return false;
     session_stage(s, "prove");
     prove_program(b->hir, options, out);
-    /* Cache the proof only if it produced no diagnostics, because a cache hit would not repeat
-       them. */
+    /* Cache the proof only if it produced no diagnostics. They are not cached, so a later run that
+     * used the cache would not report them. */
     if (diagnostics(s) == told)
         prove_cache_store(s, b->program, options, out);
     return true;

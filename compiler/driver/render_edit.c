@@ -37,8 +37,9 @@ static uint32_t offset_of_line(SourceFile *f, uint32_t line)
     return f->base + (uint32_t)(source_line(f, line, &len) - f->text);
 }
 
-/* Returns the range of `text` to mark as inserted. The range excludes surrounding whitespace and
-   any prefix or suffix shared with the old text, unless that would leave it empty. */
+/* Returns the range of the replacement `text` to mark as inserted. Surrounding whitespace is left
+ * out of the range, and so is any prefix or suffix that `text` shares with the `old` text, unless
+ * nothing would remain. */
 static Inserted new_bytes(const char *text, const char *old, size_t old_len)
 {
     size_t hi = strlen(text), lo = 0, end = old_len;
@@ -135,7 +136,7 @@ static void show_new(Out *out, const Hunk *h, uint32_t *left, unsigned gutter, c
     }
 }
 
-/* Shows removed text, unless the diagnostic has already marked it. */
+/* Shows the text that a fix removes, unless the diagnostic's own snippet already underlines it. */
 static void show_removed(Out *out, Session *s, const Diag *d, const FixEdit *e, uint32_t n,
                          unsigned gutter, const char *color)
 {

@@ -1,4 +1,5 @@
-/* Writes the formats json and github. */
+/* Writes diagnostics in the formats of `--format json` and `--format github` (GitHub Actions
+ * annotations). */
 #include "driver/render.h"
 
 #include <string.h>

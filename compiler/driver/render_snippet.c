@@ -61,7 +61,8 @@ static unsigned put_char(Out *out, const char *s, size_t n, uint32_t cp, unsigne
     return hidden ? 1 : utf8_width(cp);
 }
 
-/* Writes the line (out may be NULL). Returns the column of the byte `at`. */
+/* Writes the line, or only measures it if `out` is NULL. Returns the column at which byte `at` is
+ * shown. */
 static unsigned put_line(Out *out, const Line *l, uint32_t at)
 {
     unsigned column = 0, found = 0;

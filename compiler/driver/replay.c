@@ -42,7 +42,8 @@ static uint32_t write_calls(const Proof *proof, Out *o)
     return n;
 }
 
-/* Compiles the program to C. Private functions can also trap, so all functions are exported. */
+/* Compiles the program to C with all functions exported, because a counterexample may be a call of
+ * a private function. */
 static bool emit(Build *b, const char *program, EmitFiles *files)
 {
     HProgram *p = lower_program(b->program);
@@ -81,9 +82,10 @@ static Out run(Arena *a, const EmitFiles *files)
     return answer;
 }
 
-/* Confirms the counterexample if its outcome in compiled C, the `n` bytes at `end`, is the trap
-   that the evaluator reported. Otherwise changes the verdict to unknown, unless the call could not
-   be replayed at all. */
+/* Compares a counterexample's outcome in compiled C (the `n` bytes at `end`) with the trap that the
+ * evaluator reported. If they match, the counterexample is confirmed. If they differ, the verdict
+ * becomes unknown. If the C program could not make the call at all, the verdict is left
+ * unchanged. */
 static void judge(Proof *proof, Property *c, const char *end, size_t n)
 {
     static const char *const unable[] = {"?", "input", "host", "out_of_memory"};

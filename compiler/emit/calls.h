@@ -1,4 +1,5 @@
-/* The libdol function and calling convention of each primitive that all back ends call alike. */
+/* Maps primitives to the libdol functions that implement them, with their calling conventions. It
+ * covers the primitives that all back ends translate to the same call. */
 #ifndef DOLC_EMIT_CALLS_H
 #define DOLC_EMIT_CALLS_H
 

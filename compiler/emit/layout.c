@@ -121,7 +121,7 @@ static void compute(Layouts *all, HType *t, Layout *l)
     } else if (t->kind <= HT_F64) {
         l->size = sizes[t->kind];
         l->align = l->size > all->wide ? all->wide : l->size;
-    } else { /* a pointer, then a length (string), a pointer (function) or `len` and `cap` */
+    } else { /* strings and functions are two words; collections are a pointer, `len` and `cap` */
         bool pair = t->kind == HT_STRING || t->kind == HT_FUN;
         l->size = all->pointer + (pair ? all->pointer : 8);
         l->align = all->pointer;

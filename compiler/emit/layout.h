@@ -12,9 +12,9 @@ typedef struct Layout {
     uint32_t **payloads; /* VARIANT: the offset of each payload field, by case */
     uint32_t entry;      /* MAP: size of an entry in bytes */
     uint32_t value;      /* MAP: offset of the value in an entry */
-    /* How the value is represented: HT_BOOL to HT_F64 for a number, HT_UNIT for no value, and any
-       other kind for a value in memory. A record whose only field is a number has that field's
-       kind. */
+    /* How the value is represented: HT_BOOL to HT_F64 mean a number, HT_UNIT means no value, and
+     * any other kind means a value in memory. A record whose only field is a number is represented
+     * as that number. */
     HTypeKind kind;
     bool points; /* whether it contains a string, list, map, set or function */
 } Layout;

@@ -123,8 +123,8 @@ static Word int_power(const IntOp *o)
         n >>= 1;
         if (n == 0)
             break;
-        /* Overflow while squaring the base implies that the result overflows: n is not zero, so the
-           squared base is a factor of the result. */
+        /* If squaring the base overflows, so does the result: the remaining exponent is not zero,
+         * so the square is a factor of the result. */
         fits = fits && int_op(HB_MUL, o->kind, base, base, &base);
         if (!fits)
             break;
@@ -193,8 +193,9 @@ static bool may_change(const HExpr *e)
            (e->kind == HX_PRIM && hir_prim(e->prim.op)->mutates);
 }
 
-/* Saves both operands of a comparison for a trap message. Skips compiler-generated comparisons,
-   whose operands have overlapping source spans. */
+/* Saves both operands of a comparison, to show them if the enclosing condition fails.
+ * Compiler-generated comparisons are skipped; they are recognised by operands whose source spans
+ * overlap. */
 static void keep_compared(Eval *ev, const HExpr *e, const Word *a, const Word *b)
 {
     const HType *t = e->binary.left->type;
@@ -270,7 +271,8 @@ static bool float_to_int(HTypeKind k, double v, Word *out)
     bool is_signed = ev_is_signed(k);
     double top = ldexp(1.0, (int)(is_signed ? bits - 1 : bits));
     double low = is_signed ? -top : 0.0;
-    /* Values between low - 1 and low truncate to low; at 64 bits there is no double in between. */
+    /* A value above low - 1 truncates to at least `low`. For signed 64-bit integers, low - 1 is not
+     * representable as a double, so compare with `low` itself. */
     bool below = is_signed && bits == 64 ? v < low : v <= low - 1.0;
     if (isnan(v) || v >= top || below)
         return false;

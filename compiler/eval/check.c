@@ -152,8 +152,8 @@ static void blame(Check *c, const HType *t, const HConstraint *k, const Word *v)
         add(c, t, k, NULL, v);
 }
 
-/* Checks one constraint of a value. If parts of the value are invalid, a trap does not count as a
-   violation, because the constraint may rely on those parts. */
+/* Checks one constraint of a value. If the constraint traps and a part of the value is already
+ * known to be invalid, no violation is recorded, because the constraint may assume valid parts. */
 static bool own_constraint(Check *c, const HType *t, const HConstraint *k, const Word *v,
                            bool good_parts)
 {
@@ -277,9 +277,9 @@ static bool check(Check *c, const HType *t, const Word *v)
 
 /* ---- some parts only (CHECK with `parts`) ---- */
 
-/* A CHECK's `parts` is a list of rows, each a list of numbers: the path to a part, then a
-   constraint index or HIR_ALL. Rows is a slice of `n` rows whose first `depth` numbers are
-   equal. */
+/* A slice of `n` rows of a CHECK's `parts` operand, all with the same first `depth` numbers. Each
+ * row is a list of numbers: the path to a part of the checked value, followed by a constraint index
+ * or HIR_ALL. */
 typedef struct Rows {
     const Word *row;
     uint64_t n, depth;

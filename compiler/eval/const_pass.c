@@ -136,8 +136,8 @@ static Diag *report(Eval *ev, const char *name, Span at, const char *peer)
     return d;
 }
 
-/* Whether the remaining constants can still be evaluated after the latest trap. (Constants that
-   depend on the failed one trap at the same location, so the error is reported only once.) */
+/* Whether evaluation can continue with the remaining constants after the latest trap. It cannot if
+ * steps or memory ran out, or if the session was cancelled. */
 static bool may_go_on(const Eval *ev)
 {
     HTrap kind = eval_trap(ev)->kind;

@@ -1,7 +1,7 @@
 /* Collects the values that a parameter of a law ranges over, as runtime/dol/domain.c does: the
-   values of its type that occur in the state, and all cases of Bool and of enumerations without
-   payload. If the laws held for an earlier state, only values in which the new state differs from
-   it are needed, so parts that both states share are skipped. */
+ * values of its type that occur in the state, and all cases of Bool and of enumerations without
+ * payload. If the laws held for an earlier state, the parts that the new state shares with it are
+ * skipped, because only changed values can violate a law. */
 #include "eval/interp.h"
 #include "hir/json_type.h"
 
@@ -82,7 +82,8 @@ static void differ_in_item(Gathering *g, const HType *t, const Word *was, const 
         return;
     }
     if (t->key)
-        gather(g, t->key, is); /* the key of a changed entry counts as changed */
+        /* the entry has changed, so the law must also be rechecked for its key */
+        gather(g, t->key, is);
     differ(g, t->elem, was + y->key, is + y->key);
 }
 
@@ -147,8 +148,8 @@ static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const S
         differ_in_leaves(g, t, was, is);
         return;
     }
-    /* If the heights differ, compare the children of the taller tree with the shorter tree as a
-       whole, because its root may be one of those children. */
+    /* If the trees differ in height, descend only in the taller one. The root of the shorter tree
+     * may be one of the taller root's children. */
     const SeqChild a = {(Seq *)(uintptr_t)was, 0}, b = {(Seq *)(uintptr_t)is, 0};
     bool higher = was->height >= is->height, lower = was->height <= is->height;
     differ_in_children(g, t, higher ? seq_children(was) : &a, higher ? was->count : 1,

@@ -242,8 +242,8 @@ static void run_outermost(Eval *ev, void *arg)
         args[i] = o->args[i].words;
         if (o->fn->locals.data[i]->kind == HL_REF)
             continue;
-        /* Snapshot the argument: the callee may retain part of a value that the caller still
-           uses. */
+        /* Pass a snapshot of the argument, because the callee may keep a part of it while the
+         * caller goes on to mutate the original. */
         uint32_t n = ev_words(ev, o->args[i].type);
         args[i] = ev_alloc(ev, n * sizeof(Word));
         ev_copy_words(args[i], o->args[i].words, n);
@@ -276,9 +276,10 @@ static bool run_within(Eval *ev, Outermost *o, uint64_t steps)
     return good;
 }
 
-/* Starts a call in the evaluator, and restarts it in the faster executor if it runs long. If the
-   call traps there, the evaluator repeats the call to get a more detailed trap. A call that has
-   called the host is never restarted, because the host may return different results. */
+/* Runs a call, first in the evaluator. If it takes many steps, it is restarted in the faster
+ * executor. If it traps there, it is run in the evaluator again, which reports traps in more
+ * detail. A call that has already called the host is never restarted, because the host might return
+ * different results. */
 static bool run_call(Eval *ev, Outermost *o)
 {
     uint64_t first = ev->fast.steps, limit = ev->options.steps;

@@ -47,7 +47,7 @@ typedef struct EvalHost {
 /* The interface to a faster executor for long-running calls (jit/caller.h). */
 typedef enum EvalOutcome {
     EVAL_RETURNED,
-    EVAL_TRAPPED, /* the call traps, so repeating it in the evaluator will terminate */
+    EVAL_TRAPPED, /* the call traps; the evaluator can safely repeat it to get the details */
     EVAL_CANNOT   /* unsupported: fall back to the evaluator */
 } EvalOutcome;
 typedef struct EvalFast {

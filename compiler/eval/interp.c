@@ -123,9 +123,9 @@ const FuncInfo *ev_func(Eval *ev, HFunc *f)
     return info;
 }
 
-/* Stores an argument in its slot of the callee's frame. If the callee has no REF parameter
-   (`has_ref`), it cannot mutate the caller's variables, so the argument is passed without marking
-   its sequences as shared. */
+/* Stores an argument in its slot of the callee's frame. The argument's lists, maps and sets are
+ * marked as shared only if the callee has a REF parameter (`has_ref`). Without one, the callee
+ * cannot mutate the caller's variables. */
 static void argument(Eval *ev, Frame *fr, const HLocal *param, const HExpr *arg, bool has_ref,
                      Word *slot)
 {
@@ -211,8 +211,8 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     const char *error = NULL;
     EvalValue result = eval_alloc(ev, h->result);
     ev->asked_host = true;
-    /* Restore the full step limit: a call that has reached the host cannot be restarted in the
-       faster executor. */
+    /* Lift the reduced step limit that triggers a restart in the faster executor. A call that has
+     * reached the host cannot be restarted. */
     ev->step_limit = ev->options.steps;
     if (!table || !table->call)
         error = arena_printf(ev->tables, "no host is given for '%s'", h->name);

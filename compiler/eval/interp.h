@@ -62,8 +62,8 @@ struct Eval {
     VEC(Arena *) heaps;       /* older heaps, oldest first (see reuse.c) */
     size_t below;             /* total size of `heaps` in bytes */
     size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
-    /* Counts the allocations that must not move (queued effects, computed constants). A loop does
-       not collect its heap if the count has changed since that heap was created. */
+    /* The number of allocations so far that the garbage collector must not move (queued effects,
+     * computed constants). A loop skips collection if any were made since it created its heap. */
     uint32_t pins;
     Arena *to, *notes; /* to-space and scratch arena of the garbage collector (reuse.c) */
     Arena *tables;     /* layouts, function tables, the trap */
@@ -103,13 +103,14 @@ _Noreturn void ev_trap1(Eval *ev, HTrap kind, Span at, const HType *t, const Wor
 _Noreturn void ev_trap2(Eval *ev, HTrap kind, Span at, const HType *t, Word a, const HType *u,
                         Word b);
 void ev_trap_begin(Eval *ev, HTrap kind, Span at);
-/* Gives the trap a message. The text is not copied. */
+/* Sets the message of the trap being built (see ev_trap_begin). Only the pointer is stored, so
+ * `text` must stay valid for as long as the trap is used. */
 void ev_trap_text(Eval *ev, const char *text);
 void ev_trap_value(Eval *ev, const HType *t, const Word *v);
 _Noreturn void ev_trap_throw(Eval *ev);
 
-/* Returns a new arena whose limit is the memory limit minus the `taken` bytes already in use.
-   Exceeding the limit traps. */
+/* Returns a new arena for use as a heap. Its size is limited to EvalOptions.memory minus `taken`,
+ * the bytes that other heaps already use. An allocation beyond that limit traps. */
 Arena *ev_new_heap(Eval *ev, size_t taken);
 
 /* Runs fn as an outermost call and catches traps. Returns false if fn trapped (eval.c). */
@@ -138,8 +139,8 @@ Str *ev_str_room(Eval *ev, uint64_t n); /* allocates a string of n bytes for the
 /* ---- garbage collection in loops (reuse.c) ---- */
 typedef struct LoopMemory {
     size_t limit; /* ev_again reclaims memory once the heaps exceed this size */
-    /* `first` is the index of the loop's own heap, or 0 if it has none yet. `pins` is the value of
-       ev->pins when that heap was created. */
+    /* `first` is the index in ev->heaps of the heap that the loop has started, or 0 if it has not
+     * started one. `pins` is the value of ev->pins at that time. */
     uint32_t first, pins;
 } LoopMemory;
 static inline LoopMemory ev_loop(const Eval *ev)
@@ -175,7 +176,7 @@ Word *ev_own_item(Eval *ev, const HType *t, Seq *s, uint64_t index);
 /* Returns the items as one array for reading. If the sequence is a tree, this is a copy. */
 const Word *ev_flat(Eval *ev, const HType *t, const Seq *s);
 
-/* Marks the sequences in v as shared, because v has just been copied from another place. */
+/* Marks the lists, maps and sets in `v` as shared. Call it after copying `v` from another place. */
 static inline void ev_share(Eval *ev, const HType *t, const Word *v)
 {
     if (!ev->options.by_handle)
@@ -276,12 +277,13 @@ typedef struct Domain {
    may be NULL. */
 Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before, const Word *after,
                  Span at);
-/* Like ev_domain, but returns only the values that occur where `after` differs from the earlier
-   state `lawful`, including the keys of changed map entries. */
+/* Like ev_domain, but returns only the values that may newly violate a law. `lawful` is an earlier
+ * state that satisfied the laws. The result has the values in the parts of `after` that differ from
+ * it, including the keys of changed map entries. */
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
                      const Word *after, Span at);
-/* Evaluates an incrementally computable fold over a list, caching its results per segment
-   (parts.c). `given` points to the words of its argument. */
+/* Evaluates the aggregate function `f` (a sum, minimum, quantifier …) over a list, reusing cached
+ * results for unchanged segments of the list (parts.c). `given` points to the argument of `f`. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
 void ev_law(Eval *ev, const HLaw *l); /* checks a law declared outside any system */

@@ -57,8 +57,8 @@ static EvalJsonError *error(JsonReader *r, EvalJsonKind kind, const JsonValue *j
     return e;
 }
 
-/* Marks `e` (may be NULL) as an error despite which the value is complete, such as an unknown
-   field. */
+/* Records that the error `e` did not leave a part of the value missing, as is the case for an
+ * unknown field. `e` may be NULL. */
 static void loses_nothing(EvalJsonError *e)
 {
     if (e)

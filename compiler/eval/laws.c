@@ -1,6 +1,7 @@
-/* Checks the laws of systems. A parameter ranges over values of its type (domain.c). If the old
-   state satisfied the laws, only the values that the method modified are checked, unless the law
-   reads other modified state (hir/law_reads.c). */
+/* Checks the laws of systems. A law's parameter ranges over the values of its type (domain.c). If
+ * the state satisfied the laws before the call, it is usually enough to check the values that the
+ * call modified. All values are checked if the call also modified other state that the law reads
+ * (hir/law_reads.c). */
 #include "eval/interp.h"
 #include "hir/order.h"
 
@@ -52,8 +53,9 @@ static void try_law(Eval *ev, const HSystem *s, const HLaw *l, const Domain *dom
 
 /* ---- states that are known to be lawful ---- */
 
-/* Size of the direct-mapped cache of states that satisfy their laws, indexed by a hash of the
-   state's words. The sequences of a cached state are marked as shared, so they cannot change. */
+/* Number of entries in the cache of states that are known to satisfy their laws. The cache is
+ * direct-mapped, by a hash of the state's words. The lists, sets and maps of a cached state are
+ * marked as shared, so that mutations copy them and leave the cached state unchanged. */
 enum { STATES = 256 };
 struct Lawful {
     const HSystem *system;

@@ -50,7 +50,8 @@ StackMark ev_mark(const Eval *ev)
 
 void ev_release(Eval *ev, StackMark m)
 {
-    /* If the mark is older than the first chunk, the stack becomes empty but keeps that chunk. */
+    /* A mark without a chunk was taken before the first chunk existed. Releasing it empties the
+     * stack but keeps that chunk. */
     if (m.chunk) {
         ev->stack.chunk = m.chunk;
         ev->stack.at = m.at;

@@ -10,7 +10,8 @@ enum { MAX_WORDS = 3, MAX_GIVEN = 8 };
 typedef struct Kept {
     struct Kept *next;
     const HFunc *part;
-    Word given[MAX_GIVEN], result[MAX_WORDS]; /* cache key (`given`, ignoring the list) and value */
+    /* the cache key (the argument of `part` without its list), and the cached result */
+    Word given[MAX_GIVEN], result[MAX_WORDS];
 } Kept;
 
 typedef struct Whole {
@@ -63,7 +64,8 @@ static void join(Eval *ev, Whole *w, Word *a, const Word *b)
         if (!a[0] || (w->f->kind == HF_MAX ? order > 0 : order < 0))
             memcpy(a, b, MAX_WORDS * sizeof *a);
         return;
-    default: /* HF_ALL, HF_ANY: no part has decided the result yet */ a[0] = b[0];
+    default: /* HF_ALL and HF_ANY: earlier parts did not decide the result, so use this part's */
+        a[0] = b[0];
     }
 }
 
@@ -121,6 +123,7 @@ void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result)
     ev_copy_words(w.given, given, n);
     bool good = seq_of(given[0])->height && ev->in_laws && ev_attempt(ev, run_whole, &w);
     if (!good || w.failed)
-        of_items(ev, &w, seq_of(given[0]), w.result); /* if f trapped, it traps again here */
+        /* fall back to the whole list; if the attempt trapped, this repeats the trap */
+        of_items(ev, &w, seq_of(given[0]), w.result);
     ev_copy_words(result, w.result, ev_words(ev, hir_part_result(f)));
 }

@@ -111,7 +111,7 @@ static void change(PrimCall *c)
     ListArg l = list(c, 0);
     switch (c->e->prim.op) {
     case HP_LIST_RESERVE:
-        /* This is only a hint, so enormous numbers are ignored. */
+        /* reserve() is only a hint, so a request for more than 2^20 items is ignored. */
         if (*c->args[1] <= UINT64_C(1) << 20)
             ev_seq_reserve(c->ev, l.type, l.seq, *c->args[1]);
         break;

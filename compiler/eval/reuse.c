@@ -1,12 +1,13 @@
 /* Garbage collection in loops, as in libdol (runtime/dol/reuse.c). A call's values live in a stack
-   of heaps. A loop that allocates heavily starts its own heap, which, like later heaps, is
-   reachable only from the variables that the loop mutates. When those heaps have grown, the loop
-   copies its live values to a new heap and frees them. */
+ * of heaps. A loop that allocates heavily pushes a new heap. Only the variables that the loop
+ * mutates can point into that heap or any later one. When those heaps have grown, the loop copies
+ * the values of these variables to a new heap and frees the old heaps. */
 #include "eval/interp.h"
 #include "hir/passes.h"
 
 typedef struct Todo {
-    /* type of the value at `at`; if `items` is set, of the containing sequence */
+    /* The type of the value at `at`. If `items` is set, `at` points to a sequence's items, and this
+     * is the type of that sequence. */
     const HType *type;
     Word *at;
     uint64_t count;
@@ -190,7 +191,8 @@ static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t
     ev->to = ev_new_heap(ev, older);
     ev->notes = arena_new(0, NULL, NULL);
     Moving m = {.ev = ev, .first = first, .to = ev->to, .notes = ev->notes};
-    /* Functions are lowered lazily, so this result cannot be cached. */
+    /* Recompute the loop's mutated variables each time. Functions are lowered lazily, so a cached
+     * result could be out of date. */
     const HReuse *r = hir_loop_changes(ev->program, fr->fn, (HStmt *)(uintptr_t)loop);
     for (uint32_t i = 0; i < r->live.len; i++) {
         const HLocal *l = r->live.data[i]->local;

@@ -261,7 +261,7 @@ typedef struct Change {
     Eval *ev;
     const HType *type;
     uint32_t stride;
-    bool last; /* the insertion is an append, so a split leaves the left node (nearly) full */
+    bool last; /* the item is appended, so a split leaves the left node (nearly) full */
     Word *item;
 } Change;
 

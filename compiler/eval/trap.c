@@ -27,7 +27,8 @@ static bool is_condition(HTrap kind)
            kind == HTRAP_INVARIANT || kind == HTRAP_LAW;
 }
 
-/* Keeps the operands of the latest comparison if that is a part of the failed condition. */
+/* Adds the operands of the latest comparison to the trap, if that comparison lies within the
+ * condition that failed. */
 static void keep_compared(Eval *ev)
 {
     const Compared *c = &ev->compared;

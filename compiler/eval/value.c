@@ -202,7 +202,7 @@ static bool equal_parts(Walker *w, const HType *t, const Word *a, const Word *b)
 
 bool value_equal(Walker *w, const HType *t, const Word *a, const Word *b)
 {
-    /* Without floats, equality is the same as comparing equal in the total order. */
+    /* Without floats, two values are equal exactly if value_compare returns 0. */
     if (!t->has_float)
         return value_compare(w, t, a, b) == 0;
     bool same;

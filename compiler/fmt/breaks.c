@@ -297,8 +297,9 @@ static void break_bracket(Printer *p, uint32_t i)
         if (!stays_inline(p, i))
             fmt_expand_body(p, i);
     } else if (t->match > i + 1) {
-        /* A break after the opening bracket requires one before the closing bracket. For braces,
-           the reverse is true as well. Breaks between the items are kept as in the source. */
+        /* If there is a line break after the opening bracket, add one before the closing bracket.
+         * For braces, a break before '}' also adds one after '{'. Breaks between the items are kept
+         * as in the source. */
         bool braces = t->kind == T_LBRACE;
         if (p->nl[i + 1] || (braces && p->nl[t->match]))
             p->nl[i + 1] = p->nl[t->match] = 1;

@@ -24,7 +24,7 @@ typedef struct Migration {
     Out *out;
     uint32_t copied; /* offset in the file up to which the text was copied to `out` */
     uint32_t kept;
-    /* open braces: `depth` counts those below MAX_DEPTH, `deeper` the rest */
+    /* number of open braces; `depth` stops at MAX_DEPTH, and `deeper` counts the excess */
     unsigned depth, deeper;
     bool declarations[MAX_DEPTH]; /* per depth: this is the top level or a `mod` body */
     bool declared[MAX_DEPTH];     /* per depth: a declaration has been seen */
@@ -87,7 +87,7 @@ static void let(Migration *m, const Token *t, const Token *before)
         if (m->brace[m->depth] == T_LB_BLOCK)
             replace(m, t, t->hi - t->lo, "let mut");
         else
-            m->kept++; /* module variables use `var` in both spellings */
+            m->kept++; /* not translated: module-level variables use `var` in both spellings */
     }
 }
 
@@ -113,7 +113,8 @@ static bool is_followed(const Migration *m, const Token *t)
 }
 
 /* Translates between `docs` and `exegesis`. A block between two declarations is left unchanged,
-   because `docs` would attach to the next declaration and `exegesis` to the previous one. */
+ * because the keywords differ there: `docs` documents the next declaration, and `exegesis` the
+ * previous one. */
 static void doc(Migration *m, const Token *t)
 {
     const char *text = token_at(m->t, t);
@@ -144,7 +145,8 @@ static bool is_declared(const Migration *m, const char *name)
         case T_AS:
         case T_LB_USE: return true;
         case T_COMMA:
-            /* Possibly a name in the braces of a `use`; a false positive is safe. */
+            /* This may be a name in the braces of a `use`. Assume that it is, which at worst leaves
+             * a word untranslated. */
             if (t[1].kind == T_COMMA || t[1].kind == T_RBRACE)
                 return true;
             break;

@@ -121,7 +121,7 @@ static void comments_before(Printer *p, uint32_t i, uint32_t indent)
         }
         end = c->hi;
     }
-    if (own_line) { /* blank lines are allowed above and below the comments */
+    if (own_line) { /* keep a blank line between the comments and the item that follows them */
         bool item = t->data[i].flags & TF_ITEM;
         p->nl[i] = item && blank_line_between(p, end, t->data[i].lo) ? 2 : 1;
     }

@@ -169,9 +169,9 @@ static bool has_comma(const Line *l, uint32_t open)
     return false;
 }
 
-/* Given the bracket at `open`, returns the bracket whose contents should be broken into lines. A
-   bracketed last argument is preferred: in `push(Event { … })`, the braces rather than the
-   parentheses. */
+/* Returns the bracket whose contents should be broken into lines: `open` itself or, if the last
+ * argument inside it is bracketed, that inner bracket. In `push(Event { … })`, for example, the
+ * braces are broken instead of the parentheses. */
 static uint32_t innermost_last(const Line *l, uint32_t open)
 {
     for (;;) {

@@ -14,7 +14,8 @@ enum {                   /* flags of FuseAccess.does */
        FUSE_ENDS = 1,    /* may trap or fail to terminate */
        FUSE_OUTSIDE = 2, /* has an effect that the host can observe */
        FUSE_JUMPS = 4,   /* contains a jump or a return */
-       FUSE_RELIES = 8   /* has an unchecked access that is valid only because of an earlier test */
+       /* has an unchecked access, which is safe only after an earlier statement's test */
+       FUSE_RELIES = 8
 };
 
 typedef struct FuseAccess {

@@ -39,9 +39,9 @@ static bool declared_here(const Gather *g, const HLocal *l)
     return l && g->a->of[l->index] & FUSE_DECLARES;
 }
 
-/* Whether `e` is an unchecked access (a payload, a map slot or an unchecked element) whose validity
-   may depend on a test made before the statement. That is assumed if the accessed value or the
-   index is declared outside the statement. */
+/* Whether `e` is an unchecked access (to a payload, a map slot or an element) that an earlier
+ * statement may guard with a test. That is assumed whenever the accessed value or the index is
+ * declared outside the current statement. */
 static bool relies(const Gather *g, const HExpr *e)
 {
     switch (e->kind) {

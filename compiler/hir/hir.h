@@ -52,8 +52,8 @@ typedef struct HField {
 
 typedef struct HCase {
     const char *name;
-    /* the number declared in the source, or else the case's index; the run-time tag is always the
-       index */
+    /* the variant's number in the source, or its index if it has none; the run-time tag is always
+     * the index */
     int64_t number;
     SLICE(HField) fields;
     bool is_tuple;
@@ -125,8 +125,8 @@ typedef struct HLocal {
     HType *type;
     HLocalKind kind;
     bool mutable_; /* assigned or mutated in place after its LET */
-    /* must be zero-initialised, because a loop may scan it as a root (see HReuse) before it is
-       first assigned */
+    /* must be zero-initialised, because the garbage collector of a loop (see HReuse) may scan it
+     * before its first assignment */
     bool cleared;
     bool made; /* compiler-generated, so passes may rename or inline it */
     uint32_t index;
@@ -208,7 +208,8 @@ struct HExpr {
         } elem; /* index: u64 */
         struct {
             HExpr *base, *index;
-        } slot; /* a map value; index: its position, an i64 from MAP_FIND or a u64 */
+            /* SLOT: a value in a map; `index` is its position (an i64 from MAP_FIND, or a u64) */
+        } slot;
         struct {
             HUnary op;
             HExpr *operand;
@@ -289,8 +290,8 @@ typedef struct HSwitchCase {
 /* Annotates a loop that allocates short-lived values, so that the runtime can reclaim their memory
    while the loop runs. */
 typedef struct HReuse {
-    /* the garbage collection roots: variables declared outside the loop that it mutates, and that
-       may therefore point to values allocated in the loop */
+    /* The roots for garbage collection: the variables that are declared outside the loop and
+     * mutated inside it. Only they can point to values that the loop has allocated. */
     SLICE(HExpr *) live;
 } HReuse;
 
@@ -303,7 +304,7 @@ struct HStmt {
         struct {
             HLocal *local;
             HExpr *init;
-        } let; /* LET (init may be NULL), ALIAS (a place) */
+        } let; /* LET, where `init` may be NULL, and ALIAS, where `init` is the aliased place */
         struct {
             HExpr *place, *value;
         } set;
@@ -379,12 +380,13 @@ struct HFunc {
     uint32_t ncaptures; /* HF_CLOSURE: number of leading parameters that are captures */
     HType *result;
     HBlock body;
-    uint32_t effects;   /* HEFF_* */
-    uint64_t unchanged; /* methods: bit i < 63 is set if field i of `this` never changes */
+    uint32_t effects; /* HEFF_* */
+    /* for methods: bit i (i < 63) is set if the method never changes field i of `this` */
+    uint64_t unchanged;
     bool is_pub, is_atomic;
-    /* If set, the body is a single `return`, as in most constraints, so most passes can skip it.
-       This is a cached hint and may be unset for such a body; hir_is_one_return gives the exact
-       answer. */
+    /* A cached hint that the body is a single `return`, as in most constraints, so that most passes
+     * can skip the function. True is reliable, but false is not; hir_is_one_return returns the
+     * exact answer. */
     bool one_return;
     bool is_getter; /* an HF_CONSTRAINT that only returns a field of its value; passes skip it */
     bool is_leaf;   /* calls no other function; set by the pass `effects` */

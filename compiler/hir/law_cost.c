@@ -11,7 +11,7 @@ typedef struct Costs {
     HProgram *p;
     Map seen; /* functions that were visited */
     HLawCost cost;
-    bool in_parts; /* inside a function whose results are cached, so its loop is not rerun */
+    bool in_parts; /* inside an incremental aggregate, whose loop reuses cached results */
 } Costs;
 
 static void cost_of_function(Costs *c, HFunc *f);
@@ -114,7 +114,8 @@ static void note_cost(HProgram *p, const HSystem *s, const HLaw *l)
         return;
     HCost cost = hir_law_cost(p, s, l).kind;
     for (int worse = HC_LINEAR; worse > (int)cost; worse--)
-        if (l->decl->cost == texts[worse]) /* keep the higher cost found for another system */
+        /* a law shared by several systems keeps the highest cost found for any of them */
+        if (l->decl->cost == texts[worse])
             return;
     l->decl->cost = texts[cost];
 }

@@ -1,6 +1,7 @@
-/* Computes the read set of a law with one parameter: map and set entries keyed by the parameter,
-   and fixed places of the state. As long as the fixed places are unchanged, a call can violate the
-   law only for parameter values that occur in the data that the call modified. */
+/* Computes which parts of the state a law with one parameter reads. Each read is either of the map
+ * or set entry whose key is the parameter, or of a fixed place in the state. If a call changes none
+ * of the fixed places, the law needs rechecking only for parameter values that occur in the data
+ * that the call modified. */
 #include "hir/order.h"
 #include "hir/reads.h"
 #include "hir/walk.h"

@@ -98,7 +98,7 @@ void hir_finish_new_types(HProgram *p, uint32_t first)
 
 void hir_finish_types(HProgram *p)
 {
-    /* with parts ordered before their containers, the fixpoint is reached quickly */
+    /* order parts before their containers, so that the fixpoint needs few iterations */
     order_types(p);
     hir_finish_new_types(p, 0);
 }

@@ -173,7 +173,8 @@ HConst *lower_const(Lower *lw, Def *d)
     add_init(lw, c);
     if (lw->later) {
         lower_job(lw, c->init, info->fun, (Subst){0}, lower_init, NULL);
-    } else { /* lower it now, so that the constants that it uses precede it */
+        /* lower the initialiser now, so that the constants it uses are added before this one */
+    } else {
         Job job = {.fn = c->init, .info = info->fun};
         lower_init(lw, &job);
     }
@@ -194,8 +195,8 @@ static bool is_safe(const Expr *e)
            e->kind == EX_CHAR;
 }
 
-/* Only queues the default's initialiser for lowering, because the record type `t` is not complete
-   yet. */
+/* Queues the initialiser of a field's default value for lowering. It cannot be lowered immediately,
+ * because the record type `t` is not complete yet. */
 void lower_default(Lower *lw, HType *t, uint32_t field, const FieldInfo *info, Subst subst)
 {
     FunInfo *fun = info->decl ? info->decl->fun : NULL;

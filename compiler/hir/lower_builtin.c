@@ -149,8 +149,9 @@ static HExpr *prim_of(Fn *fn, HPrim op, HType *t, HExpr **out, uint32_t n, Span 
     return lw_checked(fn, hx_make(fn, t, &v, 1, at), at);
 }
 
-/* Lowers a built-in that maps to one primitive. Operands are evaluated in source order; a mutated
-   receiver is a place, which is evaluated first and written last. */
+/* Lowers a built-in that maps to one primitive. Operands are evaluated in source order. If the
+ * built-in mutates its receiver, the receiver's place is determined first, and the mutation happens
+ * after the arguments have been evaluated. */
 static HExpr *one_prim(Fn *fn, Expr *e, const Row *row)
 {
     Expr **es;

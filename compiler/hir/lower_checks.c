@@ -17,8 +17,8 @@ typedef struct Watch {
     uint32_t depth;
     HBlock *scope; /* the block of the place's root alias, or the function body */
     HStmt *from;   /* the ALIAS, or NULL if the place is in scope in the whole body */
-    /* if the alias's target may be removed later in the block: the alias's last use, after which
-       the check runs; otherwise NULL */
+    /* Normally NULL. If a later statement may remove the value that the alias refers to, this is
+     * the statement with the alias's last use, and the check runs right after it. */
     HStmt *until;
     VEC(HStmt *) by; /* the statements that mutate the value */
     VEC(Risk) fixed; /* constraints to check on values whose path is known statically */
@@ -76,9 +76,9 @@ static void note_block(void *user, HBlock *b)
     }
 }
 
-/* Finds the constraints that a mutation may violate. The mutated value itself is valid, because a
-   callee checks its `mut` arguments and a stored value has been checked. Only the genes that
-   contain it may be invalid. */
+/* Finds the constraints that a mutation may violate. Only the constraints of genes that contain the
+ * mutated value are at risk. The new value itself is valid: it was checked when it was stored, or
+ * by the callee that received it as a `mut` argument. */
 static void find_risks(Checks *c, const Change *change)
 {
     HPath way;
@@ -134,8 +134,9 @@ static bool is_fixed(const Checks *c, HExpr *gene)
 
 /* ---- where constraints are checked ----------------------------------------------------------- */
 
-/* Returns the outermost gene or container around `gene` that is guaranteed to still exist at the
-   end of the scope. Elements may move, and a payload disappears when the case changes. */
+/* Returns the place to check on behalf of `gene` at the end of the scope. That is `gene` itself or
+ * an enclosing gene or container that is certain to still exist then. `gene` may not exist any more
+ * if it is an element, which can move, or a payload, which disappears when the case changes. */
 static HExpr *outermost(HExpr *gene)
 {
     HExpr *found = gene;
@@ -222,7 +223,8 @@ static void add_risk(Watches *w, const Risk *risk)
 {
     Arena *a = w->c->fn->a;
     if (hir_place_root(risk->gene)->kind == HL_VAR)
-        return; /* a local variable is checked when it is stored */
+        /* a local variable needs no watch: it is checked when its value escapes (lower_stored.c) */
+        return;
     Watch *watch = watch_of(w, outermost(risk->gene));
     vec_push(a, &watch->by, risk->stmt);
     if (!is_fixed(w->c, risk->gene)) {
@@ -281,8 +283,8 @@ typedef struct Note {
     HStmt *before;
     HLocal *parts;
     HExpr *row;
-    /* the statement may move elements, which invalidates earlier rows; the row is added only if
-       there are any */
+    /* The statement may move elements, so the indexes in earlier rows become unreliable. In that
+     * case `row` is appended only if `parts` already has rows. */
     bool moved;
 } Note;
 
@@ -397,8 +399,8 @@ static bool is_direct(const HExpr *place)
     return true;
 }
 
-/* Builds the test for one constraint: true if the constraint holds, or if the gene no longer exists
-   because its list became shorter. */
+/* Builds the condition that tests one constraint. It is also true if the constrained gene no longer
+ * exists, because the list that contained it has become shorter. */
 static HExpr *test_of(Fn *fn, const Risk *r, Span at)
 {
     HExpr *value = hx_clone(fn, r->gene), *gone = NULL;
@@ -455,9 +457,9 @@ static HExpr *rows_of(Fn *fn, const Watch *w, Span at)
     return w->parts ? hx_prim1(fn, HP_LIST_DEDUP, rows, all, at) : all;
 }
 
-/* Builds the statement that checks a watched value. Where all paths are static, it calls the
-   constraint functions directly, which is faster, and runs the CHECK only if one fails, to report
-   the violations. */
+/* Builds the statement that checks a watched value. If all paths are known statically, it calls the
+ * constraint functions directly, which is faster than a CHECK. The CHECK then runs only after a
+ * failure, to report the violations. */
 static HStmt *check_watch(Checks *c, const Watch *w, Span at)
 {
     Fn *fn = c->fn;

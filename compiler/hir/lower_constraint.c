@@ -202,15 +202,16 @@ typedef struct Conjuncts {
     const char *name; /* "enr.core.Credits.non_negative" */
 } Conjuncts;
 
-/* Adds the operands that a violation report shows for the conjunct `e`, at most 8. `shown` lists
-   all field accesses in `e`, including those whose values are too large to show. */
+/* Adds the operands that a violation report shows for the conjunct `e`, at most 8. `shown` has the
+ * candidates: all field accesses in `e`, even those whose values are too large to show. */
 static void add_values(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index, Shown shown)
 {
     Lower *lw = c->lw;
     bool all_short = true;
     for (uint32_t i = 0; i < shown.list.len; i++)
         all_short &= is_shown_type(type_here(lw, &c->subst, shown.list.data[i]));
-    if (!all_short) { /* a value is too large to show, but its parts may be small enough */
+    /* some values are too large to show, so collect their smaller parts instead */
+    if (!all_short) {
         shown = (Shown){.lw = lw, .subst = &c->subst};
         collect_shown(&shown, e);
     }
@@ -272,8 +273,8 @@ static const char *blamed(const Conjuncts *c, Expr *e)
     return path ? path : "";
 }
 
-/* Lowers one conjunct. `whole` is the constraint's function if this is its only conjunct, otherwise
-   NULL. */
+/* Lowers one conjunct of a constraint. If it is the only conjunct, `whole` is the function for the
+ * whole constraint, which is reused; otherwise `whole` is NULL. */
 static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index,
                            HFunc *whole)
 {
@@ -475,7 +476,7 @@ static bool occurs(Lower *lw, Map *seen, const HType *part, const HType *t)
     return found;
 }
 
-/* Whether all values that the law quantifies over can occur in the state of the system. */
+/* Whether the system's state can contain values of every type that the law quantifies over. */
 static bool speaks_of(Lower *lw, const LawInfo *law, const HSystem *sys)
 {
     bool all = true;

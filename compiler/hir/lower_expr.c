@@ -20,8 +20,9 @@ static bool is_place_operand(OperandFn *how)
     return how == lw_place || how == lw_stable || how == lw_changed;
 }
 
-/* Spills the first `n` operands to temporaries. Operand `n` has emitted statements, starting at
-   index `mark` of the current block, and the earlier operands must be evaluated before those. */
+/* Saves the first `n` operands in temporaries, to preserve the evaluation order. This is needed
+ * when lowering operand `n` has emitted statements, starting at index `mark` of the current block,
+ * because the earlier operands must be evaluated before those statements. */
 static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, uint32_t mark)
 {
     for (uint32_t i = 0; i < n; i++) {
@@ -45,8 +46,8 @@ static bool is_disturbed(Expr *const *es, uint32_t n, uint32_t i)
     return false;
 }
 
-/* Lowers an operand list in which some operands mutate places. Each value is spilled immediately,
-   so the caller may use the results in any order. */
+/* Lowers an operand list in which some operands mutate places. Each value is saved in a temporary
+ * as soon as it is lowered, so the caller may use the results in any order. */
 static void changing_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out,
                               OperandFn *const *how)
 {
@@ -606,7 +607,8 @@ HExpr *lw_value(Fn *fn, Expr *e)
     HExpr *early = fn->early.len ? map_get(&fn->early, map_key(e)) : NULL;
     if (!early)
         return value_by_kind(fn, e);
-    /* consume the saved value, because a match guard may be lowered a second time */
+    /* Remove the saved value, so that `e` is evaluated afresh if it is lowered again, as a match
+     * guard may be. */
     map_put(fn->a, &fn->early, map_key(e), NULL);
     return early;
 }

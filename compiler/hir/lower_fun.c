@@ -140,8 +140,9 @@ static uint32_t weight_of(const Type *t)
     return n < MAX_WEIGHT ? n : MAX_WEIGHT;
 }
 
-/* Whether the instance belongs to an infinite chain of ever larger instantiations. The checker
-   detects such chains (sema/growth.c) unless the calls go through traits. */
+/* Whether this generic instance belongs to an endless chain of instantiations with ever larger
+ * types. The checker reports most such chains (sema/growth.c), but cannot see those that go through
+ * trait methods. */
 static bool grows(Lower *lw, Job *j, const Subst *s)
 {
     if (!s->n) { /* the function is not generic */
@@ -242,7 +243,7 @@ static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
     lw_into(fn, body, (Dest){DEST_RETURN, NULL});
     fn_leave(fn, outer);
     fn->frame->inlined = false;
-    bind_signature(fn); /* `ensures` refers to the original arguments, not to mutated copies */
+    bind_signature(fn); /* rebind the parameters, so that `ensures` sees the original arguments */
     if (fn->frame->result)
         fn->result = hx_local(fn, fn->frame->result, fn->f->span);
     for (uint32_t i = 0; i < d->ensures.len; i++)

@@ -23,7 +23,8 @@ struct Job {
     void (*run)(Lower *lw, Job *job); /* lowers the body */
     void *data;                       /* argument for `run` */
     uint32_t weight; /* total size of the function's type arguments, in type nodes */
-    /* how many times `weight` increased along the call chain that led to this job */
+    /* how many times `weight` increased along the call chain that led to this job; used to detect
+     * endless generic instantiation */
     uint32_t growth;
 };
 
@@ -55,8 +56,8 @@ typedef enum ValueKind {
     /* a single expression, `e`: a place, a constant or anything else that is safe to re-evaluate */
     V_EXPR,
     V_TUPLE, /* a tuple whose elements are in `parts` */
-    /* an Option or Result: `e` is true if it is Some or Ok, parts[0] is the payload, and parts[1]
-       is the error of a Result */
+    /* an Option or Result in parts: `e` is true for Some or Ok, parts[0] is the payload, and
+     * parts[1] is a Result's error */
     V_OPT
 } ValueKind;
 typedef struct Value {
@@ -89,8 +90,8 @@ typedef struct Frame {
     /* if `inlined`: the variable that receives the result; NULL until needed, and for a unit
        result */
     HLocal *result;
-    /* the loops around this frame, saved here because a `break` inside the frame cannot target
-       them */
+    /* the enclosing loops, set aside while the frame is active because a `break` inside it cannot
+     * target them */
     struct LoopTarget *loops;
 } Frame;
 typedef struct LoopTarget {
@@ -248,9 +249,9 @@ bool is_place_expr(Fn *fn, Expr *e);
 HExpr *lw_this(Fn *fn, Span at); /* inside old(…) in a law, this is the state before the call */
 /* Lowers `e` to an expression that is safe to evaluate more than once. */
 HExpr *lw_stable(Fn *fn, Expr *e);
-/* Evaluates the indexes, keys and other arguments inside a place expression now, without lowering
-   the place itself. The place can then be lowered after code that mutates those arguments or the
-   place's containers. */
+/* Evaluates and saves the indexes, keys and other arguments inside the place expression, without
+ * lowering the place itself. The place can then be lowered later, even after code that changes
+ * those arguments or the containers on its path. */
 void lw_keys(Fn *fn, Expr *place);
 /* Lowers the receiver of a mutating method: a place, or a temporary value. */
 HExpr *lw_changed(Fn *fn, Expr *e);
@@ -347,9 +348,9 @@ typedef struct Seq Seq;
 /* Splits an iterator chain into its source and its stages (map, filter, …). Returns NULL if e is
    not a sequence. */
 Seq *seq_of(Fn *fn, Expr *e);
-/* Like seq_of, for the receiver of a method call and for the sequence of a `for` loop. If the
-   call's arguments or the loop body mutate something that the stages read, the stages still see the
-   old value. */
+/* Like seq_of, for the receiver of a method call or the sequence of a `for` loop. The stages (map,
+ * filter, …) see the variables as they were before the call or loop, even if the call's arguments
+ * or the loop body mutate them. */
 Seq *seq_of_receiver(Fn *fn, Expr *call);
 Seq *seq_of_loop(Fn *fn, Expr *loop);
 bool seq_is_chain(Expr *e); /* whether `e` is an iterator chain or a range */
@@ -368,9 +369,10 @@ HType *seq_elem(const Seq *s);         /* the element type of the source */
 /* Lowers m.keys()[i] and similar expressions to the element, without building the list. Returns
    NULL if `list` is not such a view of a map or set. */
 Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at);
-/* seq_keeps returns whether the sequence only selects elements of a list, without transforming
-   them. For such a sequence, seq_position returns the list index of the current element inside the
-   loop, and seq_at returns the element at such an index after the loop. */
+/* seq_keeps returns whether the sequence yields elements of a list unchanged, as filter does and
+ * map does not. The other two functions require such a sequence. seq_position returns the list
+ * index of the current element, for use inside the loop. seq_at returns the element at a saved
+ * index, for use after the loop. */
 bool seq_keeps(const Seq *s);
 HExpr *seq_position(Fn *fn, Seq *s);
 HExpr *seq_at(Fn *fn, const Seq *s, HExpr *position);

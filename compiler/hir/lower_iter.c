@@ -316,7 +316,8 @@ static bool is_plain_list(const Seq *s)
 }
 
 /* Folds leading take, skip and zip stages into the loop bounds, if the source is indexable. Returns
-   the number of leading stages for which the loop index equals the element's ordinal. */
+ * how many leading stages can use the loop index as the element's position, and so need no counter
+ * of their own. */
 static uint32_t set_bounds(Fn *fn, Seq *s)
 {
     if (s->source == SRC_RANGE)

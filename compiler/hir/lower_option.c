@@ -153,8 +153,8 @@ static Value *result_side(Fn *fn, Expr *e, HType *t, bool ok)
     return value_opt(fn, t, has, &r->parts[ok ? 0 : 1], NULL);
 }
 
-/* Lowers Option.filter and Option.map. The result of map is materialized only if the function's
-   body is more than one simple expression. */
+/* Lowers Option.filter and Option.map. If the mapped function is one simple expression, the result
+ * is kept as a condition and a payload; otherwise an Option is built. */
 static Value *short_step(Fn *fn, Expr *e, HType *t, bool filter)
 {
     Value *o = option_receiver(fn, e);

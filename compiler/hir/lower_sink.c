@@ -188,7 +188,8 @@ static HExpr *lw_count(Fn *fn, Sink *s)
 static void fold_body(Fn *fn, Value *v, void *data)
 {
     Sink *s = data;
-    s->acc->mutable_ = false; /* the accumulator does not change while the fold function runs */
+    /* treat the accumulator as immutable inside the fold function, which cannot change it */
+    s->acc->mutable_ = false;
     Value *args[2] = {value_of(fn, acc_of(fn, s)), v};
     HExpr *next = lw_apply(fn, &s->f, args, 2, s->at);
     if (!fn->dead)

@@ -57,7 +57,8 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at)
     }
     bool assigned = d->local->is_mut || d->local->is_changed;
     if (v->kind != V_EXPR && !assigned && !may_vary(v)) {
-        bind(fn, d, v); /* its parts are used directly, so it is never materialized */
+        /* bind the name to the separate parts, without building the tuple or Option */
+        bind(fn, d, v);
         return;
     }
     HExpr *e = value_expr(fn, v, at);

@@ -95,7 +95,8 @@ static void taint_by_expr(void *user, HExpr **slot)
     HExpr *e = *slot;
     if (e->kind != HX_PRIM || !hir_prim(e->prim.op)->mutates)
         return;
-    /* at worst GIVEN, because CHANGED arguments are checked before they are stored */
+    /* An argument that is stored in the receiver lowers the receiver's trust to GIVEN at most,
+     * because a CHANGED argument is checked before it is stored. */
     for (uint32_t i = 1; i < e->prim.args.len; i++)
         taint(st, e->prim.args.data[0], trust_of(st, e->prim.args.data[i]) ? GIVEN : SOUND);
 }
@@ -134,8 +135,8 @@ static void add_check(Stored *st, HBlock *out, HExpr *value, Span at)
     hir_append(st->c->fn->hp, out, s);
 }
 
-/* Adds checks for a value that is being stored, limited to the parts whose trust level is `least`
-   or worse. */
+/* Adds constraint checks for the value at *slot, which is being stored. Only the parts whose trust
+ * level is `least` or less trusted (see Trust) are checked. */
 static void store(Stored *st, HBlock *out, HExpr **slot, Trust least, Span at)
 {
     HExpr *e = *slot;
@@ -180,7 +181,7 @@ static void store_in_expr(void *user, HExpr **slot)
     if (e->kind == HX_CALL_HOST)
         for (uint32_t i = 0; i < e->host.args.len; i++)
             store(s->st, s->out, &e->host.args.data[i], GIVEN, s->at);
-    /* a captured value cannot be checked once it is inside the closure */
+    /* check captured values now, because they are inaccessible once they are in the closure */
     if (e->kind == HX_CLOSURE)
         for (uint32_t i = 0; i < e->closure.captures.len; i++)
             store(s->st, s->out, &e->closure.captures.data[i], CHANGED, s->at);

@@ -90,7 +90,8 @@ static bool is_last_use(Copies *c, const HExpr *place)
     /* fast path: a single use needs no scan of the statement */
     bool only = u->count == 1 && !u->aliased;
     if (!only && (family_uses(c, c->stmt, root) != c->seen[root->index] + 1 ||
-                  /* in f(mut xs, [xs]), for example, xs must still be copied */
+                  /* a mutated place cannot be moved from: in f(mut xs, [xs]), xs must still be
+                   * copied */
                   hir_stmt_changes(c->stmt, place, c->alias_of)))
         return false;
     if (c->stmt->kind == HS_RETURN)
@@ -153,7 +154,8 @@ typedef struct Loan {
     Copies *c;
     HBlock *b;
     uint32_t at, last; /* indexes in `b` of its declaration and its last use */
-    bool indirect;     /* set while checking the value that the lender itself borrows from */
+    /* set while checking an indirect borrow: the value that the lender borrows in turn */
+    bool indirect;
     bool changed;
 } Loan;
 
@@ -169,8 +171,8 @@ static void check_loan(void *user, HExpr **e)
     for (uint32_t i = l->at + 1; i <= l->last && i < l->b->stmts.len && !l->changed; i++)
         l->changed = hir_stmt_changes(l->b->stmts.data[i], *e, c->alias_of);
     if (c->use.local[root->index].home != l->b)
-        /* a variable declared outside `b` is not moved within `b`, and whatever it borrows stays
-           valid */
+        /* The lender is declared outside `b`. It therefore cannot be moved within `b`, and any
+         * value that it borrows stays valid there. */
         return;
     uint32_t moved = c->moved_at[root->index];
     /* after a move, the new owner may mutate the storage */
@@ -208,9 +210,10 @@ static uint32_t flat_size(const HType *t, uint32_t limit)
     return n;
 }
 
-/* Whether a read-only variable of type `t` should become an alias rather than a shallow copy. That
-   is the case for records and variants of at least three scalars, where a pointer is cheaper, and
-   for anything that contains a collection, so that later passes know who owns the collection. */
+/* Whether a read-only variable of type `t` should become an alias instead of a shallow copy. It
+ * should for a record or variant of at least three scalars, because a pointer is cheaper. It also
+ * should for any type that contains a collection, so that later passes know which variable owns the
+ * collection. */
 static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)

@@ -87,7 +87,7 @@ static void read_fun(Reach *r, HFunc *f)
     if (f->system)
         reach_system(r, f->system);
     if (f->is_getter && f->owner)
-        return; /* the field types are reached through the owner */
+        return; /* a getter uses only its owner's field types, which are marked with the owner */
     for (uint32_t i = 0; i < f->locals.len; i++)
         reach_type(r, f->locals.data[i]->type);
     hir_block_exprs(&f->body, reach_expr, r);
@@ -165,8 +165,8 @@ static void reach_roots(Reach *r)
 
 /* ---- removal --------------------------------------------------------------------------------- */
 
-/* Compacts a list, dropping dead items. Writes only the items that move, since most programs keep
-   nearly everything. */
+/* Removes the dead items from a list in place. Items that keep their position are not rewritten,
+ * which saves time because most programs have few dead items. */
 #define KEEP_LIVE(list, live)                           \
     do {                                                \
         uint32_t kept_ = 0;                             \

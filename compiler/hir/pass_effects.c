@@ -64,7 +64,7 @@ static void gather_expr(void *user, HExpr **slot)
     case HX_PRIM:
         g->runs_others |= e->prim.op == HP_VALIDATE;
         if (hir_prim(e->prim.op)->allocates || hir_prim(e->prim.op)->mutates)
-            /* even a mutation may allocate, to save the old value for rollback */
+            /* a mutation may allocate too, because it saves the old value for rollback */
             g->found |= HEFF_ALLOCS;
         hir_changed_operands(e, gather_change, g);
         break;
@@ -116,8 +116,8 @@ static void gather_stmts(void *user, HBlock *b)
     }
 }
 
-/* Returns the effects of the body of `f`. `none` is an array of NULLs with one entry per local of
-   the largest function; it serves as alias_of for functions without aliases. */
+/* Returns the effects of the body of `f`. If `f` has no aliases, `none` is used as its alias_of
+ * array; it must have a NULL entry for each local of `f`. */
 static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, bool *calls)
 {
     bool simple = hir_is_one_return(f);

@@ -18,8 +18,8 @@ typedef struct Fuse {
     HFunc *f;
     HExpr **alias_of;
     Renames renames;
-    /* The accesses of, respectively: the loop being extended, the statements that have to stay
-       after it, and the statement being examined. */
+    /* The accesses of three groups: `loop` for the loop being extended, `behind` for the statements
+     * that must stay after it, and `next` for the statement being examined. */
     FuseAccess loop, behind, next;
     bool opened; /* alias_of, renames and the access sets have been initialised for `f` */
 } Fuse;
@@ -150,9 +150,9 @@ static void look_at(Fuse *f, FuseAccess *a, HStmt *s)
     fuse_gather(a, s, f->alias_of, f->endless);
 }
 
-/* Whether the statement being examined (f->next) may move above the loop and above the statements
-   that stay after the loop (f->behind). An unchecked access must not move above a statement that
-   may trap, because that statement may be the test that guards it. */
+/* Whether the statement being examined (f->next) may be moved up, past the loop and past the
+ * statements that stay after the loop (f->behind). A statement with an unchecked access must not
+ * pass one that may trap, because the trap may be what guards the access. */
 static bool may_move(const Fuse *f)
 {
     bool loses_test = f->next.does & FUSE_RELIES && f->behind.does & FUSE_ENDS;

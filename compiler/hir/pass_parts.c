@@ -249,7 +249,8 @@ static bool fits(Parts *m, HStmt *s, const HStmt *before)
     m->inner.len = m->nnumbers = 0;
     m->good = true;
     check_block(m, &s->range.body);
-    /* the accumulator may have been taken for a loop-invariant number before it was identified */
+    /* reject the loop if the accumulator was earlier recorded as one of the loop-invariant
+     * numbers */
     for (uint32_t i = 0; i < m->nnumbers; i++)
         m->good &= hir_place_root(m->numbers[i]) != m->acc;
     return m->good && m->acc;
@@ -264,8 +265,8 @@ static HExpr *local(Parts *m, HLocal *l)
     return e;
 }
 
-/* Returns the expression with which the new function accesses the list (index 0) or a
-   loop-invariant number. */
+/* Returns the expression with which the extracted function reads one of its inputs: the list if
+ * `index` is 0, otherwise one of the loop-invariant numbers. */
 static HExpr *given(Parts *m, uint32_t index, HType *type)
 {
     if (!m->nnumbers)

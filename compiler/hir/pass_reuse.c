@@ -30,8 +30,8 @@ bool hir_points(const HType *t)
     return any;
 }
 
-/* Returns the variable that a place belongs to, following aliases. If an alias refers to a value
-   that is not a place, returns that alias. */
+/* Returns the variable that a place is part of, following aliases. If the chain ends at an alias of
+ * a temporary value, returns that alias. */
 static HLocal *owner_of(const Search *s, const HExpr *place)
 {
     HLocal *l = hir_place_root(place), *next = l;
@@ -136,8 +136,8 @@ HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop)
 
 static void look(void *user, HExpr **slot);
 
-/* Looks for garbage in a value that is appended to a list. The value's own allocations are retained
-   by the list, so they do not count. */
+/* Looks for garbage in the expression for a value that is appended to a list. The memory of the
+ * value itself is not garbage, because the list keeps it. */
 static void look_at_kept(void *user, HExpr **slot)
 {
     HExpr *e = *slot;

@@ -141,9 +141,9 @@ static void rotate(HBlock *b, uint32_t to, uint32_t from)
     }
 }
 
-/* Called when sequencing operand `n` has emitted statements, which start at index `mark` and have
-   the given `effects`. Spills each earlier operand that must be evaluated before those
-   statements. */
+/* Preserves the evaluation order after operand `n` has emitted statements, which start at index
+ * `mark` and have the given `effects`. Each earlier operand that must be evaluated before those
+ * statements is saved in a temporary. */
 static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operands *places,
                          uint32_t n, uint32_t mark, uint32_t effects)
 {
@@ -166,8 +166,9 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
 }
 
 /* Returns the effects of the statements from index `mark` onwards. The result always includes
-   HE_TRAP, because statements are emitted only for an operand that may trap or mutate. HE_CHANGE is
-   left out where possible, so that earlier read-only operands need not be spilled. */
+ * HE_TRAP, because only an operand that may trap or mutate produces statements. HE_CHANGE is
+ * included only if a statement may mutate something, because it forces earlier read-only operands
+ * to be saved in temporaries. */
 static uint32_t effects_since(const HBlock *b, uint32_t mark)
 {
     uint32_t all = HE_TRAP;
@@ -247,7 +248,8 @@ static void sequence_operands(Sequence *s, HExpr *e)
     Operands o = {.a = s->p->arena}, places = {.a = s->p->arena};
     hir_operands(e, add_slot, &o);
     hir_changed_operands(e, mark_place, &places);
-    if (e->kind != HX_PRIM) /* lowering has already copied whatever a primitive stores */
+    /* primitives need no extra copies: lowering has already copied any operand that they store */
+    if (e->kind != HX_PRIM)
         separate_arguments(s, e, &o, &places);
     o.effects = ARENA_ARRAY(o.a, uint32_t, o.slots.len + 1);
     for (uint32_t i = 0; i < o.slots.len; i++) {

@@ -14,14 +14,15 @@
 #include "hir/passes.h"
 #include "hir/walk.h"
 
-/* Maximum number of fixpoint iterations; two or three are typical. At the limit, every variable is
-   treated as an OWNER, which keeps the time linear for long chains of variables. */
+/* Maximum number of fixpoint iterations; two or three are typical. If the limit is reached, the
+ * pass gives up and treats every variable as an OWNER. That keeps its time linear even for long
+ * chains of variables. */
 enum { MAX_ROUNDS = 16 };
 
 /* How the function uses a variable. Later enumerators allow less sharing. */
 typedef enum Role {
     VIEW,
-    GROWING, /* a view that is appended to: owns its list, but not the items' storage */
+    GROWING, /* like VIEW, but appended to: it owns its list, and shares the storage of the items */
     OWNER    /* mutated in place, moved from, or contains a value that is not steady */
 } Role;
 
@@ -61,8 +62,9 @@ static void note_steady(void *user, HExpr **slot)
 {
     Share *s = user;
     HExpr *e = *slot;
-    /* These values are always steady: a value without collections has no shared storage, a COPY is
-       either performed or has a steady operand, and a call returns an owned value. */
+    /* Nothing can mutate the storage of these values. A value without collections has no storage to
+     * share, a call returns a value that the caller owns, and a COPY is omitted only if its operand
+     * is never mutated. */
     if (!e->type->has_heap || e->kind == HX_COPY || e->kind == HX_CALL || e->kind == HX_CALL_VALUE)
         return;
     if (hir_is_place(e))
@@ -140,8 +142,8 @@ static void take_value(void *user, HExpr **e)
     follow(user, *e, true);
 }
 
-/* Tracks `value` as it is stored in `variable`. The variable takes ownership of the value if its
-   role is at least `takes`. */
+/* Tracks `value` as it is stored in `variable`. If the variable's Role is `takes` or a later
+ * enumerator, the variable takes ownership of the value, so the value cannot be shared. */
 static void put(Share *s, const HLocal *variable, HExpr *value, Role takes)
 {
     if (!is_steady(s, value))

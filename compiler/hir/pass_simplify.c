@@ -193,7 +193,8 @@ typedef struct Inline {
     HLocal *t;
     HExpr *value;
     uint32_t effects; /* effects of the value */
-    bool bad; /* inlining would move the value past something that it must not be reordered with */
+    /* inlining would reorder the value with a trap, effect or mutation, so it is not allowed */
+    bool bad;
     bool done;
 } Inline;
 

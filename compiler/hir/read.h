@@ -46,7 +46,8 @@ void read_fail(Reader *r, Span at, const char *fmt, ...) __attribute__((format(p
 Span read_since(const Reader *r, Span start);
 
 void *read_lookup(Reader *r, const Map *m, const char *what, const char *name, Span at);
-/* Adds an object to a map under `name`. Reports a duplicate name and returns false. */
+/* Adds `object` to the map `m` under `name` and returns true. If the name is already in the map,
+ * reports an error and returns false. */
 bool read_declare(Reader *r, Map *m, const char *what, const char *name, void *object, Span at);
 HType *read_type(Reader *r);
 /* Returns the index of a word in a NULL-terminated table, or -1. */

@@ -671,8 +671,8 @@ static void switch_(Reader *r, HStmt *s)
 static void range(Reader *r, HStmt *s)
 {
     s->range.label = label(r);
-    /* The counter can be declared before the bounds are read: its name is unique in the function,
-       so it cannot shadow a local that they use. */
+    /* Declare the counter before reading the bounds. That is safe because its name is unique in the
+     * function, so it cannot shadow a local that the bounds use. */
     s->range.local = declaration(r, HL_VAR);
     read_expect(r, "in");
     s->range.lo = read_expr(r);

@@ -6,9 +6,9 @@
 
 #include "hir/place.h"
 
-/* Returns an array, indexed by local, of the place that each local of `f` is just another name for,
-   or NULL. Such locals are aliases, and copies of places that are never mutated. Their declarations
-   do not count as reads of the place. */
+/* Returns an array, indexed by local, that maps each local of `f` that is only another name for a
+ * place to that place. Such a local is an alias, or a copy that is never mutated. The entries of
+ * other locals are NULL. Declaring such a local does not count as reading the place. */
 HExpr **hir_names(HProgram *p, HFunc *f);
 /* Whether the result of `f` may depend on the part of parameter `param` that the `n` steps select.
    The steps are in reverse order, as in HPath. A list's length does not depend on its elements. */

@@ -19,7 +19,7 @@ typedef struct Graph {
     HProgram *p;
     Arena *arena;
     Node *nodes;
-    /* the node whose edges are being added; NOBODY inside the value of a constant */
+    /* the node whose edges are being added, or NOBODY while visiting a constant's value */
     uint32_t current;
     bool *recursive; /* the result, indexed by node */
 } Graph;

@@ -92,8 +92,8 @@ static const TypeLink *type_chain(const HProgram *p, uint64_t hash)
 typedef struct Shape {
     HTypeKind kind;
     uint32_t tag; /* record or variant origin, or mut_mask */
-    /* collections: element and key; Option: payload; Result: error and success types; functions:
-       result */
+    /* the component types: element and key of a collection; payload of an Option; error and success
+     * type of a Result; result of a function */
     HType *a, *b;
     HType *const *items;
     uint32_t n;

@@ -28,9 +28,9 @@ bool hir_is_one_return(const HFunc *f);
 void hir_note_shape(HFunc *f);
 /* Computes HLocal.mutable_ from the assignments and mutations in the body. */
 void hir_mark_mutable(HFunc *f);
-/* For back ends: marks an alias of a collection item as mutable if that item is mutated through
-   another path. A runtime may move an item to new storage when it is modified, so such an alias
-   must refer to the writable version of the item. */
+/* Marks an alias of a collection item as mutable if the item is also mutated without going through
+ * the alias. Back ends need this because mutating an item may copy it to new storage (copy on
+ * write), so the alias must point to the writable copy from the start. */
 void hir_follow_aliases(HProgram *p, HFunc *f);
 /* Calls f for each place that the operation e mutates in place: the arguments of REF parameters,
    and the first operand of a mutating primitive. */

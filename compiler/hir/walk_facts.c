@@ -131,8 +131,8 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
-    /* the receiver operand, if the call is known not to mutate `place` through it; otherwise
-       NULL */
+    /* The call's receiver operand if the method never mutates the field that contains `place`;
+     * otherwise NULL. */
     HExpr **spared;
 } Change;
 
@@ -197,8 +197,7 @@ bool hir_stmt_changes(HStmt *s, const HExpr *place, HExpr *const *alias_of)
 
 /* ---- storage --------------------------------------------------------------------------------- */
 
-/* Whether the primitive's result may share storage with an operand, rather than being entirely
-   fresh. */
+/* Whether the primitive's result may share storage with one of its operands. */
 static bool gives_part(HPrim op)
 {
     switch ((int)op) {

@@ -12,7 +12,7 @@ enum {
 };
 
 struct JitCaller {
-    JitProgram *finished; /* reset to NULL after its only call */
+    JitProgram *finished; /* called at most once, and then set to NULL */
     void *user;
     HProgram *program;     /* the result of `finished` */
     const HFunc *function; /* the most recently called function */

@@ -2,8 +2,8 @@
 
 #include "jit/engine.h"
 
-/* The evaluator validates this many bytes of JSON in the time that LLVM needs to compile one byte
-   of IR. */
+/* The ratio used to decide whether compiling pays off: compiling one byte of LLVM IR takes as long
+ * as validating this many bytes of JSON in the evaluator. */
 enum { JSON_BYTES_PER_IR_BYTE = 16 };
 
 JitChecker *jit_checker_new(HProgram *p, HType *t, size_t bytes)

@@ -60,8 +60,8 @@ static void put_fix(Request *r, Cursor *c, const Diag *d, const Fix *fix)
     json_close(j, '}');
 }
 
-/* Whether the diagnostic at `at` touches the range [lo, hi). If the range is empty, being on the
-   same line is enough. */
+/* Whether the diagnostic at `at` touches the range [lo, hi). An empty range, such as a cursor,
+ * matches any diagnostic on the same line. */
 static bool touches(const Lines *l, Span at, uint32_t base, uint32_t lo, uint32_t hi)
 {
     uint32_t from = at.lo - base, to = at.hi - base;
@@ -184,9 +184,9 @@ static void put_organized(Request *r, Cursor *c)
     put_files(r, c, "source.organizeImports", "Sort imports and remove unused ones", &files);
 }
 
-/* Whether the request's context.only asks for actions of this kind. Kinds are hierarchical, so
-   "source.fixAll" also selects "source.fixAll.x". Returns `unless_named` if the request has no such
-   filter. */
+/* Whether the client wants code actions of this kind, according to the request's `context.only`.
+ * Kinds are hierarchical, so "source.fixAll" also selects "source.fixAll.x". If the request has no
+ * `context.only`, returns `unless_named`. */
 static bool wanted(const Request *r, const char *kind, bool unless_named)
 {
     const JsonValue *only = json_at(r->params, "context.only");

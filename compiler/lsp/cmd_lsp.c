@@ -4,7 +4,8 @@
 #include <signal.h>
 #include <unistd.h>
 
-/* Standard output is used by the protocol, so nothing else may be written to it. */
+/* Runs the language server. Standard output carries the protocol, so nothing else may be written to
+ * it. */
 int cmd_LSP(Driver *d)
 {
     if (d->options.args.len)

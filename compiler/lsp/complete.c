@@ -143,9 +143,9 @@ static void give_variants(Completion *k, const EnumInfo *e, unsigned rank)
         offer_def(k, sym_text(e->variants.data[i].name), e->variants.data[i].def, rank, NULL);
 }
 
-/* Offers what can follow the name of the type `d`: its variants and static members. For a field
-   with an inline enumeration, offers the enumeration after '.' (`dot`) and its variants after
-   '::'. */
+/* Offers the variants and static members that can follow the name of the type `d`. `dot` is true
+ * after '.' and false after '::'. If a field has an inline enumeration, the enumeration's name is
+ * offered after '.', and its variants after '::'. */
 static void statics_of(Completion *k, const Def *d, bool dot)
 {
     if (d->kind == DEF_ENUM)
@@ -594,9 +594,9 @@ static bool lost_value(const Completion *k)
     return n.kind == NODE_EXPR && n.expr->kind == EX_ERROR && !first_on_line(k);
 }
 
-/* If the cursor directly follows '.' or '::' and the workspace needs rechecking anyway, checks it
-   with a placeholder name at the cursor and returns that snapshot. This saves a check of the
-   incomplete text. Otherwise returns NULL. */
+/* If the cursor directly follows '.' or '::' and the workspace is stale, checks the workspace with
+ * a placeholder name inserted at the cursor, and returns that snapshot. Otherwise returns NULL.
+ * Completion needs the placeholder there, so this avoids first checking the text without it. */
 static Snapshot *check_with_name(Completion *k)
 {
     const Token *before = token_before(k);

@@ -228,7 +228,8 @@ void report_workspace(Server *srv, Workspace *p)
 {
     if (!p->unreported)
         return;
-    /* Constants are evaluated only here, so that other requests need not wait for them. */
+    /* Evaluate the constants now rather than during the check, so that requests that only need the
+     * check do not wait for them. */
     if (p->snapshot->good)
         build_constants(&p->snapshot->build);
     if (p->snapshot->good && srv->settings.prove)

@@ -69,7 +69,8 @@ static void hover_def(Request *r, Cursor *c, const Ref *ref)
     bool markdown = r->server->client.markdown;
     const char *head = def_signature(a, c->snapshot->program, ref->def);
     const Law *law = ref->def->kind == DEF_LAW ? ref->def->law->decl : NULL;
-    if (law && !law->cost && c->snapshot->good) /* the first such hover computes all laws' costs */
+    /* the costs of all laws are computed on the first hover over any law */
+    if (law && !law->cost && c->snapshot->good)
         hir_note_law_costs(c->snapshot->program);
     Card card = {with_fields(a, c, ref->def, head),
                  def_documentation(a, c->snapshot->program, ref->def, markdown), ref->span};

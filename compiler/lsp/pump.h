@@ -30,8 +30,9 @@ Message *pump_next(Pump *p, bool wait);
 bool pump_ended(Pump *p);
 /* Sends one message. Returns false when the client has closed the connection. */
 bool pump_send(Pump *p, const char *text, size_t len);
-/* Returns a flag for Session.cancel. The flag is nonzero once the current request has been
-   cancelled or, if `give_way` is true, once any other message is queued. */
+/* Returns a flag to use as Session.cancel. It becomes nonzero when the current request is
+ * cancelled. If `give_way` is true, it also becomes nonzero as soon as another message is
+ * queued. */
 const volatile int *pump_cancel(Pump *p, bool give_way);
 
 #endif

@@ -11,8 +11,8 @@ typedef struct Renaming {
     Def *def;
     const char *old, *name; /* the name at the cursor, and the new one */
     const SourceFile *only; /* when renaming an import alias, the only file to edit; else NULL */
-    VEC(Def *) family; /* declarations that must have the same name, such as implementations of a
-                          trait's method */
+    /* the declarations that are renamed together, such as all implementations of a trait method */
+    VEC(Def *) family;
     Uses uses;
     Changes changes;
 } Renaming;

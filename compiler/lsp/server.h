@@ -46,7 +46,7 @@ typedef struct Snapshot {
     Inputs inputs;
     Build build;
     Program *program; /* build.program */
-    bool good;        /* the check found no errors, and report_workspace has not yet run */
+    bool good;        /* the check found no errors; cleared when report_workspace has run */
     Proof proof;      /* empty unless the `prove` setting is on */
     Lines *lines;     /* by SourceFile.id; filled in on demand by snapshot_lines */
     uint32_t line_count;
@@ -74,7 +74,7 @@ typedef struct Workspace {
     bool was_checked;   /* a check was started at least once */
     Report *reports;
     uint32_t report_count, report_cap;
-    char *told; /* the diagnostics without a source location that were last logged, or NULL */
+    char *told; /* the last logged text of the diagnostics that have no source location, or NULL */
 } Workspace;
 
 /* ---- client and settings ------------------------------------------------------------------- */
@@ -179,7 +179,8 @@ Snapshot *workspace_snapshot(Server *srv, Workspace *p, bool give_way);
 /* Returns the workspace that checks a file, and creates it if necessary. Returns NULL if
    cancelled. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way);
-/* Returns the directory or dol.toml workspace that has already read the file, or NULL. */
+/* Returns the workspace of a directory or a dol.toml that has already read the file, or NULL.
+ * Single-file workspaces are not considered. */
 Workspace *workspace_reading(const Server *srv, const char *path);
 /* Checks workspace `p` with the `n` entries of `texts` overriding the contents of those files.
    Returns a new snapshot, which the caller must free; p->snapshot is not changed. */

@@ -130,8 +130,9 @@ static const char *other_meaning(Arena *a, const Snapshot *s, const Use *u)
                         source_linecol(f, u->at.lo).line, name ? name + 1 : f->path);
 }
 
-/* In code, the edit must leave the same uses in the same order. In documentation, an existing word
-   in backticks may happen to match the new name, so new uses are allowed but none may be lost. */
+/* Uses in code must be the same before and after the edit, in the same order. Documentation may
+ * gain uses, because a word in backticks may happen to equal the new name, but it must not lose
+ * any. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new)
 {
     for (uint32_t i = 0, k = 0;;) {

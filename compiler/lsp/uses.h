@@ -18,8 +18,8 @@ void uses_find(Arena *a, const Snapshot *s, Uses *out);
 typedef struct Change {
     Span at;
     const char *text;
-    /* If the edit expands the shorthand `T { x }` to `T { x: y }`, the offset of y in `text`.
-       Otherwise 0. */
+    /* If the edit expands the shorthand `T { x }` to `T { x: y }`, this is the offset of y in
+     * `text`. Otherwise it is 0. */
     uint32_t variable;
 } Change;
 typedef VEC(Change) Changes;

@@ -96,8 +96,8 @@ static void check_type(Sema *sm, Def *d)
         look_at(sm, info->methods.data[i]);
 }
 
-/* Checks the attributes in an `evolves A { … }`. In `evolves A > B` they belong to the members of B
-   and are checked there. */
+/* Checks the attributes of the members in `evolves A { … }`. The form `evolves A > B { … }` is
+ * skipped, because its members are checked as members of B. */
 static void check_evolved(Sema *sm, const EvolvesDecl *ed)
 {
     for (uint32_t i = 0; i < ed->items.len && !ed->source.segs.len; i++) {

@@ -112,7 +112,7 @@ static void show_origin(Sema *sm, const Complaint *c, const Def *d)
 void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because)
 {
     Complaint c = {.diag = d, .because = because};
-    if (!*d->message) /* a duplicate diagnostic, which was dropped */
+    if (!*d->message) /* an empty message marks a duplicate diagnostic that was dropped */
         return;
     origins(sm, &c, a, ORIGIN_DEPTH);
     origins(sm, &c, b, ORIGIN_DEPTH);
@@ -224,9 +224,9 @@ static void count_complaints(Trial *t)
     }
 }
 
-/* Whether the declaration is the likely cause of at least two errors: most of its uses mismatch, it
-   is a function and several values mismatch its result type, or values both read from it and passed
-   to it mismatch. */
+/* Whether the declaration probably caused at least two type errors. That is assumed in three cases:
+ * most uses of the declaration are errors; it is a function and several returned values mismatch
+ * its result type; or there are errors both in values read from it and in values passed to it. */
 static bool is_guilty(const Suspect *s)
 {
     if (s->out_bad + s->in_bad < 2)

@@ -267,8 +267,8 @@ static void check_law(Sema *sm, LawInfo *l)
     body_end(sm, &b);
 }
 
-/* Whether the field's default looks like a protobuf field number: `name: String = 1`.
-   `n: UInt64 = 2` is a valid default and does not count. */
+/* Whether the field's default value looks like a protobuf field number, as in `name: String = 1`.
+ * An integer on a numeric field, as in `n: UInt64 = 2`, is a valid default and does not count. */
 static bool is_numbered(const FieldInfo *f)
 {
     if (!f->type || f->decl->value->kind != EX_INT)

@@ -73,7 +73,8 @@ struct BuiltinSig {
     SigType *result;
     bool changes; /* mutates its receiver */
     char need[12];
-    bool on_key; /* `need` applies to the key type U that the callback returns, as in sort_by */
+    /* `need` applies to the callback's result type U (as in sort_by), not to the elements */
+    bool on_key;
 };
 
 typedef struct SigParser {
@@ -265,8 +266,9 @@ static void add_need(Env *env, Type *t, uint32_t need, const char *what)
         require(env->sm, t, need, env->at, what);
 }
 
-/* Applies the requirements "strings" and "pairs" by unifying T with String or with a pair. They
-   determine the type, so unlike other requirements they cannot be deferred to a type parameter. */
+/* Applies the built-in's requirement "strings" or "pairs" by unifying its element type T with
+ * String or with a pair. Other requirements can be recorded on a type parameter and checked later,
+ * but these two determine the type and must be applied at once. */
 static void apply_shape(Env *env, const BuiltinSig *s, uint16_t b)
 {
     Sema *sm = env->sm;
@@ -352,7 +354,7 @@ static Type *finish_call(Env *env, Expr *e, const BuiltinSig *s, uint16_t b, Typ
     CallTarget *target = e->call.target;
     if (!target)
         target = e->call.target = new_target(sm, CALL_BUILTIN, NULL, (Builtin)b);
-    /* record the types U and W, so that lowering need not infer them again */
+    /* record the inferred types of the signature's U and W, for use by lowering */
     if (env->u || env->w) {
         uint32_t n = env->w ? 2 : 1;
         target->targs.data = ARENA_ARRAY(sm->a, Type *, n);

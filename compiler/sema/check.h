@@ -23,8 +23,8 @@ typedef struct Import {
 typedef struct Slot {
     Def *local;  /* innermost visible local, field in a constraint, or type parameter */
     Def *global; /* module-level binding; valid only if global_epoch is current */
-    /* a local of the current body that has gone out of scope; valid only if dead_epoch is
-       current */
+    /* a local with this name that has gone out of scope, for error messages; valid only if
+     * dead_epoch is current */
     Def *dead;
     uint32_t global_epoch, dead_epoch;
     uint16_t builtin;   /* first built-in with this name; Sema.next_builtin links the others */
@@ -48,8 +48,8 @@ typedef struct Expect {
     Type *type;
     Span because; /* the source of the expectation, shown in the error; lo is 0 if there is none */
     const char *why; /* the label for `because` */
-    /* the expression is the result of a function body, so a missing value is left to the flow pass
-       to report */
+    /* the expression is the result of a function body; if it has no value, the flow pass reports
+     * that instead of the type checker */
     bool tail;
 } Expect;
 
@@ -88,8 +88,8 @@ typedef struct Body {
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
 
-/* A requirement (such as being ordered) on a type parameter, or on a type that has not been
-   inferred yet. */
+/* A requirement on a type, such as being ordered. The type is a type parameter, or has not been
+ * inferred yet. */
 typedef struct Need {
     Type *type;
     uint32_t need; /* a NEED_* */
@@ -112,7 +112,8 @@ typedef struct GenericUse {
 typedef struct Undeclared {
     Sym name;
     Span at;
-    Type *result;       /* a type variable until the end of the first body that calls it */
+    /* a type variable, which is resolved at the end of the first body that calls the function */
+    Type *result;
     SLICE(Expr *) args; /* arguments of the first call */
     Diag *diag;
     Module *module;
@@ -148,8 +149,8 @@ typedef struct BodyState {
     VEC(Undeclared *) undeclared;
     VEC(Expr *) blocks; /* EX_BLOCKs that enclose the current statement */
     uint32_t pat_mark;  /* undo.len at the beginning of the current pattern */
-    /* while checking an or-pattern `a | b`: tracks the names that the first alternative binds,
-       which are undo[alt_mark..alt_end) */
+    /* Used while checking an or-pattern `a | b`. The names that the first alternative binds are
+     * undo[alt_mark..alt_end). */
     uint32_t alt_mark, alt_end, alt_seen;
     uint32_t unify_steps;
     Map unified; /* type pairs that were already unified; see infer.c */
@@ -249,19 +250,20 @@ typedef struct Target {
 /* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
    an error. */
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out);
-/* Resolves the whole path. If it names a member of a built-in type or type parameter, *out is only
-   that type, and the caller must resolve the member. Returns false after reporting an error. */
+/* Resolves the whole path into *out. If the path names a member of a built-in type or type
+ * parameter, only the type is resolved, and the caller must look up the member. Returns false after
+ * reporting an error. */
 bool resolve_path(Sema *sm, const Path *p, Target *out);
-/* Reports an error and returns true if a dotted path is ambiguous. Such a path may name a
-   declaration with dots in its name, a declaration in a module, or a member of a gene. */
+/* Reports an error and returns true if a dotted path has more than one meaning. `a.b` could be a
+ * declaration named "a.b", the declaration b of module a, or the member b of gene a. */
 bool report_two_meanings(Sema *sm, const Path *p);
 /* Like resolve_path, but *out already contains the resolved prefix. */
 bool resolve_last(Sema *sm, const Path *p, Target *out);
 /* For a path that names one declaration with dots in its name: returns a copy of the last segment
    whose span covers the whole path. */
 PathSeg whole_name(const Path *p);
-/* Looks up the variant `name` in the gene's own enumeration, or else in the enumerations of its
-   fields, where it must be unique. */
+/* Looks up the variant `name` of a gene. If the gene is not itself an enumeration with that
+ * variant, searches the enumerations of its fields, and sets *ambiguous if several have it. */
 VariantInfo *gene_variant(Def *gene, Sym name, bool *ambiguous);
 /* Converts the expression `a.b.c` to a path. Returns false if `a` is a value or unknown. */
 bool chain_path(Sema *sm, const Expr *e, Path *out);
@@ -371,7 +373,8 @@ const char *suggest_builtin_method(Sema *sm, Sym name, const Type *t);
 /* ---- undeclared.c: reported once per file, at the first use -------------------------------- */
 Type *undeclared_call(Sema *sm, Expr *e, Name name, Type *hint);
 void report_undeclared(Sema *sm);
-/* Whether the type is the result of an undeclared function, which has already been reported. */
+/* Whether the type variable `var` stands for the result of an undeclared function. That function
+ * has already been reported as an error. */
 bool is_undeclared_result(Sema *sm, Type *var);
 Type *unknown_name(Sema *sm, Expr *e, Name name);
 void report_open(Sema *sm, Expr *base, Type *var, Name member);

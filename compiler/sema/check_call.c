@@ -44,7 +44,8 @@ void check_args(Sema *sm, Expr *call, Type *const *params, uint32_t n, const Fun
 {
     uint32_t given = call->call.args.len;
     if (!enough(fun, given, n)) {
-        if (!call->incomplete) /* otherwise a syntax error explains the missing arguments */
+        /* after a syntax error in the call, a wrong argument count is not reported */
+        if (!call->incomplete)
             report_count(sm, call, n, fun, name);
         n = 0; /* arguments cannot be matched to parameters, so skip their type checks */
     }
@@ -356,8 +357,8 @@ static bool declares(const Type *t, Sym name)
            (map_get(&info->statics, map_key(name)) || map_get(&info->members, map_key(name)));
 }
 
-/* Reports a method call with type arguments, such as `text.parse::<i64>()`. The parser reads it as
-   a path, because it has the same form as `a.b::C`. */
+/* Reports a method call with type arguments, such as `text.parse::<i64>()`. It arrives here as a
+ * path, because the parser cannot tell it from `a.b::C`. */
 static Type *typed_method(Sema *sm, Expr *e, const Path *p, const PathSeg *last)
 {
     Span arguments = {last->name.span.hi, e->call.callee->span.hi};

@@ -99,7 +99,8 @@ Type *check_closure(Sema *sm, Expr *e, Type *hint)
     if (want && want->kind == TY_FUN && want->args.len != n)
         report_params(sm, e, want);
     ClosureInfo *info = ARENA_NEW(sm->a, ClosureInfo);
-    info->escapes = true; /* reset by built-ins that do not retain the closure */
+    /* assume that it escapes; a call of a built-in that does not keep it clears the flag */
+    info->escapes = true;
     e->closure.info = info;
     Frame *outer = sm->work.body->frame;
     Frame f = {.outer = outer, .closure = info, .level = outer->level + 1};

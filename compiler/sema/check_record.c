@@ -44,10 +44,10 @@ static bool may_build_system(const Sema *sm, const Def *system)
     return b->owner == system && b->fun->decl && (b->fun->decl->flags & FUN_PROVIDES);
 }
 
-/* Returns the type of a record literal whose name resolves to the type `written`, where the type
-   `wanted` is expected. If the name has no explicit type arguments, the result is `wanted`. That
-   also holds inside a generic gene, where the bare name would otherwise denote the gene with its
-   own type parameters. */
+/* Returns the type of a record literal, given the type that its name resolves to (`written`) and
+ * the expected type (`wanted`). If the name has no explicit type arguments, they are taken from
+ * `wanted`. This applies inside a generic gene too, where the bare name would otherwise mean the
+ * gene with its own type parameters. */
 static Type *wanted_instance(Sema *sm, const Path *path, Type *written, Type *wanted)
 {
     bool same = unify(sm, wanted, written);
@@ -113,7 +113,8 @@ static bool resolve_made(Sema *sm, Expr *e, Made *m, Type *hint)
     }
     TypeExpr probe = {.kind = TE_PATH, .span = p->span};
     probe.path = *p;
-    Type *r = resolve_type(sm, &probe); /* reports the unknown type or imports it implicitly */
+    /* resolve_type reports the unknown type, or a missing import of it */
+    Type *r = resolve_type(sm, &probe);
     return r->kind == TY_GENE && made_of_def(sm, e, m, r->def, r, hint);
 }
 
@@ -129,7 +130,8 @@ static void unknown_field(Sema *sm, const Made *m, Name name, const bool *seen)
 {
     Def *known =
         m->def->kind == DEF_VARIANT ? NULL : map_get(&m->def->info->members, map_key(name.sym));
-    bool lost = known && known->kind == DEF_ERROR; /* the error was reported at its declaration */
+    /* no new error if the name's declaration already has one */
+    bool lost = known && known->kind == DEF_ERROR;
     if (lost || is_broken(m->def) || reported_member(sm, m->def, name))
         return;
     Diag *d = diag_add(sm->d, DIAG_NO_FIELD, name.span, m->name, name.sym->text);
@@ -277,8 +279,8 @@ static void check_missing(Sema *sm, Expr *e, const Made *m, const bool *seen, bo
                 diag_note(sm->d, d, "missing: %s", list.data);
         }
     } else if (n && !(unknown && n == 1) && !e->incomplete) {
-        /* If one field is unknown and one is missing, the error about the unknown field
-           suffices. */
+        /* Not reached if exactly one field is missing and some field is unknown: that is probably a
+         * typo, and the unknown field has been reported. */
         Diag *d = diag_add(sm->d, DIAG_MISSING_FIELDS, e->record.path.span, m->name,
                            n == 1 ? "" : "s", list.data);
         if (m->def->kind != DEF_VARIANT)

@@ -28,9 +28,9 @@ static bool is_plain_statement(const Expr *e)
     }
 }
 
-/* If the statement `s` mutates a variable in place, as in `xs.push(1)`, recounts that use as a
-   write instead of a read. A variable that is only ever mutated is then still reported as
-   unused. */
+/* If the statement `s` only mutates a variable in place, as in `xs.push(1)`, counts that use as a
+ * write instead of a read. That way a variable that is mutated but never read is still reported as
+ * unused. */
 static void forget_read_by_change(const Expr *s)
 {
     const Expr *place =
@@ -394,7 +394,7 @@ static Type *check_return(Sema *sm, Expr *e)
     if (v && r->kind == TY_UNIT) {
         Type *t = type_resolve(check_any(sm, v, r));
         const FunDecl *fun = sm->work.body->fun->decl;
-        /* the result type may have been lost to a syntax error */
+        /* if the signature has a syntax error, a declared result type may not have been parsed */
         bool lost = fun && (fun->flags & FUN_BROKEN);
         if (t->kind != TY_UNIT && t->kind != TY_NEVER && !is_error(t) && !lost) {
             Diag *d = diag_add(sm->d, DIAG_RETURN_VALUE, v->span, type_name(sm->tt, t));

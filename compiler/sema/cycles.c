@@ -163,7 +163,8 @@ void check_cycles(Sema *sm)
         Def *d = (Def *)(uintptr_t)w.serial.entries[i].key;
         if (type_flat_size(sm->tt, d->type) > sm->s->limits.type_size) {
             diag_add(sm->d, DIAG_TYPE_SIZE, d->span, d->name->text, sm->s->limits.type_size);
-            return; /* report only one, because every type that contains it is too large as well */
+            /* report only this type; all types that contain it are too large for the same reason */
+            return;
         }
     }
 }

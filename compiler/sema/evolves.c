@@ -111,8 +111,8 @@ static bool declares_new(const Evolution *ev)
     return true;
 }
 
-/* Whether the evolution ends or starts at the declared version. Only such a step can be compared
-   with the declaration. */
+/* Whether the evolution's old or new version is the version that the source declares. Only then can
+ * the evolution be checked against the declaration. */
 static bool is_adjacent(const Evolution *ev)
 {
     Version v = def_version(ev->target);
@@ -176,9 +176,10 @@ static void copy_field(Sema *sm, Def *d, const FieldInfo *from, FieldDecl *decl)
     map_put(sm->a, &info->members, map_key(f->name), f->def);
 }
 
-/* Builds the version of the gene that the source does not declare, by applying the evolution's
-   additions and removals to the declared fields, forwards or in reverse. A derived old version
-   lacks the removed fields, because their types are unknown. */
+/* Builds the version of the gene that the source does not declare. If the old version is declared,
+ * the evolution's additions and removals are applied to its fields; if the new one is, they are
+ * undone. Undoing cannot restore removed fields, because their types are unknown, so they are left
+ * out. */
 static Def *other_version(Sema *sm, const Evolution *ev)
 {
     Version v = ev->declares_new ? ev->decl->from : ev->decl->to;
@@ -280,7 +281,8 @@ static void check_into(Sema *sm, Evolution *ev, EvolvesInfo *info)
         return;
     ev->decl->from = def_version(source);
     ev->declares_new = true;
-    /* Check the version order only if A has its own version rather than its module's. */
+    /* Check that the new version is higher only if A declares a version itself, instead of
+     * inheriting its module's. */
     if (source->decl && source->decl->type->version.span.lo)
         check_order(sm, ev->decl);
     compare_source(sm, ev, source);

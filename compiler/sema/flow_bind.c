@@ -58,8 +58,8 @@ void bind_let(Program *p, Expr *e)
             set_alias(p, local, &place);
             return;
         }
-        /* `mut x = e` without a mutable place is reported as E0517. Count a read, so that x is not
-           also reported as unused. */
+        /* `mut x = e` is error E0517 if `e` is not a mutable place. Count a read of x, so that it
+         * is not also reported as unused. */
         local->local->reads += gives_copy(e->let.init);
     }
     bind_value(local, e->let.init, e->let.is_mut);

@@ -445,7 +445,8 @@ static bool walk_assign(Collect *c, Expr *e)
         base = base->field.base;
     }
     if (base->kind != EX_THIS || e->assign.compound) {
-        walk(c, base); /* skipped for `this.x = e`, which does not read the state */
+        /* not reached for a plain `this.x = e`, which writes the state without reading it */
+        walk(c, base);
     }
     Place p = place_of(target);
     target->is_place = place_changeable(&p);

@@ -13,8 +13,8 @@ typedef struct IdleStatement {
 typedef struct Collect {
     Program *program;
     Arena *scratch; /* allocates the call graph's edges */
-    /* a single call graph node that stands for every function that may be called through a function
-       value */
+    /* one call graph node that represents all functions used as values; any indirect call may reach
+     * it */
     FlowFun *values;
     FlowFun *node; /* the node whose effects are being collected */
     FunInfo *body;
@@ -34,9 +34,9 @@ typedef struct Collect {
 } Collect;
 
 /* Walks one body: classifies its locals (flow_bind.h), adds its effects and calls to `node`, and
-   records its mutations of `this` in `fun`. Returns true if places_root must check the body. If it
-   returns false and c->methods is set, places_root is needed only if one of the called methods
-   turns out to mutate its receiver. */
+ * records its mutations of `this` in `fun`. Returns true if the body mutates something, so that
+ * places_root must check it. A result of false with c->methods set means that this is not known
+ * yet: it depends on whether a called method mutates its receiver. */
 bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root);
 FlowFun *collect_node(Collect *c, FunInfo *fun);
 void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Span at);

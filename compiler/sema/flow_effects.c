@@ -129,7 +129,8 @@ static void seed_extern(Pass *p, Def *d)
     }
     bool emits = fun->decl->flags & FUN_EFFECT;
     FlowFun *node = collect_node(&p->collect, fun);
-    /* A call of a host function may fail, so it may trap. An effect is only queued. */
+    /* Calling a host function may fail and therefore trap. Calling an effect cannot, because the
+     * call is only queued. */
     collect_cause(&p->collect, node, emits ? EFF_EMITS : EFF_HOST | EFF_TRAPS, fun->decl->name.span,
                   NULL);
     enqueue(p, node);

@@ -11,8 +11,8 @@ enum {
     SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
-    /* maximum number of comparisons per match to find which earlier arms cover the unreachable
-       ones */
+    /* limits the comparisons, per match, spent on finding the earlier arm that makes an arm
+     * unreachable */
     COVER_CHECKS = 64
 };
 
@@ -220,7 +220,8 @@ void exhaust_match(Exhaust *p, Expr *e)
     match_solve(&c, subject, arms, n);
     check_done(p, &c);
     if (c.exhausted && ends_with_all(arms, n)) {
-        return; /* exhaustive, but the reachability of the arms is unknown */
+        /* the match is exhaustive, but the budget ran out before unreachable arms could be found */
+        return;
     }
     if (c.exhausted) {
         diag_add(p->diags, DIAG_MATCH_TOO_COMPLEX, e->match.subject->span);

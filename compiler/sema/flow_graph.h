@@ -4,8 +4,9 @@
 
 #include "sema/flow_place.h"
 
-/* EFFECT_BITS is the number of bits in an Effect set. The lowest CAUSE_BITS effects are forbidden
-   in some contexts, so their causes are recorded for diagnostics. */
+/* EFFECT_BITS is the number of bits in a set of Effect flags. The effects in the lowest CAUSE_BITS
+ * bits are forbidden in some contexts, such as constraints. For each of those, the operation that
+ * causes it is recorded for use in diagnostics. */
 enum { EFFECT_BITS = 6, CAUSE_BITS = 4 };
 
 /* The cause of an effect: an operation at `at`, or a call of `via` at that location. */

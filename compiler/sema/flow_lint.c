@@ -32,7 +32,7 @@ static void check_local(Lint *p, const Def *d)
     }
     bool is_element = !l->is_param && !l->init; /* bound by a loop or a pattern */
     if (is_element ? l->writes > 0 : l->in_part && !l->is_fresh) {
-        return; /* reported as a lost update instead */
+        return; /* not reported as unused, because the mutation is reported as a lost update */
     }
     if (l->is_param) {
         if (l->is_mut || p->root->fun->trait_method || l->level > 0 || !p->root->fun->decl) {
@@ -82,8 +82,8 @@ static void hide(Lint *p, Def *d)
     p->visible[d->name->id] = d;
 }
 
-/* Adds a local to the scope. It may shadow `from`, the local that its value comes from, without a
-   warning. `from` may be NULL. */
+/* Adds the local `d` to the scope. `from` is the local that its value is derived from, or NULL.
+ * Shadowing `from` is deliberate and causes no warning. */
 static void enter(Lint *p, Def *d, const Def *from)
 {
     if (!d || d->kind != DEF_LOCAL || !d->name || d->name->id >= p->name_count) {

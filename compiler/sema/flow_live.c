@@ -102,8 +102,8 @@ static bool may_report(Live *l, uint32_t slot)
     return true;
 }
 
-/* Handles a mutation of `target`, a part of a local that is a copy. Records a lost update unless
-   the local is used as a whole later. */
+/* Handles a mutation of `target`, which is part of a local that holds a copy. Unless the copy is
+ * later used as a whole, the mutation has no effect and is recorded as a lost update. */
 static void part_changed(Live *l, const Expr *target, Span at)
 {
     Def *d = place_base_local(target);
@@ -162,8 +162,9 @@ static void call_writes(Live *l, const Place *place, uint64_t fields, const char
     }
 }
 
-/* Whether the place `part` was derived from the alias `whole`, as in `mut item = order.items[0]`.
-   Such an overlap is evident in the source and therefore allowed. */
+/* Whether the place `part` was reached through the alias `whole`, as `item` is through `order` in
+ * `mut item = order.items[0]`. Two such aliases may overlap, because the overlap is visible in the
+ * source. */
 static bool taken_out_of(const Place *part, const Def *whole)
 {
     const Place *of = whole->local->place;
@@ -246,7 +247,7 @@ static void live_children(Live *l, Expr *e)
 static bool looks_at_part(const CallTarget *t)
 {
     if (t->kind != CALL_BUILTIN) {
-        return true; /* a user-defined method is assumed to read only parts */
+        return true; /* a user-defined method is assumed to read only parts of its receiver */
     }
     switch ((int)t->builtin) {
     case BI_LIST_LEN:
@@ -331,8 +332,9 @@ static void live_call(Live *l, Expr *e)
     }
 }
 
-/* Walks `e` where only a part of its value is used, as in `e.field`. That counts as a use of an
-   alias, but not as a use of a copy. */
+/* Walks `e` in a context that uses only a part of its value, such as `e.field`. If `e` is an alias,
+ * this counts as a use. If `e` is a copy, it does not, because only a use of the whole copy
+ * prevents the report of a lost update. */
 static void live_part(Live *l, Expr *e)
 {
     switch ((int)e->kind) {

@@ -395,9 +395,9 @@ static void reach(Row *r)
     }
 }
 
-/* Handles a matrix without columns, in which every row matches. Rows are reachable up to the first
-   one without a guard. If there is no such row, the current path is a witness of a missing
-   pattern. */
+/* Handles the base case, a matrix with no columns left, where every row matches. Marks the rows as
+ * reachable, up to and including the first row without a guard. If every row has a guard, or there
+ * are no rows, the match is not exhaustive and the current path describes a missing pattern. */
 static void finish(MatchCheck *c, Matrix *m, Type *subject)
 {
     for (uint32_t i = 0; i < m->row_count; i++) {
@@ -536,8 +536,8 @@ static void bucket_add(MatchCheck *c, Buckets *b, uint32_t at, Row *r)
     b->rows[at][b->len[at]++] = r;
 }
 
-/* Initializes bucket `at`, if it is empty, with the wildcard rows seen so far. Bucket 0 contains
-   only wildcard rows and covers the values that no row mentions. */
+/* Starts bucket `at`, if it is still empty, by adding the wildcard rows seen so far. Bucket 0 gets
+ * only wildcard rows; it stands for all values that no row mentions. */
 static void bucket_open(MatchCheck *c, Buckets *b, uint32_t at)
 {
     if (b->len[at] == 0) {

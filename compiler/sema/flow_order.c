@@ -42,7 +42,8 @@ static void note_child(void *found, Expr *child)
 
 bool flow_changes(Expr *e)
 {
-    if (!e->changes_known && e->kind != EX_CLOSURE) { /* a closure mutates only its own locals */
+    /* skip closures: creating one mutates nothing, and its body mutates only its own locals */
+    if (!e->changes_known && e->kind != EX_CLOSURE) {
         bool found = false;
         own_changes(e, note_change, &found);
         flow_children(e, note_child, &found);
@@ -121,8 +122,9 @@ bool flow_disturbs_receiver(Expr *call)
     return false;
 }
 
-/* Whether the guard may mutate what the subject reads. If the subject is a place, only the place
-   itself matters, because its indices and keys are evaluated before any guard. */
+/* Whether the guard may mutate something that the match's subject reads. If the subject is a place,
+ * only a mutation of that place counts. Its indices and keys do not matter, because they are
+ * evaluated before any guard. */
 static bool disturbs_subject(Expr *guard, Expr *subject)
 {
     Reads reads = {.places = {place_of(subject)}, .count = 1};

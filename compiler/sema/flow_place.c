@@ -254,7 +254,7 @@ static bool branch_copies(const Expr *e)
 
 bool copies_place(const Expr *e)
 {
-    bool part = false; /* set once the chain has selected a part of the current `e` */
+    bool part = false; /* set if the original expression denotes only a part of the current `e` */
     bool copied = false;
     for (;;) {
         uint32_t step;
@@ -277,8 +277,8 @@ bool copies_place(const Expr *e)
 
 /* ---- patterns -------------------------------------------------------------------------------- */
 
-/* Stride between the step codes of different variants, so that payloads of different variants never
-   share a code with each other or with record fields. */
+/* Step codes for a variant's payload fields are offset by a multiple of this number. That keeps
+ * them distinct from the codes of other variants and of record fields. */
 enum { STEP_VARIANT = 1 << 12 };
 
 static uint32_t payload_step(const Pat *pat, uint32_t i)

@@ -98,8 +98,8 @@ static bool is_postfix(const Expr *e)
            e->kind == EX_INDEX || e->kind == EX_CALL || e->kind == EX_TRY || e->kind == EX_THIS;
 }
 
-/* Adds a note on how to mutate the elements, for a loop whose pattern binds only copies of their
-   parts. */
+/* Adds a note that explains how to mutate the elements in a loop. Used when the loop's pattern
+ * destructures each element, which binds only copies of its parts. */
 static void note_loop_part(Places *p, Diag *d, const Expr *loop)
 {
     if (type_resolve(loop->for_.seq->type)->kind == TY_MAP)
@@ -480,8 +480,9 @@ static void find_alias(void *found, Def *local, Pat *pat)
     }
 }
 
-/* Reports a guard that mutates the subject of a match with `mut` bindings. Such a guard forces the
-   subject to be copied, but a `mut` binding must alias the original. */
+/* Reports a guard that mutates the subject of a match that has `mut` bindings. The two conflict:
+ * such a guard requires matching on a copy of the subject, but a `mut` binding must alias the
+ * original. */
 static void check_guards(Places *p, Expr *match)
 {
     const Expr *guard = flow_disturbing_guard(match);

@@ -210,8 +210,8 @@ static void check_atomic(Pass *p, const FunInfo *fun)
     }
 }
 
-/* Reports an operator that mutates an operand. Operands are values, so there is no place to
-   mutate. */
+/* Reports an overloaded operator that mutates an operand. That is not allowed, because operands are
+ * passed by value. */
 static void check_operands(Pass *p, const FunInfo *fun)
 {
     const FunDecl *decl = fun->decl;

@@ -158,8 +158,8 @@ static void sort_edges(Growth *g)
         g->order[g->start[g->edges.data[i].from + 1]++] = i;
 }
 
-/* Sets live[i] for exactly the nodes that are reachable from a cycle, by repeatedly removing nodes
-   without incoming edges. In most programs, no node remains. */
+/* Sets live[i] if node i lies on a cycle or is reachable from one. It finds these nodes by
+ * repeatedly removing nodes without incoming edges. In most programs, all nodes are removed. */
 static void drop_acyclic(const Growth *g, bool *live)
 {
     uint32_t *uses = ARENA_ARRAY(g->sm->a, uint32_t, g->nodes + 1);
@@ -233,7 +233,7 @@ void check_growth(Sema *sm)
         const Edge *e = &g.edges.data[i];
         if (e->grows && live[e->from] && live[e->to] && reaches(&g, e->to, e->from)) {
             report(&g, e);
-            return; /* other reports would mostly describe the same cycle */
+            return; /* report only one cycle; further reports would mostly repeat it */
         }
     }
 }

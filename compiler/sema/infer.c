@@ -71,7 +71,7 @@ static bool unified_before(Sema *sm, const Type *a, const Type *b)
 static bool unify_parts(Sema *sm, Type *a, Type *b)
 {
     if (a->args.len && unified_before(sm, a, b))
-        return true; /* any mismatch was found on the first visit */
+        return true; /* this pair was unified before, and any mismatch was reported then */
     if (a->kind != b->kind || a->def != b->def || a->args.len != b->args.len ||
         a->mut_mask != b->mut_mask)
         return false;
@@ -353,7 +353,8 @@ static void report_open_vars(Sema *sm)
         diag_note(sm->d, d,
                   "give the variable a type, as in `let x: List<UInt64> = []`, or use it "
                   "where its type is clear");
-        silent = true; /* other variables of the same body usually depend on it */
+        /* report only the first; the other unresolved variables usually depend on it */
+        silent = true;
     }
 }
 

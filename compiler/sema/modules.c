@@ -400,7 +400,9 @@ static void report_missing_item(Sema *sm, Import *im)
         return;
     }
     if (from->unit->syntax_errors || reported_member(sm, from->def, im->item))
-        return; /* possibly lost to a syntax error, or already reported */
+        /* no error: the declaration may have failed to parse, or it was already reported as
+         * missing */
+        return;
     Diag *d =
         diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text, im->item.sym->text);
     note_member(sm, from->def, im->item, d);

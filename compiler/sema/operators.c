@@ -21,8 +21,8 @@ static bool is_literal(const Expr *e)
            (e->kind == EX_UNARY && e->unary.op == OP_NEG && is_literal(e->unary.operand));
 }
 
-/* Whether the operand needs a hint to determine its type: a literal, an unqualified variant, `[]`,
-   `None` or `{}`. The other operand is then checked first. */
+/* Whether the operand's type depends on its context, as that of a literal, an unqualified variant,
+ * `[]`, `None` or `{}` does. If so, the other operand is checked first, to provide a hint. */
 static bool says_nothing(Sema *sm, const Expr *e)
 {
     if (e->kind == EX_LIST)
@@ -41,8 +41,8 @@ typedef struct Sides {
     Type *left, *right;
 } Sides;
 
-/* Checks both operands, starting with the one that determines its own type. That type is only a
-   hint for the other operand. */
+/* Checks both operands of a binary operator. The operand whose type does not depend on context is
+ * checked first. Its type is a hint for the other operand, not a requirement. */
 static Sides check_sides(Sema *sm, Expr *e, Type *hint)
 {
     Sides s;

@@ -138,7 +138,8 @@ Def *lookup_global(Sema *sm, Sym name)
     return s->global;
 }
 
-/* Reports the use of a private member. Other private declarations are not exported at all. */
+/* Reports the use of a private member. Only members need this check: a private top-level
+ * declaration is not exported, so other modules cannot find it. */
 static void report_private(Sema *sm, const Def *d, Span at)
 {
     Diag *g = diag_add(sm->d, DIAG_IMPORT_PRIVATE, at, d->name->text, d->module->name->text);
@@ -173,8 +174,9 @@ static int by_place(const void *x, const void *y)
 
 enum { DIGIT = 11, BUCKETS = 1 << DIGIT };
 
-/* One pass of a stable radix sort by start offset. Editors need the sorted references after each
-   keystroke, and a comparison sort would take a tenth of the whole check. */
+/* Performs one pass of a stable radix sort of references by start offset. Editors need the sorted
+ * references after each keystroke, and a comparison sort would take a tenth of the time of the
+ * whole check. */
 static void sort_by_start(Ref *refs, Ref *spare, uint32_t n, unsigned shift)
 {
     uint32_t start[BUCKETS] = {0}, at = 0;

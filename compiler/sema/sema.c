@@ -20,7 +20,7 @@ static Def *builtin_variant(Sema *sm, EnumInfo *e, uint32_t i, const char *name,
         v->fields.data = ARENA_NEW(sm->a, FieldInfo);
         v->fields.len = 1;
         v->fields.data[0].name = intern_z(sm->s->names, "0");
-        /* a placeholder; sema_payload_type returns the real type for each use */
+        /* a placeholder: the payload type depends on the type arguments (see sema_payload_type) */
         v->fields.data[0].type = sm->type_error;
     }
     return v->def;

@@ -230,8 +230,9 @@ typedef enum TypeNeed {
 
 typedef struct TraitInfo {
     SLICE(Def *) methods; /* DEF_FUN, signatures (or default bodies) */
-    Def *self_param;      /* DEF_TYPARAM: the type of `this` and Self in the trait; it is the
-                             first type parameter of each of its methods */
+    /* a DEF_TYPARAM for the implementing type (Self); every method of the trait has it as its first
+     * type parameter */
+    Def *self_param;
     /* the trait as a type: a TY_GENE whose def is the DEF_TRAIT, applied to the trait's own type
        parameters */
     Type *type;

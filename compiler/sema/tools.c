@@ -37,7 +37,8 @@ static void each_name(const Map *m, bool exported, NameFn *f, void *user)
     }
 }
 
-/* `depth` bounds the recursion for modules that re-export each other's names. */
+/* Lists the names that module `m` exports. `depth` bounds the recursion, because modules may
+ * re-export each other's names. */
 static void exports(Program *p, Module *m, uint32_t depth, NameFn *f, void *user)
 {
     each_name(&m->names, true, f, user);

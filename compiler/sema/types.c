@@ -356,9 +356,10 @@ uint32_t type_bits(const Type *t)
     }
 }
 
-/* Bits of Type.memo. Each predicate has two: MEMO_X stores the result, and MEMO_X * MEMO_KNOWN says
-   that it is known. While a type is being examined, its result reads as false, which ends the
-   recursion for recursive types. */
+/* Bits of Type.memo, which caches the results of predicates on a type. Each predicate X uses two
+ * bits: MEMO_X is the result, and the next bit, MEMO_X * MEMO_KNOWN, is set if the result is
+ * cached. The result is false while it is being computed, which ends the recursion for recursive
+ * types. */
 enum { MEMO_HEAP = 1, MEMO_FLOAT = 4, MEMO_FUN = 16, MEMO_KNOWN = 2 };
 
 static bool contains(Type *t, uint8_t what, bool (*is_it)(const Type *));

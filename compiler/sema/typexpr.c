@@ -193,7 +193,8 @@ static Type *apply_args(Sema *sm, Def *d, const PathSeg *seg, Span at)
     Type *generic = d->type;
     if (!seg->args.len && generic->args.len && sm->scope.owner &&
         (sm->scope.owner == d || sm->scope.owner == d->parent))
-        return generic; /* inside its own declaration, the arguments may be omitted */
+        /* inside a generic type's own declaration, its type arguments may be omitted */
+        return generic;
     uint32_t n = generic->args.len;
     if (!n && !seg->args.len)
         return generic;
@@ -289,8 +290,8 @@ static Type *resolve_path_type(Sema *sm, const Path *p)
         return self_type(sm, p);
     Def *d = lookup_global(sm, seg->name.sym);
     if (d && d->module != sm->scope.module)
-        /* If an error about a missing import of this name exists, move it here if this use comes
-           first. */
+        /* If this name was already reported as not imported, move that error here if this use is
+         * earlier in the file. */
         reported_before(sm, seg->name);
     if (!d)
         d = import_anyway(sm, seg->name);

@@ -78,8 +78,9 @@ Def *import_anyway(Sema *sm, Name name)
     return found;
 }
 
-/* Whether the name was already reported. If this use is earlier in the file, moves the report here;
-   that can happen because declarations are checked before bodies. */
+/* Whether an error about this name was already reported. If the current use is earlier in the file,
+ * the error is moved to it. Uses are not visited in source order, because declarations are checked
+ * before bodies. */
 bool reported_before(Sema *sm, Name name)
 {
     Diag *d = map_get(&sm->reported, file_key(sm, name.sym));

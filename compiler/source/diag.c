@@ -180,8 +180,8 @@ bool diag_lost_name(const DiagBag *b, Span at, const char *name)
     return false;
 }
 
-/* Whether the diagnostic is probably a cascading error caused by a syntax error on the same line.
-   As a side effect, records the locations of syntax errors. */
+/* Whether the diagnostic is probably a consequence of a syntax error on the same line. If it is
+ * itself a syntax error, its location is recorded for later calls. */
 static bool is_echo(DiagBag *b, DiagCode c, Span at)
 {
     char block = infos[c].code[2];
@@ -546,8 +546,8 @@ const char *did_you_mean(const char *name, const char *const *names, uint32_t n)
         if (same_but_case(name, names[i]))
             return names[i];
         uint32_t d = distance(name, (uint32_t)len, names[i], (uint32_t)m, most);
-        /* Skip candidates that are too distant, or that differ in as many characters as the name
-           has. */
+        /* Skip a candidate if its edit distance exceeds the limit, or is so large that it could
+         * share no character with the name. */
         if (d > most || d >= len)
             continue;
         best = names[i];

@@ -56,7 +56,8 @@ typedef struct Diag {
 typedef struct DiagBag DiagBag;
 
 DiagBag *diags_new(Arena *a);
-/* Gives the bag the source map, so that it can suppress warnings in the standard library. */
+/* Sets the source map that `b` uses to recognise standard library files, in which warnings are
+ * suppressed. */
 void diags_set_sources(DiagBag *b, const SourceMap *m);
 /* Sets the maximum number of stored diagnostics. Further diagnostics are only counted. */
 void diags_set_limit(DiagBag *b, uint32_t limit);
@@ -91,8 +92,8 @@ void diag_fix_also(DiagBag *b, Diag *d, Span at, const char *replacement);
 /* Whether there is a lexical or syntax error inside `at` or on its first or last line. Name, type
    and flow errors on such a line are suppressed. */
 bool diag_near_syntax_error(const DiagBag *b, Span at);
-/* Whether `name` occurs on a line with a syntax error in the file that contains `at`. If so, the
-   name may be undefined only because its declaration failed to parse. */
+/* Whether `name` occurs on a line that has a syntax error, in the file that contains `at`. If so,
+ * an "undefined name" error may be spurious: that line may be the name's declaration. */
 bool diag_lost_name(const DiagBag *b, Span at, const char *name);
 /* Removes a diagnostic that a later, more precise diagnostic supersedes. */
 void diag_withdraw(DiagBag *b, Diag *d);

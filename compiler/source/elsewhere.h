@@ -3,8 +3,9 @@
 #ifndef DOLC_SOURCE_ELSEWHERE_H
 #define DOLC_SOURCE_ELSEWHERE_H
 
-/* Where a table row applies. Values up to ELSEWHERE_ANY are a mask of the brackets that may enclose
-   a syntax error. The others say what an unknown word was used as. */
+/* The context in which a row of the table applies. Values up to ELSEWHERE_ANY are for syntax
+ * errors: they are a bit mask of the kinds of bracket that may enclose the error. The larger values
+ * are for unknown words, and say how the word was used. */
 typedef enum ElsewherePlace {
     ELSEWHERE_FILE = 1,
     ELSEWHERE_BODY = 2,

@@ -30,9 +30,9 @@ static bool opens_submodule(const Tokens *t, uint32_t open)
     return false;
 }
 
-/* Whether `k` starts an unindented type declaration inside brackets other than a submodule's. That
-   indicates an unclosed bracket before it, even if a later extra bracket makes the counts
-   balance. */
+/* Whether `k` starts an unindented type declaration inside brackets that do not belong to a
+ * submodule. That suggests that an earlier bracket was not closed, even if an extra closing bracket
+ * later makes the counts balance. */
 static bool is_misplaced(const Tokens *t, const Stack *st, const Token *k)
 {
     const char *text = token_at(t, k);

@@ -563,7 +563,8 @@ static void take_decl(Parser *p, const Decl *d)
     for (uint32_t i = 0; d->kind == DECL_EVOLVES && i < d->evolves->items.len; i++)
         if (d->evolves->items.data[i].decl)
             SCRATCH_PUSH(p, d->evolves->items.data[i].decl);
-    /* after its nested declarations: the last entry marks where the module ends */
+    /* Push `d` after its nested declarations, because the last entry determines where the module's
+     * source ends. */
     SCRATCH_PUSH(p, d);
 }
 

@@ -10,9 +10,9 @@ Name mk_name(const Token *t)
     return (Name){t->sym, token_span(t)};
 }
 
-/* Returns the allocation size of a node in bytes. A node needs only the union member of its kind,
-   except that later stages rewrite some kinds in place, so those nodes also reserve space for the
-   target kind. */
+/* Returns the allocation size of a node of kind `k`, in bytes. A node normally gets space only for
+ * its own member of the union. Later stages convert some kinds of node to another kind in place, so
+ * those nodes get enough space for both. */
 static size_t expr_size(ExprKind k)
 {
     enum { OTHER = offsetof(Expr, call) + sizeof(((Expr *)NULL)->call) };
@@ -389,9 +389,10 @@ void push_broken(Parser *p, Span at)
     SCRATCH_PUSH(p, f);
 }
 
-/* Sets the spread base of a record literal. Explicit fields always override the base, whatever
-   their order, so only two positions are accepted: `...` first, as in `G { ...old, x: 1 }`, and
-   `..` last, as in `G { x: 1, ..old }`. */
+/* Sets the base of a record literal, the value that supplies the omitted fields. Two forms are
+ * accepted: `G { ...old, x: 1 }` with the base first, and `G { x: 1, ..old }` with the base last.
+ * Other positions are rejected because they would suggest that order matters, but explicit fields
+ * always override the base. */
 static void record_base(Parser *p, Expr *e, const FieldInit *f, bool first, bool last)
 {
     bool three = f->name.span.hi - f->name.span.lo == 3;

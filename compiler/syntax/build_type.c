@@ -166,8 +166,8 @@ void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields,
     v->number = number;
     v->span = at;
     v->doc = doc_before(p, at.lo);
-    /* At most one of the lists `fields` and `tuple` has items. The mark of an empty list is the top
-       of the scratch stack. */
+    /* A variant has named `fields` or a `tuple` payload, never both. Each argument is a start
+     * offset on the scratch stack, so a list that starts at the top of the stack is empty. */
     if (fields != p->scratch.len) {
         TAKE(p, fields, v->fields);
     } else {

@@ -51,7 +51,8 @@ void layout_mark(Layout *l, uint32_t i, TokenKind k)
 
 void layout_cover(Layout *l, uint32_t i, TokenKind k, uint32_t last)
 {
-    l->tok[i].kind = l->tok[i].pkind = (uint8_t)k; /* no longer a word: `last` overwrites `sym` */
+    /* the token is no longer a word; its `sym` is overwritten by `last` */
+    l->tok[i].kind = l->tok[i].pkind = (uint8_t)k;
     l->tok[i].last = last;
 }
 
@@ -130,7 +131,9 @@ static bool starts_continuation(const Layout *l, uint32_t i, const Frame *f)
     case T_MINUS:
     case T_STAR:
     case T_AMP: return (t[1].flags & TF_BLANK) != 0;
-    case T_BAR: /* A leading `|` may instead begin a match arm, a variant or a closure. */
+    /* A `|` at the start of a line is not always an operator: it may begin a match arm, a variant
+     * or a closure. */
+    case T_BAR:
         return f->kind == FRAME_ARMS ? f->pattern
                                      : f->kind != FRAME_ENUM && (t[1].flags & TF_BLANK) != 0;
     case T_NAME:
@@ -752,7 +755,8 @@ void layout(Session *s, Tokens *tokens, bool expression)
             close_bracket(&l, i);
         else
             one_token(&l, i);
-        /* `f` may be stale after a bracket, but it is still the top frame after a separator. */
+        /* A bracket may have invalidated the pointer `f`. A separator does not, so `f` is used only
+         * for separators. */
         bool separates = t->kind == T_SEMI || t->pkind == T_COMMA;
         if (separates && has_items(f) && (t->kind == T_SEMI || comma_ends_item(&l, f)))
             start_item(&l, f);

@@ -56,8 +56,8 @@ typedef struct Frame {
 /* an expected body, such as the block after `if`, whose '{' is still ahead */
 typedef struct Pending {
     uint8_t frame, after;
-    /* Until the '{', `,` and `:` are part of a quantifier's binders or a closure's result type, and
-       do not end the item. */
+    /* set until the '{' is reached; meanwhile `,` and `:` belong to a quantifier's binders or a
+     * closure's result type, and do not end the item */
     bool quantifier;
     bool loop; /* the body of a loop: until the '{', `invariant` after an operand is a keyword */
 } Pending;

@@ -65,9 +65,10 @@ static bool is_quantifier(uint32_t keyword)
     return keyword == T_K_EACH || keyword == T_K_ALL || keyword == T_K_NO;
 }
 
-/* If the line at token `i` has only the tokens of a sentence (words, dotted names, literals,
-   versions and a few operators), returns the index of its last token; otherwise LAYOUT_NONE. Sets
-   *words and *predicates to the number of words and of verbs such as `has` and `is`. */
+/* Tests whether the line at token `i` could be a sentence, that is, has only words, dotted names,
+ * literals, versions and a few operators. If so, returns the index of its last token; otherwise
+ * returns LAYOUT_NONE. Stores the number of words in *words, and the number of verbs such as `has`
+ * and `is` in *predicates. */
 static uint32_t sentence_end(const Layout *l, uint32_t i, unsigned *words, unsigned *predicates)
 {
     *words = *predicates = 0;
@@ -616,7 +617,8 @@ static uint32_t type_or_alias(Layout *l, Frame *f, uint32_t i)
 static uint32_t declaration(Layout *l, Frame *f, uint32_t i)
 {
     i = modifiers(l, i);
-    if (at(l, i)->kind == T_DOC) { /* `pub docs { … } gen X` */
+    /* documentation between `pub` and the declaration: `pub docs { … } gen X` */
+    if (at(l, i)->kind == T_DOC) {
         f->begun = true;
         return i - 1;
     }

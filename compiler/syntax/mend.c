@@ -215,9 +215,9 @@ static void parens_before_body(Mend *m, uint32_t i)
         close_before(m, i, true);
 }
 
-/* Handles a closing bracket at the start of a line whose opening bracket is missing: inserts the
-   opening bracket at the end of the previous line with the same indentation. Returns false if there
-   is no suitable line. */
+/* Handles a closing bracket at the start of a line that has no opening bracket. The missing bracket
+ * is inserted at the end of the previous line that has the same indentation. Returns false if there
+ * is no such line. */
 static bool lost_opener(Mend *m, uint32_t i)
 {
     Token *data = m->t->data;
@@ -253,9 +253,9 @@ static bool lost_opener(Mend *m, uint32_t i)
     return false;
 }
 
-/* Whether the closing bracket at `i` matches an open bracket that may be closed here. A ')' may
-   implicitly close an intervening '{' only if the '(' and the '{' are on the same line, and the ')'
-   is on that line or aligned with it. */
+/* Whether the closing bracket at `i` matches an open bracket, possibly by also closing brackets
+ * opened since. A ')' may skip an unclosed '{' only if that '{' is on the line of the '(', and the
+ * ')' is either on that line too or aligned with it. */
 static bool some_open(const Mend *m, uint32_t i)
 {
     const Token *data = m->t->data;
@@ -371,8 +371,9 @@ static void find(Mend *m)
             close_token(m, i);
     }
     bool report = true;
-    /* Close the brackets still open at the end of the file. In an unindented file, report only the
-       innermost: one missing bracket leaves all outer ones open. */
+    /* Close the brackets that are still open at the end of the file. In an unindented file, report
+     * only the innermost, because a single missing bracket makes all the outer ones look unclosed
+     * too. */
     while (m->len) {
         close_before(m, t->len - 1, report);
         report = m->indented;

@@ -205,11 +205,12 @@ static TokenKind head_word(const Parser *p)
     return T_EOF;
 }
 
-/* Returns the "expected …" text for the innermost open bracket, or NULL. Bison's list of expected
-   tokens is too imprecise here, because its tables merge the states of different brackets. */
+/* Returns the "expected …" text for a syntax error, based on the innermost open bracket, or NULL.
+ * Bison's own list of expected tokens would be misleading here, because its tables use the same
+ * state inside different kinds of bracket. */
 static const char *in_bracket(const Parser *p, Expected e)
 {
-    bool comma = e.found != T_COMMA; /* never list ',' as expected if it was rejected */
+    bool comma = e.found != T_COMMA; /* do not suggest ',' if the rejected token is itself a ',' */
     switch (p->open_len ? p->open[p->open_len - 1] : 0) {
     case T_LPAREN: return comma ? "',' or ')'" : "')'";
     case T_LBRACKET: return comma ? "',' or ']'" : "']'";

@@ -178,7 +178,7 @@ static void find_all(Walk *w, const dol_Type *t, const void *value)
         find_in_items(w, t, dol_list_load(value));
     else if (f != p.made)
         find_in_fields(w, f, p.count, value);
-    else if (p.count) /* the payload of an Option or Result has no name in a path */
+    else if (p.count) /* an Option or Result: visit its payload without adding a name to the path */
         find_all(w, f->type, (const char *)value + f->offset);
     for (uint32_t i = 0; i < t->constraint_count; i++)
         check_constraint(w, t, i, value);
@@ -194,8 +194,8 @@ dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const 
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
 
-/* The `n` constraint paths (see dol_check_parts) that share their first `depth` indexes and so lead
-   to the same nested value. See CHECK in compiler/hir/hir.h. */
+/* A group of `n` constraint paths (see dol_check_parts) whose first `depth` indexes are equal, so
+ * that they all lead into the same nested value. See CHECK in compiler/hir/hir.h. */
 typedef struct Rows {
     const dol_List *row;
     uint32_t n, depth;
@@ -225,9 +225,9 @@ static bool check_item_rows(Walk *w, const dol_Type *t, const void *value, Rows 
     return check_rows(w, t->elem, item + (map ? t->offset : 0), r);
 }
 
-/* Checks the constraint paths `r`, which all continue into the field or item `number` of `value`.
-   For an enumeration, the high 32 bits of `number` select the case. Returns true if the value does
-   not have that part. */
+/* Checks the constraint paths `r`, all of which lead into the same part of `value`: its field or
+ * item `number`. For an enumeration, the high 32 bits of `number` select the case. If `value` does
+ * not have that part, there is nothing to check and the result is true. */
 static bool check_part_rows(Walk *w, const dol_Type *t, const void *value, Rows r, uint64_t number)
 {
     if (dol_has_items(t))

@@ -131,7 +131,8 @@ void *dol_alloc_slow(dol_Context *ctx, size_t size)
     dol_Inner *inner = ctx->inner;
     dol_Region *r = inner->region;
     size_t chunk = CHUNK > 0 && r->used / 2 > CHUNK ? r->used / 2 : CHUNK;
-    if (chunk > LARGE_CHUNK) /* smaller chunks let loops reclaim memory sooner */
+    /* limit the chunk size, because smaller chunks let loops reclaim memory sooner */
+    if (chunk > LARGE_CHUNK)
         chunk = LARGE_CHUNK;
     if (size > SIZE_MAX / 2 - CHUNK)
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
@@ -221,17 +222,18 @@ dol_Mark dol_mark(dol_Context *ctx)
 }
 
 /* Restores ctx->floor to its value at the savepoint, but not below the serial of the last law
-   check. Blocks older than that check may have cached law results, so writes to them must still
-   take the slow path, which discards those results. */
+ * check. Writes to blocks below the floor take the slow path, which discards a block's cached law
+ * results. Blocks older than the last check may have such results, so they must stay below the
+ * floor. */
 static void lower_floor(dol_Context *ctx, dol_Mark mark)
 {
     uint64_t least = ctx->inner->looked_at;
     ctx->floor = mark.floor > least ? mark.floor : least;
 }
 
-/* Restores the logging mode of the savepoint. After the outermost atomic function has returned,
-   only the whole call can be rolled back, so the undo records that served the savepoints are
-   dropped. */
+/* Restores the logging mode that was in effect at the savepoint. If that ends logging, the
+ * outermost atomic function has returned and no savepoint is left. The undo records that only
+ * savepoints needed are then dropped. */
 static void stop_logging(dol_Context *ctx, dol_Mark mark)
 {
     ctx->logging = mark.logging;
@@ -260,7 +262,8 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
 {
     dol_Inner *inner = ctx->inner;
     Results *results = system && !inner->share_results ? &system->results : &inner->results;
-    call->state = NULL; /* fields are set one by one: a memset would cost more than many calls */
+    /* set the fields one by one; a memset of the struct takes longer than a short DOL call */
+    call->state = NULL;
     call->made = NULL;
     call->stored = call->unchecked = call->again = false;
     call->sent = 0;
@@ -318,7 +321,8 @@ static void close_call(dol_Context *ctx, const Call *call)
     dol_region_enter(ctx, call->outer);
 }
 
-/* Makes the struct that the call has been modifying the system's state again. */
+/* Ends a call's use of the working struct: the struct that the call modified becomes system->state
+ * again, in place of the backup. */
 static void stop_working(dol_System *system)
 {
     system->state = system->working;
@@ -343,7 +347,9 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
         dol_store(ctx, system, call->state, call->first);
         stop_working(system);
         dol_verify_stored(call);
-        system->calls++; /* no node's `edited` matches `calls` any more */
+        /* Advance the call counter. A node counts as edited only while its `edited` field equals
+         * the counter, so this unmarks all nodes at once. */
+        system->calls++;
         if (call->unchecked)
             dol_forget_known(system, NULL);
         system->doubtful |= call->unchecked;
@@ -404,7 +410,8 @@ DOL_FLAT bool dol_call(dol_Context *ctx, dol_System *system, void (*body)(dol_Co
                        void *data)
 {
     dol_Inner *inner = ctx->inner;
-    if (inner->call) /* a host function needs its own context */
+    /* no nested calls: a host function that calls DOL code must use another context */
+    if (inner->call)
         dol_trap_text(ctx, DOL_TRAP_HOST, "", dol_str("a context runs one call at a time"));
     if (inner->error.name) {
         dol_region_free(&inner->memory, &inner->failure);
@@ -444,7 +451,8 @@ void dol_unwind(dol_Context *ctx)
             call->system->calls++;
         }
         drop_memory(ctx, call);
-        close_call(ctx, call); /* now, because on WebAssembly longjmp exits to the host */
+        /* close the call before the longjmp, which on WebAssembly exits to the host */
+        close_call(ctx, call);
     }
 #ifdef __wasm__
     else {

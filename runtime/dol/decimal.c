@@ -340,7 +340,7 @@ static int scale(Printing *p, uint64_t m, int e)
         big_mul_add(&p->s, 10, 0);
         k++;
     }
-    for (;;) { /* the estimate may be high by one for small values */
+    for (;;) { /* for small values the estimated exponent may be one too high; correct it */
         Printing lower = *p;
         times10(&lower);
         if (over(&lower))

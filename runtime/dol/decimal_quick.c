@@ -125,9 +125,9 @@ static int leading_zeros(uint64_t v)
 #endif
 }
 
-/* Returns the top 128 bits of digits * 5^exponent, with the power taken from `fives`. The low half
-   of the power is multiplied in only if the first product has all bits of the mask `undecided` set,
-   because only then can its carry change the rounding. */
+/* Returns the top 128 bits of digits * 5^exponent, using the table `fives`. Usually the high half
+ * of the power is enough. The low half is used only if the first product has all bits of the mask
+ * `undecided` set, because only then can a carry change the rounding. */
 static Product scaled(uint64_t digits, int exponent, uint64_t undecided)
 {
     Product p = multiply(digits, fives[exponent - LEAST].high);

@@ -57,9 +57,9 @@ extern "C" {
 #define DOL_LIKELY(e) (e)
 #endif
 
-/* Precedes the definition of a public function whose declaration is not `inline` (C11 6.7.4). It is
-   only an optimization hint. clang does not need the hint, and warns if such a function uses static
-   functions. */
+/* Marks the definition of a public function as a candidate for inlining; its declaration stays
+ * non-inline (C11 6.7.4). It is empty for clang, which does not need the hint and warns if such a
+ * function uses static functions. */
 #if defined __GNUC__ && !defined __TINYC__ && !defined __clang__
 #define DOL_INLINE inline
 #else
@@ -74,9 +74,9 @@ extern "C" {
 #define DOL_TAIL(bytes)
 #endif
 
-/* The constant negative infinity. tcc rejects infinite operands in constant expressions, so it gets
-   a product that is finite in long double, in which tcc folds constants, and that overflows when
-   converted to double. */
+/* The constant negative infinity. tcc rejects infinite operands in constant expressions, so for tcc
+ * the constant is a very large product instead. tcc folds that product in long double, where it is
+ * finite, and it becomes infinite when converted to double. */
 #ifdef __TINYC__
 #define DOL_MINUS_INFINITY (-1e308 * 10)
 #else
@@ -354,8 +354,9 @@ DOL_API void dol_context_free(dol_Context *ctx); /* accepts NULL; free its syste
    retains up to 16 KiB for reuse. */
 DOL_API void dol_context_reset(dol_Context *ctx);
 /* Makes all systems of the context share the memory for call results, which saves memory if there
-   are many systems. A result then becomes invalid at the start of the second subsequent call on any
-   system, not only on the same system. Must be called before the first call on a system. */
+ * are many systems. A result normally stays valid until the second later call on the same system
+ * starts. With sharing, calls on any system of the context count. Must be called before the first
+ * call on a system. */
 DOL_API void dol_context_share_results(dol_Context *ctx);
 /* The maximum call depth of recursive functions. A deeper call traps. */
 enum { DOL_CALLS_DEEP = 1000 }; /* the default */
@@ -432,10 +433,10 @@ DOL_API void dol_system_free(dol_System *system); /* accepts NULL */
    the next call on the system. */
 DOL_API const void *dol_system_state(const dol_System *system);
 /* Returns the dol_hash of the state. Equal states have equal hashes on all targets.
-
-   If a host function calls dol_system_hash, dol_system_snapshot or dol_system_json during a call on
-   the system, it sees the state from before that call. It must then pass dol_system_snapshot and
-   dol_system_json a context other than the one that is running the call. */
+ *
+ * A host function may call dol_system_hash, dol_system_snapshot or dol_system_json while a call on
+ * the system is running, and then sees the state from before that call. The last two must then be
+ * given a different context from the one that runs the call. */
 DOL_API uint64_t dol_system_hash(const dol_System *system);
 /* Returns the whole state in the dol_pack encoding. dol_context_reset frees the bytes. The result
    is empty if allocation fails or the state contains a function; see dol_error. */
@@ -492,7 +493,9 @@ typedef struct dol_Region {
 
 struct dol_Context {
     uint64_t serial; /* stamped on new blocks to record their age; always even */
-    uint64_t floor; /* blocks whose serial is at least this can be changed without an undo record */
+    /* Blocks whose serial is at least `floor` are new enough to be changed without an undo
+     * record. */
+    uint64_t floor;
     char *next, *end; /* the free part of the current region */
     bool logging;     /* writes to older blocks go to the undo log */
     uint32_t depth, depth_limit;
@@ -518,9 +521,9 @@ DOL_NORETURN DOL_API DOL_COLD void dol_trap_value(dol_Context *ctx, dol_TrapKind
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_invalid(dol_Context *ctx, const dol_Type *type,
                                                     const void *value, const char *at);
 
-/* Checks a subset of the constraints of `value`, and traps if one is violated. `parts` points to a
-   List<List<UInt64>> with one inner list per constraint: the indexes of the fields or items that
-   lead from `value` to a nested value, followed by the index of a constraint of that value. */
+/* Checks some of the constraints in `value`, and traps if one is violated. `parts` points to a
+ * List<List<UInt64>> that selects them. Each inner list is a path of field or item indexes from
+ * `value` to a nested value, followed by the index of one of that value's constraints. */
 DOL_API void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void *value,
                              const void *parts, const char *at);
 
@@ -606,11 +609,12 @@ typedef struct dol_Law {
     const char *at;
     bool (*holds)(dol_Context *ctx, const void *const *args);
     const dol_Type *const *params;
-    /* For a law with one parameter: the state fields that the law reads, not counting lookups of
-       the parameter in maps and sets. Each field is encoded as the length of its path followed by
-       the field indexes on that path; a length of 0 ends the array. If a call has changed none of
-       these fields, the law is checked only for the parameter values that occur in the changed
-       data. If `reads` is NULL, the law is always checked for all values. */
+    /* Lets libdol skip most parameter values when it checks a law with one parameter. It lists the
+     * state fields that the law reads, apart from looking up the parameter in maps and sets. If a
+     * call has changed none of these fields, the law is checked only for the parameter values that
+     * occur in the changed data. Each field is encoded as a path: its length, then that many field
+     * indexes. A length of 0 ends the array. If `reads` is NULL, the law is always checked for all
+     * values. */
     const uint32_t *reads;
     uint32_t count;
     bool two_state;
@@ -698,9 +702,9 @@ static inline dol_Run dol_run(dol_List list, uint64_t index, size_t size)
     all.end = list.len;
     return all;
 }
-/* Returns the address of item `from`. If necessary, lowers the exclusive bound *end so that all
-   items from `from` up to that bound are contiguous. If `from` is out of range, the result must not
-   be dereferenced and the bound is unchanged. */
+/* Returns the address of item `from`, for reading a range of items as an array. *end is the
+ * exclusive end of the wanted range; it is reduced if the items are not contiguous that far. If
+ * `from` is out of range, *end is unchanged and the result must not be dereferenced. */
 static inline const void *dol_run_from(dol_List list, uint64_t from, uint64_t *end, size_t size)
 {
     dol_Run run;

@@ -23,7 +23,9 @@
 #ifndef DOL_REUSE_AFTER
 #define DOL_REUSE_AFTER (1 << 18)
 #endif
-enum { DOL_FIRST_SERIAL = 4 }; /* serial 0 marks stored blocks; 1 to 3 are older than all calls */
+/* The lowest serial that a call can use. Serial 0 marks stored blocks, and 1 to 3 mark blocks that
+ * are older than any call. */
+enum { DOL_FIRST_SERIAL = 4 };
 
 typedef struct dol_Chunk {
     struct dol_Chunk *older;
@@ -94,28 +96,31 @@ typedef struct Head {
         struct Head *next;  /* fresh or dead: the next block in that list */
         dol_System *system; /* stored: the system whose state it is part of */
     };
-    struct Head *origin;  /* fresh: the stored block that this block was copied from, or NULL */
-    const dol_Type *type; /* the list's type; NULL in a dead block with no references to release */
-    struct Kept *kept;    /* cached results of laws over its items */
-    uint32_t refs;        /* stored: reference count */
-    uint32_t heir;        /* during dol_store: 1 + index of its Pair in dol_Inner.pairs, or 0 */
-    uint32_t bytes;       /* size of the whole block, if it is in the memory of a system */
-    uint32_t height;      /* levels of the tree below this node */
-    /* For a branch, bit i is clear if child i is the same as in `origin` or, if the branch was
-       edited in place, if no node under child i was edited. For a leaf, 0 if no item was inserted
-       or removed since the block was copied from `origin`. */
+    struct Head *origin; /* fresh: the stored block that this block was copied from, or NULL */
+    /* the type of the list; NULL if the block is dead and has no references left to release */
+    const dol_Type *type;
+    struct Kept *kept; /* cached results of laws over its items */
+    uint32_t refs;     /* stored: reference count */
+    uint32_t heir;     /* during dol_store: 1 + index of its Pair in dol_Inner.pairs, or 0 */
+    uint32_t bytes;    /* size of the whole block, if it is in the memory of a system */
+    uint32_t height;   /* levels of the tree below this node */
+    /* Tracks changes relative to `origin`. In a branch, bit i is set if child i may differ from
+     * that of `origin`; if the branch was edited in place, it is set if a node under child i was
+     * edited. In a leaf, the value is nonzero if an item was inserted or removed since the block
+     * was copied. */
     uint64_t changed;
-    /* At least the first `before` and the last `behind` items are the same as in `origin`. `before`
-       is UNTOLD if the changes were not tracked: in blocks that generated code writes directly, in
-       copies of leaves, and in leaves that were such a block until a rollback. */
+    /* The first `before` and the last `behind` items are known to be the same as in `origin`.
+     * `before` is UNTOLD if the changes to the block were not tracked, so that any item may differ.
+     * That applies to blocks that generated code writes directly, to leaves that a rollback has
+     * made of such blocks, and to copies of leaves. */
     uint16_t before, behind;
-    /* The capacity and length, in items. When tree.c logs a node for rollback, it saves `count` and
-       everything after it. */
+    /* The capacity and length, in items. `count` and all later members are saved when tree.c logs a
+     * node for rollback. */
     uint32_t room, count;
     uint32_t leaf_from; /* root: the index of the first item in `leaf` */
     uint64_t edited;    /* stored: the number of the latest call that edited it */
-    /* In an edited leaf, the log offset of its latest ItemsChange, or SIZE_MAX. In an edited root,
-       the number of edits to the tree. */
+    /* For a leaf that was edited in place: the log offset of its latest ItemsChange, or SIZE_MAX.
+     * For an edited root: the number of edits to the tree. */
     size_t edits;
     const struct Head *leaf; /* root: the most recently accessed leaf, or NULL */
     uint64_t way;            /* root: the path of child indexes to `leaf`; see dol_tree.h */
@@ -161,8 +166,9 @@ typedef struct Change {
     uint64_t kind; /* a ChangeKind; 64 bits wide to keep the log word-aligned */
 } Change;
 
-/* The undo record for an in-place edit of a leaf. It saves the old items from `change.at` on.
-   `change.tail` is not a size here, but ITEMS_STAY, ITEM_INSERTED or ITEM_REMOVED. */
+/* The undo record for an in-place edit of a leaf. It saves the old items starting at address
+ * `change.at`. In this record, `change.tail` is the kind of edit: ITEMS_STAY, ITEM_INSERTED or
+ * ITEM_REMOVED. */
 enum { ITEMS_STAY, ITEM_INSERTED, ITEM_REMOVED };
 typedef struct ItemsChange {
     Change change;
@@ -197,13 +203,15 @@ typedef struct Buffer { /* grows as needed; its memory is reused by later calls 
 /* The running outermost call. */
 typedef struct Call {
     dol_System *system;
-    void *state;                     /* the system's state, which the call changes */
-    uint64_t first;                  /* the lowest serial of the blocks allocated by the call */
-    dol_System *made, *outer_system; /* set while the call creates another system */
-    bool stored;                     /* the call succeeded and has been committed */
-    bool unchecked;                  /* the call modified a system without checking its laws */
-    bool again;                      /* WebAssembly: resuming delivery after a failed effect */
-    size_t sent;                     /* bytes of inner->effects that have been sent */
+    void *state;    /* the system's state, which the call changes */
+    uint64_t first; /* the lowest serial of the blocks allocated by the call */
+    /* only while the call creates another system: the new system, and the one that the call runs
+     * on */
+    dol_System *made, *outer_system;
+    bool stored;    /* the call succeeded and has been committed */
+    bool unchecked; /* the call modified a system without checking its laws */
+    bool again;     /* WebAssembly: resuming delivery after a failed effect */
+    size_t sent;    /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
     dol_Chunk *chunk; /* `chunk`, `next`, `end`: the region's state before the call */
     char *next, *end;
@@ -222,12 +230,13 @@ typedef struct Sought {
         SOUGHT_VALUE,
         SOUGHT_UNKNOWN
     } kind;
-    uint32_t at;          /* offset of the leading number or string in each key */
-    uint32_t tag, tag_at; /* the variant's tag and its offset, or 0 and UINT32_MAX */
-    bool more;            /* keys with an equal leading value can still differ */
-    uint64_t number;      /* the number, or the first eight bytes of the string */
-    uint64_t flip;        /* XOR mask that maps the number to unsigned order */
-    uint64_t last;        /* the last eight bytes of the string, if it is that long */
+    uint32_t at; /* offset of the leading number or string in each key */
+    /* if the key is a variant, its tag and the tag's offset; otherwise 0 and UINT32_MAX */
+    uint32_t tag, tag_at;
+    bool more;       /* keys with an equal leading value can still differ */
+    uint64_t number; /* the number, or the first eight bytes of the string */
+    uint64_t flip;   /* XOR mask that maps the number to unsigned order */
+    uint64_t last;   /* the last eight bytes of the string, if it is that long */
     dol_String text;
     const dol_Type *key; /* the type of `whole`, the complete key */
     const void *whole;
@@ -249,7 +258,8 @@ typedef struct FindList {
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    FindList *end, *next; /* the end of the used entries of `of`; the next entry to evict */
+    /* `end` follows the last used entry of `of`; `next` is the next entry to evict */
+    FindList *end, *next;
     FindList of[FIND_LISTS];
     /* The last result of dol_tree_difference, cached during law checks because several laws often
        need it. `root` is NULL if nothing is cached. */
@@ -281,7 +291,8 @@ typedef struct dol_Inner {
     dol_Region law_memory;         /* the current region while laws are checked */
     bool no_laws, in_laws;         /* laws are switched off; laws are being checked */
     uint64_t looked_at;            /* blocks below this serial may have cached results of laws */
-    const struct Instead *instead; /* reruns the whole loop if a slice traps; see Instead */
+    /* what to rerun if an incremental aggregate traps; see Instead */
+    const struct Instead *instead;
     Finds finds;
     size_t copied; /* bytes of stored state that the running call copied */
     Buffer log;
@@ -311,8 +322,8 @@ typedef struct Blob {
     uint64_t bytes; /* size of the whole block */
 } Blob;
 
-/* Records that a law with a parameter holds for all values of the stored state, or of the nested
-   system at `offset` in it. */
+/* Records that a law is known to hold for every value of its parameter. It refers to the system at
+ * byte `offset` of the stored state: 0 for the whole state, otherwise a nested system. */
 typedef struct Known {
     struct Known *next;
     const dol_Law *law;
@@ -324,25 +335,27 @@ typedef struct Known {
 typedef struct Place {
     const dol_Type *type;
     uint32_t offset;
-    /* 0 for a reference and 1 for an enumeration, except that an Option has 1 plus the number of
-       following Places that describe its payload. */
+    /* The kind of field: 0 for a reference, 1 for an enumeration. An Option is an enumeration whose
+     * payload is described by the following Places; its `inner` is 1 plus the number of those
+     * Places. */
     uint32_t inner;
 } Place;
 /* Stores the Places of a value of this type at `offset`, and returns their number. If `places` is
    NULL, only counts them. */
 uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
 
-/* The result of a call may be an argument of the next call. Memory that a call allocated outside
-   the state, or removed from the state, is therefore freed only when the second subsequent call
-   starts. */
+/* A system: a state and the memory that stores it. The result of one call may be passed to the next
+ * call. Therefore temporary values of a call, and values that it removed from the state, are freed
+ * only when the call after the next one starts. */
 struct dol_System {
     dol_Heap heap; /* the memory of the stored state */
     const dol_Type *type;
-    void *state; /* the committed top-level struct; during a call, a backup of it */
+    /* The committed top-level state struct. During a call, this points to a backup of it. */
+    void *state;
     /* The fields of the top-level state struct that may contain references, terminated by the
        sentinel {NULL, 0, 1}. */
     Place *places;
-    void *working;          /* during a call, the original struct, which the call modifies */
+    void *working;          /* During a call, the original state struct, which the call modifies. */
     const dol_Inner *inner; /* the internals of the context that is running a call on it */
     Results results;
     Head *fresh;              /* blocks allocated by the running call */
@@ -352,7 +365,8 @@ struct dol_System {
     bool doubtful;               /* nested systems may have changed without a check of their laws */
     size_t deaths;  /* blocks that have become unreferenced since the latest call began */
     uint64_t calls; /* call counter, incremented at the start and end of each call */
-    uint64_t lent;  /* `calls` when a value last came to share stored blocks */
+    /* the value of `calls` when a value last shared stored blocks; see dol_has_lent */
+    uint64_t lent;
     uint64_t epoch; /* incremented at each savepoint, after which edits must be logged again */
 };
 static inline dol_System *dol_running(const dol_Context *ctx)
@@ -362,8 +376,9 @@ static inline dol_System *dol_running(const dol_Context *ctx)
 
 /* ---- changes in place (edit.c); dol_tree.h has the rest ---- */
 
-/* Whether a value created by the running or the previous call may share nodes with the state, which
-   rules out editing them in place. Two calls advance `calls` by 4. */
+/* Whether a value created by the running or the previous call may share tree nodes with the state.
+ * If so, nodes must not be edited in place. `calls` advances by 2 per call, so a window of 4 covers
+ * both calls. */
 static inline bool dol_has_lent(const dol_System *system)
 {
     return system->lent + 4 > system->calls;
@@ -375,9 +390,9 @@ void dol_shorten_log(dol_Inner *inner, size_t from);
 /* Whether dol_reuse may relocate the values that the call has allocated. It may not if the undo log
    contains untyped bytes, because pointers in those bytes could not be updated. */
 bool dol_may_move(const dol_Inner *inner);
-/* With `before` true, temporarily restores the trees of system->state to their contents before the
-   running call. With `before` false, reapplies the call's changes. The state must only be read in
-   between. */
+/* Switches the trees of system->state between their old and new contents. With `before` true, it
+ * temporarily undoes the running call's edits; with `before` false, it reapplies them. The state
+ * must not be modified in between. */
 void dol_show_before(const dol_System *system, bool before);
 
 /* ---- for tests (verify.c) ---- */
@@ -401,8 +416,9 @@ void dol_verify_trap(const Call *call);
 
 /* ---- domains of the parameters of laws (domain.c, law.c) ---- */
 
-/* If these functions are given the stored state of the running system, they read its lists as they
-   were at the start of the call, even if the call has since edited them in place. */
+/* The values for which a law's parameter is checked. When the functions below are given the stored
+ * state of the running system, they see its lists as they were at the start of the call, even if
+ * the call has since edited them in place. */
 
 typedef struct Domain {
     dol_Context *ctx;
@@ -420,8 +436,9 @@ bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const
    in the state `before`. `state` is the type of both states. */
 Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
                   const void *after);
-/* Like dol_domain, but returns only the values in which `before` or `after` differs from `lawful`,
-   a state known to satisfy the law, and the keys of the changed map entries. They are unsorted. */
+/* Like dol_domain, but returns only the values that may newly violate the law, unsorted. `lawful`
+ * is a state known to satisfy the law. The result has the values that occur where `before` or
+ * `after` differs from `lawful`, and the keys of the changed map entries. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
 /* Checks the laws of every system nested in a value that the host has supplied. */
@@ -437,9 +454,9 @@ void dol_forget_kept(dol_System *system, Head *h);
 void dol_forget_most(dol_System *system, Head *root);
 /* At commit, keeps the root's law results computed since its last edit, and discards the rest. */
 void dol_settle_kept(dol_System *system, Head *root);
-/* An incremental computation may visit the slices of a list in a different order from the program,
-   and could therefore trap with different values. So when a slice traps, `run` first repeats the
-   whole loop in program order, which produces the correct trap. */
+/* Makes a trap in an incremental aggregate report the same values as a plain loop. The aggregate
+ * may visit the slices of a list in a different order from the program, and so hit a different trap
+ * first. When a slice traps, `run` therefore repeats the whole loop in program order. */
 typedef struct Instead {
     const struct Instead *outer;
     void (*run)(dol_Context *ctx, const void *data);
@@ -456,12 +473,13 @@ void dol_instead(dol_Context *ctx); /* must be called at the beginning of every 
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first);
 /* After a trap, frees the blocks that the call has allocated in the memory of the system. */
 void dol_forget(dol_Context *ctx, dol_System *system);
-/* Incrementally frees blocks that became unreferenced before the last call. It frees at least twice
-   as many blocks as the last call added, but bounds the work done in one step. */
+/* Frees some of the blocks that became unreferenced before the last call. To keep pauses short, it
+ * frees at most 64 blocks plus twice the number that the last call left unreferenced. */
 void dol_reclaim(dol_Context *ctx, dol_System *system);
 
 void *dol_take(const dol_Allocator *m, size_t size); /* NULL if there is no memory */
-/* Frees the chunks that are newer than `stop`, or all if it is NULL. */
+/* Frees every chunk of region `r` that was allocated after the chunk `stop`. If `stop` is NULL,
+ * frees all chunks. */
 void dol_region_cut(const dol_Allocator *m, dol_Region *r, const dol_Chunk *stop);
 static inline void dol_region_free(const dol_Allocator *m, dol_Region *r)
 {
@@ -516,9 +534,9 @@ static inline void *dol_buffer_add(dol_Context *ctx, Buffer *b, const void *byte
 /* Records a change for dol_undo, if changes are being recorded. */
 void dol_log(dol_Context *ctx, ChangeKind kind, void *at, size_t size, size_t tail);
 void dol_undo(dol_Context *ctx, size_t to);
-/* The WebAssembly linker removes functions that are never called, but keeps all that are in the
-   function table. Functions that take a callback are therefore inlined on WebAssembly: then the
-   callback is called directly and needs no entry in the table. */
+/* Marks functions that take a callback, so that they are inlined on WebAssembly. The callback is
+ * then called directly and needs no entry in the function table. That matters because the linker
+ * cannot remove an unused function that is in the table. */
 #if defined __wasm__
 #define DOL_FLAT __attribute__((always_inline))
 #else
@@ -558,8 +576,8 @@ dol_Called dol_program_call(dol_Program *p, const char *name, dol_String args, d
 
 static inline void dol_list_store(void *list, dol_List l)
 {
-    /* Copy member by member: copying the whole struct would stall until the stores to its changed
-       members complete. */
+    /* Copy the members one by one. They were just written individually, and the CPU would stall on
+     * a single wide load of the whole struct. */
     memcpy((char *)list + offsetof(dol_List, data), &l.data, sizeof l.data);
     memcpy((char *)list + offsetof(dol_List, len), &l.len, sizeof l.len);
     memcpy((char *)list + offsetof(dol_List, cap), &l.cap, sizeof l.cap);
@@ -654,8 +672,8 @@ static inline void dol_forget_all_finds(dol_Inner *inner)
     inner->finds.end = inner->finds.next = inner->finds.of;
     inner->finds.changed.root = NULL;
 }
-/* Carries over the cached lookups of a tree whose nodes were replaced but whose items kept their
-   indexes. `from` and `to` are the tree's old and new data pointers. */
+/* Keeps the cached key lookups of a tree valid after its root has moved from the data pointer
+ * `from` to `to`. The items must still have the same indexes. */
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to);
 /* Turns a shallow copy of an item into a deep copy (see dol_copy). `type` is the collection's. */
 void dol_own_item(dol_Context *ctx, const dol_Type *type, void *item);
@@ -664,7 +682,8 @@ static inline size_t dol_step(const dol_Type *type)
 {
     return type->kind == DOL_KIND_MAP ? type->entry : type->elem->size;
 }
-/* Whether the items of a list, set or map of this type refer to other memory. */
+/* Whether the items of `t`, a list, set or map type, contain pointers (DOL_POINTS). For a map, both
+ * keys and values count. */
 static inline bool dol_items_point(const dol_Type *t)
 {
     return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
@@ -811,7 +830,8 @@ static inline const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
    recurse only into fields that have several components themselves. */
 typedef struct dol_Parts {
     uint32_t count;
-    dol_Field made[2]; /* storage for parts without a field table; sets only `type` and `offset` */
+    /* storage for the parts of types that have no field table; only `type` and `offset` are set */
+    dol_Field made[2];
 } dol_Parts;
 
 static inline void dol_make_part(dol_Parts *parts, uint32_t i, const dol_Type *type, size_t offset)

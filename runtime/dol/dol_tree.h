@@ -16,8 +16,8 @@
 /* ---- nodes ---- */
 
 /* Node sizes. Leaves normally have LEAF_BYTES, which keeps key searches short. A list of at least
-   LONG_LIST bytes does not fit in the CPU cache, so it gets leaves of WIDE_BYTES: it then has few
-   enough branch nodes for those to stay cached. */
+ * LONG_LIST bytes does not fit in the CPU cache, so it gets larger leaves of WIDE_BYTES. That
+ * reduces the number of branch nodes, so that at least those stay in the cache. */
 #ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
 enum { LEAF_BYTES = 0, MIN_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
 #else
@@ -41,8 +41,9 @@ typedef struct Branch {
        total. */
     uint32_t end[FAN];
     Head *node[FAN];
-    /* The prefix of the first key under each child. NO_PREFIX after the last child, and until a
-       search has read the key. Unused for lists. */
+    /* The prefix of the first key under each child, computed lazily by searches. It is NO_PREFIX if
+     * it has not been computed yet, and in the entries after the last child. Lists do not use
+     * it. */
     Prefix prefix[FAN];
     bool unread; /* whether some child's prefix may still have to be computed */
 } Branch;
@@ -112,8 +113,9 @@ static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, ui
    items, and caches it in the root. */
 void dol_find_leaf(Head *root, uint64_t index, size_t size);
 
-/* Searches prefetch nodes only in trees with at least this many items; smaller trees are probably
-   in the CPU cache. The threshold is low because a thousand systems may share that cache. */
+/* A search prefetches nodes only if the tree has at least this many items, because smaller trees
+ * are probably in the CPU cache. The threshold is low because a thousand systems may share that
+ * cache. */
 enum { LARGE_TREE = 1 << 9 };
 /* Prefetches `size` bytes, so that several cache misses overlap. `size` must be at least 1. */
 static inline void dol_load_early(const void *from, size_t size)
@@ -171,9 +173,9 @@ int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, s
 
 /* ---- changes of stored trees in place (edit.c) ---- */
 
-/* Whether the running call has edited the node in place. The node may be a dead block that a recent
-   call result still refers to. Its `system` field is then invalid, so that field is only compared,
-   never dereferenced. */
+/* Whether the running call has edited the node in place. It is safe to pass a dead block that a
+ * recent call result still refers to: the block's stale `system` pointer is only compared, never
+ * dereferenced. */
 static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
 {
     const dol_System *s = dol_running(ctx);
@@ -189,9 +191,9 @@ bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 /* Saves `size` bytes of items at `at` in the undo log before they are edited in place in `leaf`,
    unless the log already has them. Returns `at`. */
 void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
-/* Must be called when a leaf has been replaced by a copy. If the leaf was edited, its items are
-   restored to their values at the start of the call, so that only the copy refers to memory that
-   the call allocated. */
+/* Must be called after a leaf has been replaced by a copy. If the running call had edited the
+ * original leaf in place, this restores its items to their values at the start of the call. The
+ * original then no longer points to memory that the call allocated. */
 void dol_leave_leaf(dol_Context *ctx, Head *leaf);
 
 /* Whether two subtrees are identical. */
@@ -199,9 +201,9 @@ static inline bool dol_is_same_node(const dol_Context *ctx, const Head *a, const
 {
     return a == b && (ctx->inner->last_edit == SIZE_MAX || !dol_is_edited(ctx, a));
 }
-/* Iterates over the edited leaves of a tree: searches the log backwards from offset `from` for the
-   oldest undo record of one of its leaves, and returns that record or NULL. Pass
-   dol_Inner.last_edit first, and then the `previous` field of each result. */
+/* Iterates over the edited leaves of the tree `root`. Each call returns the oldest undo record of
+ * one such leaf, or NULL when there are no more. It searches the log backwards from offset `from`:
+ * pass dol_Inner.last_edit first, and then the `previous` field of the last result. */
 static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const Head *root,
                                                  size_t from)
 {

@@ -258,7 +258,8 @@ static void differ_in_lists(Domain *d, const dol_Type *t, dol_List was, dol_List
 
 static void differ(Domain *d, const dol_Type *t, const char *was, const char *is)
 {
-    /* If the bytes are the same, lists in the value may still have been edited in place. */
+    /* Equal bytes do not prove that the values are equal: a list inside may have been edited in
+     * place. */
     bool same = dol_same_bytes(was, is, t->size);
     if (same && !(t->flags & DOL_POINTS && d->ctx->inner->last_edit != SIZE_MAX))
         return;

@@ -18,9 +18,9 @@ static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
     return (const ItemsChange *)(const void *)(inner->log.data + offset);
 }
 
-/* Whether the running call may edit the unshared nodes of this list in place. The list must be a
-   direct member of the state struct, because a list nested in an item is shared by all copies of
-   the leaf that contains the item. */
+/* Whether the running call may edit this list's unshared nodes in place. That requires the list to
+ * be a direct member of the state struct. A list nested in another list's item does not qualify,
+ * because all copies of that item's leaf share it. */
 static inline bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
 {
     const dol_Inner *inner = ctx->inner;
@@ -99,8 +99,8 @@ static inline ItemsChange *record(dol_Context *ctx, Head *root, Head *leaf, void
     return c;
 }
 
-/* Whether the record `r` has already saved the `size` bytes at `from`. Records of insertions and
-   removals never count, because the items they saved have moved since. */
+/* Whether the undo record `r` has already saved the `size` bytes at `from`. Always false for the
+ * record of an insertion or removal, because the items have shifted since it saved them. */
 static bool covers(const ItemsChange *r, const char *from, size_t size)
 {
     return r->change.tail == ITEMS_STAY && from >= r->change.at &&
@@ -136,7 +136,7 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     if (leaf->height || !dol_is_edited(ctx, leaf) || leaf->edits == SIZE_MAX)
         return;
     dol_save_items(ctx, record_at(ctx->inner, leaf->edits)->root, leaf, dol_items(leaf),
-                   leaf->count * dol_step(leaf->type)); /* so a rollback can undo this */
+                   leaf->count * dol_step(leaf->type)); /* lets a rollback undo the restore below */
     for (size_t o = leaf->edits; o != SIZE_MAX;) {
         const ItemsChange *r = record_at(ctx->inner, o);
         memcpy(r->change.at, r + 1, r->change.size);
@@ -445,8 +445,9 @@ const Difference *dol_tree_difference(dol_Context *ctx, const Head *root, size_t
         add_items(ctx, &all->was, &all->gone, &gone_room, d.was, d.gone, step);
         add_items(ctx, &all->is, &all->come, &come_room, d.is, d.come, step);
     }
-    /* Cache the result only during law checks. Elsewhere, the program may still write through a
-       pointer to an edited item, which would not increment root->edits. */
+    /* Cache the result only during law checks. At other times the program may still hold a pointer
+     * to an edited item. A write through it would not increment root->edits, so the cache would go
+     * stale unnoticed. */
     inner->finds.changed.root = inner->in_laws ? root : NULL;
     inner->finds.changed.edits = root->edits;
     return all;

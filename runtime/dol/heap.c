@@ -139,9 +139,9 @@ static void *reuse(dol_Heap *heap, unsigned class)
     return block;
 }
 
-/* Coalesces adjacent free blocks and returns true, or returns false without doing so if too little
-   memory is free or has been freed since the last time. That keeps the cost proportional to the
-   amount of memory freed. */
+/* Coalesces adjacent free blocks and returns true. Does nothing and returns false if little memory
+ * is free, or if little has been freed since the last coalescing. The second condition keeps the
+ * total cost proportional to the amount of memory freed. */
 static bool join(dol_Heap *heap)
 {
     if (heap->loose < heap->used / WASTE || heap->given < 4 * heap->loose)

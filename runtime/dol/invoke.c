@@ -20,9 +20,9 @@ typedef struct Invocation {
     dol_String *written; /* receives the result as JSON, or NULL */
 } Invocation;
 
-/* Fills `args` with pointers to the state, if any, and to the arguments. For a method, arguments
-   that contain references are copied, because they may be results of an earlier call on the system
-   and would otherwise be freed before the results of this call. */
+/* Fills `args` with pointers to the state, if any, and to the arguments. A method's arguments are
+ * deep-copied if they contain pointers. Such an argument may be the result of an earlier call,
+ * whose memory is freed while this call's result may still refer to it. */
 static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **args)
 {
     uint32_t state = v->system != NULL;

@@ -94,9 +94,10 @@ static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *val
     return false;
 }
 
-/* Returns the stored counterpart of `state` if the call has not changed `state` yet, or NULL. The
-   counterpart can then serve as the state before the method without being copied: its lists may
-   later be edited in place, but domain.c recovers their old items from the undo log. */
+/* Returns the part of the stored state that corresponds to `state`, or NULL if the call has already
+ * changed `state`. Law checks can use the result as the state before the method, which saves a
+ * copy. That remains correct if its lists are later edited in place, because domain.c recovers
+ * their old items from the undo log. */
 static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const void *state)
 {
     size_t offset = 0;
@@ -143,17 +144,17 @@ static bool is_known(const dol_System *system, const dol_Law *law, size_t offset
     return k != NULL;
 }
 
-/* Caches that the law holds, for all parameter values, for the system at byte `offset` of the
-   running system's state. The entry is dropped if the call traps. Once a call has skipped the law
-   checks, only offset 0 is cached: a nested system may have been overwritten with a copy that was
-   never checked. */
+/* Records that the law holds, for all parameter values, for the system at byte `offset` of the
+ * running system's state. The record is dropped if the call traps. If a call has ever modified the
+ * system with law checks off, nested systems (offset other than 0) are not recorded, because one
+ * may have been overwritten with an unchecked copy. */
 static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
 {
     dol_System *system = dol_running(ctx);
     if (is_known(system, law, offset) || (system->doubtful && offset))
         return;
     Known *k = dol_heap_take(&system->heap, sizeof *k);
-    if (!k) /* without the record, the next check just tries all values again */
+    if (!k) /* out of memory is harmless here: the next check just tries all values again */
         return;
     *k = (Known){system->known, law, offset};
     system->known = k;
@@ -233,8 +234,9 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* The state of checking a law that has parameters. A single parameter's values are first tried
-   unsorted, and are sorted only after a failure, to report the smallest failing value. */
+/* The state of checking a law that has parameters. If there is only one parameter, its values are
+ * tried in any order. They are sorted only if one fails, so that the report shows the smallest
+ * failing value. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
@@ -337,8 +339,9 @@ static inline void check_laws(dol_Context *ctx, const dol_Laws *laws, const void
     }
     ctx->inner->in_laws = within;
     ctx->inner->finds.changed.root = NULL;
-    /* The check may have cached results in existing blocks. Raise the floor above all of them, so
-       that the next write to a block takes the slow path and discards its cached results. */
+    /* The check may have cached law results in any existing block. Raise ctx->floor above all their
+     * serials, so that the next write to such a block takes the slow path, which discards the
+     * cached results. */
     ctx->inner->looked_at = ctx->floor = ctx->serial += 2;
     dol_region_enter(ctx, region);
 }

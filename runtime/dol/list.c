@@ -133,7 +133,8 @@ void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index,
     dol_forget_finds(ctx, l.data);
     char *slot = dol_at(l.data, index, size);
     if (!dol_block_is_fresh(ctx, l.data)) {
-        /* A rollback may restore a longer list that uses the slot after the last element. */
+        /* Log the slot after the last element too, because a rollback may restore a longer list
+         * that still uses it. */
         dol_log(ctx, CHANGE_BYTES, slot + tail, size, 0);
         if (tail)
             dol_log(ctx, CHANGE_INSERTED, slot, size, tail);
@@ -182,7 +183,8 @@ void dol_list_reserve(dol_Context *ctx, void *list, uint64_t more, size_t size)
     enum { MOST = 1 << 20 }; /* `more` is only a hint, so reserve at most 1 MiB */
     dol_List l = dol_list_load(list);
     uint64_t most = size ? MOST / size : MOST;
-    if (is_in_heap(&l)) /* lists in a state grow block by block */
+    /* ignore the hint for a list in a system's state, which grows one block at a time */
+    if (is_in_heap(&l))
         return;
     grow(ctx, &l, more < most ? more : most, size);
     dol_list_store(list, l);

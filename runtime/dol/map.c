@@ -11,7 +11,8 @@
    cache therefore covers only collections that belong to the running call or its system, and points
    only to keys inside those collections. */
 
-/* Whether only the running call can modify or free the list. */
+/* Whether the list's block is under the sole control of the running call: the call allocated it, or
+ * it belongs to the stored state of the running system. */
 static bool is_ours(const dol_Context *ctx, dol_List l)
 {
     const Call *call = ctx->inner->call;
@@ -91,9 +92,9 @@ static inline int64_t use(const Find *known, dol_List l)
     return known->index;
 }
 
-/* Makes a cache entry independent of the caller's memory. A number, or a string of up to 16 bytes,
-   is stored inline. For any other key, the entry points to the item that was found; if no item was
-   found, the entry is marked unusable. */
+/* Removes a cache entry's pointer to the caller's key, which may not outlive the lookup. A number,
+ * or a string of up to 16 bytes, is copied into the entry. For any other key, the entry points to
+ * the item that was found instead. If no item was found, the entry is marked unusable. */
 static void keep_key(Find *f, const char *found)
 {
     Sought *s = &f->key;
@@ -133,7 +134,8 @@ static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_Lis
 static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
                                       const void *wanted, int64_t least)
 {
-    enum { FEW = 8 }; /* in flat lists this short, or with 8-byte keys, the cache saves nothing */
+    /* the cache is not worthwhile for flat lists of at most this many items, or with 8-byte keys */
+    enum { FEW = 8 };
     dol_List l = dol_list_load(list);
     const dol_Type *key = key_of(type);
     const void *item;
@@ -151,15 +153,16 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, co
                    "a key that was found before is now elsewhere");
         return use(at, l);
     }
-    if (least == INT64_MIN) /* don't cache: the caller will insert or remove an item */
+    /* skip the cache: the caller is about to insert or remove an item, which would clear it */
+    if (least == INT64_MIN)
         return dol_search_for(key, wanted, l, dol_step(type), &item);
     i = search_anew(known ? known : add_list(&ctx->inner->finds, l.data), type, l, wanted);
     return i < least ? least : i;
 }
 
-/* Returns the index of a key in a map or set. If the key is missing, returns max(-1 - i, least),
-   where i is the index at which to insert it. Callers pass -1 as `least` if they do not need i, and
-   INT64_MIN if they do. */
+/* Returns the index of a key in a map or set. If the key is missing, the result depends on `least`.
+ * With -1, the result is -1. With INT64_MIN, it is -1 - i, where i is the index at which to insert
+ * the key. */
 static inline int64_t look_up(dol_Context *ctx, const dol_Type *type, const void *list,
                               const void *wanted, int64_t least)
 {

@@ -24,9 +24,9 @@ static inline size_t count_low_bytes(const char *bytes, size_t n)
     return i;
 }
 
-/* Returns the parts with which packing or unpacking a value starts. For a record with several
-   fields and no constraints, these are its fields, which saves one level of recursion. For any
-   other type, the whole value is the only part. */
+/* Returns the list of parts to pack or unpack for a top-level value. A record with several fields
+ * and no constraints is split into its fields at once, which saves one level of recursion. Any
+ * other value is its own single part. */
 static inline const dol_Field *first_parts(const dol_Type *type, const void *value, dol_Parts *p)
 {
     bool fields = dol_is_record(type) && type->count > 1 && !type->constraint_count;
@@ -152,7 +152,8 @@ static inline char *pack_part(Text *t, char *at, const dol_Type *type, const voi
     case DOL_KIND_RECORD:
     case DOL_KIND_TUPLE:
     case DOL_KIND_NAMED:
-        if (type->count == 0) /* emit one byte, so that a list's byte count bounds its item count */
+        /* an empty record takes one byte, so that a list never has more items than bytes */
+        if (type->count == 0)
             return pack_u64(at, 0);
         break;
     }
@@ -429,7 +430,8 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
     Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
     dol_Parts p;
     const dol_Field *f = first_parts(type, out, &p);
-    b.depth = f != p.made; /* the record itself counts as a level */
+    /* if `f` are a record's own fields, the record is already one level of nesting */
+    b.depth = f != p.made;
     const char *end = unpack(&b, b.start, f, p.count, memset(out, 0, type->size));
     if (end != b.end)
         fail(&b, end, "more bytes than the value has");

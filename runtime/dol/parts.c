@@ -1,11 +1,11 @@
 /* Computes sums, minima, maxima and quantifiers for laws incrementally. The result for a list can
-   be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
-   the result for the items under it.
-
-   The cached results of a stored node remain valid until the node is edited in place (edit.c). Of
-   the edited nodes, only the root keeps cached results, and only those that can be updated from the
-   changed items. A node that the running call allocated may still change, so its results are cached
-   only during law checks, and the next modification discards them (tree.c). */
+ * be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
+ * the result for the items under it.
+ *
+ * The cached results of a stored node remain valid until the node is edited in place (edit.c). An
+ * edit discards them, except that the root keeps the results that can be updated from the changed
+ * items, such as sums. A node that the running call allocated may still change, so its results are
+ * cached only during law checks, and the next modification discards them (tree.c). */
 #include "dol_tree.h"
 
 #include <assert.h>
@@ -19,9 +19,10 @@ typedef struct Total {
 
 typedef enum How { SUM, SIGNED_SUM, LEAST, MOST, TEST } How;
 
-/* The result of an aggregate over some items. SUM uses `total`. SIGNED_SUM uses `span`: the sum,
-   and the minimum and maximum prefix sums, which are needed to detect intermediate overflow. LEAST
-   and MOST store an Option in `option`. TEST counts the failing slices in `total`. */
+/* The result of an aggregate over some items. SUM uses `total`. SIGNED_SUM uses `span`, which has
+ * the sum and the minimum and maximum prefix sums; those reveal an overflow in the middle of the
+ * list. LEAST and MOST store an Option in `option`. TEST (all or any) counts the failing slices in
+ * `total`. */
 typedef union Result {
     Total total;
     struct {
@@ -36,7 +37,9 @@ struct Kept {
     bool known;       /* `result` is valid for the node as it was before the call */
     bool updated;     /* the aggregate is invertible; see can_subtract */
     Result result;
-    Total newer; /* edited root: the result as of edit number `edits` of call number `call` */
+    /* For a root that was edited in place: the result after edit number `edits` of call number
+     * `call`. */
+    Total newer;
     uint64_t call;
     size_t edits;
     uint64_t n, numbers[]; /* the callback's `n` numeric arguments, which must also match */
@@ -126,8 +129,8 @@ static bool is_known(const Parts *p, const struct Kept *k)
 }
 
 /* Returns the cache entry of node `h` for this aggregate, or NULL if there is no memory. `k` is the
-   result of `find`. If it is NULL, a new entry is allocated; otherwise it is reused, even if it was
-   computed for different numeric arguments. */
+ * existing entry, as returned by `find`; if it is NULL, a new entry is allocated. An existing entry
+ * for different numeric arguments is reused, and its result is marked as unknown. */
 static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct Kept *k)
 {
     if (!k) {
@@ -338,9 +341,9 @@ static bool is_copy_of(const Head *h, const Head *was)
     return !dol_is_stored(h) && dol_is_in_heap(h) && h->origin == was;
 }
 
-/* Compares node `h` with the node `was` as it was at the start of the call. Adds the result for the
-   removed items to *gone, and the result for the added items to *come. `was` equals `h` if the node
-   was edited in place. */
+/* Computes how a node's aggregate has changed during the call. `was` is the node at the start of
+ * the call and `h` is the node now; they are the same pointer if it was edited in place. The result
+ * for the removed items is added to *gone, and the result for the added items to *come. */
 static void compare(Parts *p, Head *was, Head *h, Result *gone, Result *come)
 {
     if ((was != h && !is_copy_of(h, was)) || h->height != was->height) {
@@ -440,8 +443,8 @@ static Result of_node(Parts *p, Head *h)
         before = find(p, h->origin);
     Result r =
         is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
-    /* Do not cache an incomplete result of a branch whose evaluation stopped early. Leaves cache
-       only aggregates that are not invertible. */
+    /* Cache a branch's result unless evaluation stopped early, which leaves it incomplete. Cache a
+     * leaf's result only if the aggregate is not invertible (see can_subtract). */
     if (h->height ? !is_decided(p, &r) : !can_subtract(p))
         keep(p, h, r);
     return r;
@@ -462,7 +465,8 @@ static inline Total of_edited_root(Parts *p)
         total = update_sum(p, k->result.total);
     else
         total = of_changes(p, k->result, h, h).total;
-    if (p->how == SUM || !total.low) /* a failed test stopped early, so its count is incomplete */
+    /* do not cache a failed test: it stopped early, so its count is incomplete */
+    if (p->how == SUM || !total.low)
         keep_newer(p, k, total);
     return total;
 }
@@ -522,7 +526,7 @@ uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type, dol_
         if (!sum.high)
             return sum.low;
     }
-    return whole(&p).total.low; /* traps if the sum is too large */
+    return whole(&p).total.low; /* sum the whole list in order, which traps if the sum overflows */
 }
 
 int64_t dol_signed_sum(dol_Context *ctx, const void *given, const dol_Type *type,

@@ -1,5 +1,5 @@
-/* Reads timestamps and durations from strings, in milliseconds. libdol and the compiler share this
-   file, so data are read in the same way everywhere. */
+/* Parses timestamps and durations and converts them to milliseconds. Both libdol and the compiler's
+ * evaluator use these functions, so that they accept exactly the same strings. */
 #ifndef DOL_READ_TIME_H
 #define DOL_READ_TIME_H
 

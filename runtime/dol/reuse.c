@@ -87,9 +87,10 @@ static const Part *part_of(Reuse *r, const void *address)
 
 typedef enum Age { OLDER, MARKED, NEW } Age;
 
-/* Marks the `size` bytes at `from` as live, and records `slot`, the address of the pointer to them,
-   for updating. Returns OLDER, and does nothing, if the bytes predate the loop. Otherwise returns
-   MARKED if their first byte was already marked, and NEW if it was not. */
+/* Marks the `size` bytes at `from` as live. `slot` is the address of the pointer to them, and is
+ * recorded so that the pointer can be updated after they move. Returns NEW, or MARKED if the first
+ * byte was already marked. If the bytes were allocated before the loop, does nothing and returns
+ * OLDER. */
 static Age mark(Reuse *r, void *slot, const void *from, size_t size)
 {
     const Part *p = part_of(r, from);
@@ -227,8 +228,8 @@ static size_t number_marks(Reuse *r)
     return n * GRAIN;
 }
 
-/* Updates the pointer at `slot` to the new address. The pointer may have been updated already,
-   because a slot can be reached by two paths. */
+/* Updates the pointer at `slot` to its target's new address. Calling this twice for the same slot
+ * is harmless, and happens if the slot is reachable by two paths. */
 static void redirect(Reuse *r, void *slot)
 {
     const char *was;
@@ -323,9 +324,10 @@ static bool move(Reuse *r, size_t live, dol_Chunk *stop, const char *next)
     return true;
 }
 
-/* Finds the position from which the loop may free memory, stores it in *next, and returns its
-   chunk. This is the allocation position at the start of the loop or, if later, after the last
-   queued effect, because the arguments of effects must stay in place until the call ends. */
+/* Finds the position after which the loop may free memory, stores it in *next, and returns its
+ * chunk. Normally that is the allocation position at the start of the loop. If an effect has been
+ * queued since then, it is the position after that effect, whose arguments must stay in place until
+ * the call ends. */
 static dol_Chunk *find_start(const dol_Inner *inner, const dol_Loop *loop, const char **next)
 {
     dol_Chunk *c = inner->region->chunks;
@@ -372,8 +374,9 @@ void dol_reuse(dol_Loop *loop)
         dol_buffer_free(&inner->memory, &inner->slots);
     if (inner->marks.cap > LARGE_BUFFER)
         dol_buffer_free(&inner->memory, &inner->marks);
-    /* The more memory a collection scans, the longer the next one is delayed. The threshold carries
-       over to later loops. */
+    /* Set how much the loop may allocate before the next collection. The amount grows with the
+     * memory that this collection scanned, which keeps the total cost linear. Later loops start
+     * with the same threshold. */
     size_t cost = 2 * (r.searched + live);
     cost = cost > ctx->max_growth / 2 ? cost : ctx->max_growth / 2;
     ctx->max_growth = (ALWAYS || cost < LEAST ? LEAST : cost) - (size_t)1;

@@ -194,8 +194,9 @@ static DOL_APART void read_prefixes(const Head *h, const dol_Type *key)
     b->unread = false;
 }
 
-/* Returns the child in which the wanted key belongs when the prefixes cannot decide, because child
-   `last` has the same prefix as the key. Compares complete keys in a binary search. */
+/* Returns the child in which the wanted key belongs, by a binary search that compares complete
+ * keys. Used when the cached prefixes are not enough, because child `last` has the same prefix as
+ * the key. */
 static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought *wanted)
 {
     uint32_t lo = last, hi = last;
@@ -316,8 +317,8 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 
 /* ---- trees ---- */
 
-/* Prefetches the bytes of a leaf's string keys, which are stored outside the leaf. A key with a
-   different variant tag may yield an invalid address, but prefetching one is safe. */
+/* Prefetches the characters of a leaf's string keys, which are stored outside the leaf. If the keys
+ * are variants, some may have no string, and a garbage address is prefetched; that is harmless. */
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
@@ -328,8 +329,8 @@ static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step
     }
 }
 
-/* Whether a key belongs in the most recently accessed leaf. Programs often assign ascending ids to
-   new items and then work with the newest items. */
+/* Whether a key belongs in the most recently accessed leaf. That is often the case, because
+ * programs tend to assign ascending ids and work with the newest items. */
 static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
 {
     const Head *leaf = root->leaf;
@@ -382,8 +383,8 @@ int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void 
     return at + from;
 }
 
-/* Has a fast path without dol_seek for flat maps whose keys start with a UInt64, as the keys of
-   most small maps do. */
+/* Searches a map or set for the key `wanted`. A flat map whose keys start with a UInt64, as the
+ * keys of most small maps do, takes a fast path that skips dol_seek. */
 int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
                        const void **item)
 {

@@ -74,8 +74,9 @@ static bool is_reference(const dol_Type *t)
     return (t->kind >= DOL_KIND_STRING && t->kind <= DOL_KIND_MAP) || t->kind == DOL_KIND_FUN;
 }
 
-/* Whether two references point to the same target. Two trees with the same root count as the same
-   even if their lengths differ, because in-place insertions and removals are handled separately. */
+/* Whether two references point to the same target. Two trees with the same root are the same even
+ * if their lengths differ: the difference comes from in-place edits, which are handled
+ * separately. */
 static inline bool is_same(const dol_Type *t, const char *one, const char *other)
 {
     if (!dol_has_items(t))
@@ -87,9 +88,9 @@ DOL_STATIC_ASSERT(sizeof(dol_String) == sizeof(dol_Fun), "is_same compares both 
 
 static Visit keep, let_go;
 
-/* Calls `visit` for each reference in the fields `f` of `value` that differs from the corresponding
-   reference in `other`. `other` is the same value in the other (old or new) state, or NULL to visit
-   all references. */
+/* Compares the fields `f` of `value` with those of `other`, and calls `visit` for each reference in
+ * `value` that differs. One of the two values is from the old state and the other from the new
+ * state. If `other` is NULL, all references are visited. */
 static void each_own(Store *s, const dol_Field *f, uint32_t count, char *value, const char *other,
                      Visit *visit)
 {
@@ -181,7 +182,9 @@ static void compare(Pair *p)
         return;
     }
     if (!dol_items_point(p->type) || was->count == is->count)
-        return; /* not needed: there are no references, or each_in_items skips equal items */
+        /* no need to compare: the items have no references, or the counts are equal and
+         * each_in_items will skip equal items */
+        return;
     size_t step = dol_step(p->type);
     const char *a = dol_items(was), *b = dol_items(is);
     while (p->before < least &&
@@ -193,8 +196,8 @@ static void compare(Pair *p)
         p->behind++;
 }
 
-/* Returns the index of the first child of branch `of`, starting at i, that may not be shared with
-   the other branch of the pair, or of->count if there is none. `of` is p->was or p->is. */
+/* Returns the index of the next child of branch `of` that may differ from the pair's other branch,
+ * starting at index i. Returns of->count if there is none. `of` is p->was or p->is. */
 static uint32_t next_child(const Pair *p, const Head *of, uint32_t i)
 {
     if (p->was->count == p->is->count)
@@ -386,8 +389,9 @@ static void count_down(Store *s, const dol_Type *t, char *place)
     add_references(t, place, -1);
 }
 
-/* If both blocks of a pair survive, increments the reference counts of everything that they both
-   reference. References that only the new block has were counted when they were stored. */
+/* If both blocks of a pair remain in the state, increments the reference count of everything that
+ * they have in common. References that only the new block has were already counted when they were
+ * stored. */
 static void settle_pair(Store *s, const Pair *p)
 {
     if (!p->was)
@@ -429,8 +433,8 @@ static bool begins_leaf(const Store *s, const ItemsChange *r)
     return r->older == SIZE_MAX && r->leaf->system == s->system;
 }
 
-/* Whether the edits to a leaf may have changed any reference. In a map whose values contain no
-   references, only an insertion or removal can, because editing an entry never changes its key. */
+/* Whether the edits to a leaf may have changed any reference in it. If a map's values contain no
+ * references, only its keys can, and keys change only by an insertion or removal. */
 static inline bool has_new_references(const Store *s, const Head *leaf)
 {
     const dol_Type *t = leaf->type;
@@ -443,9 +447,9 @@ static inline bool has_new_references(const Store *s, const Head *leaf)
 }
 
 /* Fills dol_Inner.differences with the changed items of each edited leaf whose references may have
-   changed. `keep` will rewrite the references in those items. If a leaf has several edits, its
-   difference also spans the unedited items between them, so the whole leaf is first saved in the
-   undo log. */
+ * changed. `keep` later rewrites the references in those items, so they must all be in the undo
+ * log. For a leaf with several edits, the changed range includes unedited items between the edits,
+ * so the whole leaf is saved in the log first. */
 static void note_edits(Store *s)
 {
     dol_Inner *inner = s->ctx->inner;
@@ -461,7 +465,8 @@ static void note_edits(Store *s)
             dol_save_items(s->ctx, r->root, r->leaf, dol_items(r->leaf),
                            r->leaf->count * dol_step(r->leaf->type));
     }
-    for (size_t i = 0; i < b->len; i += sizeof(Edited)) { /* nothing grows the log from here on */
+    /* a second loop, because the differences point into the log, which the first loop may grow */
+    for (size_t i = 0; i < b->len; i += sizeof(Edited)) {
         Edited *e = (Edited *)(void *)(b->data + i);
         e->type = e->leaf->type;
         e->items = dol_leaf_difference(s->ctx, e->leaf, dol_step(e->type));
@@ -547,8 +552,9 @@ static inline uintptr_t address_at(const char *bytes)
     return word;
 }
 
-/* Skips the Places from `p` on that are references with the same address and length in the states
-   `was` and `is`. Returns the first other Place, which may be the sentinel. */
+/* Skips unchanged Places, starting at `p`. A Place is unchanged if it is a reference with the same
+ * address and length in the states `was` and `is`. Returns the first Place that is not skipped,
+ * which may be the sentinel. */
 static inline const Place *skip_same(const Place *p, const char *was, const char *is)
 {
     for (; !p->inner; p++) {
@@ -569,7 +575,7 @@ static void compare_states(Store *s, const char *was, const char *is)
         if (p->type->kind != DOL_KIND_OPTION || *a != *b)
             dol_buffer_add(s->ctx, &s->ctx->inner->places, &p, sizeof p);
         else if (*a)
-            continue; /* Some in both states: compare the payload's Places, which come next */
+            continue; /* the Option is Some in both states, so go on to the Places of its payload */
         p += p->inner ? p->inner - 1 : 0;
     }
 }

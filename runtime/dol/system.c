@@ -6,8 +6,9 @@ static void take_state(dol_Context *ctx, void *given)
     memcpy(dol_state(ctx), given, ctx->inner->call->system->type->size);
 }
 
-/* Checks the laws of a new system. This runs as a separate call after the state has been stored, so
-   that the law results are cached for the first method call. */
+/* Checks the laws of a new system. This runs as a separate call, after the state has been stored,
+ * because only stored nodes keep their cached law results. The first method call can then reuse
+ * those results. */
 static void ask_laws(dol_Context *ctx, void *type)
 {
     dol_laws_of_parts(ctx, type, dol_state(ctx));
@@ -23,14 +24,17 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     memcpy(copy, state, made->type->size);
     call->outer_system = outer;
     call->made = call->system = ctx->inner->system = made;
-    ctx->serial += 2; /* so that dol_store copies the outer system's blocks */
+    /* advance the serial, so that dol_store treats all existing blocks as foreign and copies
+     * them */
+    ctx->serial += 2;
     dol_store(ctx, made, copy, ctx->serial);
     memcpy(made->state, copy, made->type->size);
     call->system = ctx->inner->system = outer;
     call->made = NULL;
 }
 
-/* Creates a system whose state is all zeros. The given state is then stored as a change. */
+/* Creates a system whose state is all zeros. The caller then stores the real initial state as if a
+ * call had changed the zeros to it. */
 static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
 {
     dol_System *s = dol_take(m, sizeof *s);
@@ -116,7 +120,9 @@ static DOL_FLAT dol_String write_state(dol_Context *ctx, const dol_System *syste
                                        void (*write)(dol_Context *, void *))
 {
     Snapshot s = {system->type, system->state, {"", 0}, NULL};
-    dol_show_before(system, !ctx->inner->call); /* if `ctx` is busy, dol_call traps at once */
+    /* Show the state from before the running call. If `ctx` itself is running a call, skip that,
+     * because the dol_call below traps immediately. */
+    dol_show_before(system, !ctx->inner->call);
     dol_call(ctx, NULL, write, &s);
     dol_show_before(system, false);
     return s.bytes;

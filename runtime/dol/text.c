@@ -324,8 +324,8 @@ static void write_json_float(Text *t, double v, bool single)
         add_char(t, '"');
 }
 
-/* Handles a value that is nested too deeply for any reader to accept. Traps, unless an error is
-   already being recorded; in that case writes null in place of the value. */
+/* Handles a value that is nested too deeply to be read back. Normally it traps. If the value is
+ * being written into the report of another trap, it writes null instead. */
 static void fail_too_deep(Text *t)
 {
     if (!t->ctx->inner->failing)

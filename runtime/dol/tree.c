@@ -193,9 +193,9 @@ static void set_child(Head *h, uint32_t k, Head *node)
     dol_forget_prefix(h, k);
 }
 
-/* Returns a writable version of node `h`. A stored node is copied, and the caller must replace it
-   with the copy. Any other node is returned itself, after its contents have been logged if a
-   rollback may need them. */
+/* Returns a writable version of node `h`. If `h` belongs to the stored state, the result is a copy,
+ * which the caller must link into the tree in place of `h`. Otherwise the result is `h` itself,
+ * whose contents are first logged if a rollback may need them. */
 static Head *changeable(dol_Context *ctx, Head *h, size_t step)
 {
     if (h->serial >= ctx->floor)
@@ -231,8 +231,9 @@ static void set_root(void *list, Head *root, uint32_t len)
     dol_list_store(list, l);
 }
 
-/* Returns the item if it is in the most recently accessed leaf and that leaf is writable. In that
-   case the leaf's ancestors have already been copied. */
+/* Returns the address of the item if it is in the most recently accessed leaf and that leaf is
+ * writable. No more copying is needed then, because the ancestors of a writable leaf have already
+ * been copied. */
 static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t index, size_t size)
 {
     Head *leaf = (Head *)(uintptr_t)root->leaf;
@@ -260,7 +261,8 @@ static DOL_APART void *copy_way(dol_Context *ctx, void *list, uint64_t index, si
         index -= dol_start_of(h, k);
         way = dol_way_on(way, k);
         Head **child = &dol_children(h)[k];
-        if ((*child)->height || !dol_is_edited(ctx, *child)) /* an edited leaf has no other owner */
+        /* a leaf that this call has edited in place is not shared, so it needs no copy */
+        if ((*child)->height || !dol_is_edited(ctx, *child))
             *child = changeable(ctx, *child, size);
         note_child(h, k);
         h = *child;
@@ -306,7 +308,7 @@ static Head *split(Gap *g, Head *h)
     Head *right = new_node(g->ctx, dol_is_in_heap(h), h->height, room, g->step);
     uint32_t keep = g->last ? h->count : h->count / 2;
     if (h->height && keep == h->count)
-        keep--; /* a branch has at least one child */
+        keep--; /* the new branch must get at least one child */
     move_rest(right, 0, h, keep, g->step);
     set_count(right, h->count - keep);
     set_count(h, keep);
@@ -450,7 +452,8 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
     while (root->height && root->count == 1)
         root = dol_children(root)[0];
     if (!root->height && dol_is_stored(root) && root->system == dol_running(ctx))
-        /* A rollback would put this leaf back into a tree, so treat it as shared. */
+        /* A rollback would make this leaf part of a tree again, so mark the stored blocks as shared
+         * to prevent in-place edits. */
         root->system->lent = root->system->calls;
     set_root(list, root, l.len - 1);
 }

@@ -151,11 +151,11 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
            dol_head(l->data)->system == dol_running(ctx) && !dol_is_edited(ctx, dol_head(l->data));
 }
 
-/* Whether a later in-place edit could modify the stored list `l`, so that sharing it must be
-   recorded in system->lent. Only trees are edited in place, but a flat list is affected too if its
-   items may contain a tree, or if its block is also a leaf of a tree. Such a block either has
-   several references, or its tree has just shrunk to that leaf, which sets `lent`
-   (dol_tree_close). */
+/* Whether a later in-place edit could modify the stored list `l`. If so, a copy that shares `l`
+ * must be recorded in system->lent. Only trees are edited in place, but a flat list can be affected
+ * in two ways: its items may contain a tree, or its block may also be a leaf of a tree. The second
+ * case is detected by the block having several references. (When a tree shrinks to a single leaf,
+ * dol_tree_close sets `lent` itself.) */
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);

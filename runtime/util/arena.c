@@ -27,8 +27,8 @@ enum { REDZONE = 16 };
 enum { REDZONE = 0 };
 #endif
 
-/* Chunk sizes grow from 32 KiB to 256 KiB to huge pages, because an arena that has outgrown a few
-   small chunks usually becomes large. */
+/* Chunk sizes grow quickly, from 32 KiB to 256 KiB and then to huge pages, because an arena that
+ * has outgrown a few small chunks usually becomes large. */
 enum { FIRST_CHUNK = 32 * 1024, SMALL_STEP = 8, LAST_CHUNK = 8 * PAGES_UNIT };
 
 typedef struct Chunk {

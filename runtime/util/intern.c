@@ -23,7 +23,8 @@ static uint64_t mix(uint64_t h, uint64_t v)
     return h ^ h >> 32;
 }
 
-/* The hash only selects slots, so no output depends on it. */
+/* Returns the hash of a string. It only selects slots in the table, so the compiler's output does
+ * not depend on it. */
 static uint32_t hash_text(const char *s, size_t len)
 {
     uint64_t h = len;

@@ -146,8 +146,8 @@ static void to_digits(Decimal *d, double v, int n)
     d->exponent = atoi(p + 1);
 }
 
-/* Increments the last digit of `d`. Near a power of two, the nearest n-digit decimal may fail to
-   round-trip although the next larger one succeeds. */
+/* Increments the last digit of `d`. This is tried because near a power of two, the nearest n-digit
+ * decimal may not parse back to the original float while the next larger one does. */
 static bool step_up(Decimal *d)
 {
     for (int i = d->n - 1; i >= 0; i--) {
@@ -186,8 +186,8 @@ static void shortest(Decimal *d, double v, bool single)
         whole_digits(d, (uint64_t)v);
         return;
     }
-    /* Any decimal of 15 digits (6 for a float) round-trips through a normal double, so there is no
-       need to try fewer digits. */
+    /* Start at 15 digits (6 for a float). If a shorter decimal round-trips, rounding to that many
+     * digits yields it, padded with zeros. */
     int sure = single ? 6 : 15, most = single ? 9 : 17;
     int first = v < (single ? 1.17549435e-38 : 2.2250738585072014e-308) ? 1 : sure;
     for (int n = first; n <= most; n++) {

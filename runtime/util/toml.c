@@ -10,9 +10,11 @@
 
 /* How a table was created, which determines how it may be extended. */
 typedef enum Origin {
-    ORIGIN_PASSED, /* implied by the header of a nested table; its own header may still follow */
+    /* created implicitly by the header of a nested table; its own header may still follow */
+    ORIGIN_PASSED,
     ORIGIN_HEADER,
-    ORIGIN_KEY,   /* created by a dotted key; extensible under the same header */
+    /* created by a dotted key; other dotted keys under the same header may extend it */
+    ORIGIN_KEY,
     ORIGIN_INLINE /* an inline table; cannot be extended */
 } Origin;
 
@@ -24,10 +26,11 @@ typedef struct Entry {
 } Entry;
 
 struct Node {
-    JsonValue value;      /* complete for scalars; other values are completed at the end */
-    bool is_tables;       /* an array of tables, created by [[header]] */
-    Origin origin;        /* only for tables */
-    uint32_t header;      /* number of the header under which a dotted key created it */
+    JsonValue value; /* complete for scalars; other values are completed at the end */
+    bool is_tables;  /* an array of tables, created by [[header]] */
+    Origin origin;   /* only for tables */
+    /* for a table created by a dotted key: the number of the header that was current then */
+    uint32_t header;
     VEC(Entry *) entries; /* only for tables */
     VEC(Node *) items;    /* only for arrays */
     Map index;            /* maps the hash of a key to its Entry */
@@ -311,7 +314,8 @@ static bool inline_table(Parser *q, Node *node)
         return true;
     }
     uint32_t before = q->headers;
-    q->headers = UINT32_MAX - q->depth; /* dotted keys may extend tables within these braces */
+    /* use a unique header number, so that dotted keys can extend tables only within these braces */
+    q->headers = UINT32_MAX - q->depth;
     bool more = true;
     while (more && setting(q, node)) {
         skip_blanks(t);

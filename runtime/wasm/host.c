@@ -78,9 +78,9 @@ static void allocate(dol_Context *ctx, void *data)
     a->block = dol_alloc(ctx, a->size);
 }
 
-/* Allocates memory that is valid until dol_reset. Outside of a DOL call, an allocation that may
-   need more memory runs as its own call, so that running out of memory is reported as a normal
-   trap. */
+/* Allocates memory that is valid until dol_reset. If no DOL call is running and the allocation may
+ * need a new chunk, it is wrapped in a call of its own, so that running out of memory is reported
+ * as a normal trap. */
 void *dol_wasm_alloc(size_t size)
 {
     Allocation a = {size, NULL};
@@ -168,7 +168,7 @@ static void collect(dol_Context *ctx, void *data)
 uint32_t dol_wasm_collect(const dol_Type *type, void *place, const void *items, uint32_t count)
 {
     Collection c = {type, place, items, count, UINT32_MAX};
-    if (CTX->inner->call) /* the host is building the result of a host function */
+    if (CTX->inner->call) /* a host function's result is being built, inside the running call */
         collect(CTX, &c);
     else
         dol_call(CTX, NULL, collect, &c);

@@ -1,13 +1,14 @@
 /* Declarations that the files of the C back end share.
-
-   The program is divided into units: one for each module, or one for all. A unit is written in two
-   steps. The first writes the function bodies and records what they need in the unit (types,
-   descriptors, operations on instances, private functions, headers). The second appends that to the
-   same buffer. Then the sections of the source file are assembled from it in a fixed order.
-
-   Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no module:
-   each file that needs one defines it under a guard of its own name, so that separately compiled
-   modules can be used together. */
+ *
+ * The program is divided into units: one for each module, or one for all. A unit is written in two
+ * steps. The first writes the function bodies and records what they need in the unit (types,
+ * descriptors, operations on instances, private functions, headers). The second appends the
+ * definitions of those needed items to the same buffer. The source file is then assembled from that
+ * buffer, with its sections in a fixed order.
+ *
+ * Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no module:
+ * each file that needs one defines it under a guard of its own name, so that separately compiled
+ * modules can be used together. */
 #ifndef DOLC_EMIT_C_C_H
 #define DOLC_EMIT_C_C_H
 
@@ -21,9 +22,10 @@
 typedef enum CMarkKind { C_OPEN, C_GROUP, C_CLOSE, C_BREAK, C_ASSIGN } CMarkKind;
 /* A position in the current line that is relevant to line breaking. */
 typedef struct CMark {
-    size_t at; /* byte offset in the line; a bracket's mark is on the inner side of the bracket */
-    /* For C_GROUP, the index of the matching C_CLOSE mark. For C_OPEN, the index of the enclosing
-       open bracket plus 1, or 0 if there is none. */
+    /* byte offset in the line: just after an opening bracket, or just before a closing one */
+    size_t at;
+    /* Links brackets. In a C_GROUP mark, this is the index of the matching C_CLOSE mark. In a
+     * C_OPEN mark, it is 1 plus the index of the enclosing open bracket, or 0 if there is none. */
     uint32_t other;
     CMarkKind kind; /* an opening bracket is C_OPEN until it is closed, then C_GROUP */
     bool aligned;   /* continuation lines are aligned with the group's first item */
@@ -92,7 +94,7 @@ typedef struct CFunc {
     bool recursive;  /* it can call itself, directly or not, so its depth is counted */
     bool wrapped; /* its body is called through a wrapper for recursion depth, rollback or laws */
     bool untyped; /* takes its argument as a const void *, so that libdol can call it */
-    /* an untyped function that generated code calls directly, so it needs a prototype */
+    /* generated code also calls this `untyped` function directly, so it needs a prototype */
     bool called;
 } CFunc;
 
@@ -105,9 +107,9 @@ typedef enum COpKind {
 } COpKind;
 typedef struct COp {
     COpKind kind;
-    /* `type` is the type that the operation is generated for. `other` is the type of the key list
-       for COP_LIST_SORT_KEYS, the operand type for COP_CHK_*, the Option result type for pop and
-       for map insert and remove, and otherwise NULL. */
+    /* `type` is the type that the operation works on. Some operations involve a second type,
+     * `other`: the list of keys for COP_LIST_SORT_KEYS, the operand type for COP_CHK_*, and the
+     * resulting Option for list pop, map insert and map remove. It is NULL for the rest. */
     HType *type, *other;
 } COp;
 
@@ -117,8 +119,8 @@ typedef struct CUnit {
     const char *base;  /* path of its files without the extension, such as "enr/core" */
     const char *cname; /* prefix of its C names, such as "enr_core" */
     const char *guard; /* prefix of its include guards, such as "ENR_CORE" */
-    /* Units whose headers include each other form a group, which shares one header of types. This
-       is the id of the group's first unit, after which that header is named. */
+    /* Units whose headers include each other form a group and share one header of types. `group` is
+     * the id of the group's first unit, which also gives that header its name. */
     uint32_t group;
     bool grouped;     /* the group has more than one unit */
     bool *in_header;  /* by type id: generic instances that the header must define */
@@ -181,8 +183,8 @@ const char *c_mangle(Cg *g, const char *dotted);
 /* The C name of a field or parameter: the name itself, with '_' appended if C or C++ reserves
    it. */
 const char *c_word(Cg *g, const char *name);
-/* The C name of a variable. Different variables get different names: `int` becomes int_, and
-   therefore `int_` becomes int__. */
+/* Returns the C name of a variable. Reserved words get a trailing '_'. To keep names distinct, so
+ * do names that already look like the result: `int` becomes int_, and `int_` becomes int__. */
 const char *c_variable(Cg *g, const char *name);
 /* Whether `name` is `word` followed by zero or more underscores. */
 bool c_stem_is(const char *name, const char *word);
@@ -253,9 +255,10 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t);
 typedef enum LoopKind {
     LOOP_PLAIN,      /* a C loop in which `break` and `continue` work */
     LOOP_STEPS_LAST, /* a C loop whose body ends with an exit test, which `continue` would skip */
-    LOOP_RUNS,       /* two nested C loops, so `break` would leave only the inner one */
-    LOOP_BLOCK,      /* a labelled block, which is not a loop in C */
-    LOOP_SWITCH      /* a C switch, which `break` would leave */
+    /* two nested C loops (see c_find_runs), where `break` would leave only the inner one */
+    LOOP_RUNS,
+    LOOP_BLOCK, /* a labelled block, which is not a loop in C */
+    LOOP_SWITCH /* a C switch, which `break` would leave */
 } LoopKind;
 typedef struct Loop {
     struct Loop *outer;
@@ -287,9 +290,9 @@ void c_param_type(Cg *g, CUnit *u, CText *o, HType *t, bool is_ref);
 void c_study_locals(Fn *fn);
 
 /* ---- runs.c: loops over lists ---- */
-/* A run is a stretch of list items that are contiguous in memory. Fills in l->runs with the lists
-   that the loop can traverse run by run: those that it indexes with its counter and does not
-   modify. Returns false if there are none. */
+/* Finds the lists that a range loop can traverse in runs, that is, in stretches of items that are
+ * contiguous in memory. Those are the lists that the loop indexes with its counter and does not
+ * modify. Stores them in l->runs, and returns false if there are none. */
 bool c_find_runs(Fn *fn, HStmt *range, Loop *l);
 void c_declare_runs(Fn *fn, const Loop *l);
 /* Returns the name of the C pointer variable that points to the current item of the list
@@ -300,7 +303,7 @@ const char *c_run_item(const Fn *fn, const HExpr *list, const HExpr *index);
 
 /* ---- stmt.c ---- */
 void c_block(Fn *fn, const HBlock *b);
-/* Whether control never reaches the end of the block, in a way that a C compiler can also see. */
+/* Whether the end of the block is unreachable, and a C compiler can tell that too. */
 bool c_leaves(const HBlock *b);
 
 /* ---- expr.c ---- */
@@ -355,9 +358,9 @@ void c_need_parts(Cg *g, CUnit *u, COpKind kind, const HType *t);
 void c_copy_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_equal_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_valid_cases(Cg *g, CUnit *u, CText *o, const HType *t);
-/* Writes `return a && b …` without the semicolon, with one validity check for each field of the
-   record *value that has constraints. Returns the number of checks; if that is 0, nothing was
-   written. */
+/* Writes `return a && b …`, without the semicolon. Each term checks one field of the record *value;
+ * fields whose types have no constraints are skipped. Returns the number of terms, and writes
+ * nothing if there are none. */
 uint32_t c_valid_fields(Cg *g, CUnit *u, CText *o, const HType *t);
 
 /* ---- consts.c ---- */
@@ -377,9 +380,9 @@ void c_emit_host_functions(Cg *g, CUnit *u, CText *o);
 void c_declare_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t);
-/* Whether `f` merely returns a field whose value is shown in a violation report. Such a function is
-   not emitted, because the dol_Shown table can refer to the field directly. Getters of Bool fields
-   are excluded, because they may also serve as conditions. */
+/* Whether `f` is a getter for a non-Bool field that violation reports show. No C function is
+ * emitted for it, because the dol_Shown table can refer to the field directly. A Bool getter is
+ * always emitted, because it may also be used as a constraint's condition. */
 bool c_is_member(const HFunc *f);
 
 /* ---- acsl.c ---- */

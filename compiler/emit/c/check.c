@@ -138,8 +138,8 @@ static void part_of_table(CText *o, const char *table, uint32_t first, uint32_t 
     out_u64(&o->out, count);
 }
 
-/* Writes an adapter for a function that computes a Bool operand of a violation report. The function
-   returns its result, whereas dol_Shown expects a getter that stores it through a pointer. */
+/* Writes an adapter around `f`, a function that computes a Bool operand of a violation report. `f`
+ * returns its result, but dol_Shown needs a getter that stores the result through a pointer. */
 static void bool_getter(Cg *g, CUnit *u, CText *o, HFunc *f)
 {
     const char *name = c_func(g, u, f);

@@ -483,7 +483,8 @@ static void infix(Fn *fn, const HExpr *left, const char *op, const HExpr *right,
     bool parens = level > mine, compares = mine == P_EQUAL || mine == P_ORDER;
     if (parens)
         c_code(fn->o, "(");
-    c_expr(fn, left, compares ? P_ADD : mine); /* compilers warn about a == b == c */
+    /* parenthesise a nested comparison, because compilers warn about a == b == c */
+    c_expr(fn, left, compares ? P_ADD : mine);
     c_infix(fn->o, op, mine);
     c_expr(fn, right, compares ? P_ADD : mine + 1);
     if (parens)
@@ -729,7 +730,7 @@ static void global(Fn *fn, const HExpr *e)
 
 static void copy(Fn *fn, const HExpr *e, int level)
 {
-    /* Strings and captured values never change. */
+    /* Strings and closures' captured values are immutable, so they need no deep copy. */
     if (e->copy.shares || !c_info(fn->g, e->type)->points || e->type->kind == HT_STRING ||
         e->type->kind == HT_FUN) {
         c_expr(fn, e->copy.operand, level);

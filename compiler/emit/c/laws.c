@@ -44,9 +44,9 @@ static void emit_holds(Cg *g, CUnit *u, CText *o, const HSystem *s, const HLaw *
     c_code(o, "};\n");
 }
 
-/* If libdol can narrow down the values for which it checks a law from the state fields that the law
-   reads, writes a table of those fields and returns its name. Otherwise returns the string
-   "NULL". */
+/* Writes a table of the state fields that a law reads, and returns its name. libdol uses the table
+ * to check the law only for the values that a call has changed. Returns the string "NULL" if the
+ * law must always be checked for all values. */
 static const char *emit_reads(Cg *g, CText *o, const HSystem *s, const HLaw *l, const char *name)
 {
     HLawReads reads = {0};

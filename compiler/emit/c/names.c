@@ -421,9 +421,9 @@ static const char *derived_suffix(const Cg *g, const char *rest)
     return NULL;
 }
 
-/* If the declared name `cname` looks like a generated name, records that in g->in_the_way so that
-   c_derived avoids it. For example, a function "G.valid" has the C name that G's validator would
-   get. */
+/* If the declared name `cname` has the form of a generated helper's name, records it in
+ * g->in_the_way, so that c_derived chooses another name for the helper. For example, a function
+ * "G.valid" and the validator of G would both be called G_valid. */
 static void note_derived(Cg *g, const char *cname)
 {
     for (const char *p = strchr(cname, '_'); p; p = strchr(p + 1, '_')) {
@@ -508,8 +508,8 @@ static void claim_fields(Cg *g, const char *owner, const HField *fields, uint32_
     c_claim_members(g, owner, names, n, at);
 }
 
-/* Reserves the generated name "owner_what" unless it is taken. A function or constant that would
-   have this name gets a '_' appended; see own_name. */
+/* Reserves the C name "owner_what" for a generated helper, unless it is taken. A function or
+ * constant that would later get the same name has a '_' appended instead; see own_name. */
 static void claim_added(Cg *g, const char *owner, const char *what)
 {
     Sym s = sym(g, join(g, owner, what));
@@ -526,7 +526,7 @@ static void claim_all_added(Cg *g)
         if (c->builtin)
             continue;
         const Claim *other = map_get(&g->by_name, map_key(sym(g, c->desc)));
-        /* a declared type has the descriptor's name: report the clash */
+        /* if a declaration already uses the descriptor's C name, c_claim reports the clash */
         if (other && other->dol_name)
             c_claim(g, c->desc, arena_printf(g->arena, "the descriptor of %s", t->name), t->span);
         claim_added(g, c->name, "type");
@@ -692,8 +692,8 @@ static void name_type(Cg *g, HType *t)
                                 : join(g, c->name, "type");
 }
 
-/* Whether the function is compiler-generated. The program never refers to its name, so its C name
-   is free to change. */
+/* Whether the function is compiler-generated. The DOL program never refers to such a function by
+ * name, so its C name may be changed to avoid a clash. */
 static bool is_made(const HFunc *f)
 {
     return f->kind == HF_CLOSURE || f->kind == HF_CONSTRAINT || f->kind == HF_LAW ||

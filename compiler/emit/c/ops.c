@@ -32,7 +32,7 @@ static bool is_by_parts(const Cg *g, const COp *op)
 
 const char *c_op(Cg *g, CUnit *u, COpKind kind, HType *type, HType *other)
 {
-    /* Only these operations need `other`. The rest ignore it. */
+    /* Store `other` only for the kinds of operation that use it. */
     COp op = {kind, type,
               kind == COP_LIST_SORT_KEYS || is_checker(kind) || kind == COP_LIST_POP ||
                       kind == COP_MAP_INSERT || kind == COP_MAP_REMOVE

@@ -68,8 +68,9 @@ static void begin_statement(const Case *c, const char *pointer)
     c_code(c->o, "        ");
 }
 
-/* Writes what precedes the next term of `return a && b …`: the guarded `return` for the first term,
-   and `&&` for the others. Increments *terms. */
+/* Starts the next term of a statement `return a && b …`, and increments *terms. Before the first
+ * term it writes `return`, guarded by a test that *pointer has this case. Before later terms it
+ * writes `&&`. */
 static void begin_term(const Case *c, const char *pointer, uint32_t *terms)
 {
     if ((*terms)++) {
@@ -170,8 +171,8 @@ static void valid_part(const Case *c, uint32_t i)
     }
 }
 
-/* Writes a validity check for each field of the case that has constraints. Returns the number of
-   checks. */
+/* Writes a validity check for each field in case `c` whose type has constraints. Returns the number
+ * of checks written. */
 static uint32_t valid_case(const Case *c)
 {
     uint32_t terms = 0;

@@ -155,8 +155,9 @@ static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t 
     return l->marks[i].at;
 }
 
-/* Returns the width of the unbreakable text that starts at offset `from`: up to the first mark of
-   `p`, or else up to the end of `p` plus `after` columns. */
+/* Returns the width of the text from offset `from` to the first possible line break. That is the
+ * first mark of `p`. If `p` has no marks, it is the end of `p`, and `after` columns are added for
+ * the text that follows. */
 static size_t bound(const Layout *l, const Part *p, size_t from, size_t after)
 {
     return p->first < p->end ? columns(l, from, l->marks[p->first].at)
@@ -267,9 +268,9 @@ static void break_line(CText *o)
 
 /* ---- lines ---- */
 
-/* Enforces that a function is followed by a blank line and that blank lines are never consecutive.
-   For a line that begins with `next` and follows `text`, returns 1 if a blank line must be inserted
-   before it, -1 if it is a blank line that must be dropped, and otherwise 0. */
+/* Decides how to adjust blank lines before appending a line to `text`; `next` is the line's first
+ * character. Returns 1 if a blank line must be inserted because `text` ends with a function, -1 if
+ * the new line is a redundant blank line that must be dropped, and otherwise 0. */
 static int missing_blank(const char *text, size_t len, char next)
 {
     if (next == '\n')

@@ -204,8 +204,8 @@ static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
     c_code(fn->o, ");\n");
 }
 
-/* Closes the header of a C loop. If the loop reclaims memory, first writes `before` and a call of
-   dol_again, which thus runs after each iteration. */
+/* Closes the header of a C loop. If the loop reclaims memory, the header first gets the text
+ * `before` and a call of dol_again, so that dol_again runs after each iteration. */
 static void end_of_head(Fn *fn, const HStmt *s, uint32_t label, const char *before)
 {
     if (s->reuse)
@@ -334,7 +334,8 @@ static void range(Fn *fn, HStmt *s)
         c_expr(fn, s->range.hi, P_SELECT);
     }
     c_code(fn->o, ";");
-    if (!(closed && to_greatest)) { /* compilers warn about conditions that are always true */
+    /* omit the condition if it is always true, because compilers warn about that */
+    if (!(closed && to_greatest)) {
         c_printf(fn->o, " %s %s ", i, closed ? "<=" : "<");
         range_end(fn, s, name, fixed);
     }

@@ -35,7 +35,8 @@ static void members(Cg *g, CText *o, const HField *f, uint32_t n, unsigned inden
     }
 }
 
-/* Pads a struct that is returned in two registers but does not fill them: see DOL_TAIL. */
+/* Writes tail padding that extends a struct of 9 to 15 bytes to 16. tcc would otherwise overwrite
+ * adjacent memory when such a struct is returned; see DOL_TAIL in dol.h. */
 static void tail(Cg *g, CText *o, const HType *t)
 {
     enum { WORD = 8 };

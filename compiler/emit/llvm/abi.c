@@ -50,7 +50,7 @@ static void add_leaves(const LGen *g, Leaves *l, const HType *t, uint32_t offset
             for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
                 add_leaves(g, l, t->cases.data[i].fields.data[j].type,
                            offset + lay->payloads[i][j]);
-        /* A pointer, followed by a word of integers or another pointer. */
+        /* A string, function or collection: treat it as two integer words. */
     } else if (t->kind > HT_F64) {
         add_leaf(l, 'i', offset, WORD);
         add_leaf(l, 'i', offset + WORD, WORD);

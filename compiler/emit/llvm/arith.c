@@ -42,7 +42,7 @@ static LCall trap_call(LFunc *f, HTrap kind, Span at)
     return c;
 }
 
-/* Emits a trap that is taken if `cond` is true and reports both operands. */
+/* Emits code that traps if `cond` is true. The trap's report includes both operands. */
 static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal a, LVal b)
 {
     uint32_t good = ll_branch_unlikely(f, cond);
@@ -54,7 +54,8 @@ static void trap_two_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, L
     ll_continue_at(f, good);
 }
 
-/* Emits a trap that is taken if `cond` is true and reports `v`, of kind I64, U64 or F64. */
+/* Emits code that traps if `cond` is true. The trap's report includes the value `v`, whose kind `k`
+ * must be HT_I64, HT_U64 or HT_F64. */
 static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, LVal v)
 {
     uint32_t good = ll_branch_unlikely(f, cond), temps = ll_temps(f);
@@ -188,8 +189,9 @@ static LVal compare_in_memory(LFunc *f, HExpr *e)
     return ll_compare(f, e->binary.op, HT_I32, r, "0");
 }
 
-/* Compares scalars inline. A record with a single float field is compared inline only for equality,
-   because records are ordered by libdol's total order. */
+/* Emits a comparison. Scalars are compared inline, and other values by libdol. A record that wraps
+ * one float also goes to libdol for <, <=, > and >=, because records follow libdol's total order
+ * (NaN last) instead of IEEE 754. */
 static LVal compare(LFunc *f, HExpr *e)
 {
     HType *t = e->binary.left->type;
@@ -254,7 +256,7 @@ static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
     } else if (is_signed(from) && is_signed(to)) {
         LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)max_value + 1);
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)max_value * 2 + 1);
-    } else { /* compared as unsigned, a negative value is out of range too */
+    } else { /* an unsigned comparison also rejects negative values, which look very large */
         max_value = is_signed(from) && max_value > INT64_MAX ? INT64_MAX : max_value;
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)max_value);
     }
@@ -293,7 +295,8 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     const HType *f64 = hir_type(g->hp, HT_F64);
     uint32_t bits = width(to) - is_signed(to);
     double power = 2.0 * (double)(UINT64_C(1) << (bits - 1));
-    double low = is_signed(to) ? -power - 1 : -1; /* as a double, -2^63 - 1 rounds to -2^63 */
+    /* for i64 this rounds to -2^63, so the test below uses >= instead of > */
+    double low = is_signed(to) ? -power - 1 : -1;
     uint64_t below, above;
     memcpy(&below, &low, sizeof below);
     memcpy(&above, &power, sizeof above);

@@ -135,7 +135,8 @@ LVal ll_call_end(LCall *c, LVal callee)
 {
     LFunc *f = c->f;
     const char *type = result_text(c), *args = c->args.data ? c->args.data : "";
-    /* A wrapper that only forwards its arguments should not get an inlined copy of its callee. */
+    /* Mark the call `noinline` if the caller is a generated wrapper that only forwards its
+     * arguments. Inlining would duplicate the callee's code. */
     const char *end = f->fn || f->inlines ? "" : " noinline";
     HTypeKind k = ll_kind(f->g, c->type);
     if (c->pass.how == L_NOTHING || c->pass.how == L_POINTER) {
@@ -201,8 +202,8 @@ static void arguments(LCall *c, HExpr *const *args, uint32_t n, const bool *refs
     }
 }
 
-/* Emits a reduction over a list, such as a sum. libdol applies the function to each chunk of the
-   list and combines the results. */
+/* Emits a call of an incremental aggregate over a list, such as a sum. The call goes through
+ * libdol, which applies the function to each chunk of the list and combines the results. */
 static LVal call_in_parts(LFunc *f, HExpr *e, LVal to)
 {
     static const char *const names[] = {

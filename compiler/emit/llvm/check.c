@@ -81,7 +81,7 @@ void ll_checker(LGen *g, HType *t)
 
 static void define_violations(LGen *g, HType *t)
 {
-    /* A list is returned the same way as a string. */
+    /* Use the string type in place of the list type: the calling convention returns both alike. */
     const HType *list = hir_type(g->hp, HT_STRING);
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "violations")), list);
     LVal value = ll_param(&f, "ptr", "value");

@@ -213,7 +213,8 @@ void ll_variable(LFunc *f, const HLocal *l, uint32_t argument)
                                      source_linecol(file, l->span.lo).line, di_type));
     const char *how = h->kind == HOME_VALUE ? "value" : "declare", *through = "";
     LVal at = h->at;
-    if (h->kind == HOME_POINTER) { /* spill the pointer; a register would soon be reused */
+    /* store the pointer on the stack, so that the debugger can still find it later */
+    if (h->kind == HOME_POINTER) {
         at = ll_alloca(f, 8, 8);
         ll_emit_void(f, "store ptr %s, ptr %s", h->at, at);
         through = "DW_OP_deref";

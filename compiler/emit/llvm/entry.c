@@ -39,8 +39,8 @@ void ll_entry(LGen *g)
 
 bool ll_entry_fits(const LGen *g)
 {
-    /* Half of the available stack: calls run under on_large_stack, but libdolc runs checks on an
-       ordinary stack. */
+    /* Stack limits for JIT-compiled code, each half of the stack that is available. Calls run under
+     * on_large_stack, but libdolc runs checks on an ordinary stack. */
     enum { CALL_STACK_BYTES = 64 << 20, CHECK_STACK_BYTES = 4 << 20 };
     const EmitEntry *e = g->options->entry;
     uint64_t depth = g->recursive ? g->hp->session->limits.eval_depth : 1;

@@ -158,7 +158,7 @@ LVal ll_value(LFunc *f, HExpr *e)
         return ll_prim(f, e, NULL);
     case HX_IS_CASE: return ll_emit(f, "icmp eq i32 %s, %u", ll_tag(f, e->is.operand), e->is.case_);
     case HX_COPY: return ll_value(f, e->copy.operand);
-    /* A scalar record is its only field. */
+    /* A record with one scalar field is represented as that field. */
     case HX_RECORD: return ll_value(f, e->make.args.data[0]);
     case HX_VARIANT: return arena_printf(f->g->arena, "%u", e->make.case_);
     case HX_STRING:

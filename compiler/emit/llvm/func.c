@@ -239,9 +239,9 @@ void ll_return(LFunc *f, LVal number)
     f->closed = true;
 }
 
-/* LLVM's optimisation time is quadratic in the number of blocks, so a function above these limits
-   is not optimised, and neither is the module's code generation. For comparison, the largest
-   function in specs/enr has about 100 blocks. */
+/* LLVM's optimisation time is quadratic in the number of blocks. A function above these limits is
+ * therefore not optimised, and the whole module then uses unoptimised code generation. For
+ * comparison, the largest function in specs/enr has about 100 blocks. */
 enum { MANY_INSTRUCTIONS = 50000, MANY_BLOCKS = 5000 };
 
 void ll_close(LFunc *f)

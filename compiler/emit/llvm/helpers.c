@@ -51,8 +51,9 @@ static const Helper helpers[] = {
      "  %item = getelementptr i8, ptr %items, i64 %bytes\n"
      "  ret ptr %item\n"
      "}\n", NULL},
-    /* dol_run_from: returns a base address for indexing the contiguous run that contains item
-       `from`, and lowers the index stored at `end` if the run ends earlier. */
+    /* dol_run_from: finds the contiguous run of items that contains item `from`, and returns a base
+     * address for indexing it. If the run ends before the index stored at `end`, that index is
+     * reduced to the end of the run. */
     {"run", "dol_tree_run", TREE_RUN,
      "define internal ptr @dol.run(ptr %list, i64 %from, ptr %end, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -205,7 +206,8 @@ static const Helper helpers[] = {
      "  call void @dol_trap(ptr %ctx, i32 18, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* dol_loop, which here returns its result through a pointer, followed by dol_again. */
+    /* Defines two helpers: dol_loop, which unlike the C version returns its result through a
+     * pointer, and dol_again. */
     {"loop", NULL, NULL,
      "define internal void @dol.loop(ptr %ctx, ptr %loop, ptr %live, $ %count) #1 {\n"
      "  %next.from = getelementptr %Context, ptr %ctx, i64 0, i32 2\n"

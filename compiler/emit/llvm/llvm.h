@@ -153,8 +153,9 @@ LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *resul
 LVal ll_param(LFunc *f, const char *type, const char *name); /* adds a pointer or an integer */
 /* Adds a by-value parameter. Returns its value if it is a scalar, otherwise its address. */
 LVal ll_param_value(LFunc *f, const HType *t, const char *name);
-void ll_begin(LFunc *f);               /* call after adding the last parameter */
-void ll_return(LFunc *f, LVal number); /* `number` is NULL if the result is in f->result */
+void ll_begin(LFunc *f); /* call after adding the last parameter */
+/* `number` is the scalar result, or NULL if the result is in f->result */
+void ll_return(LFunc *f, LVal number);
 void ll_close(LFunc *f);
 /* Returns the symbol of a function, and queues the function for emission. */
 LVal ll_func(LGen *g, HFunc *fn);
@@ -209,8 +210,8 @@ void ll_call_trap(LCall *c, const char *name); /* for a callee that never return
 LVal ll_invoke(LFunc *f, HExpr *e, LVal to);   /* emits HX_CALL, HX_CALL_VALUE or HX_CALL_HOST */
 LVal ll_code(LGen *g, HFunc *fn);              /* returns the dol_Code of a closure */
 void ll_closure(LFunc *f, LVal to, HExpr *e);
-/* These convert a scalar to and from the register in which C passes a struct with that one
-   field. */
+/* Convert a scalar to and from the register type that C uses for a struct whose only field is that
+ * scalar. */
 LVal ll_to_register(LFunc *f, HTypeKind k, const LPart *p, LVal v);
 LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v);
 LVal ll_load_part(LFunc *f, LVal from, const LPart *p);
@@ -254,11 +255,14 @@ void ll_copy(LFunc *f, LVal to, LVal from, const HType *t);
 LVal ll_tag(LFunc *f, HExpr *e); /* returns the case index of a variant, as i32 */
 
 /* ---- place.c ---- */
-LVal ll_address(LFunc *f, HExpr *e, bool change); /* of a place, or else of a temporary */
+/* Returns the address of `e`. If `e` is not a place, it is evaluated into a temporary first. */
+LVal ll_address(LFunc *f, HExpr *e, bool change);
 LVal ll_copied(LFunc *f, HExpr *e);
-LVal ll_own_address(LFunc *f, HExpr *e); /* an address that no callee can modify */
-/* Sets j->bases for the runs that start at index `from`, and lowers the u64 at `stop` to the index
-   at which the first of these contiguous runs ends. */
+/* Returns an address of the value of `e` that a callee cannot modify through an alias. */
+LVal ll_own_address(LFunc *f, HExpr *e);
+/* Emits code that finds, in each list of the loop `j`, the contiguous run of items that contains
+ * index `from`, and stores the base addresses in j->bases. The code also reduces the u64 at address
+ * `stop` to the lowest index at which one of those runs ends. */
 void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop);
 
 /* ---- arith.c ---- */
@@ -267,7 +271,8 @@ LVal ll_binary(LFunc *f, HExpr *e);
 LVal ll_convert(LFunc *f, HExpr *e);
 LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b);
 LVal ll_arith_prim(LFunc *f, HExpr *e); /* returns NULL if the primitive is not inline arithmetic */
-/* HP_CHK_*: stores the result, returns true if valid. */
+/* Emits checked arithmetic (HP_CHK_*) that stores its result at `to`. Returns an i1 that is false
+ * on overflow or division by zero. */
 LVal ll_checked(LFunc *f, HExpr *e, LVal to);
 
 /* ---- prim.c, stmt.c ---- */
@@ -296,8 +301,8 @@ LVal ll_functions(LGen *g, LVal name, const EmitFuncs *functions);
 
 /* ---- entry.c: code for the JIT ---- */
 void ll_entry(LGen *g);
-/* Whether the IR is small enough to be worth compiling, and its frames fit the stack at the maximum
-   call depth. */
+/* Whether the module can be JIT-compiled: its IR must be small enough to compile quickly, and its
+ * stack frames must fit on the stack at the maximum call depth. */
 bool ll_entry_fits(const LGen *g);
 void ll_count(LFunc *f, Span at); /* charges one step for an iteration or a call */
 

@@ -18,8 +18,8 @@ static LVal size_of(LFunc *f, const HType *t)
     return arena_printf(f->g->arena, "%u", ll_layout(f->g, t)->size);
 }
 
-/* Returns the address of the primitive's first argument, made writable if the primitive modifies
-   it. */
+/* Returns the address of the primitive's first argument. If the primitive modifies that argument,
+ * the address is writable. */
 static LVal container(LFunc *f, HExpr *e)
 {
     return ll_address(f, arg(e, 0), hir_prim(e->prim.op)->mutates);

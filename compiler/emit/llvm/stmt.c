@@ -309,8 +309,8 @@ static void check_stmt(LFunc *f, HStmt *s)
         return;
     }
     uint32_t good = ll_branch_unlikely(f, ll_emit(f, "xor i1 %s, true", ll_valid(f, t, at)));
-    /* Pass a copy to the trap, so that a small variable does not escape and can stay in
-       registers. */
+    /* Pass a copy of a small variable to the trap. Taking the variable's own address would keep
+     * LLVM from holding it in registers. */
     if (s->check.value->kind == HX_LOCAL && ll_layout(g, t)->size <= SMALL)
         at = ll_copied(f, s->check.value);
     LCall c = ll_call(f, hir_type(g->hp, HT_UNIT), NULL);
@@ -352,7 +352,8 @@ void ll_block(LFunc *f, const HBlock *b)
         uint32_t temps = ll_temps(f);
         ll_source(f, s->span);
         stmt(f, s);
-        if (s->kind != HS_ALIAS) /* an alias may refer to a temporary */
+        /* keep the temporaries of an alias statement, because the alias may point to one */
+        if (s->kind != HS_ALIAS)
             ll_temps_end(f, temps);
     }
 }

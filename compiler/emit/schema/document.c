@@ -29,7 +29,8 @@ static const char *component_name(Arena *a, const char *spelled)
     return name.len ? name.data : "type";
 }
 
-/* FNV-1a. A collision only adds a needless suffix to a name. */
+/* Returns the FNV-1a hash of a name. A collision is harmless: it only causes an unnecessary suffix
+ * to be added to the name. */
 static uint64_t hash_name(const char *name)
 {
     uint64_t hash = UINT64_C(0xcbf29ce484222325);
@@ -60,8 +61,9 @@ void schema_annotate(Schema *s, const char *keyword, const char *text)
     out_json_string(&s->json, text, strlen(text));
 }
 
-/* Returns the type's documentation followed by a Markdown list of its constraints, or NULL if it
-   has neither. No constraint is translated to keywords, so the list must be complete. */
+/* Returns the type's documentation followed by a Markdown list of all its constraints, or NULL if
+ * it has neither. The schema does not check constraints, so this text is the only place where it
+ * mentions them. */
 static const char *description(Schema *s, const HType *t)
 {
     Out text = {.arena = s->arena};

@@ -61,8 +61,9 @@ static void write_integer(Schema *s, const HType *t)
     schema_annotate(s, "description", "Written as a number. A decimal string is also accepted.");
 }
 
-/* The reader rejects numbers that round to infinity. For Float32 these start halfway between the
-   largest finite value and 2^128. */
+/* Writes the schema of a float type. Its bounds exclude the numbers that round to infinity, because
+ * libdol's JSON reader rejects them. For Float32, those start halfway between the largest finite
+ * value and 2^128. */
 static void write_float(Schema *s, const HType *t)
 {
     out_printf(&s->json,

@@ -129,7 +129,8 @@ static bool has_documented_case(const HType *t)
     return false;
 }
 
-/* `enum` is shorter than `oneOf`, but has no place for the description of each variant. */
+/* Writes the schema of an enumeration's variants. `enum` is shorter than `oneOf`, but only `oneOf`
+ * can carry a description for each variant. */
 static void write_cases(Schema *s, const HType *t)
 {
     bool names_only = json_is_plain_enum(t) && !has_documented_case(t);
@@ -163,7 +164,8 @@ static void write_array(Schema *s, const HType *t)
         out_str(&s->json, ",\"uniqueItems\":true");
 }
 
-/* The schema of an integer type describes numbers, but object keys are strings. */
+/* Writes the schema of an integer map key. The integer type's own schema cannot be used, because it
+ * describes JSON numbers and object keys are strings. */
 static void write_integer_key(Schema *s, const HType *key)
 {
     out_char(&s->json, '{');
@@ -218,7 +220,8 @@ void schema_shape(Schema *s, const HType *t)
     }
 }
 
-/* Declared types have an entry in $defs, and so do the numbers whose schemas are long. */
+/* Whether the type gets its own entry in $defs. Declared types do, and so do numeric types whose
+ * schemas are too long to repeat. */
 static bool has_entry(const HType *t)
 {
     if (t->kind == HT_RECORD)

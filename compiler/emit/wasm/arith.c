@@ -176,8 +176,8 @@ static HExpr *constant_of(HExpr *e)
     return e->kind == HX_CONST ? e : NULL;
 }
 
-/* Evaluates an operand so that it can be read more than once. Constants and variables in wasm
-   locals are used directly, because evaluating another operand can only change memory. */
+/* Evaluates an operand so that it can be read more than once. A constant, or a variable in a wasm
+ * local, needs no copy: evaluating the other operands can change memory, but not wasm locals. */
 static Kept keep_operand(WFunc *f, WSeq *seq, HExpr *e)
 {
     uint32_t home = wasm_home_local(f, e);
@@ -211,7 +211,8 @@ static WExpr wide_add_sub(WFunc *f, HExpr *e, Op op)
     if (!is_signed(k)) {
         bad = op == ADD ? iop(f, LTU, true, use(f, r), use(f, a))
                         : iop(f, LTU, true, use(f, a), use(f, b));
-    } else { /* overflow if the result's sign is impossible for the operands' signs */
+        /* signed: it overflowed if operands with these signs cannot give a result with this sign */
+    } else {
         WExpr x = iop(f, XOR, true, use(f, a), op == ADD ? use(f, r) : use(f, b));
         WExpr y = op == ADD ? iop(f, XOR, true, use(f, b), use(f, r))
                             : iop(f, XOR, true, use(f, a), use(f, r));

@@ -9,8 +9,8 @@
 #define M(f) ((f)->g->module)
 
 /* Appends the code for the call's arguments to `out`. An argument of type unit is not passed, so
-   its code goes to `before` instead. That does not reorder side effects, because at most one
-   operand has any (hir.h). */
+ * its code is appended to `before` and runs first. The reordering is safe, because at most one
+ * operand has side effects (hir.h). */
 static void arguments(WFunc *f, HExpr *const *args, uint32_t n, const bool *refs, WSeq *before,
                       WSeq *out)
 {

@@ -14,9 +14,10 @@ static bool has_function(const HType *t)
 
 static const char *check_function(WGen *g, HType *t);
 
-/* Returns the argument for a call made by a validation function. If `number` is set, the validated
-   value is a number in local 0, and is passed as it is. Otherwise local 0 is its address, and the
-   argument is the part of type `t` at `offset`. */
+/* Returns the argument that a generated validation function passes when it checks a part of its
+ * value. If `number` is set, the whole value is a number in wasm local 0 and is itself the
+ * argument. Otherwise local 0 has the value's address, and the argument is the part of type `t` at
+ * `offset`. */
 static WExpr argument(WFunc *f, const HType *t, uint32_t offset, bool number)
 {
     if (number)
@@ -133,7 +134,8 @@ static uint32_t shown_rows(WGen *g, const HConjunct *c)
         HFunc *fn = c->values.data[i];
         uint32_t label = wasm_text(g, c->labels.data[i], strlen(c->labels.data[i]));
         uint32_t type = wasm_descriptor(g, fn->result);
-        bool member = fn->is_getter; /* a plain member is read by its offset, without a function */
+        /* a getter of a field needs no function: libdol reads the field by its offset */
+        bool member = fn->is_getter;
         uint32_t words[] = {label, type, member ? 0 : wasm_untyped_slot(g, fn, true),
                             member ? layout_getter(&g->layouts, fn) : 0};
         for (uint32_t j = 0; j < sizeof words / sizeof *words; j++)

@@ -96,9 +96,9 @@ WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset
     return B(f)->Store(M(f), size, offset, size, address, value, wasm_number_type(f->g, k));
 }
 
-/* Small values are copied with loads and stores, because engines implement memory.copy as a slow
-   call. These declare an alignment of 1, since a value may be less aligned than the words used to
-   copy it. */
+/* Returns code that copies `size` bytes. Small values are copied with loads and stores, because
+ * engines implement memory.copy as a slow call. The loads and stores declare an alignment of 1,
+ * since the value may not be word-aligned. */
 WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size)
 {
     enum { BY_WORDS = 48 };
@@ -203,8 +203,8 @@ static WExpr select_value(WFunc *f, HExpr *e)
     return B(f)->If(M(f), cond, then, wasm_value(f, e->select.else_));
 }
 
-/* Translates the construction of a single-field record whose field is a number or unit. Such a
-   record has the same representation as its field. */
+/* Translates the construction of a record whose only field is a number or unit. Such a record is
+ * represented by the field's value. */
 static WExpr single_value(WFunc *f, HExpr *e)
 {
     return wasm_value(f, e->make.args.data[0]);

@@ -45,8 +45,8 @@ static bool returns_in_memory(const WGen *g, const HFunc *fn)
     return wasm_in_memory(g, fn->result);
 }
 
-/* Returns the index of the first real parameter. In a closure it follows the captures, which are
-   passed together as the address of one record. */
+/* Returns the index of the first declared parameter. A closure's captures come before it; they are
+ * passed together, as the address of one record. */
 static uint32_t first_param(const HFunc *fn)
 {
     return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
@@ -307,7 +307,8 @@ void wasm_function(WGen *g, HFunc *fn)
     BinaryenType result, params = wasm_signature(g, fn, &result);
     WFunc f = wasm_func_open(g, g->b->TypeArity(params));
     f.fn = fn;
-    if (f.nparams >= PARAMS) { /* its export wrapper may need one more parameter */
+    /* use >=, because the function's export wrapper may need one more parameter */
+    if (f.nparams >= PARAMS) {
         refuse(&f, arena_printf(g->arena, "a function of %d parameters", PARAMS));
         return;
     }

@@ -39,9 +39,9 @@ static const char *import(WGen *g, const HHost *h)
     return name;
 }
 
-/* Appends a value to `args` in the form that the import expects. If `in_memory` is set or the value
-   is not a number, it is at the address in wasm local `local` plus `offset`; otherwise it is in
-   that local. */
+/* Appends a value to `args` in the form that the imported function expects. The value is in the
+ * wasm local `local` if it is a number and `in_memory` is false. Otherwise it is in memory, at the
+ * address in that local plus `offset`. */
 static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool in_memory,
                  WSeq *args)
 {

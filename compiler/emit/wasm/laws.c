@@ -63,8 +63,8 @@ static void put_law(WGen *g, const HSystem *s, const HLaw *l, uint32_t at)
 
 uint32_t wasm_laws(WGen *g, const HSystem *s)
 {
-    /* Building the state's descriptor may call this function recursively, so do that before
-       consulting the cache. */
+    /* Build the state's descriptor before looking in the cache, because building it may call this
+     * function recursively and fill the cache. */
     uint32_t n = hir_checked_laws(s), state = wasm_descriptor(g, s->state);
     uintptr_t known = (uintptr_t)map_get(&g->laws, map_key(s));
     if (known)

@@ -37,7 +37,7 @@ static void add_functions(WGen *g)
 }
 
 /* Adds a start function that registers the host functions of every imported module with libdol.
-   This can be done at once, because instantiation has already resolved all imports. */
+ * They are all available at startup, because instantiation has already resolved the imports. */
 static void add_start(WGen *g)
 {
     const Binaryen *b = g->b;

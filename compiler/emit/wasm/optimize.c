@@ -1,6 +1,6 @@
-/* Optimises the module with Binaryen. Its default pipeline is used for small code. For speed, the
-   back end runs inlining and then one round of selected passes, because further rounds take longer
-   and produce the same code. */
+/* Optimises the module with Binaryen. When optimising for size, it runs Binaryen's default
+ * pipeline. When optimising for speed, it runs inlining and then one round of selected passes,
+ * because further rounds take longer and produce the same code. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -26,8 +26,8 @@ static const char *const one_round[] = {"dce",
                                         "optimize-instructions",
                                         "vacuum",
                                         "duplicate-function-elimination"};
-/* The passes for a module that has a very large function. None of them takes time quadratic in a
-   function's size, although most are quadratic in its nesting depth. */
+/* The passes to run if the module has a very large function. Their time is less than quadratic in a
+ * function's size. (Most of them are still quadratic in its nesting depth.) */
 static const char *const large[] = {REMOVE,
                                     "dce",
                                     "remove-unused-brs",
@@ -94,7 +94,7 @@ void wasm_optimize(WGen *g)
     int level = g->options->optimize;
     bool small = level == 's' || level == 'z';
     const char *removal[] = {REMOVE};
-    /* Binaryen inlines functions from level 3 on, which would make small code larger. */
+    /* Binaryen inlines functions at level 3, so use level 2 when optimising for size. */
     g->b->SetOptimizeLevel(small ? 2 : level == 2 ? 3 : level);
     g->b->SetShrinkLevel(level == 'z' ? 2 : level == 's');
     g->b->SetFlexibleInlineMaxSize(level == 2 ? ROUGH_INLINE_SIZE : INLINE_SIZE);

@@ -44,7 +44,8 @@ static void drop_others(void *user, HBlock *b)
         HStmt *s = b->stmts.data[i];
         if (s->kind == HS_RETURN && s->value && !is_variable(s->value))
             hir_expr_tree(&s->value, drop_mentioned, r);
-        else if (s->kind == HS_ALIAS) /* a `return` could read the variable through the alias */
+        /* a variable with an alias does not qualify: a `return` could read it through the alias */
+        else if (s->kind == HS_ALIAS)
             hir_expr_tree(&s->let.init, drop_mentioned, r);
         hir_stmt_blocks(s, drop_others, r);
     }

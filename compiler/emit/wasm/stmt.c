@@ -112,7 +112,7 @@ enum { LIVE_SIZE = 8, LOOP_SIZE = 24 }; /* sizes of dol_Live and dol_Loop in byt
 
 /* The code that lets a loop reclaim memory. The loop's dol_Loop is in the frame. */
 typedef struct Reuse {
-    WExpr begin, again; /* code to run before the loop, and in each iteration */
+    WExpr begin, again; /* `begin` runs before the loop, and `again` in each iteration */
 } Reuse;
 
 static Reuse reuse(WFunc *f, const HStmt *s)
@@ -499,7 +499,8 @@ WExpr wasm_block(WFunc *f, const char *label, const HBlock *blk)
         WExpr e = stmt(f, s);
         wasm_mark(f, e, s->span);
         vec_push(f->g->arena, &seq, e);
-        if (s->kind != HS_ALIAS) /* an alias may still refer to a temporary in the frame */
+        /* keep the temporaries of an alias statement, because the alias may point to one */
+        if (s->kind != HS_ALIAS)
             wasm_temps_end(f, temps);
         if (is_jump(s->kind))
             break;

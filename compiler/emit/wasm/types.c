@@ -1,5 +1,6 @@
-/* Descriptors of types (dol_Type of runtime/dol/dol.h) as static data, generated on demand. Their
-   offsets are those of wasm32; runtime/wasm/module.h checks them. */
+/* Emits type descriptors (dol_Type in runtime/dol/dol.h) into the module's static data, each on
+ * first use. The member offsets used here are those of dol_Type on wasm32; runtime/wasm/module.h
+ * verifies them at compile time. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/order.h"
@@ -74,8 +75,8 @@ static uint32_t case_rows(WGen *g, const HType *t)
     return rows;
 }
 
-/* Fills in `elem`, `key`, `offset` and `entry` of the descriptor at `at`. They apply to
-   collections, and also to Option and Result. */
+/* Fills in the members `elem`, `key`, `offset` and `entry` of the descriptor at address `at`. They
+ * describe the contents of a collection, an Option or a Result. */
 static void put_held(WGen *g, const HType *t, uint32_t at)
 {
     HType *elem = t->elem, *key = t->key;

@@ -62,11 +62,14 @@ typedef enum WHomeKind {
 } WHomeKind;
 typedef struct WHome { /* where a variable lives */
     WHomeKind kind;
-    uint32_t index; /* LOCAL, POINTER: wasm local; FRAME, STORED: offset in the frame */
+    /* the wasm local for HOME_LOCAL and HOME_POINTER; the frame offset for HOME_FRAME and
+     * HOME_STORED */
+    uint32_t index;
 } WHome;
 
 enum { WASM_NUMBER_TYPES = 4 };
-typedef struct WTemps { /* the parts of the frame and the reusable locals that are in use */
+/* A mark of how many frame bytes and reusable wasm locals (per number type) are in use. */
+typedef struct WTemps {
     uint32_t frame, used[WASM_NUMBER_TYPES];
 } WTemps;
 
@@ -137,7 +140,8 @@ uint32_t wasm_text(WGen *g, const char *s, size_t n);
 /* Returns the index of a function in the function table, adding it if necessary. */
 uint32_t wasm_slot(WGen *g, const char *function);
 uint32_t wasm_site_address(WGen *g, Span at); /* address of the string "file.dol:line:column" */
-WExpr wasm_site(WGen *g, Span at);            /* that address as an i32 constant */
+/* returns the address of the location string, as an i32 constant */
+WExpr wasm_site(WGen *g, Span at);
 void wasm_add_table(WGen *g);
 void wasm_add_data(WGen *g);
 
@@ -191,8 +195,11 @@ void wasm_sections(WGen *g);
 WExpr wasm_block(WFunc *f, const char *label, const HBlock *b);
 
 /* ---- expr.c ---- */
-WExpr wasm_value(WFunc *f, HExpr *e); /* evaluates a number, or a unit for its side effects */
-/* Evaluates `e` into the memory at `to`, which `e` must not read. */
+/* Returns the code that evaluates `e`, whose type must be a number or unit. For unit, the code has
+ * only side effects and produces no value. */
+WExpr wasm_value(WFunc *f, HExpr *e);
+/* Returns the code that evaluates `e` and stores its value at `to`. `e` must not read the memory at
+ * `to`. */
 WExpr wasm_store(WFunc *f, WDest to, HExpr *e);
 WExpr wasm_load(WFunc *f, const HType *t, WExpr address, uint32_t offset);
 WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset, WExpr value);

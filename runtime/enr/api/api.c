@@ -41,8 +41,9 @@ static bool is_own_host(const node_Api *api, const char *host)
                                         !strcmp(host + strlen(localhost), port));
 }
 
-/* Keeps other web sites from using the node through a browser: the Host check defeats DNS
-   rebinding, and the Origin check defeats cross-site requests. */
+/* Decides whether to accept a request, so that web sites cannot use the node through a visitor's
+ * browser. The Host check defeats DNS rebinding, and the Origin check defeats cross-site
+ * requests. */
 static bool admit(http_Request *request, void *user)
 {
     static const char scheme[] = "http://";

@@ -37,7 +37,8 @@ bool api_integer(http_Request *request, const char *name, uint64_t min, uint64_t
                  uint64_t *value);
 /* Reads a required query parameter as a node's name or a unique prefix of it. */
 node_Peer *api_node(const node_Api *api, http_Request *request, const char *name);
-/* The same for text from elsewhere in the request. `place` starts the error message. */
+/* Like api_integer and api_node, but parse text from another part of the request, such as its body.
+ * Error messages begin with `place`. */
 bool api_parse_integer(http_Request *request, const char *place, const char *text, uint64_t min,
                        uint64_t max, uint64_t *value);
 node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char *place,

@@ -18,7 +18,8 @@ typedef struct Deferred {
     bool responded;
 } Deferred;
 
-/* A payment continues when its client disconnects; only the response is dropped. */
+/* Called when the request is closed. If the client has disconnected, the payment still continues;
+ * only its response is dropped. */
 static void on_close(void *data, bool completed)
 {
     Deferred *deferred = data;
@@ -63,7 +64,8 @@ void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult resu
     if (dol_call(node->api->ctx, NULL, convert_result, &call))
         http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
     else
-        http_abort(request); /* an error response would imply that nothing was paid */
+        /* abort instead of sending an error, which would suggest that nothing was paid */
+        http_abort(request);
     dol_context_reset(node->api->ctx);
 }
 
@@ -208,7 +210,8 @@ static void post_payments(http_Request *request, void *user)
     free(payments);
 }
 
-/* The surcharge depends on the entropy that the buyer measures, so only the buyer can quote. */
+/* Handles a price request. Only the buyer's node can quote a price, because the surcharge depends
+ * on the entropy that the buyer measures. */
 static void get_price(http_Request *request, void *user)
 {
     node_Api *api = user;

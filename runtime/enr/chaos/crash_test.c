@@ -1,7 +1,6 @@
 /* enr up --kill: kills and restarts nodes at random times, including in the middle of a write. All
-   other nodes pay the last node, so its gain shows which payments were made. The gain must be at
-   least the sum of the confirmed payments, and at most that sum plus the payments whose result is
-   unknown. */
+ * other nodes pay the last node, so its gain shows which payments were made. The gain must include
+ * every confirmed payment, and may also include payments whose result is unknown. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 
@@ -13,8 +12,9 @@
 
 enum {
     MAX_KILL_INTERVAL_US = 1500000, /* between two kills */
-    PAYMENT_TIMEOUT_S = 1,          /* short, because nodes are restarted only between payments */
-    CONVERGENCE_TIMEOUT_S = 40      /* for the replicas to agree at the end */
+    /* short, because killed nodes are not restarted while a payment is pending */
+    PAYMENT_TIMEOUT_S = 1,
+    CONVERGENCE_TIMEOUT_S = 40 /* for the replicas to agree at the end */
 };
 
 static volatile sig_atomic_t victim; /* the process to be killed next, or 0 */

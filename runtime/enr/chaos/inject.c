@@ -28,8 +28,8 @@ enum {
     EMPTY_CREDITS = 60             /* a wallet at or below this balance counts as empty */
 };
 
-/* Returns the first live machine that the action does not target, or the machine after `node` if
-   there is none. effect->nodes must be sorted. */
+/* Returns the first live machine that is not a target of the action. If there is no such machine,
+ * returns the machine after `node`. effect->nodes must be sorted. */
 static uint32_t untargeted_machine(const Real *real, const real_Effect *effect, uint32_t node)
 {
     for (uint32_t k = 0, i = 0; k < real->up.count; k++) {
@@ -121,7 +121,8 @@ static int action_index(const Real *real, const real_Effect *effect)
     return (int)(effect - real->effects);
 }
 
-/* Drops a machine's traffic from, to, or both from and to the machines outside its partition. */
+/* Drops the traffic between a machine and the machines outside its partition: incoming, outgoing or
+ * both, as the action specifies. */
 static bool partition(Real *real, const real_Effect *effect, uint32_t node)
 {
     char addresses[UP_MAX_NODES * 13] = "";
@@ -442,7 +443,8 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
     for (uint64_t credits = 0; paid && find_credits(real, payer->node, &credits);) {
         uint64_t excess = credits > effect->strength ? credits - effect->strength : 0;
         empty = excess <= EMPTY_CREDITS;
-        /* Transfer 80% at a time; the rest covers the tax and pending purchases. */
+        /* Transfer 80% of the balance at a time, which leaves enough for the tax and for pending
+         * purchases. */
         paid = !empty && !payer->paused && real_enter(real, payer) &&
                up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
     }
@@ -491,8 +493,9 @@ static const Injection injections[] = {
     [KIND(JumpClock)] = {"has a clock that is ahead", "has the correct time again", jump, jump_back,
                          false}};
 
-/* Ending a fault also resets the other faults on that machine that share its `end` function, so
-   restart them. Faults with their own nftables chains are not affected. */
+/* Restarts the faults that were cancelled as a side effect of ending the fault `ended`. Ending a
+ * fault resets every fault on that machine that has the same `end` function, except for faults that
+ * have their own nftables chains. */
 static void restart_overlapping(Real *real, const real_Effect *ended, uint32_t node)
 {
     if (injections[ended->kind].end == remove_rules)

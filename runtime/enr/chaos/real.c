@@ -16,15 +16,15 @@
 #include <unistd.h>
 
 enum {
-    STARTUP_TIMEOUT_S = 32, /* one election and two leadership reviews */
+    STARTUP_TIMEOUT_S = 32, /* time for one election and two leadership reviews */
     PAY_INTERVAL_MS = 2000, /* mean interval between a node's purchases */
     MAX_CREDITS = 20,       /* per purchase */
-    FAST_REFUSAL_MS = 1500, /* a refusal within this time counts as service */
+    FAST_REFUSAL_MS = 1500, /* a purchase that is refused within this time still counts as served */
     DISK_MIB = 128          /* size of each node's tmpfs */
 };
 
-/* The entropy budget of the one price-sensitive node: the highest multiple of the base price that
-   it pays. */
+/* The entropy budget of the node that is made price-sensitive: it pays at most this multiple of the
+ * base price. */
 static const char LOW_BUDGET[] = "1.01";
 
 typedef struct Buyer {
@@ -131,7 +131,8 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
     else if (!atomic_load(&real->writes[side]) || atomic_load(&real->writes_since[side]) > began) {
         atomic_fetch_add(&real->without_replica[side], 1);
         if (now - began <= FAST_REFUSAL_MS)
-            atomic_store(&buyer->served, now); /* without a quorum, failing fast is correct */
+            /* without a quorum, a quick refusal is the correct response and counts as service */
+            atomic_store(&buyer->served, now);
     } else
         atomic_fetch_add(&real->failed[side], 1);
 }
@@ -329,13 +330,13 @@ static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
     return agreed;
 }
 
-/* Waits for a stable nexus. Any voter may win the first election, but at its first leadership
-   review it transfers leadership to the node that the election rule prefers. A fault aimed at the
-   nexus before then would end up on a leaf. */
+/* Waits until the nexus is stable. Any voter may win the first election, but at its first
+ * leadership review it hands over to the node that the election rule prefers. A fault aimed at the
+ * nexus before that handover would hit a node that is about to become a leaf. */
 static bool await_nexus(Real *real)
 {
     char nexus[NODE_NAME + 1] = "", before[NODE_NAME + 1] = "";
-    uint64_t seconds = 0; /* for which the nexus has not changed */
+    uint64_t seconds = 0; /* how long the nexus has been unchanged */
     for (int second = 0; second < STARTUP_TIMEOUT_S; second++) {
         if (up_interrupted)
             return false;
@@ -397,7 +398,7 @@ static void run_steps(Real *real, uint64_t seconds)
         uv_thread_join(&real->machines[i].customer);
     uv_thread_join(&throttler);
     for (uint32_t i = 0; i < real->action_count;
-         i++) /* also counts the effects of open-ended faults */
+         i++) /* ending the faults that are still active also counts their effects */
         if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode)
             real_heal(real, &real->effects[i]);
 }
@@ -415,8 +416,8 @@ static bool has_action(const Real *real, chaos_scenarios_ChaosAction_action_type
     return false;
 }
 
-/* Configures the nodes for the scenario's actions. If the scenario adds latency, which raises
-   prices, the last node gets a low budget so that it defers purchases. */
+/* Configures the nodes for the scenario's actions. Added latency raises prices, so if the scenario
+ * adds latency, the last node gets a low budget that makes it defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
     if (has_action(real, chaos_scenarios_ChaosAction_action_type_JumpClock) &&

@@ -58,8 +58,9 @@ typedef struct Real {
     atomic_uint_least64_t done[2], failed[2], without_replica[2], outside_refused[2];
     atomic_uint_least64_t outside_broken[2];
     atomic_uint_least64_t
-        unpartitioned_at;  /* last time without a partition, in ms since the start */
-    atomic_bool writes[2]; /* whether each side has a majority of the voters */
+        /* the latest time at which there was no partition, in ms since the start */
+        unpartitioned_at;
+    atomic_bool writes[2];                 /* whether each side has a majority of the voters */
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
     struct {

@@ -29,8 +29,9 @@ typedef struct Run {
     uint32_t count;
     chaos_runner_NodeTruth *nodes;
     uint32_t *targets;
-    bool *inactive;                        /* per node: whether it was last traced as inactive */
-    sim_Time *mismatch_since;              /* per node: when its balance became unexplained, or 0 */
+    bool *inactive; /* per node: whether it was last traced as inactive */
+    /* per node: since when its balance has not matched its payments, or 0 */
+    sim_Time *mismatch_since;
     uint32_t faults[SCENARIO_MAX_ACTIONS]; /* per action: the simulator's fault id */
     uint32_t action_count;
 } Run;
@@ -71,9 +72,9 @@ static chaos_observation_Traffic traffic_of(const Run *run, bool cut_off)
                                        .outside_broken = traffic->outside_broken};
 }
 
-/* Counts the nodes whose balance does not match their payments. A mismatch is tolerated for a grace
-   period: when the replica that is furthest ahead dies, the others need a few seconds to catch
-   up. */
+/* Counts the nodes whose balance does not match their payments. A mismatch counts only after a
+ * grace period, because if the most up-to-date replica dies, the others need a few seconds to catch
+ * up. */
 static uint64_t count_mismatches(dol_Context *ctx, Run *run, const chaos_audit_Auditor *auditor)
 {
     uint64_t mismatches = 0;

@@ -377,7 +377,8 @@ static int write_report(const Chaos *chaos, const char *path, scenario_Report *r
     return ok ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
 }
 
-/* Shrinks a failing run: drops each fault in turn, and restores it if the run then passes. */
+/* Shrinks a failing run to the faults that it needs. Each fault is left out in turn, and is put
+ * back if the run passes without it. */
 static int shrink(const scenario_Info *scenario, uint64_t seed, scenario_Options options)
 {
     scenario_Result result;

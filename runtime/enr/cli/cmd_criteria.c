@@ -234,8 +234,8 @@ static uint64_t last_redistribution_ms(sim_World *world)
                : 0;
 }
 
-/* Measures the interval of the hourly redistribution, and records it if it exceeds the subsidy
-   delay measured by watch_subsidy. */
+/* Measures the interval between two hourly redistributions. It shares a criterion with the subsidy
+ * delay from watch_subsidy, so the larger of the two values is recorded. */
 static bool measure_redistribution(uint64_t seed, double *measured)
 {
     sim_World *world = new_world(seed, 60 * SIM_SECOND, 1000, NULL);
@@ -291,9 +291,9 @@ static bool measure_network(uint64_t seed, double *measured)
     return nexus != NULL;
 }
 
-/* Measures payments per second while each node buys every 10 ms. The warm-up, which covers the
-   election and the backlog after it, is excluded. Virtual time ignores CPU cost, so the rate is
-   computed over virtual time or CPU time, whichever is longer. */
+/* Measures payments per second while each node buys every 10 ms, after a warm-up that covers the
+ * election and the backlog after it. The simulator's virtual time ignores CPU cost, so the number
+ * of payments is divided by virtual time or by CPU time, whichever is longer. */
 static bool measure_throughput(uint64_t seed, double *measured)
 {
     enum { WARM_UP_S = 5, MEASURE_S = 2 };
@@ -315,8 +315,8 @@ static bool measure_throughput(uint64_t seed, double *measured)
 
 static bool measure_scenarios(uint64_t seed, double *measured)
 {
-    /* Indexes into the list in specs/chaos/scenarios.dol. The document's six scenarios exclude
-       MASS_AT and SLOW_AT. */
+    /* Indexes into the scenario list in specs/chaos/scenarios.dol. MASS_AT and SLOW_AT are not
+     * among the six scenarios of the architecture document. */
     enum { PARTITION_AT = 1, CASCADE_AT = 3, MASS_AT = 4, SLOW_AT = 7 };
     uint32_t count = 0;
     scenario_Info *scenarios = scenario_list(&scenario_builtin_checker, &count);

@@ -37,7 +37,8 @@ bool enr_load_rule(const char *path, gateway_Rule *rule)
     if (!symbol)
         return false;
     memcpy(&value, &symbol, sizeof value);
-    *rule = value(NULL); /* a plain function value needs no context */
+    /* NULL suffices as the context, because the constant only returns a function value */
+    *rule = value(NULL);
     return true;
 }
 

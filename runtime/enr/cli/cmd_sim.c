@@ -368,9 +368,10 @@ static void simulate(Simulation *run, uint32_t *nodes)
     }
 }
 
-/* Consecutive events touch the memory of different nodes, so TLB misses cost up to a tenth of the
-   run time. Huge pages avoid them, but malloc does not request any. This function advises a large
-   block and frees it for malloc to reuse. If a step fails, the run is merely slower. */
+/* Asks the kernel to back the heap with huge pages. Consecutive events touch the memory of
+ * different nodes, so TLB misses otherwise cost up to a tenth of the run time. malloc does not
+ * request huge pages, so this function allocates a large block, calls madvise on it, and frees it
+ * for malloc to reuse. If a step fails, the run is merely slower. */
 static void prefer_huge_pages(uint64_t nodes)
 {
 #if defined __GLIBC__ && defined MADV_HUGEPAGE

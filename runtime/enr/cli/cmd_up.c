@@ -253,7 +253,7 @@ static up_Payment post_payment(up_Process *payer, const char *path, const char *
                                                              .body = body,
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});
-    /* The node has not attempted the payment if the request was not sent or was rejected. */
+    /* The payment was attempted only if the request was sent and the node did not reject it. */
     bool attempted = response.sent && (response.status == 200 || response.status == 0);
     up_Payment result = attempted ? payment_result(response.json) : UP_NOT_PAID;
     client_response_free(&response);

@@ -78,7 +78,8 @@ bool enr_fault_has_targets(sim_World *world, const enr_Fault *fault)
     uint64_t wanted = count_wanted(world, fault->target), found = 0;
     for (uint32_t i = 0; i < sim_count(world); i++)
         found += matches_target(world, sim_node(world, i), fault->target);
-    /* No nexus is elected before the network starts, so that target cannot be checked yet. */
+    /* Always accept the target "nexus": it cannot be checked, because no nexus is elected before
+     * the network starts. */
     return (wanted && wanted <= found) || !strcmp(fault->target, "nexus");
 }
 

@@ -9,9 +9,10 @@
 /* The state of a command that sends requests to the local node. */
 typedef struct enr_Request {
     node_Config config;
-    bool json;                /* --json: print the response body unchanged */
-    int arg_count;            /* number of positional arguments, which start at argv[optind] */
-    client_Response response; /* to the last request; the command frees it before it returns */
+    bool json;     /* --json: print the response body unchanged */
+    int arg_count; /* number of positional arguments, which start at argv[optind] */
+    /* the response to the last request; the command frees it before it returns */
+    client_Response response;
 } enr_Request;
 
 /* Parses the options, checks the number of positional arguments and reads the configuration.

@@ -37,8 +37,8 @@ static bool compile(const char *path, const char *directory, const enr_ModuleSpe
         setenv("ENR_SPECS", env_or("ENR_SPECS", ENR_DATADIR "/specs"), 1) ||
         setenv("ENR_INCLUDE", env_or("ENR_INCLUDE", ENR_INCLUDEDIR), 1))
         return enr_error("out of memory") == ENR_EXIT_OK;
-    /* Errors of the native build are suppressed: either the fallback through C succeeds, or it
-       reports the same errors. */
+    /* Suppress the error messages of the native build. If the DOL file has errors, the fallback
+     * through C reports them again. */
     if (run("dolc compile \"$ENR_SPECS/$ENR_BESIDE\" \"$ENR_FILE\" -I \"$ENR_SPECS\" -O1 "
             "--target native --single-file -e \"$ENR_NAME\" -o \"$ENR_OUT/user.so\" "
             "2>\"$ENR_OUT/stderr\" && cat \"$ENR_OUT/stderr\" >&2"))

@@ -110,7 +110,8 @@ static enr_Result call(enr_Client *client, const char *method, const char *path,
     if (response->status != 200)
         return fail(client, response->status == 503 ? ENR_RETRY : ENR_INVALID,
                     client_string(client_member(response->json, "error"), "message"));
-    if (!response->json) /* a POST may have taken effect */
+    /* no valid response; a POST may still have taken effect, so it gets ENR_RETRY */
+    if (!response->json)
         return fail(client, strcmp(method, "POST") ? ENR_UNREACHABLE : ENR_RETRY, malformed);
     return ENR_OK;
 }
@@ -130,7 +131,7 @@ static bool is_hex(const char *string)
     return string[strspn(string, "0123456789abcdef")] == 0;
 }
 
-/* A valid name needs no escaping in a URL. */
+/* Whether `node` is a valid node name. Such a name needs no escaping in a URL. */
 static bool is_name(const char *node)
 {
     assert(node);

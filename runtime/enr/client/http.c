@@ -120,7 +120,8 @@ static void on_out_of_memory(void *recovery, size_t wanted)
     longjmp(*(jmp_buf *)recovery, 1);
 }
 
-/* Leaves response->json NULL if memory runs out: a library must not abort its host program. */
+/* Parses the response body as JSON. If memory runs out, it leaves response->json NULL instead of
+ * aborting the program that uses this library. */
 static void parse_body(client_Response *response)
 {
     jmp_buf recovery;

@@ -11,11 +11,13 @@
 
 enum { MAX_FILE_BYTES = 1 << 20, MAX_NESTING = 32 };
 
-/* The state of reading one file. The TOML is converted to JSON for libdol, with one value per line,
-   so that the line number of a JSON error identifies the value's position in enr.toml. */
+/* The state of reading one file. libdol decodes only JSON, so the TOML is converted to JSON first.
+ * Each value gets its own line, so that the line number in a decoding error can be mapped back to a
+ * position in enr.toml. */
 typedef struct Reader {
     const char *path;
-    node_Bytes text, json, offsets; /* offsets: each JSON value's position in `text` */
+    /* `offsets` has the position in `text` of each value in `json` */
+    node_Bytes text, json, offsets;
     node_config_EnrConfig config;
     enr_types_NodeRecord record;
     dol_List_Violation violations;
@@ -226,8 +228,9 @@ static const char *new_name_of(const char *key)
     return NULL;
 }
 
-/* Reports each key under `v` that `type` does not have and that has a new name. `path` is the key
-   of `v`, without array indices. Returns true if there was nothing to report. */
+/* Reports each key under `v` that has been renamed, with its new name. Keys that `type` has are
+ * accepted. `path` is the key of `v`, without array indices. Returns true if there was nothing to
+ * report. */
 static bool reject_renamed(const Reader *r, const JsonValue *v, const dol_Type *type,
                            const char *path)
 {

@@ -58,7 +58,7 @@ typedef enum ConsensusResult {
     CONSENSUS_BAD_MESSAGE,  /* the message is malformed; nothing has changed */
     CONSENSUS_DAMAGED,      /* the stored log is corrupt: see consensus_open */
     CONSENSUS_BROKEN,       /* internal error: free the member and open it again */
-    CONSENSUS_OBJECTION,    /* ConsensusOptions.accepts was false for a command of a message */
+    CONSENSUS_OBJECTION,    /* a command in the message was rejected by ConsensusOptions.accepts */
 } ConsensusResult;
 
 /* Returns a static description of a result, such as "the group has no leader". */
@@ -79,17 +79,18 @@ typedef struct ConsensusOptions {
     uint64_t seed;  /* for the random delay of elections; may be the same for all members */
 
     /* A leader sends a message to its followers every heartbeat_ticks. A member that receives none
-       for a random time between election_ticks and twice that starts an election. A leader steps
-       down if no majority answers for as long. 1 <= heartbeat_ticks < election_ticks <= 10000. */
+     * for a random time between election_ticks and twice that starts an election. A leader steps
+     * down if no majority responds within election_ticks. 1 <= heartbeat_ticks < election_ticks <=
+     * 10000. */
     uint32_t heartbeat_ticks;
     uint32_t election_ticks;
 
     /* A group is idle when every member has the whole log and nothing is proposed. An idle group's
-       clock runs slower by this factor, which reduces heartbeats. The range is 1 to 10000, and all
-       members must use the same value. Above 1, the driver should call consensus_suspect for silent
-       members; otherwise an idle group detects a dead leader that many times more slowly. Followers
-       stay idle through a short burst of commands. They wake if a member does not respond, or if
-       the burst lasts for election_ticks. */
+     * clock runs slower by this factor, which reduces heartbeats. The range is 1 to 10000, and all
+     * members must use the same value. Above 1, the driver should call consensus_suspect for silent
+     * members; otherwise an idle group detects a dead leader that many times more slowly. A short
+     * burst of commands does not end the followers' idle state. It ends only if a member does not
+     * respond, or if the burst lasts for election_ticks. */
     uint32_t idle_factor;
 
     /* Approximate limit for the bytes of commands in one message, at most 16 MiB; 0 stands for

@@ -93,7 +93,8 @@ const core_Channel core_channels[CORE_CHANNELS] = {
 #undef SUBSYSTEM
 };
 
-/* A switch, so that the compiler rejects two rows with the same channel number. */
+/* Looks up a channel by number. The switch makes the compiler reject two channels with the same
+ * number. */
 const core_Channel *core_channel(unsigned number)
 {
     switch (number) {

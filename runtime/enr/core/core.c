@@ -18,12 +18,14 @@ typedef struct Input {
     core_Node *node;
     uint64_t now, number;
     dol_String bytes;
-    const core_Channel *channel; /* the channel that handled the input; NULL means the layers */
+    /* the channel that handled the input, or NULL for the three built-in layers */
+    const core_Channel *channel;
     const void *value;
     uint32_t count;
     void *out;
     Body *body;
-    bool starves; /* see core_Effects; once set, it applies to every retry with this input */
+    /* simulate an allocation failure (see core_Effects); stays set if the input is retried */
+    bool starves;
     dol_Option_UInt64 deadline; /* the next deadline of the layers, or of the subsystem */
 } Input;
 
@@ -46,7 +48,7 @@ static void run_body(dol_Context *ctx, void *data)
     in->body(ctx, in);
     in->deadline = is_subsystem(in->channel) ? in->channel->next_deadline(ctx)
                                              : node_node_Node_next_deadline(ctx, dol_state(ctx));
-    if (in->starves) /* fail as late as possible, so that every change has to be rolled back */
+    if (in->starves) /* trap at the very end, so that every change has to be rolled back */
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
 }
 
@@ -311,8 +313,9 @@ bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String en
     Input input = {.number = index, .bytes = entry, .out = &replies};
     if (handle(node, now, apply_and_reply, &input))
         return true;
-    /* Sending the replies depends on local state, so it can fail on one voter alone. That voter
-       must still apply the entry, so the two steps are retried as separate transactions. */
+    /* The combined transaction failed. Sending the replies depends on local state, so it can fail
+     * on one voter alone, but that voter must still apply the entry. So retry the two steps as
+     * separate transactions. */
     return handle(node, now, apply_entry, &input) && handle(node, now, send_replies, &input);
 }
 

@@ -75,17 +75,17 @@ void core_node_free(core_Node *node); /* accepts NULL */
 bool core_frame(core_Node *node, uint64_t now, dol_String frame);
 /* Handles a local call: a packed value of the channel's call_type. */
 bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String call);
-/* Checks the signatures in a committed entry, because the leader may be Byzantine. If some are
-   invalid, *entry is replaced by an entry without those requests, which stays valid during the next
-   call on the core. Returns false if the entry is malformed. */
+/* Checks the signatures of the requests in a committed entry, because the leader may be Byzantine.
+ * If any are invalid, *entry is replaced by a copy without those requests. The copy stays valid
+ * until the next call on the core has returned. Returns false if the entry is malformed. */
 bool core_verify(core_Node *node, dol_String *entry);
 /* Whether this voter refuses to acknowledge an entry that its leader proposes; see
    specs/ledger/validation.dol. `now` is an upper bound of the current time, and `doubted_ms` is how
    long the voter has refused the entry so far. Does not change the node. */
 bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_String entry);
 /* Applies a committed entry that core_verify has accepted, and sends the replies. Entries must be
-   passed in index order. Unlike the other inputs, this one may have applied the entry even if it
-   returns false, because only sending the replies may have failed. */
+ * passed in index order. Unlike with the other inputs, a result of false does not mean that nothing
+ * has changed: the entry may have been applied, and only the replies lost. */
 bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String entry);
 /* Reports a new leader (empty if there is none), term or set of voters. */
 bool core_leader(core_Node *node, uint64_t now, dol_String leader, uint64_t term,

@@ -13,9 +13,9 @@ typedef struct core_Entries core_Entries;
 core_Entries *core_entries_new(const dol_Allocator *allocator);
 void core_entries_free(core_Entries *entries); /* accepts NULL */
 
-/* Returns the decoded entry, which is read-only. Must be called inside a call of `ctx`, which traps
-   if the bytes are invalid. The result is valid until this function is called again or the results
-   of that call are freed. */
+/* Returns the decoded form of a log entry, which is read-only. Must be called inside a DOL call on
+ * `ctx`; that call traps if the bytes are invalid. The result is valid until this function is
+ * called again, or until the results of the DOL call are freed. */
 const ledger_messages_Batch *core_entries_read(core_Entries *entries, dol_Context *ctx,
                                                dol_String bytes);
 

@@ -14,12 +14,14 @@ enum {
     TICK_MS = 100,
     IGNORE_MS = 4000,          /* long enough for the others to elect another leader */
     LEADER_TIMEOUT_MS = 10000, /* a leader that is silent for this long is reported as absent */
-    /* How long a voter keeps rejecting an entry before it ignores the leader. The voter may merely
-       have missed recent gossip, and the leader resends the entry several times a second. */
+    /* How long a voter keeps rejecting an entry before it starts to ignore the leader. The delay
+     * lets a voter that has merely missed recent gossip catch up; the leader resends the entry
+     * several times a second. */
     REJECTION_TIMEOUT_MS = 2000,
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
-    /* A nexus repeats a request to change the voters every five seconds. A request that is not
-       repeated expires, for example because the dead voter has recovered. */
+    /* How long a request to change the voters stays in effect. A nexus repeats the request every
+     * five seconds for as long as it is needed, so it expires if, for example, the dead voter has
+     * recovered. */
     VOTER_REQUEST_TTL_MS = 7000
 };
 
@@ -257,7 +259,8 @@ static const uint64_t *all_voters(const ConsensusStatus *status,
 static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
-    /* A member that receives no messages may have been removed from the group. */
+    /* Report no leader after a long silence, because this member may have been removed from the
+     * group without being notified. */
     bool timed_out = status->role != CONSENSUS_LEADER && now - voter->heard > LEADER_TIMEOUT_MS;
     uint64_t leader = timed_out ? 0 : status->leader, hash = 0, buffer[CONSENSUS_MAX_MEMBERS];
     uint32_t count;
@@ -275,12 +278,14 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
     voter->term = status->term;
     voter->voters = hash;
     if (!driver->leader(voter->user, name, changed, status->term, names, count))
-        voter->term = 0; /* makes the next call retry the notification */
+        /* forget the reported term, so that the next call retries the notification */
+        voter->term = 0;
 }
 
-/* Compacts the log into a ledger snapshot if it has grown too large, and returns whether it did.
-   Compaction rewrites the whole log, so the entry limit applies only once half of the entries have
-   been applied. Otherwise a lagging voter would rewrite its log repeatedly while catching up. */
+/* Compacts the log into a ledger snapshot if it has grown too large, and returns whether it did. A
+ * log with too many entries is compacted only once half of them have been applied. Compaction
+ * rewrites the whole log, and a lagging voter would otherwise do that repeatedly while catching
+ * up. */
 static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;

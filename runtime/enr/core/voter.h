@@ -44,10 +44,12 @@ typedef struct core_Voter {
 
     const core_VoterDriver *driver;
     void *user;
-    uint64_t ticked;                 /* the time up to which the member has received ticks */
-    uint64_t heard;                  /* the time of the latest message from the group */
-    uint64_t commands, added;        /* count and bytes applied since the last snapshot */
-    uint64_t leader, term, voters;   /* last reported to the core; `voters` is a hash */
+    uint64_t ticked; /* the time up to which the member has received ticks */
+    uint64_t heard;  /* the time of the latest message from the group */
+    /* the number and total size of the commands applied since the last snapshot */
+    uint64_t commands, added;
+    /* the values last reported to the core; `voters` is a hash of the voters' ids */
+    uint64_t leader, term, voters;
     uint64_t ignored, ignored_until; /* a member whose messages are ignored */
     uint64_t objecting, objected;    /* times of the first and latest rejection */
     struct core_PendingRequest **last_request;

@@ -119,8 +119,9 @@ static void keep_tail(Attempt *attempt, const char *data, size_t len)
     attempt->tail[attempt->tail_len] = 0;
 }
 
-/* Returns whether another provider might succeed: the status means that this provider is broken
-   or overloaded, no longer has the model, or rejects the gateway's API key. */
+/* Whether the request should be retried with another provider. That is the case if the HTTP status
+ * shows that this provider is broken or overloaded, no longer has the model, or rejects the
+ * gateway's API key. */
 static bool is_retryable(long status)
 {
     return status >= 500 || status == 429 || status == 404 || status == 401 || status == 403 ||
@@ -172,8 +173,9 @@ static size_t complete_events(const node_Bytes *text)
     return 0;
 }
 
-/* Forwards received data to the client. Unless `all` is set, a partial event is held back, so
-   that an error or another provider's events can follow without corrupting the stream. */
+/* Forwards received data to the client. Unless `all` is set, an incomplete server-sent event is
+ * held back. If the provider then fails, an error event or another provider's events can follow
+ * without corrupting the stream. */
 static void forward(Attempt *attempt, bool all)
 {
     Request *request = attempt->request;
@@ -300,7 +302,8 @@ static void finish(Attempt *attempt, const char *why)
     /* A crashed provider closes the connection, which can look like a normal end of the stream. */
     if (streaming && !why && request->stream && !strstr(attempt->tail, "data: [DONE]"))
         why = "the stream ended without [DONE]";
-    /* The attempt was meant to resume an interrupted stream, but did not return a stream. */
+    /* True if the attempt was meant to resume an interrupted stream, but the provider did not
+     * return a stream. */
     bool resumes = !streaming && *request->stream_error;
     if (!why && !resumes && !is_retryable(attempt->status)) {
         complete_response(attempt);

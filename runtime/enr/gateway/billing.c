@@ -10,10 +10,10 @@
 #include <string.h>
 
 enum {
-    MAX_BYTES = 1 << 20,         /* of a file or a response */
+    MAX_BYTES = 1 << 20,         /* maximum size of a file or a response */
     BILLING_INTERVAL_MS = 10000, /* between payments, and between saves */
     PAYMENT_TIMEOUT_MS = 60000,  /* for the node's response */
-    MAX_RETRY_MS = 86400000      /* limit on retrying an unknown outcome */
+    MAX_RETRY_MS = 86400000      /* how long a payment with an unknown outcome is retried */
 };
 
 static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
@@ -124,7 +124,8 @@ static void read_owed(Gateway *gateway)
     }
     node_bytes_free(&text);
     gateway->outcome_unknown =
-        gateway->payments.len != 0; /* may have been sent before the restart */
+        /* a saved payment may have been sent before the restart, so its outcome is unknown */
+        gateway->payments.len != 0;
 }
 
 bool billing_begin(Gateway *gateway)
@@ -255,7 +256,8 @@ static void begin_payment(Gateway *gateway)
     }
     if (!gateway->payments.len)
         return;
-    /* Keys must increase even if the clock is set back: the ledger evicts the lowest keys first. */
+    /* Make sure that idempotency keys increase even if the clock is set back, because the ledger
+     * evicts the lowest keys first. */
     gateway->number = now > gateway->number ? now : gateway->number + 1;
     gateway->outcome_unknown = false;
     if (!write_owed(gateway))
@@ -290,7 +292,8 @@ static void on_end(void *user, CURLcode code)
     node_bytes_append(&gateway->receipt, "", 1);
     gateway->receipt.len--;
     const char *text = (const char *)gateway->receipt.data;
-    /* An HTTP error status means that the node did not submit the payment. */
+    /* Whether the payment may have reached the ledger. It has not if the connection failed or the
+     * node responded with an HTTP error. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
     bool refused = code == CURLE_OK && status == 200 && has_status(&gateway->receipt, "refused");
     if (refused || (!tried && !gateway->outcome_unknown)) {
@@ -357,8 +360,8 @@ void billing_end(Gateway *gateway)
     transfer_stop(gateway, &gateway->payment);
     if (!sent)
         owe_again(gateway);
-    /* Debts are paid after the next start. A gateway that failed to start must not overwrite the
-       file, which it may not have read. */
+    /* Save the debts, to be paid after the next start. Skip this if the gateway failed to start: it
+     * may not have read the file yet, and must not overwrite it. */
     if (gateway->settled)
         write_owed(gateway);
     node_bytes_free(&gateway->payments);

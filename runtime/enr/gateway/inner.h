@@ -73,7 +73,8 @@ typedef struct Model {
 typedef struct Provider {
     Gateway *gateway;
     const gateway_config_ProviderConfig *config;
-    /* The routing rule's view; request.c fills in the per-request fields. */
+    /* The provider as the routing rule sees it. request.c fills in the fields that depend on the
+     * request. */
     gateway_balancer_Provider seen;
     char url[500], root[500];              /* base URL, and the same without a trailing "/v1" */
     char fallback_model[MODEL_NAME_BYTES]; /* may be empty */

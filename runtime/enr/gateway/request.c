@@ -187,8 +187,8 @@ static void refuse(Request *request, const RoutingCall *call)
 {
     bool unknown = call->decision.reason == gateway_balancer_Reason_UnknownModel;
     bool wrong = call->decision.reason == gateway_balancer_Reason_ContextTooLong;
-    /* The last provider's error is more informative than a generic one, so it is forwarded. 401
-       and 403 are not: they concern the gateway's API key, not the client's. */
+    /* Forward the last provider's error, which is more informative than a generic one. Do not
+     * forward 401 or 403: they concern the gateway's API key, not the client's. */
     if (request->status && request->status != 401 && request->status != 403 &&
         request->response.len && !*request->stream_error) {
         request_end(request, request->status);

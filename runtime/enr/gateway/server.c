@@ -144,7 +144,8 @@ bool server_begin(Gateway *gateway)
 
 void server_end(Gateway *gateway)
 {
-    /* Otherwise, each aborted request would pass its provider on to a queued request. */
+    /* End all requests first. Otherwise, aborting one request would free its provider and dispatch
+     * a queued request to it. */
     for (Request *request = gateway->first; request; request = request->next)
         request->stage = ENDED;
     http_stop(gateway->server);

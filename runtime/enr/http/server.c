@@ -81,7 +81,8 @@ static enum MHD_Result receive_body(http_Request *request, const char *data, siz
     const http_Server *server = request->server;
     if (uv_now(server->poll.loop) - request->arrived_ms >
         server->options.timeout_s * UINT64_C(1000)) {
-        /* libmicrohttpd cannot respond in the middle of a body, so write to the socket directly. */
+        /* Write the response to the socket directly, because libmicrohttpd cannot respond while it
+         * is still reading a body. */
         static const char response[] = "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"
                                        "Content-Length: 0\r\n\r\n";
         send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -163,7 +164,8 @@ static void schedule_run(http_Server *server)
         uv_idle_start(&server->run_soon, on_run_soon);
 }
 
-/* One MHD_run may leave work that no socket event announces; the timeout is then 0. */
+/* Runs libmicrohttpd. One call of MHD_run may leave work unfinished that no socket event will
+ * announce; libmicrohttpd signals that with a timeout of 0. */
 static void run_daemon(http_Server *server)
 {
     MHD_UNSIGNED_LONG_LONG timeout_ms;
@@ -208,7 +210,8 @@ static bool is_disconnected(const http_Request *request)
     return n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR);
 }
 
-/* libmicrohttpd does not watch suspended connections, and applies timeouts only when it runs. */
+/* Periodic timer. It is needed because libmicrohttpd does not watch suspended connections, and
+ * applies its timeouts only when it is run. */
 static void on_tick(uv_timer_t *timer)
 {
     http_Server *server = timer->data;

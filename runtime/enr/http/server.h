@@ -71,8 +71,8 @@ node_Bytes *http_body(http_Request *request);
 /* Returns the owner of the request's bearer token, or NULL if it has no valid token. */
 void *http_token_owner(const http_Request *request);
 /* Registers a function that is called once, just before the request is freed. `completed` is false
-   if the client disconnected or the response was aborted. No http_ function other than http_stop
-   calls it synchronously. */
+ * if the client disconnected or the response was aborted. The callback runs from the event loop or
+ * from http_stop, never from within another http_ function. */
 void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data);
 
 /* ---- responses: each request gets one ---- */
@@ -90,9 +90,9 @@ void http_respond_json(http_Request *request, unsigned status, const dol_Type *t
 __attribute__((format(printf, 4, 5))) void http_fail(http_Request *request, unsigned status,
                                                      const char *code, const char *format, ...);
 
-/* Starts a chunked response. To apply backpressure, pause the producer while the result of
-   http_stream_write is too large, and resume it in on_sent, which may be NULL and is called with
-   the number of bytes still buffered each time some have been passed to the socket. */
+/* Starts a chunked response. `on_sent`, which may be NULL, is called whenever bytes have been
+ * passed to the socket, with the number of bytes still buffered. To apply backpressure, pause the
+ * producer when http_stream_write reports too many buffered bytes, and resume it in `on_sent`. */
 void http_stream_begin(http_Request *request, unsigned status, const char *content_type,
                        void (*on_sent)(void *data, size_t buffered_bytes), void *data);
 /* Appends a copy of `data` to the response. Returns the number of bytes now buffered. */

@@ -13,7 +13,8 @@ typedef struct http_RouteTable {
     struct http_RouteTable *next;
 } http_RouteTable;
 
-/* Tokens are compared by hash, so that the time of a comparison does not reveal their lengths. */
+/* A bearer token, stored as a hash. Comparing hashes takes the same time whatever the tokens'
+ * lengths are. */
 typedef struct http_Token {
     uint8_t hash[32];
     void *owner;

@@ -274,7 +274,8 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
     if (generation >> GENERATION_BITS ||
         (!peer && (peers->count == NODE_MAX_PEERS || node_peer_member(peers, node_member(key, 0)))))
         return NODE_FORGED;
-    /* An admission stays valid when the key of the admitting node is revoked later. */
+    /* Verify an admission only the first time. It then stays valid even if the key of the admitting
+     * node is revoked later. */
     bool known = peer && peer->stamp && !memcmp(peer->record + BY, record + BY, NODE_KEY);
     if ((!known && !is_admitted(peers, record)) ||
         !node_signed(key, record_purpose, text,

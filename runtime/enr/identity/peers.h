@@ -75,9 +75,9 @@ node_Peer *node_peer_with(const node_Peers *peers, const uint8_t key[NODE_KEY]);
 node_Peer *node_peer_named(const node_Peers *peers, const char *name, size_t len);
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member);
 
-/* Returns a node's Raft member id: 40 bits derived from its key, then the 24-bit generation of its
-   log. A node that loses its log picks a new generation, because it has forgotten its votes and
-   must not reuse its id. */
+/* Returns a node's Raft member id: 40 bits derived from its key, followed by the 24-bit generation
+ * of its log. A node that loses its log picks a new generation and so gets a new id. It must not
+ * reuse the old id, because it has forgotten its votes. */
 uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation);
 bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member); /* in any generation */
 

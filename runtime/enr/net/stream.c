@@ -438,8 +438,9 @@ void node_transport_received(node_Listener *listener, const char *from, uint64_t
 {
     const node_Transport *transport = listener->transport;
     node_Stream *stream = find_bus_stream(listener, from, stream_id);
-    /* Only a hello opens a stream. Other data for an unknown id belongs to a stream that was closed
-       or that predates a restart, and the sender is told to close it. */
+    /* Only a hello may open a stream. Any other data with an unknown stream id belongs to a stream
+     * that was closed, or that was opened before this node restarted. The sender is then notified
+     * to close it. */
     bool opens = !stream && initiator && stream_id && len >= HELLO_BYTES &&
                  !memcmp(data, hello, HELLO_BYTES) && listener->handshakes <= MAX_HANDSHAKES;
     if (opens)

@@ -26,7 +26,8 @@ void node_watch_peers(node_Node *node)
             state == node->reported[i].state)
             continue;
         node->reported[i].state = state;
-        /* A peer that the mesh has not heard of yet counts as dead, but it has not died. */
+        /* Log only peers that the mesh knows. An unknown peer is reported as dead although it has
+         * not failed. */
         if (core_knows_member(node->mesh, dol_str(peer->name)))
             log_member_state(node, peer->name, state);
     }

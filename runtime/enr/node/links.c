@@ -259,8 +259,9 @@ static void adopt_stream(node_Node *node, node_Stream *stream)
     if (!old || !node_stream_is_initiator(stream))
         peer->stream = stream;
     node_send_clock(node, stream);
-    /* After simultaneous connects, the peer may be using the old stream, so do not close it. Send a
-       message on it instead: if the peer has restarted, the resulting reset closes the stream. */
+    /* Keep the old stream open: if both nodes connected at the same time, the peer may be using it.
+     * Send a message on it instead. If the peer has restarted, that provokes a TCP reset, which
+     * closes the stream. */
     if (old && old != stream)
         node_send_clock(node, old);
     send_peers(node, stream);
@@ -271,11 +272,13 @@ bool node_on_stream_ready(void *user, node_Stream *stream)
     node_Node *node = user;
     const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     bool is_self =
-        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY); /* a seed may be this node */
+        /* reject a connection to this node itself, which may be listed as a seed */
+        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY);
     if (is_self || (peer && peer->revoked))
         return false;
     if (!peer)
-        return !node_stream_is_initiator(stream); /* an inbound unknown peer may want to join */
+        /* keep an inbound stream from an unknown peer, which may be trying to join */
+        return !node_stream_is_initiator(stream);
     adopt_stream(node, stream);
     return true;
 }

@@ -131,15 +131,15 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
    returns false. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
 
-/* Initializes the node's clock. Request ids and the node's peer record are derived from the time,
-   so the clock starts after the last write and the last start, even if the system clock was set
-   back. */
+/* Initializes the node's clock. The clock starts later than the last log write and the last start
+ * of the node, even if the system clock was set back. It must, because request ids and the
+ * timestamp of the node's peer record are derived from it. */
 void node_start_clock(node_Node *node);
 /* Returns the Unix time in ms. It is monotonic, and unaffected by changes to the system clock. */
 uint64_t node_now(const node_Node *node);
 
-/* Detection of clock skew. A node whose clock disagrees with its peers' drains itself, because the
-   leader's clock timestamps the ledger. */
+/* Detection of clock skew. A node whose clock disagrees with those of its peers drains itself, so
+ * that it cannot become the leader, whose clock provides the ledger's timestamps. */
 void node_send_clock(node_Node *node, node_Stream *stream);
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
 void node_check_clock(node_Node *node);
@@ -191,8 +191,8 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
 void node_cancel_order(node_Node *node, uint64_t order, void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
 /* Transfers `credits` to a new key, revokes the old key and stops the node, which uses the new key
-   after a restart. With 0 credits, resumes an attempt that has already made the transfer. Returns
-   NULL, or an error message if the rotation did not start. */
+ * after a restart. If `credits` is 0, it resumes an earlier rotation whose transfer has already
+ * been made. Returns NULL, or an error message if the rotation did not start. */
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
@@ -207,11 +207,13 @@ void node_expire_requests(node_Node *node); /* times out price requests */
 
 /* Reads the write-ahead log. Returns false, after logging an error, if the node must not start. */
 bool node_raft_begin(node_Node *node);
-void node_raft_start(node_Node *node);                  /* call it when the core is running */
-void node_raft_end(node_Node *node);                    /* call it after the event loop has ended */
-bool node_raft_is_bootstrapping(const node_Node *node); /* whether it creates its region's ledger */
+void node_raft_start(node_Node *node); /* call it when the core is running */
+void node_raft_end(node_Node *node);   /* call it after the event loop has ended */
+/* whether this node creates its region's ledger */
+bool node_raft_is_bootstrapping(const node_Node *node);
 uint32_t node_raft_generation(const node_Node *node);
-uint64_t node_raft_time(const node_Node *node); /* when the latest record was stored */
+/* the time at which the latest log record was stored */
+uint64_t node_raft_time(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
@@ -219,7 +221,7 @@ bool node_raft_work(node_Node *node); /* returns whether it must be called again
 /* Starts a leadership transfer to a live voter. Returns false if this node is not the leader or the
    transfer cannot start. */
 bool node_raft_transfer_leader(node_Node *node);
-uint64_t node_raft_due(const node_Node *node); /* the time at which it needs the next call */
+uint64_t node_raft_due(const node_Node *node); /* when node_raft_work must next be called */
 
 typedef struct node_RaftStatus {
     bool votes, leads;

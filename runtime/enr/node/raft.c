@@ -25,7 +25,8 @@ struct node_Raft {
     core_Voter voter;
     node_Log log;
     node_LogReport report; /* the state of the log when it was last read */
-    node_Bytes found;      /* that log's payload, until the Raft member has started */
+    /* the payload of the stored log, kept until the Raft member has started */
+    node_Bytes found;
     uint32_t generation;
     bool founding, opened;
     Write *writes, **last_write;
@@ -153,8 +154,8 @@ static uint64_t id_of(void *user, dol_String name)
     uint64_t id = node_member(peer->key, peer->generation);
     if (peer->stamp)
         return id;
-    /* Without the peer's record its generation is unknown, so prefer the id in the Raft
-       configuration. */
+    /* The peer's record is missing, so its log generation, and thus its member id, is unknown. Use
+     * its id from the Raft configuration if it has one. */
     consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
         if (node_is_member(peer->key, status.voters[i]))
@@ -188,8 +189,9 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
 
 /* ---- callbacks of the voter ---- */
 
-/* Validates an entry against the later of the node's clock and the system clock, because the node's
-   monotonic clock falls behind while the machine is suspended. */
+/* Whether this voter rejects a proposed entry. The entry is validated against the later of the
+ * node's clock and the system clock, because the node's monotonic clock falls behind while the
+ * machine is suspended. */
 static bool objects(void *user, uint64_t rejected_for_ms, dol_String entry)
 {
     const node_Node *node = user;

@@ -19,8 +19,9 @@ static node_Payment *add_payment(node_Node *node, void *user)
     return payment;
 }
 
-/* Unlinks and returns a pending request, or NULL. `asked` is NULL for a payment, and the buyer for
-   a price request, so that one peer cannot complete a request that was sent to another. */
+/* Finds, unlinks and returns a pending request, or returns NULL. For a price request, `asked` must
+ * be the peer that the request was sent to, so that no other peer can complete it. For a payment,
+ * `asked` is NULL. */
 static node_Payment *take_payment(node_Node *node, uint64_t request, const node_Peer *asked)
 {
     node_Payment **at = &node->payments;
@@ -32,7 +33,8 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
     return payment;
 }
 
-/* Submits a call. If the core fails, it has changed nothing and will never report a result. */
+/* Submits a call to the core. If the call fails, the core has changed nothing and will never report
+ * a result for it. */
 static void ask_core(node_Node *node, uint64_t request, economy_calls_EconomyCall message)
 {
     if (!node_submit(node, CORE_CHANNEL_economy, &message))

@@ -15,7 +15,7 @@ enum { STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
 typedef struct Service {
     const scheduler_config_ServiceConfig *config;
     pid_t pid;        /* 0 if the service does not run on this node */
-    bool fork_failed; /* the core has not been told yet */
+    bool fork_failed; /* fork failed, and the core has not been notified yet */
     uint64_t cpu_ms;  /* the CPU time of `pid` at the previous measurement */
     pid_t hook;       /* the running `on_change` command, or 0 */
     char **next_hook; /* the `on_change` command to run once `hook` has exited, or NULL */
@@ -27,7 +27,8 @@ typedef struct Scheduler {
     Service services[];
 } Scheduler;
 
-/* The core only names services that this driver has configured. */
+/* Returns the service with this name. It always exists, because the core only refers to services
+ * that this driver has configured. */
 static Service *find(Scheduler *scheduler, dol_String name)
 {
     uint32_t i = 0;
@@ -189,8 +190,9 @@ static void supervise(Scheduler *scheduler, Service *service)
         service->pid = 0;
         log_exit(scheduler->node, name, status);
     } else {
-        /* Measurements are a second apart, so milliseconds of CPU time equal millicores. The first
-           one is discarded, because it includes the program's start-up. */
+        /* Measurements are one second apart, so the CPU time between two of them, in ms, equals the
+         * usage in millicores. The first measurement is discarded, because it includes the
+         * program's start-up. */
         uint64_t before = service->cpu_ms;
         service->cpu_ms = scheduler_cpu_time_ms(service->pid);
         call.tag = scheduler_subsystem_Call_Measured;

@@ -12,7 +12,7 @@
 
 enum { POLL_INTERVAL_MS = 10 };
 
-/* uv_spawn is not used because it cannot set PR_SET_PDEATHSIG. */
+/* Uses fork directly, because uv_spawn cannot set PR_SET_PDEATHSIG. */
 pid_t scheduler_spawn(char *const *command)
 {
     assert(command[0]);
@@ -30,7 +30,8 @@ pid_t scheduler_spawn(char *const *command)
     }
     if (pid < 0)
         return 0;
-    setpgid(pid, pid); /* also in the parent, so that the group exists when this returns */
+    /* set the group in the parent too, so that it exists before this function returns */
+    setpgid(pid, pid);
     return pid;
 }
 
@@ -52,7 +53,8 @@ uint64_t scheduler_cpu_time_ms(pid_t pid)
     return (user + system) * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
 }
 
-/* Leaves exited children unreaped, so that their process ids cannot be reused yet. */
+/* Returns how many of the children are still running. It does not reap those that have exited, so
+ * that their process ids cannot be reused yet. */
 static size_t count_running(const pid_t *pids, size_t count)
 {
     size_t running = 0;

@@ -13,8 +13,8 @@ typedef struct Look {
     enr_core_Credits found;
 } Look;
 
-/* Whether a node has a replica that has applied more of the log than the status reports of its
-   region show. */
+/* Whether the node with this `state` has a ledger replica that has applied more of the log than
+ * every replica of its region in `others`. */
 static bool is_ahead(const node_node_Node *state, dol_List_node_status_NodeStatus others)
 {
     const ledger_replica_LedgerReplica *replica =
@@ -126,8 +126,9 @@ uint64_t sim_supply(const sim_World *world)
     return world->plan.balance * world->count + world->plan.reserve * world->plan.nexuses;
 }
 
-/* Surcharges and a tax of two percent go to the pool, which may return them. The tax on a sale in
-   the market is often less than a credit, and a later purchase may have to pay it. */
+/* The tolerance covers surcharges, which the pool may refund, and the tax of two percent. The tax
+ * is allowed on sales as well as purchases, because a sale's tax is often less than a credit and is
+ * then carried over to a later payment. */
 bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance)
 {
     uint64_t maybe_spent = node->maybe_spent, maybe_earned = node->maybe_earned;

@@ -16,7 +16,8 @@ typedef struct sim_Ticket {
     uint64_t number; /* sequence number in the high bits, slot index in the low bits */
 } sim_Ticket;
 
-/* Branch-free, because the result is unpredictable. */
+/* Whether ticket `a` is due before `b`. It avoids branches, which the CPU could not predict
+ * here. */
 static inline bool before(sim_Ticket a, sim_Ticket b)
 {
     return a.at - (a.number < b.number) < b.at;
@@ -36,20 +37,22 @@ static void remove_first(sim_Heap *from)
     size_t len = --from->len, i = 0;
     /* The last ticket usually belongs near the bottom, so move the hole down to a leaf first. */
     for (size_t child; (child = 2 * i + 1) < len; i = child) {
-        child += before(heap[child + 1], heap[child]); /* heap[len] is still the last ticket */
+        /* reading heap[len] is safe: it still holds the last ticket */
+        child += before(heap[child + 1], heap[child]);
         heap[i] = heap[child];
     }
     rise(heap, i, heap[len]);
 }
 
-/* Returns the heap with the earliest ticket. It is empty if both are. */
+/* Returns the heap that contains the earliest ticket. The result is an empty heap only if both
+ * heaps are empty. */
 static sim_Heap *earlier_heap(sim_Events *events)
 {
     sim_Heap *soon = &events->soon, *later = &events->later;
     return !later->len || (soon->len && before(*soon->tickets, *later->tickets)) ? soon : later;
 }
 
-/* The top of the stack `unused` is at this index. */
+/* Returns the number of queued events. That is also the index of the top of the stack `unused`. */
 static size_t count_events(const sim_Events *events)
 {
     return events->soon.len + events->later.len;

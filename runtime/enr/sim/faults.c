@@ -161,14 +161,16 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
 
 void sim_reboot(sim_World *world, sim_Node *node)
 {
-    /* Not delayed on a slow machine, because the node must not continue with a corrupt replica. */
+    /* Mark the event as already delayed, so that a slow machine does not delay it further. The node
+     * must not continue with a corrupt replica. */
     sim_schedule(world, world->now, SIM_REBOOT, node)->late = true;
 }
 
 /* ---- credits ---- */
 
-/* Submits a test-only request to the region's nexus. The simulator cannot tell whether the request
-   commits, so it retries; the request number makes the retries idempotent. */
+/* Empties a node's wallet by submitting a test-only request to the region's nexus. The simulator
+ * cannot tell whether the request commits, so it submits it several times; the request number
+ * ensures that it is applied only once. */
 void sim_drain(sim_World *world, const sim_Event *event)
 {
     sim_Node *node = &world->nodes[event->node];

@@ -36,16 +36,16 @@ typedef struct RaftMember {
     uint32_t region; /* the region that the member and the log belong to */
     uint32_t losses; /* number of log losses; each one gives the member a new id */
     sim_Time due;    /* time of its next tick event */
-    uint64_t term;   /* the latest reported to the node */
+    uint64_t term;   /* the latest term that was reported to the node */
     uint64_t applied;
     bool leads;
     bool busy;  /* settle() is running */
-    bool given; /* the member started from the node's replica, its first snapshot */
+    bool given; /* the member was started with the node's own replica as its first snapshot */
     uint64_t founders[SIM_VOTERS]; /* initial voters of a group that the node is to create */
     size_t founder_count;
     Buffer log; /* the content of the disk that survives a crash */
     uint64_t
-        mark; /* the hash of the log when the node stopped, like ledger.durable of a real node */
+        mark; /* the hash of the log when the node stopped; simulates the file ledger.durable */
     OldLog *old;
     uint32_t old_count, old_cap;
     Write *writes;
@@ -311,9 +311,10 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
     return answer == CONSENSUS_OK;
 }
 
-/* Creates the group of a new region from the node's replica. If there is no memory for the
-   snapshot, the node obtains it from the other founders. An earlier message from another founder
-   may have created a member without voters, which is safe to discard. */
+/* Creates the Raft group of a new region, with the node's replica as its first snapshot. If an
+ * earlier message from another founder has already created a member without voters, that member is
+ * discarded, which is safe. If there is no memory for the snapshot, nothing is created, and the
+ * node later receives the snapshot from the other founders. */
 static void found(sim_World *world, sim_Node *node, RaftMember *raft)
 {
     size_t count = raft->founder_count;

@@ -22,10 +22,11 @@ typedef enum sim_Kind {
 typedef struct sim_Event {
     sim_Time at;
     sim_Kind kind;
-    uint32_t node; /* or the index of a region */
+    uint32_t node; /* the index of a node, or of a region for events that concern a region */
     uint32_t from;
-    uint64_t starts;     /* copied from the node; the event is void after a restart */
-    bool late;           /* a slow machine has already delayed it */
+    /* the node's `starts` when the event was scheduled; a restart cancels the event */
+    uint64_t starts;
+    bool late;           /* the event has already been delayed for a slow machine */
     bool damaged;        /* the signature is invalid */
     unsigned char *data; /* the bytes of a frame or message, from sim_keep_bytes; or NULL */
     size_t len;
@@ -40,8 +41,9 @@ typedef struct sim_Heap {
 /* The queue of pending events. Events with equal times run in insertion order. A zeroed struct is
    an empty queue. */
 typedef struct sim_Events {
-    /* Most events are short-lived frames, but most queued events are timers. Separate heaps keep
-       the heap for frames small. */
+    /* Two heaps: `soon` for events that are due shortly, mostly frames, and `later` for the rest,
+     * mostly timers. Frames are far more frequent, and separating them from the many waiting timers
+     * keeps their heap small. */
     sim_Heap soon, later;
     sim_Time latest; /* time of the last event taken */
     sim_Event *slots;
@@ -151,7 +153,7 @@ static inline sim_Event *sim_schedule(sim_World *world, sim_Time at, sim_Kind ki
     return event;
 }
 
-/* Returns a fault of this kind that affects one of two nodes, or NULL. */
+/* Returns a fault of this kind that affects node `a` or node `b`, or NULL if there is none. */
 static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind, const sim_Node *a,
                                      const sim_Node *b)
 {
@@ -162,7 +164,8 @@ static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind,
 void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message);
 bool sim_starves(sim_World *world, const sim_Node *node); /* see core_Effects */
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
-/* The time in ms that the machine's clock shows, which may have jumped ahead of the node's. */
+/* Returns the machine's system time in ms. After a JumpClock fault it is ahead of the node's
+ * monotonic clock. */
 uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
@@ -172,7 +175,7 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node);
 uint64_t sim_digest(const void *bytes, size_t len);
 /* Records that a node has applied an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
-/* Restarts a node after a call has failed for lack of memory and cannot simply be skipped. */
+/* Restarts a node after an input that it must not skip has failed for lack of memory. */
 void sim_reboot(sim_World *world, sim_Node *node);
 
 /* The workload: nodes buy from each other. */

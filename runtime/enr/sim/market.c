@@ -94,7 +94,8 @@ static void leave_open(sim_World *world, const sim_Node *owner)
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
                 const economy_calls_PaymentResult *end)
 {
-    if (!request) /* a resting order was filled; the taker's receipt records the trade */
+    /* a resting order was filled; ignore it, because the taker's receipt records the trade */
+    if (!request)
         return true;
     if (!(request & MARKET))
         return false;

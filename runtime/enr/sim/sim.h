@@ -56,7 +56,7 @@ typedef struct sim_World sim_World;
 /* A node's latest order in the market of its region. */
 typedef struct sim_Bid {
     uint64_t order; /* the order's id, or 0 if there is none to cancel */
-    uint64_t worst; /* maximum amount that any node may have paid or earned */
+    uint64_t worst; /* the most that any node can have paid or earned through this order */
     uint32_t region, serial;
     bool open; /* the node has not answered yet */
 } sim_Bid;
@@ -67,13 +67,15 @@ typedef struct sim_Traffic {
     uint64_t inside_done, inside_failed, without_replica, outside_refused;
     uint64_t outside_broken; /* see Traffic in specs/chaos/observation.dol */
     uint64_t with_rights;    /* paid from a prefunded balance in another region */
-    sim_Time slowest;        /* maximum latency without a quorum, excluding price deferrals */
+    /* the longest latency of a purchase without a quorum, not counting waits for a lower price */
+    sim_Time slowest;
 } sim_Traffic;
 
 typedef struct sim_Node {
     sim_World *world;
-    core_Node *mesh;    /* NULL if the node does not run */
-    core_Node *remains; /* its most up-to-date state at a stop, or NULL */
+    core_Node *mesh; /* NULL if the node does not run */
+    /* the stopped core that had the node's most up-to-date replica, kept for audits; or NULL */
+    core_Node *remains;
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;
@@ -142,12 +144,13 @@ void sim_heal(sim_World *world, uint32_t fault);
 /* Returns how often a fault has had an effect: a frame lost, a node killed, a write refused. */
 uint64_t sim_effects(const sim_World *world, uint32_t fault);
 
-/* Returns the status of each running node, allocated in the current call of `ctx`. In each region,
-   only one of the most up-to-date voters is guaranteed to include the wallets. */
+/* Returns the status of each running node, allocated in the current call of `ctx`. To save time,
+ * most statuses omit the individual wallets. In each region, at least one of the most up-to-date
+ * voters includes them. */
 dol_List_node_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx);
-/* Passes to an auditor the replicas of stopped nodes that are more up to date than `statuses`. This
-   is needed because a nexus may have acknowledged a transfer to another region just before it
-   stopped. */
+/* Shows an auditor the last replicas of stopped nodes, if they are more up to date than those in
+ * `statuses`. Otherwise the audit could miss a transfer that a nexus acknowledged to another region
+ * just before it stopped. */
 void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Auditor *auditor,
                       dol_List_node_status_NodeStatus statuses);
 
@@ -214,12 +217,14 @@ static inline uint64_t sim_draw(sim_Random *random)
     return z ^ (z >> 31);
 }
 
-/* Inline, so that the compiler can optimize the division by a constant. */
+/* Returns a uniformly distributed random integer below `n`. Inline, so that the compiler can
+ * optimize the division if `n` is a constant. */
 static inline uint64_t sim_below(sim_Random *random, uint64_t n)
 {
     assert(n > 0);
     uint64_t drawn = sim_draw(random);
-    while (drawn < n && drawn < (UINT64_MAX - n + 1) % n) /* makes the range a multiple of n */
+    /* rejection sampling: discard the lowest values, so that the rest are a multiple of n */
+    while (drawn < n && drawn < (UINT64_MAX - n + 1) % n)
         drawn = sim_draw(random);
     return drawn % n;
 }

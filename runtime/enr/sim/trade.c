@@ -117,9 +117,10 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal,
         traffic->inside_failed++;
 }
 
-/* Whether a purchase may have been paid although its result is not Paid. Within a region, a buyer
-   that gets no reply has at most reserved credits. Across regions it may have sent a transfer, and
-   after a split its view of the seller's region may be stale. */
+/* Whether a purchase may have been paid although its result is not Paid. If a purchase within a
+ * region gets no reply, the buyer has at most reserved the credits. If the purchase crosses
+ * regions, the buyer may already have sent a transfer. It can also cross regions without the buyer
+ * knowing, if a region has just split. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
                         economy_calls_PaymentResult end)
 {

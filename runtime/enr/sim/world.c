@@ -170,7 +170,8 @@ void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const vo
 
 /* ---- the loop ---- */
 
-/* Reboots a node after a second, so that virtual time passes even if the node can never start. */
+/* Reboots a node after a delay of one second. The delay lets virtual time advance even if every
+ * restart fails. */
 static void reboot_later(sim_World *world, const sim_Node *node)
 {
     sim_schedule(world, world->now + SIM_SECOND, SIM_REBOOT, node);
@@ -211,7 +212,7 @@ static void happen(sim_World *world, const sim_Event *event)
         break;
     case SIM_WAKE:
         if (event->at != node->wake && node->wake > world->now)
-            break; /* an earlier wake has replaced this one */
+            break; /* stale: this event was superseded by one with an earlier wake time */
         node->wake = SIM_NEVER;
         if (core_next_deadline(node->mesh) <= sim_clock(world, node))
             sim_after(world, node, core_time(node->mesh, sim_clock(world, node)));
@@ -273,8 +274,8 @@ static bool begin(sim_World *world, sim_Node *node)
     return true;
 }
 
-/* Whether a node has a replica that is at least as up to date as the one saved at an earlier
-   stop. */
+/* Whether the node's replica should replace the one in node->remains: it has applied more entries,
+ * it belongs to another region, or none was saved yet. */
 static bool has_later_replica(const sim_Node *node)
 {
     const node_node_Node *is = core_state(node->mesh);

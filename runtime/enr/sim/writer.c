@@ -196,7 +196,7 @@ static void start(sim_World *world, sim_Node *node)
 static void stop(sim_World *world, sim_Node *node)
 {
     (void)world;
-    (void)node; /* the next review of the region notices that the node is gone */
+    (void)node; /* nothing to do: the next review of the region notices that the node is gone */
 }
 
 static void happen(sim_World *world, const sim_Event *event)

@@ -38,7 +38,8 @@ static const char schema[] =
 static const char count_pages[] =
     "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count";
 
-/* Deletes the requests of the oldest 1% of the entries, and of at least one entry. */
+/* SQL that deletes the requests of the oldest 1% of the log entries, or of one entry if that is
+ * more. */
 static const char drop_requests[] =
     "DELETE FROM requests WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
     " FROM requests)";

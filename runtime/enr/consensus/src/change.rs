@@ -56,8 +56,9 @@ impl Member {
         self.raft().prs().get(id).map_or(0, |progress| progress.matched)
     }
 
-    /// Whether a voter has stored everything that was committed a heartbeat ago. A transfer blocks
-    /// proposals, so it is not started towards a lagging voter.
+    /// Whether a voter has stored everything that was committed one heartbeat ago. Leadership is
+    /// transferred only to such a voter, because proposals are blocked while the transfer waits for
+    /// it to catch up.
     fn is_up_to_date(&self, id: u64) -> bool {
         self.matched(id) >= self.beats[0]
     }
@@ -94,7 +95,7 @@ impl Member {
         if ready && !has(voters, own[0]) {
             self.transfer_to_best(voters);
         }
-        self.wake(); // so that the next call knows which members respond
+        self.wake(); // wake the group, so that the next call can tell which members respond
         Outcome::InProgress
     }
 
@@ -147,8 +148,8 @@ impl Member {
         self.is_responsive(id) && matched > 0 && matched + MAX_LEARNER_LAG >= committed
     }
 
-    /// Whether a quorum knows that the latest membership change is committed. Until then, an
-    /// election may need the votes of removed members.
+    /// Whether a quorum knows that the latest membership change is committed. Until it does, the
+    /// removed members must keep running, because an election may still need their votes.
     fn majority_knows(&self) -> bool {
         let since = self.members.back().map_or(0, |(index, _)| *index);
         let knows = |id: &&u64| {

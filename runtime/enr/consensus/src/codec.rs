@@ -9,9 +9,11 @@ use raft::eraftpb::{
 
 pub const MAX_COMMAND: usize = 1 << 20;
 pub const MAX_SNAPSHOT: usize = 1 << 30;
-pub const MAX_MEMBERS: usize = 64; // during a change, the old members are added
+// a membership change may temporarily add the old members to this
+pub const MAX_MEMBERS: usize = 64;
 
-/// All terms and indexes are smaller, so that the engine's additions never overflow.
+/// An exclusive upper bound for terms and indexes, low enough that the engine's additions cannot
+/// overflow.
 const MAX_NUMBER: u64 = 1 << 60;
 const VERSION: u8 = 1;
 /// The context with which the engine marks a vote request during a leadership transfer.
@@ -277,7 +279,8 @@ pub fn get_entries(
     mut term: u64,
 ) -> Read<Vec<Entry>> {
     let count = from.number()?;
-    require(count <= from.0.len() as u64)?; // each entry takes at least a byte
+    // reject impossible counts: each entry takes at least one byte
+    require(count <= from.0.len() as u64)?;
     let mut entries = Vec::with_capacity(count as usize);
     for i in 0..count {
         let entry = get_entry(from, pool, index + i)?;
@@ -360,7 +363,7 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     }
 }
 
-#[inline(always)] // a message is large, and would be moved several times
+#[inline(always)] // inlined because a Message is large and would otherwise be moved several times
 pub fn get_message(
     bytes: &[u8],
     pool: &mut Pool,

@@ -40,9 +40,11 @@ fn shift(error: u32) -> u32 {
 /// Corrects the single flipped bit that produces the CRC syndrome `error`, if there is one.
 fn repair(payload: &[u8], error: u32) -> Option<Cow<'_, [u8]>> {
     if error.count_ones() == 1 {
-        return Some(payload.into()); // the wrong bit is in the checksum itself
+        // the flipped bit is in the stored checksum, so the payload is intact
+        return Some(payload.into());
     }
-    // The syndrome of each bit of the byte at `at`, starting with the last byte.
+    // errors[bit] is the CRC syndrome that flipping this bit of the current byte would cause. The
+    // search starts at the last byte.
     let mut errors: [u32; 8] = std::array::from_fn(|bit| shift(1 << bit));
     for at in (0..payload.len()).rev() {
         if let Some(bit) = errors.iter().position(|one| *one == error) {
@@ -95,7 +97,10 @@ fn torn(bytes: &[u8]) -> bool {
     hole || zeros >= 4
 }
 
-/// Whether a later record proves that a write after `write` had been confirmed.
+/// Whether the damaged record at the start of `bytes` had been confirmed as durable, so that it
+/// cannot be a torn write. `write` is the number of the last intact write before it. Each record
+/// stores the number of the latest confirmed write, so this searches the remaining bytes for an
+/// intact record in which that number exceeds `write`.
 fn confirmed_later(bytes: &[u8], write: u64) -> bool {
     (1..bytes.len()).any(|at| {
         let length = number_at(bytes, at).filter(|length| *length >= 6);
@@ -110,7 +115,8 @@ fn confirmed_later(bytes: &[u8], write: u64) -> bool {
 
 // --- writing: `out` must be empty
 
-/// Begins a record with the number of its write and that of the last write confirmed before it.
+/// Writes the start of a record. `write` is the number of the write that stores it, and `confirmed`
+/// is the number of the latest write known to be durable.
 fn begin(out: &mut Vec<u8>, kind: u8, write: u64, confirmed: u64, hard: &HardState) {
     out.extend_from_slice(&[0; HEADER]);
     out.push(kind);

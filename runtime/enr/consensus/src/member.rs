@@ -56,7 +56,8 @@ pub struct Work {
 
 impl Work {
     fn clear(&mut self) {
-        const RETAINED_BYTES: usize = 1 << 10; // bytes; larger buffers, as for snapshots, are freed
+        // buffers larger than this, such as those for snapshots, are freed after use
+        const RETAINED_BYTES: usize = 1 << 10;
         for bytes in [&mut self.encoded, &mut self.log] {
             bytes.clear();
             if bytes.capacity() > RETAINED_BYTES {
@@ -111,7 +112,8 @@ pub struct Member {
     elections: u64,
     was: (u64, StateRole),
     rejection: Option<Rejection>,
-    suspicion: (u64, u64), // a suspected leader, and until when its idle heartbeats are ignored
+    // the id of a suspected leader, and the tick until which its idle heartbeats are ignored
+    suspicion: (u64, u64),
 
     // --- the disk
     write: u64,                             // number of the latest write
@@ -123,7 +125,7 @@ pub struct Member {
     rewrite: bool,
     restore: bool,
     scanned: u64, // index up to which the log was scanned for committed membership changes
-    change: u64,  // the write that stored the newest such change
+    change: u64,  // the number of the write that stored the latest membership change
 }
 
 fn mix(hash: u64, number: u64) -> u64 {
@@ -175,7 +177,8 @@ impl Member {
             check_quorum: true,
             pre_vote: true,
             batch_append: true,
-            skip_bcast_commit: true, // the next heartbeat does it, which halves the messages
+            // let the next heartbeat announce commits, which halves the number of messages
+            skip_bcast_commit: true,
             ..Default::default()
         };
         let silent = slog::Logger::root(slog::Discard, slog::o!());
@@ -230,8 +233,8 @@ impl Member {
     /// Must be called after each call of the engine that may have changed its role.
     fn settle(&mut self) {
         let raft = &mut self.node.raft;
-        // The engine would choose a random election timeout, so it is replaced by one that depends
-        // on the seed.
+        // Replace the engine's random election timeout with one derived from the seed, to keep the
+        // member deterministic.
         let draw = [self.options.id, raft.term, self.elections]
             .iter()
             .fold(self.options.seed, |a, b| mix(a, *b));
@@ -250,8 +253,8 @@ impl Member {
 
     // --- time
 
-    /// Wakes the group. A leader sends a heartbeat at once, because a follower that missed the
-    /// request to sleep may be about to start an election.
+    /// Ends the group's idle state. A leader also sends a heartbeat at once, because a follower
+    /// that never received the request to sleep may be about to start an election.
     pub fn wake(&mut self) {
         if self.rise() {
             self.node.raft.ping();
@@ -284,8 +287,8 @@ impl Member {
     pub fn tick(&mut self, mut ticks: u64) {
         while ticks > 0 {
             if !self.leads() && !self.raft().promotable() {
-                // A member that cannot become the leader has no timers in the engine. It only waits
-                // for messages, and counts the time until it may vote for a new leader.
+                // A member that cannot become the leader does not need to tick the engine. It only
+                // advances its clock, which determines when it may vote for a new leader.
                 self.now += ticks;
                 let passed = self.passed + ticks;
                 self.node.raft.election_elapsed += (passed / self.factor()) as usize;
@@ -309,8 +312,8 @@ impl Member {
         let raft = self.raft();
         let due = raft.election_elapsed + 1 >= raft.randomized_election_timeout();
         if !self.leads() && due && self.unsaved() {
-            // A member with a slow disk should not lead, and the engine cannot start an election
-            // before its log is stored.
+            // Postpone the election while this member has unstored writes. The engine cannot start
+            // one before its log is stored, and a member with a slow disk should not lead.
             self.node.raft.election_elapsed += 1;
             return;
         }
@@ -333,9 +336,9 @@ impl Member {
         }
     }
 
-    /// Whether a write has been unconfirmed for two election timeouts. A leader applies only what
-    /// it has stored, so a stuck disk stalls clients while the heartbeats still prevent an
-    /// election.
+    /// Whether a write has been unconfirmed for two election timeouts. A leader applies only
+    /// entries that it has stored, so a stuck disk stalls its clients. No election would replace
+    /// that leader, because it still sends heartbeats.
     fn is_disk_stuck(&self) -> bool {
         self.confirmed < self.write && self.now - self.awaited >= 2 * self.options.election
     }
@@ -378,8 +381,8 @@ impl Member {
         self.now - self.last_heard(id) > 2 * self.options.election
     }
 
-    /// Returns when a member was last heard from, but no earlier than the last wake-up: a sleeping
-    /// member has no reason to send anything.
+    /// Returns when a member was last heard from, or when the group last woke up if that is later.
+    /// Silence while the group slept does not count, because a sleeping member sends nothing.
     fn last_heard(&self, id: u64) -> u64 {
         match self.heard.get(&id) {
             _ if id == self.options.id => self.now,
@@ -400,7 +403,8 @@ impl Member {
             self.wake();
             self.suspicion = (id, self.now + 2 * self.options.election);
             let elapsed = self.raft().election_elapsed.max(self.raft().election_timeout());
-            self.node.raft.election_elapsed = elapsed; // this also lets it vote for others
+            // an expired election timer also lets this member vote for others
+            self.node.raft.election_elapsed = elapsed;
         }
     }
 
@@ -437,9 +441,9 @@ impl Member {
         if message.term < self.raft().term {
             return false;
         }
-        // All commands share one rejection timer until the commit index passes the first rejected
-        // one. With a timer each, two rejected commands in one message could never be accepted
-        // together.
+        // All rejected commands share one timer, which runs until the commit index passes the first
+        // of them. The driver accepts a command once the timer is high enough. With a timer per
+        // command, a message with two rejected commands could never be accepted as a whole.
         self.rejection = self.rejection.filter(|rejection| rejection.index > log.committed);
         let (now, since) = (self.now, self.rejection.map_or(self.now, |rejection| rejection.since));
         let is_refused = |entry: &Entry| is_new(entry) && !accepts(&entry.data, now - since);
@@ -450,8 +454,9 @@ impl Member {
         true
     }
 
-    /// Whether a candidate may have a command that this member recently rejected. Such a candidate
-    /// would replicate the command again, whereas any other leader would overwrite it.
+    /// Whether to refuse this candidate a vote because it may have a command that this member
+    /// recently rejected. If elected, it would replicate that command again, whereas a leader
+    /// without the command would overwrite it.
     fn is_vetoed(&self, request: &Message) -> bool {
         self.rejection.is_some_and(|rejection| {
             (request.log_term, request.index) >= (rejection.term, rejection.index)
@@ -486,7 +491,8 @@ impl Member {
         if message.msg_type == MessageType::MsgTimeoutNow
             && (self.raft().leader_id != from || self.unsaved())
         {
-            return; // a stale transfer, or this member's log is not stored yet
+            // ignore a leadership transfer that is stale, or that arrives before the log is stored
+            return;
         }
         let vote = matches!(
             message.msg_type,
@@ -498,8 +504,9 @@ impl Member {
         if vote && self.is_vetoed(&message) {
             return;
         }
-        // A sleeping leader that can send but not receive takes long to notice, so ignore a
-        // suspected leader's idle heartbeats. If the leader can receive, the election wakes it.
+        // Ignore idle heartbeats from a suspected leader. Such a leader may be able to send but not
+        // receive, and while asleep it would take long to notice that. If it can receive after all,
+        // the resulting election wakes it.
         if from == self.suspicion.0 && self.now < self.suspicion.1 {
             if idle && message.msg_type == MessageType::MsgHeartbeat {
                 return;
@@ -540,9 +547,9 @@ impl Member {
         }
     }
 
-    /// Adds this member as a learner to a snapshot that was made before it joined, because the
-    /// engine would refuse the snapshot otherwise. Learners decide nothing, so this is safe. The
-    /// entry that really adds the member follows later.
+    /// If a snapshot was made before this member joined, adds the member to it as a learner,
+    /// because the engine refuses a snapshot that does not list it. This is safe because learners
+    /// do not vote. The log entry that really adds the member follows later.
     fn join(&self, about: &mut SnapshotMetadata) {
         let mut members = Members::from_engine(about.get_conf_state());
         if !members.has(self.options.id) {
@@ -585,9 +592,9 @@ impl Member {
         Ok((self.raft().raft_log.last_index(), self.raft().term))
     }
 
-    /// Wakes a leader for a proposal. The append message doubles as a heartbeat, so the next
-    /// heartbeat is postponed if the followers are up to date. Sleeping followers stay asleep
-    /// unless commands keep arriving for an election timeout.
+    /// Wakes a sleeping leader to propose a command. The resulting append message also serves as a
+    /// heartbeat, so the next heartbeat is postponed if the followers are up to date. The followers
+    /// stay asleep unless commands keep arriving for an election timeout.
     fn rise_for_command(&mut self) {
         let raft = self.raft();
         let (last, elapsed) = (raft.raft_log.last_index(), raft.heartbeat_elapsed());
@@ -630,7 +637,8 @@ impl Member {
         if self.free.is_empty() {
             return false;
         }
-        // The disk has finished, so only the messages that waited for it are left.
+        // No new work from the engine: only send the messages that were waiting for a finished
+        // write.
         work.clear();
         self.encode(work);
         true
@@ -688,9 +696,10 @@ impl Member {
         self.encode(work);
     }
 
-    /// Whether a membership change was newly committed, in which case the commit index must be
-    /// stored. Raft does not normally require that. But the removed members may be gone after a
-    /// crash, and without them the old configuration could not learn that the change is committed.
+    /// Whether a membership change has been committed since the last call. If so, the commit index
+    /// must be stored, which Raft does not normally require. Otherwise, after a crash, this member
+    /// would need a quorum of the old configuration to learn that the change is committed, but the
+    /// removed members may be gone by then.
     fn change_committed(&mut self) -> bool {
         let log = &self.raft().raft_log;
         let (committed, store) = (log.committed, self.node.store());
@@ -702,7 +711,8 @@ impl Member {
         change
     }
 
-    /// `added` is the number of new entries at the end of the log.
+    /// Prepares the write for one round of the engine. `added` is the number of new entries at the
+    /// end of the log.
     fn store_round(&mut self, work: &mut Work, added: usize) {
         if self.confirmed == self.write {
             self.awaited = self.now;
@@ -745,8 +755,8 @@ impl Member {
             if entry.entry_type == EntryType::EntryNormal {
                 continue;
             }
-            // An invalid change fails on every member alike, since all have the same configuration
-            // at this index.
+            // Ignoring an invalid change is safe: every member has the same configuration at this
+            // index, so the change fails on all of them.
             if let Ok(state) = self.node.apply_conf_change(&change_in(entry)) {
                 self.members.push_back((entry.index, Members::from_engine(&state)));
             }
@@ -787,7 +797,8 @@ impl Member {
             return;
         }
         (self.confirmed, self.awaited) = (write, self.now);
-        // Rounds after the last write had nothing to store, so they are confirmed with it.
+        // Rounds of the engine that came after the last write stored nothing, so confirming that
+        // write confirms them too.
         self.node.on_persist_ready(if write == self.write { self.round } else { write });
         while self.waiting.front().is_some_and(|(until, _)| *until <= write) {
             let (_, messages) = self.waiting.pop_front().expect("there is one");
