@@ -23,22 +23,22 @@ static const Section sections[] = {
     {"Free", "Functions", "They are called by their names alone: `min(a, b)`."},
     {"Any", "Every value", ""},
     {"Static", "Types", "They are called on the type: `Int8::min_value()`, `Account::default()`."},
-    {"Num", "Numbers", "Genes with a single number have these, too."},
+    {"Num", "Numbers", "A gene whose only field is a number also has these methods."},
     {"Number", "Integers and floats", ""},
     {"Int", "Integers",
-     "`+ - *` and the other operators trap if the result does not fit. These "
-     "methods do not."},
+     "`+ - *` and the other operators trap if the result does not fit. The `wrapping_`, "
+     "`saturating_` and `checked_` methods do not."},
     {"Float", "Floats", ""},
     {"Char", "Char", "One character: a Unicode scalar value."},
     {"String", "String",
      "Immutable UTF-8. `len`, `find` and `slice` count **bytes**, not "
-     "characters; `chars()` gives the characters."},
+     "characters; `chars()` returns the characters."},
     {"Option", "Option", ""},
     {"Result", "Result", ""},
     {"List", "List",
-     "Methods that return a list return a new one. A `Map` is also a list of its "
-     "pairs, and a `Set` a list of its elements, so both also have the methods of "
-     "`List`."},
+     "Methods that return a list return a new one. These methods can also be called on a `Map`, "
+     "which is then treated as a list of key-value pairs, and on a `Set`, which is treated as a "
+     "list of its elements."},
     {"Map", "Map", "Ordered by key, whatever the order of insertion."},
     {"Set", "Set", "Ordered, whatever the order of insertion."},
 };
@@ -96,10 +96,11 @@ static const Section *find_section(const char *what)
 static void put_all(Out *o)
 {
     out_str(o, "# What is built in\n\n"
-               "Functions and methods that every module has, without a `use`. `Self` is the type "
-               "of the value, `T` that of its elements; `U` and `W` follow from the arguments. "
-               "`dolc explain String` shows the part about String, `dolc explain slice` one "
-               "method.\n");
+               "Every module can use these functions and methods without importing them. In a "
+               "signature, `Self` is the type of the value that a method is called on, and `T` "
+               "is the type of its elements. The types `U` and `W` are inferred. To read this "
+               "page in a terminal, pass a type or a method to `dolc explain`, as in `dolc "
+               "explain String` or `dolc explain slice`.\n");
     for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
         out_char(o, '\n');
         put_section(o, &sections[i]);
