@@ -32,6 +32,7 @@ include compiler/fmt/local.mk
 include compiler/eval/local.mk
 include compiler/breaking/local.mk
 include compiler/testing/local.mk
+include compiler/explore/local.mk
 include compiler/prove/local.mk
 include compiler/solver/local.mk
 include compiler/doc/local.mk

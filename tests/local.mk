@@ -13,7 +13,7 @@ EXTRA_DIST += tests
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
     $(SLOWEST:%=--slowest %)
 test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
-    $(smith_programs)
+    $(smith_programs) tests/compiler/explore/explore
 
 test-programs: $(test_programs)
 

@@ -20,7 +20,8 @@ libdolc_sources += \
     compiler/hir/pass_fold.c compiler/hir/pass_fuse.c compiler/hir/pass_sequence.c compiler/hir/pass_simplify.c \
     compiler/hir/pass_layout.c compiler/hir/pass_parts.c compiler/hir/pass_reuse.c \
     compiler/hir/pass_share.c compiler/hir/passes.c compiler/hir/passes.h \
-    compiler/hir/place.c compiler/hir/place.h compiler/hir/prim_types.c \
+    compiler/hir/place.c compiler/hir/place.h \
+    compiler/hir/preconditions.c compiler/hir/preconditions.h compiler/hir/prim_types.c \
     compiler/hir/read.c compiler/hir/read.h compiler/hir/read_code.c compiler/hir/read_lex.c \
     compiler/hir/read_type.c compiler/hir/reads.c compiler/hir/reads.h compiler/hir/runs.c compiler/hir/runs.h compiler/hir/recursion.c \
     compiler/hir/text.c compiler/hir/text.h \

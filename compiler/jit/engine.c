@@ -62,12 +62,25 @@ const EmitCode *jit_engine_code(const JitEngine *e)
     return jit_code(e->module);
 }
 
+bool jit_engine_release(JitEngine *e)
+{
+    if (e->used <= RESET_THRESHOLD_BYTES)
+        return false;
+    dol_context_reset(e->ctx);
+    return true;
+}
+
+bool jit_engine_continue(JitEngine *e, int64_t steps, void (*body)(dol_Context *, void *),
+                         void *data)
+{
+    *jit_code(e->module)->left = steps;
+    return dol_call(e->ctx, NULL, body, data);
+}
+
 bool jit_engine_run(JitEngine *e, void (*body)(dol_Context *, void *), void *data)
 {
-    if (e->used > RESET_THRESHOLD_BYTES)
-        dol_context_reset(e->ctx);
-    *jit_code(e->module)->left = e->steps;
-    return dol_call(e->ctx, NULL, body, data);
+    jit_engine_release(e);
+    return jit_engine_continue(e, e->steps, body, data);
 }
 
 dol_TrapKind jit_engine_trap(const JitEngine *e)

@@ -15,6 +15,11 @@ const EmitCode *jit_engine_code(const JitEngine *e);
 /* Runs `body` as an outermost call, and returns false if it trapped. Memory that the call allocates
    is valid until the next call. */
 bool jit_engine_run(JitEngine *e, void (*body)(dol_Context *, void *), void *data);
+/* Like jit_engine_run, but with a limit of `steps`, and memory from earlier calls stays valid. */
+bool jit_engine_continue(JitEngine *e, int64_t steps, void (*body)(dol_Context *, void *),
+                         void *data);
+/* Frees the memory of earlier calls if there is much of it. Returns whether it did. */
+bool jit_engine_release(JitEngine *e);
 dol_TrapKind jit_engine_trap(const JitEngine *e); /* why the last call trapped */
 
 #endif

@@ -7,13 +7,14 @@ set -u
 cd "$srcdir/compiler" || exit 2
 base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
 hir="$sema hir"; emit="$hir emit"
-all="$emit eval jit data solver breaking prove testing fmt doc lsp driver"
-for folder in solver source syntax sema hir fmt doc eval breaking prove testing emit/c emit/wasm \
-    emit/llvm emit/schema jit data driver lsp; do
+all="$emit eval jit data solver breaking explore prove testing fmt doc lsp driver"
+for folder in solver source syntax sema hir fmt doc eval breaking explore prove testing emit/c \
+    emit/wasm emit/llvm emit/schema jit data driver lsp; do
     [ -d "$folder" ] || continue
     case $folder in
     source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;
-    solver) may="$base solver" ;; prove) may="$hir eval testing solver prove" ;;
+    solver) may="$base solver" ;; prove) may="$hir eval testing explore solver prove" ;;
+    explore) may="$hir eval testing jit explore" ;;
     hir) may=$hir ;; eval) may="$hir eval" ;; testing) may="$hir eval testing" ;;
     fmt) may="$syntax fmt" ;; jit) may="$hir eval emit jit dol" ;; data) may="$hir eval jit data" ;;
     breaking) may="$hir eval solver prove breaking" ;;

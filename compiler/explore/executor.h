@@ -1,0 +1,42 @@
+/* Runs the calls of a search, in the evaluator at first and as compiled code once that pays. */
+#ifndef DOLC_EXPLORE_EXECUTOR_H
+#define DOLC_EXPLORE_EXECUTOR_H
+
+#include "explore/model.h"
+
+typedef enum Outcome {
+    OUTCOME_STATE,    /* the call resulted in a state, possibly the same one */
+    OUTCOME_REJECTED, /* it violated its preconditions, ran `trap`, or returned no system */
+    OUTCOME_FAILED,   /* it trapped because of a bug; see eval_trap */
+    OUTCOME_UNKNOWN   /* it called the host or exceeded a limit; see Executor.unknown */
+} Outcome;
+
+typedef struct Executor {
+    const Model *model;
+    Eval *ev;
+    JitStepper *compiled; /* may be NULL */
+    /* The work done so far. One unit is about one step of the evaluator, or some 20 ns. */
+    uint64_t work;
+    const char *unknown; /* why the last outcome was unknown, such as "calls the host" */
+
+    Packed state;       /* the state from which calls start */
+    EvalValue decoded;  /* that state in the evaluator; `words` is NULL until a call needs it */
+    Arena *scratch;     /* for decoded values */
+    uint64_t evaluated; /* work in the evaluator since its memory was last freed */
+    Layouts layouts;
+    Out next;
+} Executor;
+
+void executor_init(Executor *x, const Model *m);
+void executor_free(Executor *x);
+/* Compiles the methods that have no effects on the host. Does nothing if LLVM is unavailable. */
+void executor_compile(Executor *x, Program *source);
+
+/* Sets the state from which the following calls of methods start. The bytes are borrowed. */
+void executor_load(Executor *x, Packed state);
+/* Calls an action. For OUTCOME_STATE, *next is the resulting state, valid until the next call. */
+Outcome executor_call(Executor *x, uint32_t action, const Packed *args, Packed *next);
+/* Like executor_call, but always uses the evaluator. */
+Outcome executor_evaluate(Executor *x, uint32_t action, const Packed *args, Packed *next);
+
+#endif

@@ -1,0 +1,81 @@
+/* The transition system that a DOL system defines: which calls the search makes, and with which
+   arguments. */
+#ifndef DOLC_EXPLORE_MODEL_H
+#define DOLC_EXPLORE_MODEL_H
+
+#include "explore/bounds.h"
+#include "sema/sema.h"
+
+/* The values that the search tries for one parameter. */
+typedef struct Domain {
+    const HLocal *parameter;
+    PackedList values; /* they satisfy the constraints of their type */
+    bool is_complete;  /* the preconditions reject all other values */
+    StateBound bound;  /* if there is one, it takes precedence over `values` */
+    Interval range;    /* the bounds of an integer parameter that do not depend on the state */
+} Domain;
+
+/* A public constructor or method. */
+typedef struct Action {
+    HFunc *fn;
+    SLICE(Domain) domains; /* one for each parameter but `this` */
+    bool guard_may_trap;   /* evaluating the preconditions may trap */
+    /* Why the search has not seen the outcome of every possible call, or NULL if it has. */
+    const char *incomplete;
+} Action;
+
+typedef struct Model {
+    Arena *arena;
+    HProgram *program;
+    HSystem *system;
+    VEC(Action) actions;
+    /* Why no search of this system counts as exhaustive, or NULL. For example, states may exist
+       that no sequence of actions reaches. */
+    const char *incomplete;
+} Model;
+
+static inline bool is_constructor(const HFunc *f)
+{
+    return f->kind != HF_SYSTEM;
+}
+/* Whether a call of `f` can result in a new state. */
+static inline bool has_successors(const HFunc *f)
+{
+    return is_constructor(f) || f->locals.data[0]->kind == HL_REF;
+}
+
+/* ---- model.c ---- */
+
+/* Finds the actions of m->system. `ev` evaluates the constraints of arguments. */
+void model_build(Model *m, const Program *source, Eval *ev);
+/* Returns the name of a function without its module, such as "Bank.deposit". */
+const char *model_name(const HFunc *f);
+
+/* ---- domains.c ---- */
+
+/* Computes the domains of an action's parameters. */
+void domains_build(const Model *m, Action *a, Eval *ev);
+
+/* ---- arguments.c ---- */
+
+/* The argument lists to try for one action in one state. */
+typedef struct Arguments {
+    Arena *arena;
+    VEC(PackedList) values; /* for each parameter */
+    VEC(PackedList) buffers;
+    VEC(Packed) selected;
+    PackedList integers[2]; /* the encodings of 0, 1, 2, … as unsigned and as signed integers */
+    uint32_t count;         /* number of argument lists */
+    bool is_subset;         /* `count` is less than the product of the numbers of values */
+} Arguments;                /* initialize `arena`, and zero the rest */
+
+/* Prepares the argument lists of an action in a state, which is ignored for a constructor. The
+   result depends on nothing else. Sets a->incomplete if some possible call is not among them. */
+void arguments_prepare(Arguments *args, const Model *m, Action *a, Packed state);
+/* Returns argument list number `choice`, valid until the next call. */
+const Packed *arguments_select(Arguments *args, uint32_t choice);
+
+/* An integer parameter is enumerated if it has at most this many possible values. */
+enum { MAX_ENUMERATED = 1024 };
+
+#endif

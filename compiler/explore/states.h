@@ -1,0 +1,42 @@
+/* The set of visited states. They are numbered in the order of their discovery, so the set is also
+   the queue of the breadth-first search. */
+#ifndef DOLC_EXPLORE_STATES_H
+#define DOLC_EXPLORE_STATES_H
+
+#include "explore/encoding.h"
+
+#define NO_STATE UINT32_MAX
+
+/* A call that the search makes. */
+typedef struct Edge {
+    uint32_t from;   /* the state before the call, or NO_STATE for a constructor */
+    uint32_t action; /* index of the constructor or method in Model.actions */
+    uint32_t choice; /* selects the arguments; see arguments_select */
+} Edge;
+
+typedef struct State {
+    const char *bytes;
+    uint32_t len;
+    Edge origin; /* the call that first reached the state */
+} State;
+
+typedef struct StateSet {
+    Arena *arena; /* for the bytes of the states */
+    State *all;
+    uint32_t len, cap;
+    /* A hash table with linear probing and 2 * `cap` slots. A slot is 0, or has 32 bits of the hash
+       in its upper half and 1 + the number of a state in its lower half. */
+    uint64_t *slots;
+} StateSet; /* a zeroed StateSet is empty */
+
+bool states_contain(const StateSet *s, Packed state);
+/* Adds a copy of a state that is not in the set. Returns false if memory is exhausted. */
+bool states_add(StateSet *s, Packed state, Edge origin);
+void states_free(StateSet *s);
+
+static inline Packed states_get(const StateSet *s, uint32_t number)
+{
+    return (Packed){s->all[number].bytes, s->all[number].len};
+}
+
+#endif

@@ -1,0 +1,42 @@
+/* Computes the successors of a system's states with JIT-compiled code, for the model checker. */
+#ifndef DOLC_JIT_STEPPER_H
+#define DOLC_JIT_STEPPER_H
+
+#include "hir/hir.h"
+
+/* A value in the encoding of dol_pack. The bytes are borrowed. */
+typedef struct Packed {
+    const char *data;
+    size_t len;
+} Packed;
+
+typedef struct JitStepper JitStepper;
+
+typedef struct JitMethod {
+    HFunc *body; /* NULL for an unused entry. It must not call the host or have effects. */
+    /* Tests the preconditions of `body`; see hir_add_guard. Most calls of a search are rejected,
+       and a guard that returns false is much cheaper than a trap. A trap would also not show
+       whether the violated precondition belongs to the method or to one of its callees. */
+    HFunc *guard;
+} JitMethod;
+
+/* Compiles `n` methods of one system. All passes must have run on `p`. A call may run `max_steps`
+   loop iterations and calls. Returns NULL if LLVM is unavailable or the code is too large. */
+JitStepper *jit_stepper_new(HProgram *p, const JitMethod *methods, uint32_t n, int64_t max_steps);
+void jit_stepper_free(JitStepper *s); /* accepts NULL */
+
+/* Sets the state from which all following calls start. The bytes are borrowed until the next load.
+ */
+void jit_stepper_load(JitStepper *s, Packed state);
+
+typedef enum JitOutcome {
+    JIT_RETURNED,
+    JIT_REJECTED, /* the call violates the method's preconditions, or runs `trap` */
+    JIT_TRAPPED   /* any other trap */
+} JitOutcome;
+/* Calls a method with one argument for each parameter but `this`. If it returns, *next is the new
+   state, valid until the next call. Adds the number of loop iterations and calls to *steps. */
+JitOutcome jit_step(JitStepper *s, uint32_t method, const Packed *args, Packed *next,
+                    uint64_t *steps);
+
+#endif
