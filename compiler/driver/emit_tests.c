@@ -68,7 +68,8 @@ static uint32_t add_functions(Driver *d, const Build *b, Out *o)
     uint32_t n = 0;
     tests_collect(&t, NULL, NULL, 0);
     for (uint32_t i = 0; i < t.all.len; i++)
-        if (t.all.data[i].kind == TEST_FUNCTION) {
+        if (t.all.data[i].kind == TEST_FUNCTION &&
+            !(t.all.data[i].run->effects & (HEFF_HOST | HEFF_EMITS))) { /* the fuzzer has no host */
             add_row(o, t.all.data[i].run->name, t.all.data[i].name, NULL);
             n++;
         }

@@ -3,6 +3,7 @@
 #include "driver/render.h"
 #include "testing/coverage.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 typedef struct Counts {
@@ -31,11 +32,37 @@ static const char *place_text(const Tests *t, Span at)
 
 /* ---- plain text ---- */
 
+/* Prints one line per constructor and method, with the outcomes of its generated calls. */
+static void call_counts(Out *out, const Test *one)
+{
+    const StatefulResult *r = one->search;
+    int width = 0;
+    for (uint32_t i = 0; i < r->methods.len; i++) {
+        int n = (int)strlen(strrchr(r->methods.data[i].fn->name, '.') + 1);
+        width = n > width ? n : width;
+    }
+    out_printf(out, "calls of %s.%s:\n", one->module, one->name);
+    for (uint32_t i = 0; i < r->methods.len; i++) {
+        const MethodCounts *m = &r->methods.data[i];
+        uint64_t total = 0;
+        out_printf(out, "  %-*s %6" PRIu64 " succeeded", width, strrchr(m->fn->name, '.') + 1,
+                   m->calls[CALL_SUCCEEDED]);
+        for (CallOutcome o = CALL_SUCCEEDED; o <= CALL_FAILED; o++) {
+            total += m->calls[o];
+            if (m->calls[o] && o != CALL_SUCCEEDED)
+                out_printf(out, ", %" PRIu64 " %s", m->calls[o], call_outcome_text(o));
+        }
+        out_str(out, total ? "\n" : " (not called: no arguments were generated)\n");
+    }
+}
+
 static void summary(Out *out, const Tests *t)
 {
     Counts c = count(t);
     for (uint32_t i = 0; i < t->all.len; i++) {
         const Test *one = &t->all.data[i];
+        if (one->search && one->status == TEST_PASSED)
+            call_counts(out, one);
         if (one->status == TEST_SKIPPED)
             out_printf(out, "not run: %s: %s (%s): %s\n", one->module, one->name,
                        place_text(t, one->span), one->why);

@@ -229,6 +229,8 @@ static void compare(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
         *dst = value_equal(&ev->walker, t, a, b) == (op == HB_EQ);
     else
         *dst = compare_holds(op, value_compare(&ev->walker, t, a, b));
+    if (ev->options.compared)
+        ev->options.compared(ev->options.ran_user, e, a, b, *dst != 0);
     ev_release(ev, m);
 }
 

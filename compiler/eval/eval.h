@@ -80,7 +80,9 @@ typedef struct EvalOptions {
     /* Optional hook, called with the source location on entry to a function, for each statement,
        and for the chosen branch of each conditional expression. */
     void (*ran)(void *user, const HFunc *f, Span at);
-    void *ran_user;
+    /* Optional hook, called after the comparison `e` with its operands and its result. */
+    void (*compared)(void *user, const HExpr *e, const Word *left, const Word *right, bool holds);
+    void *ran_user; /* passed to `ran` and `compared` */
 } EvalOptions;
 
 enum { EVAL_TRACE = 16 };

@@ -1,18 +1,23 @@
-/* Property-based testing of pure functions. The generated arguments are valid, so a trap is a bug,
+/* Property-based testing of functions. The generated arguments are valid, so a trap is a bug,
    unless it is a deliberate rejection or a resource limit. */
 #include "testing/generated.h"
 
+#include "testing/arguments.h"
+#include "testing/mock_host.h"
 #include "testing/shrink.h"
 #include "testing/text.h"
 
 #include <string.h>
 
-enum { GENERATED_STEPS = 1000000, MAX_SLOW = 10 };
+enum { MAX_SLOW = 10 };
 
 typedef struct TestCase {
     ValueGenerator *generator;
     HFunc *fn;
     Sample **args;
+    MockHost *host;
+    HostCalls script; /* while shrinking, the results that host functions return */
+    bool is_shrinking;
     bool was_slow; /* the last call exceeded GENERATED_STEPS */
     bool rejected; /* the last arguments violated a precondition */
     HTrap kind;    /* with `at`, the trap that shrinking must preserve */
@@ -21,9 +26,11 @@ typedef struct TestCase {
 
 bool generated_applies(const HFunc *f)
 {
-    uint32_t impure = HEFF_READS | HEFF_WRITES | HEFF_HOST | HEFF_EMITS;
-    if ((f->kind != HF_FUN && f->kind != HF_METHOD) || !f->is_pub || (f->effects & impure) ||
-        !f->nparams || strchr(f->name, '<') || f->result->origin == HR_SYSTEM)
+    uint32_t stateful = HEFF_READS | HEFF_WRITES;
+    if ((f->kind != HF_FUN && f->kind != HF_METHOD) || !f->is_pub || (f->effects & stateful) ||
+        strchr(f->name, '<') || f->result->origin == HR_SYSTEM)
+        return false;
+    if (!f->nparams && !(f->effects & HEFF_HOST)) /* there is no input to vary */
         return false;
     for (uint32_t i = 0; i < f->nparams; i++)
         if (f->locals.data[i]->kind == HL_REF || !can_generate(f->locals.data[i]->type))
@@ -61,6 +68,8 @@ static bool call_fails(TestCase *t)
     EvalValue *args = ARENA_ARRAY(t->generator->arena, EvalValue, t->fn->nparams), result;
     for (uint32_t i = 0; i < t->fn->nparams; i++)
         args[i] = sample_value(ev, t->args[i]);
+    t->host->elapsed_ms = 0;
+    mock_host_begin(t->host, t->is_shrinking ? &t->script : NULL);
     if (eval_call(ev, t->fn, args, t->fn->nparams, &result))
         return false;
     eval_recover(ev, NULL, 0);
@@ -77,7 +86,8 @@ static bool fails_again(void *user)
         if (!sample_is_valid(t->generator->ev, t->args[i]))
             return false;
     const EvalTrap *trap = eval_trap(t->generator->ev);
-    return call_fails(t) && trap->kind == t->kind && trap->span.lo == t->at.lo;
+    return host_calls_are_valid(t->generator->ev, &t->script) && call_fails(t) &&
+           trap->kind == t->kind && trap->span.lo == t->at.lo;
 }
 
 static void shrink(TestCase *t)
@@ -85,7 +95,12 @@ static void shrink(TestCase *t)
     uint32_t tries = SHRINK_TRIES;
     t->kind = eval_trap(t->generator->ev)->kind;
     t->at = eval_trap(t->generator->ev)->span;
+    t->script = mock_host_calls(t->host, t->generator->arena);
+    t->is_shrinking = true;
     shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
+    shrink_values(t->generator->arena, t->script.results, t->script.n, fails_again, t, &tries);
+    if (t->script.n) /* simpler host results can allow simpler arguments */
+        shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
     call_fails(t); /* rerun the shrunk input, so that eval_trap describes its trap */
 }
 
@@ -96,7 +111,12 @@ static void report(Tests *t, Test *one, TestCase *test_case)
     Out call = {.arena = t->session->arena};
     text_call(&call, test_case->fn, NULL, test_case->args);
     one->status = TEST_FAILED;
-    one->found = arena_printf(t->session->arena, "    when %s\n", call.data);
+    HostCalls asked = mock_host_calls(test_case->host, test_case->generator->arena);
+    Out found = {.arena = t->session->arena};
+    host_calls_comment(&found, test_case->generator->ev, &asked, 1);
+    out_printf(&found, "    when %s\n", call.data);
+    one->found = found.data;
+    host_calls_text(&call, &asked);
     Diag *d = one->failure =
         diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name, test_trap_text(t, trap));
     if (trap->span.lo)
@@ -116,6 +136,10 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
                             "no value of `%s` was found that satisfies its "
                             "constraints",
                             missing->name);
+    if (test_case->fn->effects & HEFF_HOST) {
+        KnownValues known = {.generator = m, .reuse_percent = 50, .now_ms = MOCK_EPOCH_MS};
+        arguments_reuse(&known, test_case->args, test_case->fn->nparams);
+    }
     test_case->rejected = test_case->was_slow = false;
     if (call_fails(test_case)) {
         shrink(test_case);
@@ -126,17 +150,26 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
 
 void generated_function(Tests *t, Test *one)
 {
-    /* Some arguments make a function run for a long time. Such calls are cut off, and pass. */
-    const EvalOptions options = {.steps = GENERATED_STEPS, .ran = t->ran, .ran_user = t};
+    MockHost host;
+    const EvalOptions options = {
+        .steps = GENERATED_STEPS, .host = &host.callbacks, .ran = t->ran, .ran_user = t};
     Eval *ev = eval_new(t->hir, &options);
-    ValueGenerator m = generator_for_test(t, one, ev);
-    TestCase test_case = {.generator = &m, .fn = one->run};
-    uint32_t accepted = 0, slow = 0;
-    generator_add_function(&m, one->run);
+    ValueGenerator m = {.arena = arena_new(0, NULL, NULL),
+                        .ev = ev,
+                        .random = generated_seed(t, one),
+                        .reach = t->reach,
+                        .left = 10 * t->cases + 1000};
+    TestCase test_case = {.generator = &m, .fn = one->run, .host = &host};
+    mock_host_init(&host, t->hir, &m, one->run->effects & HEFF_HOST);
+    uint32_t accepted = 0, slow = 0, max_attempts = m.left;
+    generator_add_reachable(&m, one->run);
     test_case.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
-    for (uint32_t i = 0;
-         accepted < t->cases && slow < MAX_SLOW && m.left && one->status == TEST_PENDING; i++) {
+    for (uint32_t i = 0; accepted < t->cases && slow < MAX_SLOW && m.left && i < max_attempts &&
+                         one->status == TEST_PENDING;
+         i++) {
         m.size = 1 + i % 5;
+        /* Extreme values come late, because an ordinary counterexample is easier to understand. */
+        m.extremes = i >= t->cases / 2 && i % 2;
         const char *why = try_once(t, one, &test_case);
         accepted += !why;
         slow += test_case.was_slow;

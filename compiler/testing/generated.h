@@ -6,12 +6,17 @@
 #include "testing/generator.h"
 #include "testing/test.h"
 
-enum { SHRINK_TRIES = 3000 };
+enum {
+    SHRINK_TRIES = 3000,
+    /* Some arguments make a function run for a long time. Such a call is cut off after this many
+       evaluator steps, and is not a failure. */
+    GENERATED_STEPS = 1000000
+};
 
-/* Returns a generator that is seeded from the run's seed and the test's name, so that tests do not
-   influence each other. The caller frees its arena. */
-ValueGenerator generator_for_test(const Tests *t, const Test *one, Eval *ev);
-/* Whether `f` can be tested: it is public and pure, and its arguments can be generated. */
+/* Combines the run's seed with the test's name, so that tests do not influence each other. */
+uint64_t generated_seed(const Tests *t, const Test *one);
+/* Whether `f` can be tested: it is public, uses no system, and has inputs (arguments or results of
+   host functions) that can be generated. */
 bool generated_applies(const HFunc *f);
 /* Whether a trap in a call with valid arguments is a bug, as opposed to a deliberate rejection or a
    resource limit. */

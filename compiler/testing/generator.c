@@ -7,7 +7,7 @@
 #include <math.h>
 #include <string.h>
 
-enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000 };
+enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000, MAX_POOLED_FUNCTIONS = 16 };
 /* Upper bounds on the lengths that constraints can require. */
 enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 };
 
@@ -111,6 +111,46 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
     return v >= r.lo && v <= r.hi ? v : r.lo + floor((r.hi - r.lo) / 2);
 }
 
+/* Returns `ordinary`, or sometimes a special value if ValueGenerator.extremes is set. The special
+   value may violate a constraint, in which case validation rejects it. */
+static double or_special_float(ValueGenerator *m, double ordinary)
+{
+    static const double special[] = {NAN, NAN, INFINITY, -INFINITY, -0.0};
+    if (!m->extremes || random_below(&m->random, 2))
+        return ordinary;
+    return special[random_below(&m->random, sizeof special / sizeof *special)];
+}
+
+/* ---- lengths ---- */
+
+/* Returns the upper bound, a constant of the program, or a length on either side of 256. */
+static double long_length(ValueGenerator *m, Range r)
+{
+    uint32_t seen = m->seen.nwords < POOL_SIZE ? m->seen.nwords : POOL_SIZE;
+    double constant = seen ? (double)m->seen.words[random_below(&m->random, seen)] : 0;
+    if (constant > r.lo + m->size && constant <= MAX_ITEMS && random_below(&m->random, 2))
+        return constant;
+    switch (random_below(&m->random, 8)) {
+    case 0: return MAX_ITEMS;
+    case 1:
+    case 2:
+    case 3: return 256 + random_below(&m->random, 64);
+    default: return 8 + random_below(&m->random, 64);
+    }
+}
+
+/* Picks a length in the range, normally at most `extra` above its minimum. */
+static uint32_t pick_length(ValueGenerator *m, Range r, uint32_t extra)
+{
+    if (m->extremes && !m->has_long && extra && r.hi > r.lo + extra &&
+        random_below(&m->random, 2)) {
+        m->has_long = true;
+        return (uint32_t)fmin(r.hi, fmax(r.lo, long_length(m, r)));
+    }
+    double max = fmin(r.hi, r.lo + extra);
+    return (uint32_t)r.lo + random_below(&m->random, (uint32_t)(max - r.lo) + 1);
+}
+
 /* ---- strings ---- */
 
 static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
@@ -126,9 +166,7 @@ static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
             return s;
         }
     }
-    double max = fmin(length.hi, length.lo + m->size);
-    uint32_t want = (uint32_t)length.lo;
-    want += random_below(&m->random, (uint32_t)(max - length.lo) + 1);
+    uint32_t want = pick_length(m, length, m->size);
     Out o = {.arena = m->arena};
     while (o.len < want) {
         const char *c = letters[random_below(&m->random, random_below(&m->random, 4) ? 3 : 8)];
@@ -266,8 +304,7 @@ static bool fix_number(Solver *s, uint32_t i)
             return true;
         r->lo = r->hi = pick(s->m, t, *r);
     } else if (r->lo > 0 || r->hi < s->m->size) { /* the length is constrained */
-        double max = fmin(r->hi, r->lo + s->m->size);
-        r->lo = r->hi = r->lo + random_below(&s->m->random, (uint32_t)(max - r->lo) + 1);
+        r->lo = r->hi = pick_length(s->m, *r, s->m->size);
     }
     return narrow_around(s, i);
 }
@@ -334,9 +371,7 @@ static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth);
 static Sample *generate_items(ValueGenerator *m, HType *t, Range length, uint32_t depth)
 {
     uint32_t width = t->key ? 2 : 1;
-    double max = fmin(length.hi, length.lo + (depth < MAX_DEPTH ? m->size : 0));
-    uint32_t n = (uint32_t)length.lo;
-    n += random_below(&m->random, (uint32_t)(max - length.lo) + 1);
+    uint32_t n = pick_length(m, length, depth < MAX_DEPTH ? m->size : 0);
     Sample *s = sample_new(m->arena, t, n * width);
     for (uint32_t i = 0; i < s->n; i++) {
         s->parts[i] = attempt(m, t->key && i % 2 == 0 ? t->key : t->elem, depth + 1);
@@ -393,7 +428,8 @@ static Sample *generate_leaf(ValueGenerator *m, HType *t, const Solver *s, uint3
     } else if (t->kind == HT_CHAR) {
         v->bits = (Word) "ab1 Z"[random_below(&m->random, 5)];
     } else if (is_number(t)) {
-        v->bits = word_of_number(t, s ? s->ranges[leaf].lo : pick(m, t, range_of(t)));
+        double number = s ? s->ranges[leaf].lo : pick(m, t, range_of(t));
+        v->bits = word_of_number(t, is_float(t) ? or_special_float(m, number) : number);
     }
     return v;
 }
@@ -471,6 +507,7 @@ Sample *generate_value(ValueGenerator *m, HType *t)
     assert(!t->has_fun);
     for (int i = 0; i < MAX_TRIES && m->left; i++) {
         m->left--;
+        m->has_long = false;
         Sample *s = attempt(m, t, 0);
         if (s && sample_is_valid(m->ev, s))
             return s;
@@ -513,10 +550,11 @@ const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t firs
         constraints = constraints_of_call(m->arena, m->ev, f, first);
         map_put(m->arena, &m->constraints, map_key(f), constraints);
     }
-    if (!constraints->leaves.len)
+    if (f->nparams == first)
         return NULL;
     for (int i = 0; i < MAX_TRIES && m->left; i++) {
         m->left--;
+        m->has_long = false;
         missing = attempt_arguments(m, f, first, constraints, args);
         if (!missing)
             return NULL;
@@ -558,4 +596,31 @@ static void pool_constant(void *user, HExpr **e)
 void generator_add_function(ValueGenerator *m, HFunc *f)
 {
     hir_block_exprs(&f->body, pool_constant, m);
+}
+
+typedef struct Reachable {
+    Arena *arena;
+    Map functions; /* a set, in breadth-first order */
+} Reachable;
+
+static void add_callee(void *user, HExpr **e)
+{
+    Reachable *r = user;
+    HFunc *f = (*e)->kind == HX_CALL      ? (*e)->call.fn
+               : (*e)->kind == HX_CLOSURE ? (*e)->closure.fn
+               : (*e)->kind == HX_GLOBAL  ? (*e)->global->init
+                                          : NULL;
+    if (f && r->functions.len < MAX_POOLED_FUNCTIONS)
+        map_put(r->arena, &r->functions, map_key(f), f);
+}
+
+void generator_add_reachable(ValueGenerator *m, HFunc *f)
+{
+    Reachable r = {.arena = m->arena};
+    map_put(r.arena, &r.functions, map_key(f), f);
+    for (uint32_t i = 0; i < r.functions.len; i++)
+        hir_block_exprs(&((HFunc *)r.functions.entries[i].value)->body, add_callee, &r);
+    /* The pool keeps its newest entries, so the nearest functions are added last. */
+    for (uint32_t i = r.functions.len; i-- > 0;)
+        generator_add_function(m, r.functions.entries[i].value);
 }

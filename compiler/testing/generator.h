@@ -26,6 +26,10 @@ typedef struct ValueGenerator {
     double reach;    /* maximum magnitude of a number, unless a constraint requires more */
     uint32_t size;   /* maximum length of a string or collection beyond its required minimum */
     uint32_t left;   /* remaining attempts, shared by all values */
+    /* Also generate NaN, infinities and -0.0, and one string or collection per value or argument
+       list that may be much longer than `size`. */
+    bool extremes;
+    bool has_long;   /* private: the current attempt has used its long string or collection */
     Map constraints; /* cache: HType or HFunc -> Constraints */
     Pool seen;       /* constants from the program, and values seen earlier */
 } ValueGenerator;
@@ -50,6 +54,8 @@ const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t firs
 void generator_add_sample(ValueGenerator *m, const Sample *s);
 /* Adds the constants in `f` to the pool, because its branches often compare against them. */
 void generator_add_function(ValueGenerator *m, HFunc *f);
+/* Like generator_add_function, but includes the named constants and the functions that `f` uses. */
+void generator_add_reachable(ValueGenerator *m, HFunc *f);
 /* Whether values of the type can be generated. Functions cannot, and neither can systems, whose
    states must be reached through their methods. */
 bool can_generate(const HType *t);

@@ -6,13 +6,14 @@
 
 #include "eval/eval.h"
 #include "sema/sema.h"
+#include "testing/stateful.h"
 
 typedef enum TestKind {
     TEST_WRITTEN,  /* test "…" { … } */
     TEST_PROSE,    /* a test written in prose, which cannot run */
     TEST_LAW,      /* a law of a top-level constraint */
     TEST_EXAMPLE,  /* an example in the documentation */
-    TEST_FUNCTION, /* a pure function, with generated arguments */
+    TEST_FUNCTION, /* a function, with generated arguments */
     TEST_SYSTEM    /* a system, with generated sequences of calls */
 } TestKind;
 
@@ -32,6 +33,7 @@ typedef struct Test {
     const char *why;   /* TEST_SKIPPED: the reason */
     Diag *failure;     /* TEST_FAILED: the diagnostic */
     const char *found; /* a generated counterexample as the body of a DOL test, or NULL */
+    const StatefulResult *search; /* TEST_SYSTEM, once it has run: the calls that were made */
 } Test;
 
 typedef struct Tests {

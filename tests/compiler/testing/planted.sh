@@ -12,7 +12,7 @@ for seed in 1 2 3; do
     [ "$(cat out)" = "0 passed, 30 failed, 0 not run" ] && echo "ok all are found with seed $seed" ||
         echo "not ok seed $seed: $(cat out)"
     dolc test --seed $seed mended.dol >out 2>err
-    [ "$(cat out)" = "30 passed, 0 failed, 0 not run" ] && echo "ok none is left with seed $seed" ||
+    [ "$(tail -n 1 out)" = "30 passed, 0 failed, 0 not run" ] && echo "ok none is left with seed $seed" ||
         echo "not ok mended, seed $seed: $(cat out err)"
 done
 

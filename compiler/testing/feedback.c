@@ -1,0 +1,143 @@
+#include "testing/feedback.h"
+
+#include "testing/generator.h"
+
+/* Larger integers all count as one magnitude. Otherwise the search would favour ever larger values,
+   until any sum overflows. */
+enum { MAX_MAGNITUDE_BITS = 20 };
+
+typedef struct Site {
+    uint32_t hits; /* statements: executions in the current call */
+    uint64_t seen; /* a bit set of the hit counts' magnitudes, or of the comparison's outcomes */
+    /* comparisons: the minimum distance with left < right, and with left > right; 0 if none yet */
+    uint64_t closest[2];
+} Site;
+
+static uint32_t bit_length(uint64_t v)
+{
+    uint32_t n = 0;
+    for (; v; v >>= 1)
+        n++;
+    return n;
+}
+
+static Site *site_of(Feedback *f, Map *sites, uint64_t key)
+{
+    Site *s = map_get(sites, key);
+    if (!s) {
+        s = ARENA_NEW(f->arena, Site);
+        map_put(f->arena, sites, key, s);
+    }
+    return s;
+}
+
+static void mark(Feedback *f, Site *s, uint32_t bit)
+{
+    f->is_new |= !(s->seen >> bit & 1);
+    s->seen |= UINT64_C(1) << bit;
+}
+
+void feedback_begin_call(Feedback *f)
+{
+    f->in_call = true;
+    f->is_new = false;
+    f->logged = 0;
+}
+
+void feedback_ran(Feedback *f, Span at)
+{
+    if (!f->in_call)
+        return;
+    Site *s = site_of(f, &f->statements, (uint64_t)at.lo << 32 | at.hi);
+    if (!s->hits++)
+        vec_push(f->arena, &f->executed, s);
+}
+
+void feedback_compared(Feedback *f, const HExpr *e, const Word *left, const Word *right, bool holds)
+{
+    const HType *t = e->binary.left->type;
+    bool is_generated = e->binary.left->span.hi > e->binary.right->span.lo;
+    if (!f->in_call || is_generated)
+        return;
+    Site *s = site_of(f, &f->comparisons, map_key(e));
+    mark(f, s, holds);
+    if (!is_integer(t))
+        return;
+    f->logged += f->logged < MAX_COMPARISONS;
+    f->log[f->logged - 1] = (Comparison){e, *left, *right};
+    bool above = is_signed_integer(t) ? (int64_t)*left > (int64_t)*right : *left > *right;
+    uint64_t distance = above ? *left - *right : *right - *left;
+    if (!distance) {
+        mark(f, s, 2);
+    } else if (!s->closest[above] || distance < s->closest[above]) {
+        s->closest[above] = distance;
+        f->is_new = true;
+    }
+}
+
+bool feedback_end_call(Feedback *f)
+{
+    for (uint32_t i = 0; i < f->executed.len; i++) {
+        Site *s = f->executed.data[i];
+        mark(f, s, bit_length(s->hits));
+        s->hits = 0;
+    }
+    f->executed.len = 0;
+    f->in_call = false;
+    return f->is_new;
+}
+
+/* ---- features of states ---- */
+
+static uint64_t combine(uint64_t hash, uint64_t v)
+{
+    uint64_t state = hash * 31 + v;
+    return random_next(&state);
+}
+
+static uint64_t magnitude(uint64_t v)
+{
+    uint32_t bits = bit_length(v);
+    return v <= 8 ? v : 8 + (bits < MAX_MAGNITUDE_BITS ? bits : MAX_MAGNITUDE_BITS);
+}
+
+/* Maps a value, without its parts, to one of a few classes. */
+static uint64_t class_of(const Sample *s)
+{
+    if (is_signed_integer(s->type) && (int64_t)s->bits < 0)
+        return ~magnitude(0 - s->bits);
+    if (is_integer(s->type))
+        return magnitude(s->bits);
+    if (is_seq(s->type))
+        return magnitude(s->type->key ? s->n / 2 : s->n);
+    return s->type->kind == HT_BOOL || s->type->kind == HT_VARIANT ? s->bits : 0;
+}
+
+static void add_feature(Feedback *f, uint64_t feature)
+{
+    f->is_new |= !map_put(f->arena, &f->features, feature, f);
+}
+
+/* `path` identifies the position of `s` in the state. All items of a collection have one path. */
+static void add_features(Feedback *f, const Sample *s, uint64_t path)
+{
+    uint64_t cases = path; /* the combination of the Booleans and cases among the fields */
+    if (s->type->kind != HT_STRING && s->type->kind != HT_RECORD)
+        add_feature(f, combine(~path, class_of(s)));
+    for (uint32_t i = 0; i < s->n; i++) {
+        const Sample *part = s->parts[i];
+        uint64_t position = !is_seq(s->type) ? s->bits << 32 | i : s->type->key ? i % 2 : 0;
+        add_features(f, part, combine(path, position));
+        if (part->type->kind == HT_BOOL || part->type->kind == HT_VARIANT)
+            cases = combine(cases, part->bits);
+    }
+    if (s->type->kind == HT_RECORD)
+        add_feature(f, cases);
+}
+
+bool feedback_state(Feedback *f, const Sample *state)
+{
+    f->is_new = false;
+    add_features(f, state, 1);
+    return f->is_new;
+}

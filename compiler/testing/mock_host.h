@@ -1,0 +1,53 @@
+/* The host of generated tests. `now()` is a monotonic clock, every other host function returns a
+   random valid value of its result type, and effects are dropped. The results are recorded, so that
+   a failing call can be replayed, shrunk and printed. */
+#ifndef DOLC_TESTING_MOCK_HOST_H
+#define DOLC_TESTING_MOCK_HOST_H
+
+#include "testing/generator.h"
+
+/* The clock starts at a realistic time, so that subtracting a duration does not underflow. */
+#define MOCK_EPOCH_MS UINT64_C(1700000000000)
+
+enum { MOCK_RESULTS = 32 };
+
+/* The host calls of one outermost call, in order. The result of `now()` is stored as a Timestamp
+   that is relative to MOCK_EPOCH_MS, so that it shrinks towards that time. */
+typedef struct HostCalls {
+    const HHost **hosts;
+    Sample **results;
+    uint32_t n;
+} HostCalls;
+
+typedef struct MockHost {
+    EvalHost callbacks; /* for EvalOptions.host */
+    Arena *arena;
+    uint64_t random;
+    Sample *(*choices)[MOCK_RESULTS]; /* the possible results, by HHost.id; entries may be NULL */
+    uint64_t elapsed_ms;              /* the clock, relative to MOCK_EPOCH_MS; callers may set it */
+    bool clock_was_read;              /* `now()` has been called at least once */
+    const HostCalls *script;
+    uint32_t next; /* the first unused entry of `script` */
+    VEC(const HHost *) hosts;
+    VEC(Sample *) results;
+} MockHost;
+
+/* Initializes *h, which must not move afterwards, in the generator's arena. If `is_needed` is
+   false, no results are generated, and every host function but `now()` fails. */
+void mock_host_init(MockHost *h, const HProgram *p, const ValueGenerator *m, bool is_needed);
+/* Starts recording an outermost call. If `script` is not NULL, host functions return its results
+   instead of random ones, and fail if it has none left for them. */
+void mock_host_begin(MockHost *h, const HostCalls *script);
+/* Returns a copy of the host calls since mock_host_begin. */
+HostCalls mock_host_calls(const MockHost *h, Arena *a);
+/* Returns a random duration, from zero to about two months; short durations are the most likely. */
+uint64_t random_duration_ms(uint64_t *random);
+
+bool host_calls_are_valid(Eval *ev, const HostCalls *calls); /* checks the results' constraints */
+/* Prints ", where f() returns 1, g() returns 2", or nothing if there are no calls. */
+void host_calls_text(Out *o, const HostCalls *calls);
+/* Prints a comment for a saved test, with the --host options that supply the results of the `n`
+   outermost calls. Prints nothing if they called no host function. */
+void host_calls_comment(Out *o, Eval *ev, const HostCalls *calls, uint32_t n);
+
+#endif

@@ -1,0 +1,504 @@
+/* The stateful search. Every state that it reaches becomes a node of a tree, whose edges are calls.
+   A run starts from a new instance or from a node, and makes random calls with a random subset of
+   the methods (Groce et al., "Swarm Testing", ISSTA 2012). Runs prefer to start from nodes that
+   reached new coverage, and from nodes that were rarely visited. */
+#include "testing/stateful.h"
+
+#include "testing/arguments.h"
+#include "testing/generated.h"
+#include "testing/trace.h"
+
+#include <string.h>
+
+enum {
+    STEPS_PER_CALL = 150, /* converts the budget of calls into a budget of evaluator steps */
+    /* One call is charged at most this many steps, and the rest is charged to its method, so that a
+       slow method cannot use up the budget of the others. */
+    MAX_CHARGED_STEPS = 5000,
+    MAX_TRACE_LENGTH = 1000,
+    MAX_RETRIES = 3, /* further arguments to try when a call does not succeed */
+    GENERATOR_ATTEMPTS = 20,
+    /* A method is no longer chosen if its first this many argument lists could not be generated. */
+    MAX_GENERATOR_FAILURES = 50,
+    /* The search discards the tree and starts again at either of these limits, to bound memory. */
+    MAX_TREE_BYTES = 128 << 20,
+    MAX_TREE_CALLS = 200000
+};
+
+typedef struct Node {
+    struct Node *parent; /* NULL if `step` creates the state */
+    Step step;
+    Sample *result; /* what `step` returned; NULL for a constructor or a function value */
+    Sample *state;  /* NULL if the state contains functions */
+    uint64_t elapsed_ms;
+    uint32_t length;       /* of the trace that ends here */
+    uint32_t visits, runs; /* how often a call arrived here, and how often a run started here */
+    bool is_favoured;
+} Node;
+
+typedef VEC(Node *) Nodes;
+
+typedef struct Method {
+    HFunc *fn; /* NULL stands for the creation of a random state */
+    MethodCounts *counts;
+    Pool constants;
+    uint64_t excess_steps; /* see MAX_CHARGED_STEPS */
+    uint32_t generator_failures;
+    bool has_arguments; /* the generator has succeeded at least once */
+} Method;
+
+typedef VEC(Method *) Methods;
+
+/* The part of the search that is discarded at each restart. */
+typedef struct Tree {
+    Instance instance;
+    ValueGenerator generator;
+    Feedback feedback;
+    KnownValues known;
+    Map by_hash; /* hash of a state -> Node */
+    Nodes nodes, favoured;
+    Node *current; /* the state of `instance`, or NULL */
+} Tree;
+
+typedef struct Search {
+    Arena *arena, *result_arena;
+    HProgram *program;
+    const HSystem *system;
+    const StatefulOptions *options;
+    StatefulResult *result;
+    Methods constructors, methods;
+    Methods enabled; /* the methods of the current run; one may occur several times */
+    uint64_t calls, steps;
+    bool has_state; /* some constructor has succeeded */
+    Tree tree;
+} Search;
+
+static uint32_t below(Search *s, uint32_t n)
+{
+    return random_below(&s->tree.generator.random, n);
+}
+
+static uint64_t step_budget(const Search *s)
+{
+    return s->options->calls * STEPS_PER_CALL;
+}
+
+static bool is_finished(const Search *s)
+{
+    uint32_t max = s->options->max_failures;
+    return s->calls >= s->options->calls || s->steps >= step_budget(s) ||
+           (max && s->result->failures.len >= max);
+}
+
+/* ---- the tree ---- */
+
+/* Returns the trace that leads to `node`, which may be NULL, with room for one more step. */
+static Trace trace_to(Arena *a, const Node *node)
+{
+    Trace t = {.n = node ? node->length : 0};
+    t.steps = ARENA_ARRAY(a, Step, t.n + 1);
+    for (; node; node = node->parent)
+        t.steps[node->length - 1] = node->step;
+    return t;
+}
+
+static void favour(Tree *t, Node *node)
+{
+    if (node && !node->is_favoured) {
+        node->is_favoured = true;
+        vec_push(t->instance.arena, &t->favoured, node);
+    }
+}
+
+/* Sets the current node to that of the instance's state, which `step` has just produced. */
+static void arrive(Tree *t, const Step *step, Sample *result)
+{
+    Instance *in = &t->instance;
+    bool has_fun = in->state.type->has_fun; /* the hash ignores what closures capture */
+    uint64_t hash = has_fun ? t->nodes.len : eval_hash(in->ev, in->state);
+    Node *node = map_get(&t->by_hash, hash);
+    if (!node) {
+        node = ARENA_NEW(in->arena, Node);
+        *node = (Node){.parent = t->current,
+                       .step = *step,
+                       .result = result,
+                       .state = has_fun ? NULL : sample_of(in->ev, in->arena, in->state),
+                       .elapsed_ms = in->host.elapsed_ms,
+                       .length = t->current ? t->current->length + 1 : 1};
+        map_put(in->arena, &t->by_hash, hash, node);
+        vec_push(in->arena, &t->nodes, node);
+        if (node->state && feedback_state(&t->feedback, node->state))
+            favour(t, node);
+    }
+    node->visits += node != t->current;
+    t->current = node;
+}
+
+static void remember_values(Tree *t, const Step *step, Sample *result)
+{
+    for (uint32_t i = 0; i < step->nargs; i++)
+        known_values_add(&t->known, step->args[i]);
+    if (result)
+        known_values_add(&t->known, result);
+}
+
+/* Puts the instance into the state of `node`. */
+static void restore(Search *s, Node *node)
+{
+    Tree *t = &s->tree;
+    Instance *in = &t->instance;
+    const Node *earlier = node;
+    for (; earlier && t->known.nrecent < RECENT_VALUES; earlier = earlier->parent)
+        remember_values(t, &earlier->step, earlier->result);
+    node->runs++;
+    t->current = node;
+    if (node->state) {
+        in->state = sample_value(in->ev, node->state);
+    } else {
+        Trace trace = trace_to(in->arena, node);
+        for (uint32_t i = 0; i < trace.n; i++) {
+            step_run(in, &trace.steps[i], true);
+            s->steps += eval_steps(in->ev);
+        }
+    }
+    in->host.elapsed_ms = node->elapsed_ms;
+}
+
+/* Returns the least used of a few random nodes. Half of them are among the newest, which are at the
+   frontier of the search. */
+static Node *choose_node(Search *s, const Nodes *nodes, bool count_visits)
+{
+    Node *best = NULL;
+    uint64_t best_uses = UINT64_MAX;
+    for (uint32_t i = 0; i < 4; i++) {
+        uint32_t window = i % 2 && nodes->len > 4 ? 4 : nodes->len;
+        Node *node = nodes->data[nodes->len - 1 - below(s, window)];
+        uint64_t uses = (uint64_t)node->runs + (count_visits ? node->visits : 0);
+        if (uses < best_uses) {
+            best = node;
+            best_uses = uses;
+        }
+    }
+    return best;
+}
+
+/* ---- calls ---- */
+
+static bool is_known_failure(const Search *s, const HFunc *fn, const EvalTrap *trap)
+{
+    for (uint32_t i = 0; i < s->result->failures.len; i++) {
+        const StatefulFailure *f = &s->result->failures.data[i];
+        if (f->fn == fn && f->trap.kind == trap->kind && f->trap.span.lo == trap->span.lo)
+            return true;
+    }
+    return false;
+}
+
+static void add_failure(Search *s, const Step *last)
+{
+    Tree *t = &s->tree;
+    if (is_known_failure(s, last->fn, eval_trap(t->instance.ev)))
+        return;
+    Trace trace = trace_to(t->instance.arena, t->current);
+    trace.steps[trace.n++] = *last;
+    /* The trace may lead to a different state than the run did, if both states have one hash. */
+    if (trace_shrink(&t->instance, &trace)) {
+        StatefulFailure failure = trace_failure(&t->instance, &trace, s->result_arena);
+        vec_push(s->result_arena, &s->result->failures, failure);
+    }
+    t->instance.host.elapsed_ms = 0;
+    if (t->current) /* shrinking has used the instance */
+        restore(s, t->current);
+}
+
+static void charge(Search *s, Method *m, uint64_t steps)
+{
+    uint64_t charged = steps < MAX_CHARGED_STEPS ? steps : MAX_CHARGED_STEPS;
+    s->calls++;
+    s->steps += charged;
+    m->excess_steps += steps - charged;
+}
+
+static bool is_exhausted(const Search *s, const Method *m)
+{
+    return m->excess_steps > step_budget(s) ||
+           (!m->has_arguments && m->generator_failures >= MAX_GENERATOR_FAILURES);
+}
+
+/* Makes one call in the current state, and records what it reached. */
+static CallOutcome call(Search *s, Method *m, Step *step)
+{
+    Tree *t = &s->tree;
+    Instance *in = &t->instance;
+    size_t used = arena_used(in->arena);
+    feedback_begin_call(&t->feedback);
+    CallOutcome outcome = step_run(in, step, false);
+    bool is_new = feedback_end_call(&t->feedback);
+    uint64_t steps = eval_steps(in->ev);
+    step->host_calls = mock_host_calls(&in->host, in->arena);
+    m->counts->calls[outcome]++;
+    if (outcome == CALL_FAILED) {
+        add_failure(s, step);
+    } else if (outcome == CALL_SUCCEEDED || (outcome == CALL_RETURNED_ERR && t->current)) {
+        bool has_result = t->current && outcome == CALL_SUCCEEDED && !in->result.type->has_fun;
+        Sample *result = has_result ? sample_of(in->ev, in->arena, in->result) : NULL;
+        if (outcome == CALL_SUCCEEDED)
+            remember_values(t, step, result);
+        arrive(t, step, result);
+        in->host.elapsed_ms = t->current->elapsed_ms;
+        steps += (arena_used(in->arena) - used) / 128; /* the cost of copying a large state */
+    }
+    if (is_new)
+        favour(t, t->current);
+    charge(s, m, steps);
+    return outcome;
+}
+
+/* Generates the arguments of a step. Returns false if no valid arguments were found. */
+static bool generate_step(Search *s, Method *m, Step *step)
+{
+    Tree *t = &s->tree;
+    ValueGenerator *g = &t->generator;
+    uint32_t first = m->fn && m->fn->kind == HF_SYSTEM;
+    *step = (Step){.fn = m->fn, .nargs = m->fn ? m->fn->nparams - first : 1};
+    step->args = ARENA_ARRAY(g->arena, Sample *, step->nargs + 1);
+    g->left = GENERATOR_ATTEMPTS;
+    g->seen = m->constants;
+    /* Extreme values come late, because an ordinary counterexample is easier to understand. */
+    g->extremes = s->steps > step_budget(s) / 8 || s->calls > s->options->calls / 8;
+    g->extremes = g->extremes && below(s, 24) == 0;
+    if (m->fn ? generate_arguments(g, m->fn, first, step->args) != NULL
+              : !(step->args[0] = generate_value(g, s->system->state))) {
+        charge(s, m, GENERATOR_ATTEMPTS * STEPS_PER_CALL);
+        m->generator_failures++;
+        return false;
+    }
+    m->has_arguments = true;
+    t->known.state = t->current ? t->current->state : NULL;
+    t->known.now_ms =
+        t->instance.host.clock_was_read ? MOCK_EPOCH_MS + t->instance.host.elapsed_ms : 0;
+    if (!g->extremes)
+        arguments_reuse(&t->known, step->args, step->nargs);
+    return true;
+}
+
+/* Changes the arguments of the step that has just run, to move one of its comparisons to the
+   boundary. The last comparison is the likely reason why a call did not succeed. */
+static bool solve_step(Search *s, Step *step, CallOutcome outcome)
+{
+    Tree *t = &s->tree;
+    uint32_t n = t->feedback.logged;
+    if (!n)
+        return false;
+    uint32_t chosen = outcome == CALL_REJECTED && below(s, 4) ? n - 1 : below(s, n);
+    Sample **args = ARENA_ARRAY(t->instance.arena, Sample *, step->nargs + 1);
+    memcpy(args, step->args, step->nargs * sizeof *args);
+    step->args = args;
+    return arguments_solve(&t->known, &t->feedback.log[chosen], args, step->nargs);
+}
+
+/* Sets *step to a recent call of the method in the current trace, if there is one. */
+static bool repeat_step(const Tree *t, const Method *m, Step *step)
+{
+    const Node *node = t->current;
+    for (uint32_t i = 0; node && i < RECENT_VALUES; i++, node = node->parent) {
+        if (node->step.fn == m->fn) {
+            *step = node->step;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Calls a method or constructor, and tries other arguments if the call does not succeed. */
+static void try_method(Search *s, Method *m)
+{
+    Tree *t = &s->tree;
+    Step step;
+    if (is_exhausted(s, m)) {
+        s->calls++;
+        return;
+    }
+    if (!(below(s, 8) == 0 && repeat_step(t, m, &step)) && !generate_step(s, m, &step))
+        return;
+    for (uint32_t retries = 0;; retries++) {
+        Node *before = t->current;
+        CallOutcome outcome = call(s, m, &step);
+        if (!step.nargs || retries == MAX_RETRIES || is_finished(s) || outcome >= CALL_ABANDONED ||
+            (!before && t->current))
+            return;
+        bool solved =
+            below(s, outcome == CALL_SUCCEEDED ? 4 : 2) == 0 && solve_step(s, &step, outcome);
+        if (!solved &&
+            (outcome == CALL_SUCCEEDED || below(s, 3) == 0 || !generate_step(s, m, &step)))
+            return;
+    }
+}
+
+/* ---- runs ---- */
+
+/* Enables all methods, about half of them, or at most two. Read-only methods get less weight,
+   because they cannot lead to another state. */
+static void choose_methods(Search *s)
+{
+    uint32_t n = s->methods.len, mode = below(s, 8), first = below(s, n), second = below(s, n);
+    s->enabled.len = 0;
+    for (uint32_t i = 0; i < n; i++) {
+        Method *m = s->methods.data[i];
+        bool is_enabled = i == first || (mode == 0   ? false
+                                         : mode == 1 ? i == second
+                                         : mode < 5  ? below(s, 2)
+                                                     : true);
+        uint32_t weight = m->fn->locals.data[0]->kind == HL_REF ? 3 : 1;
+        for (uint32_t k = 0; is_enabled && k < weight; k++)
+            vec_push(s->arena, &s->enabled, m);
+    }
+}
+
+static void start_run(Search *s)
+{
+    Tree *t = &s->tree;
+    uint32_t start = t->nodes.len ? below(s, 8) : 0;
+    t->current = NULL;
+    t->instance.host.elapsed_ms = 0;
+    t->known.nrecent = 0;
+    t->known.reuse_percent = 30 + 25 * below(s, 3);
+    t->generator.size = 1 + below(s, 3);
+    if (start < 2)
+        try_method(s, s->constructors.data[below(s, s->constructors.len)]);
+    else if (start < 6 && t->favoured.len)
+        restore(s, choose_node(s, &t->favoured, false));
+    else
+        restore(s, choose_node(s, &t->nodes, true));
+    s->has_state |= t->current != NULL;
+}
+
+/* A run ends when it has gone a while without progress, that is, without a new favoured node. */
+static void run(Search *s)
+{
+    Tree *t = &s->tree;
+    start_run(s);
+    if (!t->current)
+        return;
+    choose_methods(s);
+    uint32_t limit = below(s, 16) ? 4 + below(s, 24) : 300, idle = 0, unchanged = 0;
+    do {
+        const Node *before = t->current;
+        uint32_t favoured = t->favoured.len;
+        try_method(s, s->enabled.data[below(s, s->enabled.len)]);
+        idle = t->favoured.len > favoured ? 0 : idle + 1;
+        unchanged = t->current == before || t->current->visits > 1 ? unchanged + 1 : 0;
+    } while (idle < limit && unchanged < 4 + s->enabled.len &&
+             t->current->length < MAX_TRACE_LENGTH && !is_finished(s) &&
+             arena_used(t->instance.arena) < MAX_TREE_BYTES);
+}
+
+static void on_ran(void *user, const HFunc *f, Span at)
+{
+    Search *s = user;
+    feedback_ran(&s->tree.feedback, at);
+    if (s->options->ran)
+        s->options->ran(s->options->ran_user, f, at);
+}
+
+static void on_compared(void *user, const HExpr *e, const Word *left, const Word *right, bool holds)
+{
+    feedback_compared(&((Search *)user)->tree.feedback, e, left, right, holds);
+}
+
+/* Grows one tree, until the search is finished or the tree reaches its limits. */
+static void grow_tree(Search *s, uint64_t seed)
+{
+    Tree *t = &s->tree;
+    const EvalOptions options = {.steps = GENERATED_STEPS,
+                                 .host = &t->instance.host.callbacks,
+                                 .ran = on_ran,
+                                 .compared = on_compared,
+                                 .ran_user = s};
+    Arena *a = arena_new(0, NULL, NULL);
+    Eval *ev = eval_new(s->program, &options);
+    *t = (Tree){.instance = {.arena = a, .ev = ev},
+                .generator = {.arena = a, .ev = ev, .random = seed, .reach = s->options->reach},
+                .feedback = {.arena = a},
+                .known = {.generator = &t->generator}};
+    mock_host_init(&t->instance.host, s->program, &t->generator, true);
+    uint64_t end = s->calls + MAX_TREE_CALLS, runs = 0;
+    do {
+        run(s);
+        if (++runs % 8 == 0)
+            eval_settle(ev, NULL, 0);
+    } while (!is_finished(s) && s->calls < end && arena_used(a) < MAX_TREE_BYTES);
+    eval_free(ev);
+    arena_free(a);
+}
+
+/* ---- setup ---- */
+
+static bool can_call(const HFunc *f)
+{
+    for (uint32_t i = f->kind == HF_SYSTEM; i < f->nparams; i++)
+        if (f->locals.data[i]->kind == HL_REF || !can_generate(f->locals.data[i]->type))
+            return false;
+    return f->nparams <= MAX_PARAMS;
+}
+
+static bool can_generate_fields(const HType *state)
+{
+    for (uint32_t i = 0; i < state->fields.len; i++)
+        if (!can_generate(state->fields.data[i].type))
+            return false;
+    return true;
+}
+
+static void add_method(Search *s, HFunc *f, MethodCounts *counts)
+{
+    ValueGenerator constants = {.arena = s->arena};
+    for (uint32_t i = 0; i < s->system->laws.len; i++)
+        if (s->system->laws.data[i].holds)
+            generator_add_reachable(&constants, s->system->laws.data[i].holds);
+    if (f)
+        generator_add_reachable(&constants, f);
+    Method *m = ARENA_NEW(s->arena, Method);
+    *m = (Method){.fn = f, .counts = counts, .constants = constants.seen};
+    Methods *list = f && f->kind == HF_SYSTEM ? &s->methods : &s->constructors;
+    vec_push(s->arena, list, m);
+}
+
+static void find_methods(Search *s)
+{
+    StatefulResult *r = s->result;
+    r->methods.cap = s->system->methods.len; /* Method.counts points into it, so it must not move */
+    r->methods.data = ARENA_ARRAY(s->result_arena, MethodCounts, r->methods.cap);
+    for (uint32_t i = 0; i < s->system->methods.len; i++) {
+        HFunc *f = s->system->methods.data[i];
+        if (!f->is_pub || (f->kind != HF_SYSTEM && !is_constructor(f, s->system)))
+            continue;
+        MethodCounts *counts = &r->methods.data[r->methods.len++];
+        counts->fn = f;
+        if (can_call(f))
+            add_method(s, f, counts);
+    }
+    if (!s->constructors.len && s->options->random_states && can_generate_fields(s->system->state))
+        add_method(s, NULL, ARENA_NEW(s->arena, MethodCounts));
+}
+
+StatefulResult *stateful_search(Arena *a, HProgram *p, const HSystem *system,
+                                const StatefulOptions *options)
+{
+    StatefulResult *r = ARENA_NEW(a, StatefulResult);
+    Search s = {.arena = arena_new(0, NULL, NULL),
+                .result_arena = a,
+                .program = p,
+                .system = system,
+                .options = options,
+                .result = r};
+    find_methods(&s);
+    for (uint64_t random = options->seed; s.constructors.len && s.methods.len && !is_finished(&s);)
+        grow_tree(&s, random_next(&random));
+    if (!s.constructors.len || !s.methods.len)
+        r->skipped = "cannot generate its initial state, or the arguments of any public method";
+    else if (!s.has_state && !r->failures.len)
+        r->skipped = "every attempt to create its initial state was rejected";
+    arena_free(s.arena);
+    return r;
+}

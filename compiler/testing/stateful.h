@@ -1,0 +1,61 @@
+/* Stateful property-based testing: searches for sequences of calls that make a system violate a law
+   or trap. The search is random and guided by coverage, like that of Echidna (Grieco et al., ISSTA
+   2020). Its result depends only on the program and the options. */
+#ifndef DOLC_TESTING_STATEFUL_H
+#define DOLC_TESTING_STATEFUL_H
+
+#include "eval/eval.h"
+
+enum { STATEFUL_DEFAULT_CALLS = 15000 }; /* the budget of `dolc test` */
+
+typedef struct StatefulOptions {
+    uint64_t seed;
+    /* The budget: the maximum number of calls, excluding those for shrinking. A system whose calls
+       are expensive gets fewer, because the evaluator's steps are limited in proportion. */
+    uint64_t calls;
+    double reach;          /* see ValueGenerator.reach */
+    uint32_t max_failures; /* the search stops at this many distinct failures; 0 means no limit */
+    /* If no constructor can be called, start from random states that satisfy the laws. Such a state
+       may be unreachable. */
+    bool random_states;
+    void (*ran)(void *user, const HFunc *f, Span at); /* see EvalOptions.ran; may be NULL */
+    void *ran_user;
+} StatefulOptions;
+
+/* Two failures are distinct if they differ in `fn`, or in the kind or location of the trap. */
+typedef struct StatefulFailure {
+    const HFunc *fn; /* the constructor or method of the last step, which traps */
+    EvalTrap trap;
+    /* The shrunk trace, one line per call: "system = Till::new()", "system.scan(1)". A call of a
+       host function adds its result to the line. */
+    VEC(const char *) steps;
+    const char *test; /* the body of a DOL test, or NULL if the trace starts from a random state */
+} StatefulFailure;
+
+typedef enum CallOutcome {
+    CALL_SUCCEEDED,
+    CALL_RETURNED_ERR, /* includes a constructor that returned None */
+    CALL_REJECTED,     /* by the function's own precondition, by `trap` or by `expect` */
+    CALL_ABANDONED,    /* reached a resource limit or unfinished code, or a host function failed */
+    CALL_FAILED        /* revealed a bug */
+} CallOutcome;
+enum { CALL_OUTCOMES = CALL_FAILED + 1 };
+
+typedef struct MethodCounts {
+    const HFunc *fn;
+    uint64_t calls[CALL_OUTCOMES]; /* all 0 if no arguments could be generated */
+} MethodCounts;
+
+typedef struct StatefulResult {
+    const char *skipped; /* why no method could be called, or NULL */
+    VEC(StatefulFailure) failures;
+    VEC(MethodCounts) methods; /* the public constructors and methods, in the order of HSystem */
+} StatefulResult;
+
+/* Searches `system` in an evaluator of its own. The result is allocated in `a`. */
+StatefulResult *stateful_search(Arena *a, HProgram *p, const HSystem *system,
+                                const StatefulOptions *options);
+/* Returns the words that follow a number of calls, such as "returned Err". */
+const char *call_outcome_text(CallOutcome outcome);
+
+#endif

@@ -1,0 +1,45 @@
+/* Traces: sequences of calls on one system, and how to run, shrink and print them. */
+#ifndef DOLC_TESTING_TRACE_H
+#define DOLC_TESTING_TRACE_H
+
+#include "testing/mock_host.h"
+#include "testing/stateful.h"
+
+enum { MAX_PARAMS = 32 };
+
+typedef struct Step {
+    HFunc *fn;     /* a constructor or a method; NULL if the step sets the state to args[0] */
+    Sample **args; /* excluding the state */
+    uint32_t nargs;
+    HostCalls host_calls;
+} Step;
+
+/* The first step creates the state, and the others call methods. */
+typedef struct Trace {
+    Step *steps;
+    uint32_t n;
+} Trace;
+
+/* One instance of the system under test. */
+typedef struct Instance {
+    Arena *arena;
+    Eval *ev;
+    MockHost host;
+    EvalValue state;
+    EvalValue result; /* of the latest call that did not trap */
+} Instance;
+
+/* Whether `f` returns a state of the system, directly or in an Option or a Result. */
+bool is_constructor(const HFunc *f, const HSystem *s);
+/* Runs a step; a trap leaves the state unchanged. Host functions return the step's recorded results
+   if `replay` is set, and otherwise random ones. */
+CallOutcome step_run(Instance *in, const Step *s, bool replay);
+/* Shrinks a trace whose last step has just failed; eval_trap must still describe that failure.
+   Afterwards eval_trap describes the failure of the shrunk trace, in which no other step traps. The
+   steps are modified in place; their arguments are not. Returns false if a replay of the trace does
+   not reproduce the failure. */
+bool trace_shrink(Instance *in, Trace *t);
+/* Describes the failure of a shrunk trace. The result is allocated in `a`. */
+StatefulFailure trace_failure(Instance *in, const Trace *t, Arena *a);
+
+#endif

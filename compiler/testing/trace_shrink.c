@@ -1,0 +1,293 @@
+/* Shrinks a failing trace: removes steps, then simplifies arguments and host results, until neither
+   makes progress. */
+#include "testing/trace.h"
+
+#include "testing/arguments.h"
+#include "testing/generated.h"
+#include "testing/shrink.h"
+
+#include <assert.h>
+#include <string.h>
+
+enum {
+    MAX_SHRINK_STEPS = 20000000, /* evaluator steps for all replays of one trace */
+    CALL_OVERHEAD_STEPS = 20,
+    SHORT_TRACE = 40, /* passes that need a quadratic number of replays run up to this length */
+    MAX_LEAVES = 64
+};
+
+typedef struct Shrinker {
+    Instance *in;
+    Trace *trace;
+    Trace candidate; /* has room for the steps of the original trace */
+    HTrap kind;      /* with `at`, the trap that shrinking must preserve */
+    Span at;
+    uint64_t steps, replays;
+} Shrinker;
+
+/* ---- replaying ---- */
+
+static bool is_valid(Eval *ev, const Step *s)
+{
+    for (uint32_t i = 0; i < s->nargs; i++)
+        if (!sample_is_valid(ev, s->args[i]))
+            return false;
+    return host_calls_are_valid(ev, &s->host_calls);
+}
+
+/* Returns whether the trace runs without a trap until its last step, which fails as required. */
+static bool fails(Shrinker *s, const Trace *t)
+{
+    Eval *ev = s->in->ev;
+    CallOutcome outcome = CALL_SUCCEEDED;
+    if (s->steps > MAX_SHRINK_STEPS)
+        return false;
+    if (++s->replays % 32 == 0)
+        eval_settle(ev, NULL, 0);
+    s->in->host.elapsed_ms = 0;
+    for (uint32_t i = 0; i < t->n; i++) {
+        bool continues = outcome == CALL_SUCCEEDED || (outcome == CALL_RETURNED_ERR && i > 1);
+        if (!continues || !is_valid(ev, &t->steps[i]))
+            return false;
+        outcome = step_run(s->in, &t->steps[i], true);
+        s->steps += eval_steps(ev) + CALL_OVERHEAD_STEPS;
+    }
+    return outcome == CALL_FAILED && eval_trap(ev)->kind == s->kind &&
+           eval_trap(ev)->span.lo == s->at.lo;
+}
+
+static bool still_fails(void *user)
+{
+    Shrinker *s = user;
+    return fails(s, s->trace);
+}
+
+/* Makes the candidate the current trace if it fails, and returns whether it does. */
+static bool accept(Shrinker *s)
+{
+    if (!fails(s, &s->candidate))
+        return false;
+    s->trace->n = s->candidate.n;
+    memcpy(s->trace->steps, s->candidate.steps, s->trace->n * sizeof(Step));
+    return true;
+}
+
+/* Sets the candidate to the current trace without the `n` steps from index `first` on. */
+static void propose_without(Shrinker *s, uint32_t first, uint32_t n)
+{
+    const Trace *t = s->trace;
+    s->candidate.n = t->n - n;
+    memcpy(s->candidate.steps, t->steps, first * sizeof(Step));
+    memcpy(s->candidate.steps + first, t->steps + first + n, (t->n - first - n) * sizeof(Step));
+}
+
+/* ---- changing all occurrences of a value ---- */
+
+/* An identifier that occurs in several steps can only be changed in all of them at once. */
+typedef struct Leaves {
+    const Sample *items[MAX_LEAVES]; /* distinct integers and strings */
+    uint32_t n;
+} Leaves;
+
+static bool same_leaf(const Sample *a, const Sample *b)
+{
+    return a->type == b->type && a->bits == b->bits && a->len == b->len &&
+           (!a->len || memcmp(a->text, b->text, a->len) == 0);
+}
+
+static void add_leaves(Leaves *all, const Sample *s)
+{
+    for (uint32_t i = 0; i < s->n; i++)
+        add_leaves(all, s->parts[i]);
+    if (all->n == MAX_LEAVES || (s->type->kind != HT_STRING && !is_integer(s->type)))
+        return;
+    for (uint32_t i = 0; i < all->n; i++)
+        if (same_leaf(all->items[i], s))
+            return;
+    all->items[all->n++] = s;
+}
+
+static Leaves leaves_from(const Trace *t, uint32_t first)
+{
+    Leaves all = {0};
+    for (const Step *s = t->steps + first; s < t->steps + t->n; s++)
+        for (uint32_t i = 0; i < s->nargs; i++)
+            add_leaves(&all, s->args[i]);
+    return all;
+}
+
+static Sample *replace_leaf(Arena *a, Sample *in, const Sample *old, Sample *by)
+{
+    Sample *result = same_leaf(in, old) ? by : in;
+    for (uint32_t i = 0; i < in->n; i++) {
+        Sample *part = replace_leaf(a, in->parts[i], old, by);
+        if (part == in->parts[i])
+            continue;
+        result = result == in ? sample_copy(a, in) : result;
+        result->parts[i] = part;
+    }
+    return result;
+}
+
+/* Replaces `old` in the candidate's steps from index `first` on. */
+static void propose_leaf(Shrinker *s, uint32_t first, const Sample *old, Sample *by)
+{
+    for (Step *step = s->candidate.steps + first; step < s->candidate.steps + s->candidate.n;
+         step++) {
+        Sample **args = ARENA_ARRAY(s->in->arena, Sample *, step->nargs);
+        for (uint32_t i = 0; i < step->nargs; i++)
+            args[i] = replace_leaf(s->in->arena, step->args[i], old, by);
+        step->args = args;
+    }
+}
+
+/* Returns the `rank`-th simplest value of the leaf's type: 0, 1, 2, … or "", "a", "b", …. */
+static Sample *simple_leaf(Arena *a, const Sample *leaf, uint32_t rank)
+{
+    Sample *s = sample_new(a, leaf->type, 0);
+    if (leaf->type->kind == HT_STRING) {
+        s->text = rank ? &"abc"[rank - 1] : "";
+        s->len = rank > 0;
+    } else {
+        s->bits = rank;
+    }
+    return s;
+}
+
+static bool simplify_leaves(Shrinker *s)
+{
+    Leaves all = leaves_from(s->trace, 0);
+    bool changed = false;
+    for (uint32_t i = 0; i < all.n; i++) {
+        for (uint32_t rank = 0; rank < 4; rank++) {
+            Sample *by = simple_leaf(s->in->arena, all.items[i], rank);
+            if (same_leaf(by, all.items[i]))
+                break;
+            propose_without(s, 0, 0);
+            propose_leaf(s, 0, all.items[i], by);
+            if (accept(s)) {
+                changed = true;
+                break;
+            }
+        }
+    }
+    return changed;
+}
+
+/* ---- removing steps ---- */
+
+/* Removes runs of consecutive steps, other than the first and the last step. A short trace is tried
+   with runs of every length, because a cycle of states can only be removed as a whole. */
+static bool remove_runs(Shrinker *s)
+{
+    uint32_t before = s->trace->n;
+    for (uint32_t n = before; n; n = n > SHORT_TRACE || s->trace->n > SHORT_TRACE ? n / 2 : n - 1) {
+        for (uint32_t first = 1; first + n < s->trace->n;) {
+            propose_without(s, first, n);
+            if (!accept(s))
+                first += s->trace->n > SHORT_TRACE ? n : 1;
+        }
+    }
+    return s->trace->n < before;
+}
+
+/* Removes step `i` together with a later step that undoes it or depends on it. */
+static bool remove_pair(Shrinker *s, uint32_t i)
+{
+    for (uint32_t k = i + 1; k + 2 < s->trace->n; k++) {
+        Trace *c = &s->candidate;
+        propose_without(s, i, 1);
+        c->n--;
+        memmove(c->steps + k, c->steps + k + 1, (c->n - k) * sizeof(Step));
+        if (accept(s))
+            return true;
+    }
+    return false;
+}
+
+/* Removes step `i` and decrements an integer in the later steps. If the system assigns consecutive
+   identifiers, removing a step that creates something lowers the later identifiers. */
+static bool remove_and_renumber(Shrinker *s, uint32_t i)
+{
+    Leaves later = leaves_from(s->trace, i + 1);
+    for (uint32_t k = 0; k < later.n; k++) {
+        const Sample *old = later.items[k];
+        if (!is_integer(old->type) || (int64_t)old->bits <= 0)
+            continue;
+        Sample *lower = sample_copy(s->in->arena, old);
+        lower->bits--;
+        propose_without(s, i, 1);
+        propose_leaf(s, i, old, lower);
+        if (accept(s))
+            return true;
+    }
+    return false;
+}
+
+static bool remove_dependent_steps(Shrinker *s)
+{
+    uint32_t before = s->trace->n;
+    for (uint32_t i = 1; before <= SHORT_TRACE && i + 1 < s->trace->n;)
+        if (!remove_pair(s, i) && !remove_and_renumber(s, i))
+            i++;
+    return s->trace->n < before;
+}
+
+/* ---- shrinking single values ---- */
+
+/* Moves `n` values to *next and advances it. Returns their new address. */
+static Sample **gather(Sample ***next, Sample **values, uint32_t n)
+{
+    Sample **start = *next;
+    for (uint32_t i = 0; i < n; i++)
+        *(*next)++ = values[i];
+    return start;
+}
+
+/* Puts all values of the trace into one array, which shrink_values then modifies in place. */
+static void shrink_all_values(Shrinker *s)
+{
+    Step *end = s->trace->steps + s->trace->n;
+    uint32_t n = 0, tries = SHRINK_TRIES;
+    for (const Step *step = s->trace->steps; step < end; step++)
+        n += step->nargs + step->host_calls.n;
+    Sample **values = ARENA_ARRAY(s->in->arena, Sample *, n + 1), **next = values;
+    for (Step *step = s->trace->steps; step < end; step++) {
+        step->args = gather(&next, step->args, step->nargs);
+        step->host_calls.results = gather(&next, step->host_calls.results, step->host_calls.n);
+    }
+    shrink_values(s->in->arena, values, n, still_fails, s, &tries);
+}
+
+/* Replays the trace, and replaces each step's host calls by those that it now makes. */
+static void record_host_calls(Instance *in, Trace *t)
+{
+    in->host.elapsed_ms = 0;
+    for (uint32_t i = 0; i < t->n; i++) {
+        step_run(in, &t->steps[i], true);
+        t->steps[i].host_calls = mock_host_calls(&in->host, in->arena);
+    }
+}
+
+bool trace_shrink(Instance *in, Trace *t)
+{
+    assert(t->n);
+    Shrinker s = {.in = in,
+                  .trace = t,
+                  .candidate = {.steps = ARENA_ARRAY(in->arena, Step, t->n)},
+                  .kind = eval_trap(in->ev)->kind,
+                  .at = eval_trap(in->ev)->span};
+    if (!fails(&s, t))
+        return false;
+    while (remove_runs(&s) || remove_dependent_steps(&s))
+        ;
+    for (bool changed = true; changed;) {
+        simplify_leaves(&s);
+        shrink_all_values(&s);
+        changed = simplify_leaves(&s);
+        while (remove_runs(&s) || remove_dependent_steps(&s))
+            changed = true;
+    }
+    record_host_calls(in, t);
+    return true;
+}
