@@ -50,9 +50,11 @@ bool same_type(const Comparison *c, const Type *a, const Type *b);
  * either the conjunction of the expressions `parts`, or the declaration `def`. */
 typedef struct Said {
     SLICE(Expr *) parts;
-    /* parameters that `parts` may use; the two versions are matched by position */
+    /* the function parameters that `parts` may refer to; old and new ones are matched by
+       position */
     SLICE(Def *) params;
-    Def *def; /* if not NULL: a constant, a function, or a field (meaning its default value) */
+    /* the constant, function or field to compare (for a field: its default value), or NULL */
+    Def *def;
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;

@@ -36,20 +36,23 @@ typedef struct Reader {
     Map locals;         /* maps the Def of a variable or parameter to its Term */
     const Term *self;   /* value of `this` */
     const Term *result; /* value of `result` in `ensures` */
-    const Expr *body;   /* body of the function; a `return` at its end is its value */
+    /* body of the function being translated; a `return` at its end supplies the function's value */
+    const Expr *body;
     TypeArgs types;
     uint32_t level; /* number of symbolic variables in scope; used to name the next one */
     /* the body mutates variables, so no variable may be replaced by its initial value */
     bool changes;
-    /* the pattern being translated is not the first alternative of an or-pattern `a | b` */
+    /* true while translating the second or a later alternative of an or-pattern `a | b` */
     bool either;
     /* Set when a comparison is translated whose operands may lack a total order, such as floats.
        `!(a < b)` must then not be rewritten to `b <= a`. */
     bool partial;
-    uint32_t left; /* remaining budget of expression nodes; at 0 the term is incomplete */
+    /* how many more expression nodes may be translated; if it reaches 0, the term is incomplete */
+    uint32_t left;
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
     VEC(Named) named; /* READ_NAMES only: the constants and functions used, in order of first use */
-    /* the declaration being translated: its index in `named` plus 1, or 0 for the condition */
+    /* Identifies what is being translated: 0 for the condition itself, otherwise 1 plus the index
+       in `named` of a declaration that the condition uses. */
     uint32_t by;
 } Reader;
 

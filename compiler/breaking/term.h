@@ -9,7 +9,7 @@
 #include "syntax/ast.h"
 
 typedef enum TermKind {
-    TERM_OTHER, /* `text` says which operation it is */
+    TERM_OTHER, /* any other operation; Term.text identifies it */
     TERM_INT,   /* an integer that fits int64_t; larger ones are TERM_OTHER */
     TERM_FLOAT,
     TERM_STRING,

@@ -34,7 +34,7 @@ typedef struct DocFile {
 /* The generated files, in a fixed order. They are allocated in the session's arena. */
 typedef struct DocFiles {
     VEC(DocFile) files;
-    bool undrawn; /* there are graphs, but `draw` failed */
+    bool undrawn; /* the site has graphs, but DocOptions.draw failed to render them */
 } DocFiles;
 
 /* Generates the pages. The program must have been checked with want_refs and without errors. Broken
@@ -55,8 +55,8 @@ void doc_mentions(Session *s, Program *p, const char *const *search, DocMentionF
 typedef struct DocExample {
     const char *module; /* the module whose documentation contains the example */
     Span place;         /* the location of the opening fence */
-    Def *run;           /* a function without parameters in DocExamples.program */
-    const void *text;   /* opaque; used by doc_example_place */
+    Def *run;         /* the example, compiled to a parameterless function of DocExamples.program */
+    const void *text; /* opaque; used by doc_example_place */
 } DocExample;
 typedef struct DocExamples {
     Session *session; /* the session of the examples; the caller frees it */

@@ -1,4 +1,4 @@
-/* Graphs on pages, and their drawings. */
+/* The graphs that appear on documentation pages, and their rendering as SVG. */
 #ifndef DOLC_DOC_GRAPH_H
 #define DOLC_DOC_GRAPH_H
 

@@ -26,7 +26,7 @@ struct Entry {
 /* The tokens of a file, for syntax highlighting. The file is lexed again in a separate session. */
 typedef struct Paint {
     Session *session;
-    /* the copy of `shown` that was lexed; its offsets differ from those of `shown` */
+    /* A copy of the file `shown`, owned by `session`. The tokens' offsets refer to this copy. */
     SourceFile *file;
     const SourceFile *shown;
     Tokens tokens;
@@ -50,12 +50,16 @@ typedef struct Site {
     const DocOptions *options;
     const char *const *search;
     const char *title;
-    VEC(Page *) pages;       /* pages of modules, sorted by name */
-    Map entries;             /* maps a Def to its Entry; a field and its enumeration share one */
-    Map page_of;             /* maps a Module to its Page */
-    VEC(Graph *) graphs;     /* in the order of the pages */
-    Map paints;              /* maps a SourceFile to its Paint */
-    DocMentionFn *mentioned; /* set by doc_mentions, which reports names instead of making pages */
+    VEC(Page *) pages; /* pages of modules, sorted by name */
+    /* Maps a Def to its Entry. A field and the enumeration declared inline in it share one
+       Entry. */
+    Map entries;
+    Map page_of;         /* maps a Module to its Page */
+    VEC(Graph *) graphs; /* in the order of the pages */
+    Map paints;          /* maps a SourceFile to its Paint */
+    /* Callback for each name that the documentation mentions. Set only by doc_mentions, which
+       generates no pages. */
+    DocMentionFn *mentioned;
     void *user;
     bool functions_read; /* whether `namers` and `callers` have been computed */
     Map namers;          /* maps an EnumInfo to the functions that name one of its variants */
@@ -99,7 +103,8 @@ void code_span(Site *s, const Page *from, Span at, Inlines *to);
 void code_cell(Site *s, const Page *from, Span at, Blocks *to);
 /* Writes a name as code, with a link if d is documented. */
 void code_link(Site *s, const Page *from, const Def *d, const char *text, Inlines *to);
-/* Writes an inferred type, which has no source text. */
+/* Writes the name of a type, linked if the type is documented. Used for inferred types, which have
+   no source text to copy. */
 void code_type(Site *s, const Page *from, Type *t, Inlines *to);
 /* Writes code that is in no file of the session, such as an example in documentation. Names are
    resolved in the scope of the documented declaration and become links. */
@@ -117,7 +122,7 @@ typedef struct Line {
 } Line;
 typedef VEC(Line) TextLines;
 
-/* Reads the lines as one paragraph. */
+/* Parses `n` lines of documentation as one paragraph and appends its inline elements to `to`. */
 void exegesis_inlines(const Exegesis *x, const Line *lines, uint32_t n, Inlines *to);
 /* Returns the source span of the `len` bytes at `text`, which must point into doc->text. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len);

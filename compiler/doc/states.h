@@ -18,7 +18,8 @@ typedef struct Machine {
     VEC(Step) steps; /* sorted by from and to; initial states come first */
 } Machine;
 
-/* Finds the transitions. Changes whose old state cannot be determined are omitted. */
+/* Fills *m with the state transitions of the enumeration `e` that appear in the code. A transition
+   is omitted if its source state cannot be determined. */
 void machine_read(Site *s, const EnumInfo *e, Machine *m);
 
 #endif

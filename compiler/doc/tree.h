@@ -14,7 +14,7 @@ typedef VEC(Block *) Blocks;
 
 typedef enum InlineKind {
     IN_TEXT,
-    IN_TOKEN, /* text with the CSS class `cls`, in code or as a label */
+    IN_TOKEN, /* text styled with the CSS class `cls`: a highlighted code token or a label */
     IN_CODE,  /* the children are text, tokens and links */
     IN_EM,
     IN_STRONG,

@@ -10,8 +10,8 @@ const char *output_suffix(const char *path); /* returns the extension, such as "
  * directory. It names the file itself if all of these are true: `f` is the only output (`only`),
  * the extensions match, and `output` is not an existing directory. */
 const char *output_path(Arena *a, const char *output, const EmitFile *f, bool only);
-/* These write one or all generated files, creating directories as needed, and return an exit
-   code. */
+/* output_file writes one generated file, and output_files writes all of them. Both create
+   directories as needed and return an exit code. */
 int output_file(Driver *d, const char *path, const EmitFile *f);
 int output_files(Driver *d, const char *output, const EmitFiles *files);
 /* Moves the functions in `b->expr_funs` into a new module named `module`, so that a back end

@@ -11,14 +11,14 @@ typedef struct Build {
     const Inputs *inputs;
     bool want_refs;          /* whether to fill Program.refs */
     Strings exprs;           /* further expressions to check and lower (eval -e) */
-    VEC(SourceUnit *) units; /* the fields from here on are outputs of the stages */
+    VEC(SourceUnit *) units; /* the parsed source files */
     Program *program;
     HProgram *hir;
     bool want_tests;  /* whether to lower the tests of the requested modules, too */
-    VEC(Def *) tests; /* test i is lowered to the function expr_funs[i] */
+    VEC(Def *) tests; /* the tests found; tests[i] is lowered to the function expr_funs[i] */
     VEC(FunInfo *) expr_infos;
-    VEC(HFunc *) expr_funs; /* functions without parameters, one for each element of exprs and
-                               of tests */
+    /* one parameterless function for each expression in `exprs` or test in `tests` */
+    VEC(HFunc *) expr_funs;
 } Build;
 
 Build build_start(Driver *d);

@@ -5,7 +5,7 @@
 #include "driver/driver.h"
 
 typedef struct SavedTest {
-    Span of; /* the test is appended to the file that contains this span */
+    Span of; /* a location in the source file to which the test is appended */
     const char *name, *body;
 } SavedTest;
 

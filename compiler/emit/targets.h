@@ -15,9 +15,10 @@ typedef VEC(HFunc *) EmitFuncs;
 
 /* The entry points that JIT-compiled code must provide. */
 typedef struct EmitEntry {
-    HType *checked;      /* a type whose values are checked, or NULL */
-    EmitFuncs called;    /* functions that are called; none may call the host */
-    size_t max_ir_bytes; /* larger LLVM IR is not compiled, because that takes too long */
+    HType *checked;   /* the type whose values the compiled code must validate, or NULL */
+    EmitFuncs called; /* the functions that must be callable; none of them may call the host */
+    /* the JIT is skipped if the LLVM IR exceeds this size, because compiling would take too long */
+    size_t max_ir_bytes;
 } EmitEntry;
 
 /* The table through which JIT-compiled code is called. It uses libdol's types. */
@@ -46,7 +47,8 @@ typedef struct EmitOptions {
                            selects the format. For C, the name of the single source and header
                            without a suffix, or NULL. */
     const char *triple; /* native: a target triple, or NULL for the host */
-    const EmitEntry *entry; /* native: if not NULL, emits an object for the JIT (jit/loader.h) */
+    /* for the native target: if not NULL, an object file for the JIT is emitted (jit/loader.h) */
+    const EmitEntry *entry;
 } EmitOptions;
 
 enum {

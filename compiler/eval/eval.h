@@ -52,7 +52,8 @@ typedef enum EvalOutcome {
 } EvalOutcome;
 typedef struct EvalFast {
     void *user;
-    /* A call that exceeds this many evaluator steps is restarted with `call`. 0 means never. */
+    /* A call that exceeds this many evaluator steps is abandoned and rerun with the callback
+       `call`. 0 disables this. */
     uint64_t steps;
     /* Runs `f` with `args`, a JSON array. Appends to `results` a JSON array of the return value
        followed by the new values of the `mut` arguments. */
@@ -89,7 +90,8 @@ enum { EVAL_TRACE = 16 };
 
 typedef struct EvalCall {
     const HFunc *fn;
-    Span at; /* where in `fn` the trap occurred, or where `fn` made the next inner call */
+    /* the current location in `fn`: the trap for the innermost call, otherwise a call site */
+    Span at;
 } EvalCall;
 
 typedef struct EvalTrap {
@@ -97,7 +99,8 @@ typedef struct EvalTrap {
     Span span;
     const char *at;      /* "file:line:column", or "" if there is no location */
     const char *message; /* message given by the program (expect, trap, assert), or NULL */
-    size_t message_len;  /* length of `message`, which is never empty and may contain NUL bytes */
+    /* length of `message` in bytes (not 0); the message may contain NUL bytes */
+    size_t message_len;
     VEC(const char *) values;     /* operands as JSON */
     VEC(const char *) violations; /* violations as JSON objects, if the kind is VIOLATION */
     EvalCall trace[EVAL_TRACE];   /* the calls that led to it, the innermost first */

@@ -98,7 +98,7 @@ struct Eval {
 /* ---- traps (trap.c) ---- */
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at);
 _Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text, size_t len);
-/* Like ev_trap, but also record one or two operands, each given as its type and value. */
+/* Like ev_trap, but ev_trap1 also records one operand and ev_trap2 two, each with its type. */
 _Noreturn void ev_trap1(Eval *ev, HTrap kind, Span at, const HType *t, const Word *a);
 _Noreturn void ev_trap2(Eval *ev, HTrap kind, Span at, const HType *t, Word a, const HType *u,
                         Word b);
@@ -125,8 +125,9 @@ bool ev_leaf(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 
 /* ---- memory (memory.c) ---- */
 void *ev_alloc(Eval *ev, size_t bytes);
-void *ev_alloc_lasting(Eval *ev, size_t bytes); /* never moved by garbage collection in loops */
-Word *ev_push(Eval *ev, uint32_t words);        /* zeroed, on the stack */
+/* allocates memory that the garbage collector never moves */
+void *ev_alloc_lasting(Eval *ev, size_t bytes);
+Word *ev_push(Eval *ev, uint32_t words); /* zeroed, on the stack */
 StackMark ev_mark(const Eval *ev);
 void ev_release(Eval *ev, StackMark m);
 /* Returns an empty buffer, which is in use until ev_text_end. Several can be in use at once. A trap
@@ -213,8 +214,8 @@ Word *ev_place(Eval *ev, Frame *fr, const HExpr *e, bool write);
    immediately. */
 const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e);
 const FuncInfo *ev_func(Eval *ev, HFunc *f);
-/* Calls `f`. `words` is the callee's frame, in which the caller has already stored the
-   arguments. */
+/* Calls `f`. `words` is the callee's frame; the caller must already have stored the arguments in
+   it. */
 void ev_invoke(Eval *ev, HFunc *f, Word *words, Word *result, Span at);
 /* Calls `f` in a new frame; args[i] points to the value of argument i. */
 void ev_call(Eval *ev, HFunc *f, Word *const *args, Word *result, Span at);
@@ -268,7 +269,7 @@ Word ev_violation_list(Eval *ev, const EvalViolations *all);
    at `place`, reads such a part. */
 bool ev_is_lost(const EvalLost *lost, const Out *place);
 bool ev_reads_lost(const EvalLost *lost, const Out *place, const HType *t, HFunc *holds);
-/* What a parameter of a law ranges over (domain.c). */
+/* The set of values for which a law's parameter is checked (domain.c). */
 typedef struct Domain {
     Word **values; /* sorted, without duplicates */
     uint64_t len;

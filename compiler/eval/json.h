@@ -41,7 +41,8 @@ typedef enum EvalJsonKind {
 typedef struct EvalJsonError {
     EvalJsonKind kind;
     const char *path; /* where the error is, such as "items[3].x"; "" for the root */
-    const char *lost; /* path of the part that has no value because of the error, or NULL */
+    /* path of the part of the value that could not be read because of this error, or NULL */
+    const char *lost;
     const char *message;
     uint32_t offset; /* in bytes from the start of the text */
     uint32_t line, column;

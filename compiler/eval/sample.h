@@ -10,8 +10,10 @@ struct Sample {
     Word bits;        /* a scalar's value, encoded as in value.h, or a VARIANT's case index */
     const char *text; /* STRING: `len` bytes of UTF-8 */
     uint32_t len;
-    Sample **parts; /* fields, payload, elements; keys and values of a MAP alternate */
-    uint32_t n;     /* number of parts */
+    /* The children: a record's fields, a variant's payload or a collection's elements. In a map,
+       keys and values alternate. */
+    Sample **parts;
+    uint32_t n; /* number of parts */
 };
 
 Sample *sample_new(Arena *a, HType *t, uint32_t parts);

@@ -33,10 +33,13 @@ typedef struct Str {
 typedef struct Seq {
     uint64_t len, cap;
     bool shared;
-    uint32_t height, count;   /* only for a tree: levels below this node, number of children */
-    Word *items;              /* for a tree, the items are SeqChild */
-    const struct Seq *origin; /* what it was cloned from, or NULL */
-    struct Kept *kept;        /* cached results of laws over its items (parts.c) */
+    /* for a tree node: the number of levels below it, and its number of children */
+    uint32_t height, count;
+    Word *items;              /* the elements; in a tree node, an array of SeqChild instead */
+    const struct Seq *origin; /* the sequence that this one was cloned from, or NULL */
+    /* cached results of the aggregates (such as sums) that laws compute over the items; see
+       parts.c */
+    struct Kept *kept;
 } Seq;
 
 typedef struct SeqChild {
@@ -81,7 +84,8 @@ typedef struct Layout {
     /* Word offsets of the fields of a RECORD, or of the payload fields of all cases of a VARIANT,
        concatenated in case order. */
     uint32_t *offsets;
-    uint32_t *first; /* VARIANT: index of a case's first payload field in offsets */
+    /* for a VARIANT, by case: the index in `offsets` of the case's first payload field */
+    uint32_t *first;
 } Layout;
 
 typedef struct Layouts {

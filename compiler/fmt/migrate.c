@@ -99,7 +99,7 @@ static bool is_declaration(const Token *t)
            t->pkind != T_K_USE;
 }
 
-/* Whether another declaration follows t on the same level. */
+/* Whether another declaration follows `t` at the same nesting depth. */
 static bool is_followed(const Migration *m, const Token *t)
 {
     const Token *end = m->t->data + m->t->len;

@@ -11,8 +11,9 @@ enum { FMT_WIDTH = 100, FMT_INDENT = 4 };
 
 typedef struct Level { /* an open bracket, or the whole file */
     uint32_t token;    /* the opening bracket */
-    uint32_t line;     /* indent of the opening bracket's line, and of the closing bracket */
-    uint32_t content;  /* indent of the contents */
+    /* indentation of the line with the opening bracket; the closing bracket gets the same */
+    uint32_t line;
+    uint32_t content; /* indent of the contents */
     /* Indent of the line of the latest item, `if`, `for` and so on at this level. The '}' of its
        body gets the same indent. Valid if has_head is set. */
     uint32_t head;
@@ -46,7 +47,8 @@ typedef struct Printer {
 /* Whether a space separates tokens i-1 and i when they are on the same line. */
 bool fmt_space_before(const Printer *p, uint32_t i);
 uint32_t fmt_columns(const char *s, uint32_t len); /* counts code points */
-uint32_t fmt_width(const Printer *p, uint32_t i);  /* columns of the first line of the token */
+/* returns the width of token i in columns, counting only its first line */
+uint32_t fmt_width(const Printer *p, uint32_t i);
 
 /* --- breaks.c */
 void fmt_breaks(Printer *p);

@@ -14,13 +14,14 @@ enum {                   /* flags of FuseAccess.does */
        FUSE_ENDS = 1,    /* may trap or fail to terminate */
        FUSE_OUTSIDE = 2, /* has an effect that the host can observe */
        FUSE_JUMPS = 4,   /* contains a jump or a return */
-       /* has an unchecked access, which is safe only after an earlier statement's test */
+       /* contains an access without a bounds check, which is safe only because an earlier statement
+          has tested the bounds */
        FUSE_RELIES = 8
 };
 
 typedef struct FuseAccess {
-    /* indexed by HLocal.index: FUSE_READS etc.; an access through an alias also counts for the
-       alias's target */
+    /* The flags (FUSE_READS etc.) of each local, indexed by HLocal.index. An access through an
+       alias is also recorded for the aliased local. */
     uint8_t *of;
     uint32_t n;
     uint32_t does;

@@ -90,15 +90,17 @@ struct HType {
     HTypeKind kind;
     /* index in HProgram.types; a type comes after the types that it contains by value */
     uint32_t id;
-    const char *name;   /* RECORD, VARIANT: "enr.core.Credits", "enr.septal.SeptalGate.state",
-                           "Option<enr.core.Credits>", "(u64, string)"; unique in the program */
+    /* For RECORD and VARIANT types, a name that is unique in the program, such as
+       "enr.core.Credits", "Option<enr.core.Credits>" or "(u64, string)". */
+    const char *name;
     const char *module; /* module that declares it; "" for tuples, Option, Result */
     const char *doc;
     Span span;
     HType *elem;          /* LIST, SET: element; MAP: value */
     HType *key;           /* MAP */
     SLICE(HField) fields; /* RECORD */
-    SLICE(HCase) cases;   /* VARIANT; Option: None, Some; Result: Ok, Err */
+    /* the cases of a VARIANT; the order is None, Some for Option and Ok, Err for Result */
+    SLICE(HCase) cases;
     HRecordOrigin origin;
     HVariantOrigin variant_origin;
     SLICE(HType *) params; /* FUN */
@@ -117,7 +119,7 @@ typedef enum HLocalKind {
     HL_PARAM, /* by value; never assigned */
     HL_REF,   /* `mut` parameter: an alias of the caller's place */
     HL_VAR,   /* declared by LET or RANGE; may be reassigned if `mutable_` is set */
-    HL_ALIAS  /* ALIAS: another name for a place */
+    HL_ALIAS  /* another name for a place, declared by an ALIAS statement */
 } HLocalKind;
 
 typedef struct HLocal {
@@ -177,7 +179,8 @@ typedef enum HBinary {
     HB_LT,
     HB_LE,
     HB_GT,
-    HB_GE /* EQ, NE: any type; ordering comparisons: any type but FUN */
+    /* EQ and NE accept operands of any type; the ordering comparisons accept any type but FUN */
+    HB_GE
 } HBinary;
 
 struct HExpr {
@@ -304,7 +307,7 @@ struct HStmt {
         struct {
             HLocal *local;
             HExpr *init;
-        } let; /* LET, where `init` may be NULL, and ALIAS, where `init` is the aliased place */
+        } let; /* `init` is the initial value of a LET (or NULL), or the target of an ALIAS */
         struct {
             HExpr *place, *value;
         } set;
@@ -340,7 +343,7 @@ struct HStmt {
         } trap; /* message: a string, or NULL */
         struct {
             HExpr *value, *parts;
-        } check; /* parts: the constraints to check (see HIR_PAYLOAD), or NULL for all */
+        } check; /* `parts` selects the constraints to check (see HIR_PAYLOAD); NULL selects all */
     };
 };
 
@@ -407,11 +410,13 @@ struct HConst {
     const char *name, *module, *doc;
     HType *type;
     HFunc *init; /* the initialiser; the pass `const` evaluates it into `value` */
-    /* a closed expression (CONST, STRING, RECORD, VARIANT, LIST, MAP, CLOSURE), or NULL */
+    /* The constant's value, built only from literals and constructors (CONST, STRING, RECORD,
+       VARIANT, LIST, MAP, CLOSURE), or NULL. */
     HExpr *value;
     bool is_pub;
-    HType *owner;   /* for the default of a field: the record; NULL for other constants */
-    uint32_t field; /* for the default of a field: the index of the field */
+    /* if the constant is a field's default value, the record that has the field; otherwise NULL */
+    HType *owner;
+    uint32_t field; /* index of that field in `owner` */
     Span span;
 };
 
@@ -459,7 +464,8 @@ typedef struct HMigration {
 
 typedef struct HModule {
     const char *name, *version, *doc;
-    /* named by the user, not just imported, so dead code elimination keeps its public functions */
+    /* whether the user named this module, as opposed to it being only imported; if so, dead code
+       elimination keeps its public functions */
     bool requested;
     SLICE(const char *) sentences; /* the module's ontology sentences, each as canonical text */
 } HModule;

@@ -8,13 +8,13 @@
 /* A mutation of a place. */
 typedef struct Change {
     HExpr *place;
-    HExpr *by; /* the mutating operation, or NULL for a SET */
+    HExpr *by; /* the expression that mutates the place, or NULL if a SET statement assigns it */
     HStmt *stmt;
 } Change;
 
 /* A constraint that a mutation may have violated. */
 typedef struct Risk {
-    HExpr *gene; /* the place of the gene value that the constraint applies to */
+    HExpr *gene; /* the place that contains the value whose constraint may be violated */
     uint32_t constraint;
     HStmt *stmt; /* the statement that contains the mutation */
 } Risk;

@@ -40,7 +40,7 @@ struct Lower {
     /* lower only what `dolc check` evaluates, which excludes field defaults that cannot trap */
     bool only_checks;
     bool later;      /* function bodies are lowered on demand */
-    Map waiting;     /* HFunc -> the Job that lowers its body on demand */
+    Map waiting;     /* maps an HFunc to the Job that will lower its body on demand */
     VEC(Job *) jobs; /* the worklist, in order of discovery */
     uint32_t next_job;
     uint32_t first_func; /* index of the first function created by this run */
@@ -63,7 +63,8 @@ typedef enum ValueKind {
 typedef struct Value {
     ValueKind kind;
     HType *type;
-    HExpr *e; /* V_EXPR: the value; V_OPT: the condition that it is Some or Ok */
+    /* the value for V_EXPR; for V_OPT, a condition that is true if the value is Some or Ok */
+    HExpr *e;
     struct Value *parts;
     uint32_t n;
 } Value;
@@ -87,8 +88,8 @@ typedef struct Frame {
        `ensures` */
     bool inlined;
     uint32_t label; /* label of the block that `return` breaks out of; 0 until needed */
-    /* if `inlined`: the variable that receives the result; NULL until needed, and for a unit
-       result */
+    /* The variable that receives the result of an inlined closure. It is created on first use, and
+       stays NULL if the result has the unit type. */
     HLocal *result;
     /* the enclosing loops, set aside while the frame is active because a `break` inside it cannot
      * target them */
@@ -114,12 +115,14 @@ typedef struct Fn {
     Frame own;     /* the outermost frame: the function itself */
     Frame *frame;
     LoopTarget *loops;
-    Map bound;       /* Def -> Value */
-    Map early;       /* Expr -> HExpr: values evaluated by lw_early, until lw_value consumes them */
-    Map names;       /* Sym -> use count, for generating unique names */
-    Value *this_;    /* NULL outside methods */
-    Value *old_this; /* the state before the call, in a law */
-    HExpr *result;   /* value of `result` in `ensures` */
+    Map bound; /* Def -> Value */
+    /* maps each Expr that lw_early evaluated ahead of time to its HExpr, until lw_value uses it */
+    Map early;
+    Map names;    /* Sym -> use count, for generating unique names */
+    Value *this_; /* NULL outside methods */
+    /* when lowering a law: the system's state before the call, which `old(…)` refers to */
+    Value *old_this;
+    HExpr *result;      /* value of `result` in `ensures` */
     VEC(HLocal *) olds; /* the variables that save the values of old(e), parallel to `old_exprs` */
     VEC(Expr *) old_exprs;
     uint32_t closures; /* number of closures so far, used to name them */
@@ -246,14 +249,16 @@ Value *value_part(Fn *fn, Value *v, uint32_t index, Span at); /* a part of a tup
 /* Returns the place that e denotes. If e is not a place, returns NULL and emits nothing. */
 HExpr *lw_place(Fn *fn, Expr *e);
 bool is_place_expr(Fn *fn, Expr *e);
-HExpr *lw_this(Fn *fn, Span at); /* inside old(…) in a law, this is the state before the call */
+/* Returns `this`. Inside a law's `old(…)`, returns the state before the call instead. */
+HExpr *lw_this(Fn *fn, Span at);
 /* Lowers `e` to an expression that is safe to evaluate more than once. */
 HExpr *lw_stable(Fn *fn, Expr *e);
 /* Evaluates and saves the indexes, keys and other arguments inside the place expression, without
  * lowering the place itself. The place can then be lowered later, even after code that changes
  * those arguments or the containers on its path. */
 void lw_keys(Fn *fn, Expr *place);
-/* Lowers the receiver of a mutating method: a place, or a temporary value. */
+/* Lowers the receiver of a mutating method. Returns its place, or a mutable temporary if it is not
+   a place. */
 HExpr *lw_changed(Fn *fn, Expr *e);
 void bind(Fn *fn, const Def *d, Value *v);
 Value *bound(Fn *fn, const Def *d);
@@ -265,8 +270,8 @@ HExpr *lw_value(Fn *fn, Expr *e);
 void lw_early(Fn *fn, Expr *e);
 /* Like lw_value, but the result shares no storage with other values. */
 HExpr *lw_owned(Fn *fn, Expr *e);
-/* Lowers a value that is destructured immediately, so that tuples and Options need not be
-   materialized. */
+/* Like lw_value, but returns a tuple or Option as separate parts instead of constructing it. Use it
+   for values that are destructured immediately. */
 Value *lw_virtual(Fn *fn, Expr *e);
 /* Lowers operands from left to right. If a later operand may mutate an earlier one, the earlier
    operand is saved in a temporary or, if it is used as a place, resolved after the later
@@ -296,7 +301,8 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at);
 /* ---- lower_op.c ------------------------------------------------------------------------------ */
 HExpr *lw_binary(Fn *fn, Expr *e);
 HExpr *lw_unary(Fn *fn, Expr *e);
-/* also handles genes that wrap a number */
+/* Applies an arithmetic or comparison operator to two lowered operands. The operands may also be
+   genes that wrap a number. */
 HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at);
 HExpr *lw_cast(Fn *fn, Expr *e);
 
@@ -364,8 +370,10 @@ void seq_on_head(Seq *s, SeqBody *head, void *data);
    max(lo, hi). Must be called before seq_run, because it stores the bounds in variables. */
 HExpr *seq_range_end(Fn *fn, Seq *s);
 Seq *seq_of_list(Fn *fn, HExpr *list); /* `list` must be safe to re-evaluate */
-Seq *seq_again(Fn *fn, const Seq *s);  /* a new sequence over the source of `s`, without stages */
-HType *seq_elem(const Seq *s);         /* the element type of the source */
+/* Returns a new sequence that iterates over the same source as `s`, without its stages (such as map
+   and filter). */
+Seq *seq_again(Fn *fn, const Seq *s);
+HType *seq_elem(const Seq *s); /* the element type of the source */
 /* Lowers m.keys()[i] and similar expressions to the element, without building the list. Returns
    NULL if `list` is not such a view of a map or set. */
 Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at);

@@ -5,8 +5,8 @@
 
 #include "hir/hir.h"
 
-/* Compares two closed values of the same type (HConst.value) in map key order. Returns -1, 0 or
-   1. */
+/* Compares two constant values of the same type (see HConst.value) in the order used for map keys.
+   Returns -1, 0 or 1. */
 int hir_compare_constants(const HExpr *a, const HExpr *b);
 /* Sorts the entries of a constant map or set by key and removes duplicate keys, keeping the first.
    Each entry is `step` consecutive expressions of `items`, starting with the key. *n is the number

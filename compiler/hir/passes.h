@@ -35,8 +35,8 @@ bool pass_share(HProgram *p);
 /* Finds the loops whose garbage should be reclaimed while they run, and the variables that they
    mutate: see HReuse. */
 bool pass_reuse(HProgram *p);
-/* Returns the HReuse annotation for `loop`: the outer variables that the loop mutates. For the
-   evaluator, which may run a function before the pass `reuse` has annotated it. */
+/* Computes which variables declared outside `loop` are mutated inside it. The evaluator calls this
+   because it may run a function before the pass `reuse` has stored that information in the loop. */
 HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop);
 /* Whether a value of type `t` contains pointers: a string, list, map, set or function. */
 bool hir_points(const HType *t);

@@ -32,7 +32,7 @@ void hir_out_backticked(Out *o, const char *name);
 void hir_out_word(Out *o, const char *word);
 void hir_out_string(Out *o, const char *s, size_t n);
 
-/* Writes an expression for diagnostics. The types in it need not be valid. */
+/* Writes an expression for use in a diagnostic. Safe to call even if its types are invalid. */
 void hir_dump_expr(Out *o, const HExpr *e);
 /* Writes one statement without its nested blocks, for internal errors. */
 void hir_dump_stmt_head(Out *o, const HStmt *s);

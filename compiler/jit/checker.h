@@ -8,7 +8,7 @@
 
 typedef struct JitEngine JitChecker;
 
-/* Compiling a checker is not worthwhile for less JSON than this. */
+/* The minimum size of JSON input for which compiling a checker is worthwhile. */
 enum { JIT_MIN_INPUT_BYTES = 1 << 20 };
 
 /* Compiles a checker for type `t`; all passes must have run on `p`. Returns NULL if LLVM is

@@ -7,7 +7,8 @@
 typedef struct Use {
     Span at;
     Def *def;
-    bool is_short; /* in the shorthand `T { x }`, where x names a field and a variable */
+    /* the use is the x of a shorthand `T { x }`, which names both a field and a variable */
+    bool is_short;
     bool in_docs;
 } Use;
 typedef VEC(Use) Uses;

@@ -21,7 +21,9 @@ typedef struct Import {
 /* The current bindings of a name. Slots are indexed by Sym.id, so a lookup needs no hashing and no
    allocation. */
 typedef struct Slot {
-    Def *local;  /* innermost visible local, field in a constraint, or type parameter */
+    /* the innermost visible local or type parameter with this name; in a constraint, also a
+       field */
+    Def *local;
     Def *global; /* module-level binding; valid only if global_epoch is current */
     /* a local with this name that has gone out of scope, for error messages; valid only if
      * dead_epoch is current */
@@ -112,7 +114,7 @@ typedef struct GenericUse {
 typedef struct Undeclared {
     Sym name;
     Span at;
-    /* a type variable, which is resolved at the end of the first body that calls the function */
+    /* a type variable for the result type, inferred from the first body that calls the function */
     Type *result;
     SLICE(Expr *) args; /* arguments of the first call */
     Diag *diag;
@@ -120,7 +122,7 @@ typedef struct Undeclared {
     bool done;
 } Undeclared;
 
-/* A type error, and the declarations that may have caused it: see blame.c. */
+/* A type error, with the declarations that may have caused it (see blame.c). */
 typedef struct Complaint {
     Diag *diag;
     VEC(Def *) about; /* declarations that determine the types in the error */
@@ -141,7 +143,8 @@ typedef struct ModuleScope {
 typedef struct BodyState {
     Body *body;
     VEC(Undo) undo; /* bindings to restore when scopes end */
-    /* locations of types whose type variables are resolved at the end of the body */
+    /* addresses of types that may still contain type variables; they are resolved when the body has
+       been checked */
     VEC(Type **) pending;
     VEC(Type *) vars;     /* type variables of this body */
     VEC(Expr *) literals; /* literals whose range is checked once their type is known */
@@ -170,13 +173,14 @@ typedef struct Sema {
     uint32_t module_epoch, body_epoch; /* incremented to invalidate cached Slot entries */
     uint32_t depth;                    /* nesting depth, including suspended outer bodies */
     Module *prelude;
-    VEC(Need) key_checks; /* Map and Set types whose keys are checked later */
+    VEC(Need) key_checks; /* Map and Set types whose key types still have to be validated */
     VEC(GenericUse) uses;
     VEC(Complaint) complaints;
     VEC(struct Impl *) impls;
     Map undeclared_by_name; /* maps file and name to an Undeclared */
     Map unknown_types;      /* maps file and name to a Type */
-    /* maps file and name to the Diag that reported the name as unknown or not imported */
+    /* maps a (file, name) pair to the Diag that already reported the name as unknown or not
+       imported */
     Map reported;
     BuiltinSig *sigs[BI_COUNT];
     uint16_t next_builtin[BI_COUNT];
@@ -207,7 +211,8 @@ const char *suggest_value(Sema *sm, Sym name);
 const char *suggest_type(Sema *sm, Sym name);
 const char *suggest_among(Sema *sm, Sym name, const Map *members);
 const char *suggest_variant(Sema *sm, Sym name, const EnumInfo *e);
-/* Like the functions above, for a member of a gene or system. */
+/* Returns the member of the gene or system `type` that is most similar to `name`, for "did you
+   mean", or NULL. */
 const char *suggest_member(Sema *sm, Sym name, const Def *type);
 Sym intern_path(Sema *sm, const Path *p, uint32_t n);
 
@@ -244,7 +249,7 @@ bool expand_idiom(Sema *sm, Expr *e);
 /* ---- resolve.c: paths in expressions and patterns ------------------------------------------ */
 typedef struct Target {
     Def *def; /* module, type, variant, function, const; NULL for a built-in type */
-    /* if the path names a type: that type, with its written arguments or fresh type variables */
+    /* if the path names a type, that type; omitted type arguments are fresh type variables */
     Type *type;
 } Target;
 /* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
@@ -415,6 +420,7 @@ void check_evolves(Sema *sm, Module *m);
 
 /* Checks the `invariant` clauses of a loop. The pattern of a `for` loop must be in scope. */
 void check_invariants(Sema *sm, Expr *loop);
-Type *check_invariant_old(Sema *sm, Expr *e); /* `old(…)` in a loop invariant of a function */
+/* checks an `old(…)` expression inside a loop invariant */
+Type *check_invariant_old(Sema *sm, Expr *e);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "sema/sema.h"
 
-/* Returns "_" for a name that is missing because of a syntax error. */
+/* Returns the text of a symbol, or "_" if the name is missing because of a syntax error. */
 static inline const char *sym_text(Sym s)
 {
     return s ? s->text : "_";
@@ -16,12 +16,14 @@ const char *fun_modifiers(const FunDecl *f);
 /* Returns the declaration on one line: "fun open() -> UInt64", "has price: UInt64", "x: Int64". The
    string is allocated in `a`. */
 const char *def_signature(Arena *a, const Program *p, const Def *d);
-/* Returns effects_text, extended with whether a method mutates `this`. The string is allocated in
-   `a`. */
+/* Describes the function's effects like effects_text, and adds whether it mutates `this`. The
+   string is allocated in `a`. */
 const char *def_effects(Arena *a, const FunInfo *f);
 bool def_has_place(const Def *d);
-Doc *def_doc(const Def *d);    /* returns NULL if there is none */
-Span def_extent(const Def *d); /* span of the whole declaration, or of its name */
+Doc *def_doc(const Def *d); /* returns NULL if there is none */
+/* Returns the span of the whole declaration. Falls back to the span of the name if there is no
+   declaration that encloses it. */
+Span def_extent(const Def *d);
 
 /* Returns the source text of the span (not NUL-terminated), or "" if the span has no location. */
 const char *source_text(const Session *s, Span at, uint32_t *len);

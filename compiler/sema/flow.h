@@ -11,7 +11,7 @@ typedef enum FlowRootKind {
     ROOT_FUN,      /* body of a function */
     ROOT_REQUIRES, /* clauses of a function's contract */
     ROOT_ENSURES,
-    ROOT_INVARIANT,  /* a loop invariant; a root only for the purity check */
+    ROOT_INVARIANT,  /* a loop invariant; only the purity check visits it as a separate root */
     ROOT_CONST,      /* initialiser */
     ROOT_CONSTRAINT, /* constraint of a gene, or top-level constraint with a body */
     ROOT_WHERE,      /* `where` clause of a field */

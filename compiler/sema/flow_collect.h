@@ -20,11 +20,12 @@ typedef struct Collect {
     FunInfo *body;
     uint32_t level;  /* closure nesting depth of the current expression */
     uint32_t breaks; /* number of `break`s of the innermost loop so far */
-    bool asks;       /* the body was written by the user, so the checks of flow_topics.h apply */
-    bool broken;     /* the body has syntax errors */
-    bool idle;       /* also collect statements that have no effect */
-    bool changes;    /* the body has an assignment or a possibly mutating call */
-    bool methods;    /* the body calls a method that may mutate its receiver */
+    /* whether to run the checks of flow_topics.h, which apply only to user-written bodies */
+    bool asks;
+    bool broken;            /* the body has syntax errors */
+    bool idle;              /* also collect statements that have no effect */
+    bool changes;           /* the body has an assignment or a possibly mutating call */
+    bool methods;           /* the body calls a method that may mutate its receiver */
     VEC(FlowFun *) called;  /* nodes that have callers, in the order of their first calls */
     VEC(Def *) unset;       /* locals of the body declared without an initialiser */
     VEC(Expr *) invariants; /* the loop invariants of the body */

@@ -31,7 +31,8 @@ typedef struct Edge {
 } Edge;
 
 typedef struct FlowFun {
-    FunInfo *fun;  /* NULL for a contract clause and for the summary node of all function values */
+    /* NULL if the node represents a contract clause, or all functions used as values */
+    FunInfo *fun;
     Edge *callers; /* only valid while the fixpoint iteration runs */
     Cause *causes; /* CAUSE_BITS elements, or NULL if no cause is recorded */
     uint32_t effects;

@@ -18,12 +18,13 @@ typedef enum CellKind {
 typedef struct Cell Cell;
 struct Cell {
     CellKind kind;
-    bool reached;     /* for an alternative of a CELL_OR: it matches some value */
+    bool reached;     /* set on an alternative of a CELL_OR once it is found to match some value */
     uint32_t index;   /* CELL_CASE: index of the constructor */
     uint32_t len;     /* length of sub or text */
-    uint64_t lo, hi;  /* CELL_RANGE; CELL_VALUE of a float: its bits in lo */
+    uint64_t lo, hi;  /* the bounds of a CELL_RANGE; a float's CELL_VALUE stores its bits in `lo` */
     const char *text; /* CELL_VALUE of a string */
-    Cell **sub;       /* payload (NULL entries are wildcards), or the alternatives */
+    /* the payload patterns of a CELL_CASE (NULL is a wildcard), or the alternatives of a CELL_OR */
+    Cell **sub;
     const Pat *pat;
 };
 
@@ -68,7 +69,8 @@ typedef struct MatchCheck {
 Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type);
 void match_solve(MatchCheck *c, Type *subject, MatchArm *arms, uint32_t n);
 
-/* Return the number and the types of the payload fields of a case. */
+/* match_arity returns the number of payload fields of case `index` of type `t`. match_payload
+   returns the type of one of those fields. */
 uint32_t match_arity(Program *p, Type *t, uint32_t index);
 Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field);
 

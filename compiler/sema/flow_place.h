@@ -13,7 +13,7 @@ typedef enum PlaceRoot {
     PLACE_CONST
 } PlaceRoot;
 
-/* Steps from the root to the place. */
+/* The kinds of steps in the path from a place's root variable to the place itself. */
 enum {
     STEP_ELEMENT = 0, /* an element of a list or a value of a map */
     STEP_PAYLOAD = 1, /* the value inside an Option or a Result */

@@ -75,11 +75,12 @@ typedef struct ConstraintInfo {
     Def *owner; /* gene, or NULL */
     Expr *body;
     ConstraintDecl *decl; /* NULL if it is the `where` clause of a field */
-    /* for a `where` clause: its field, which the clause may name without `this.` */
+    /* For a `where` clause, the field that it is attached to. The clause may refer to that field
+       without `this.`. */
     FieldInfo *field;
     Doc doc;
     Span span;
-    struct FunInfo *fun; /* the body as a function of `this`: locals, calls, effects */
+    struct FunInfo *fun; /* the constraint's body, analysed as a function of `this` */
 } ConstraintInfo;
 
 typedef enum SelfKind { SELF_NONE, SELF_VALUE, SELF_MUT } SelfKind;
@@ -106,19 +107,20 @@ typedef struct TypeInfo {
     EnumInfo *enumeration; /* GENE_ENUM */
     VEC(ConstraintInfo *) constraints;
     VEC(LawInfo *) laws;
-    VEC(Def *) methods; /* DEF_FUN: fun and provides, including those in impl blocks, in
-                           order of declaration */
+    /* the DEF_FUNs declared with `fun` or `provides`, including those in impl blocks, in order of
+       declaration */
+    VEC(Def *) methods;
     VEC(Type *) traits; /* implemented traits, as TY_GENE whose def is a DEF_TRAIT */
     VEC(Def *) consts;  /* DEF_CONST members: G::NAME */
-    Map members;        /* Sym -> DEF_FIELD, DEF_FUN with `this` (not operators) */
-    Map statics;        /* Sym -> DEF_FUN of `provides`, DEF_CONST: T::name */
+    Map members; /* maps a name to a field (DEF_FIELD) or a method (DEF_FUN); excludes operators */
+    Map statics; /* maps a name to what `T::name` denotes: a `provides` function or a constant */
     VEC(Sentence *) sentences;
     Type *type; /* the type applied to its own type parameters */
     /* the gene wraps a single numeric field, so + - % and comparisons are "lifted": they operate on
        that field */
     bool lifts;
     Type *extends;
-    bool has_arith;  /* declares an arithmetic operator, which disables lifting */
+    bool has_arith;  /* the gene declares its own arithmetic operator, so `lifts` does not apply */
     bool inherited;  /* `extends` has been or is being processed */
     TypeExpr *alias; /* GENE_NAMED: the type as written */
 } TypeInfo;
@@ -138,10 +140,12 @@ typedef struct FunInfo {
     bool checked;                   /* body was checked without an error */
     bool invariant_has_old;         /* a loop invariant in the body contains `old` */
     VEC(struct CallTarget *) calls; /* all resolved calls in the body (for effects and dead code) */
-    VEC(Def *) consts;              /* referenced constants, and fields whose defaults it uses */
-    Def *trait_method;              /* the trait method that it implements, or NULL */
-    Def *def;                       /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
-    Expr *body;                     /* decl->body, or that of the constraint, law, const, default */
+    /* the constants that the body refers to, and the fields whose default values it uses */
+    VEC(Def *) consts;
+    Def *trait_method; /* the trait method that it implements, or NULL */
+    Def *def;          /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
+    /* the function's body, or the expression of the constraint, law, constant or field default */
+    Expr *body;
     /* Set by the flow passes: bit mask of the fields of `this` that a method mutates. Bit i is
        field i; bit 63 covers the 64th and all later fields. */
     uint64_t writes;
@@ -159,7 +163,8 @@ typedef struct LocalInfo {
     bool is_param;
     bool is_mut;   /* `mut x`, `var x`, `for mut x` */
     bool is_alias; /* set by the flow passes: a `mut` alias of a place; writes go to the original */
-    /* set by the flow passes: owns an independent value, whose parts may be mutated */
+    /* Set by the flow passes: the variable holds an independent value rather than a copy of a
+       place, so its parts may be mutated. */
     bool is_fresh;
     bool is_changed; /* set by the flow passes: mutated, wholly or in part, after its declaration */
     bool captured;   /* captured by a closure */
@@ -191,8 +196,9 @@ struct Def {
     Module *module;
     Def *parent; /* the enclosing type of a member, or NULL */
     Span span;   /* location of the name */
-    Type *type;  /* LOCAL, CONST, FIELD: its type; GENE, SYSTEM, ENUM, TYPARAM: the
-                    type itself */
+    /* the type of a local, constant or field; for a type declaration or type parameter, the type
+       that it declares */
+    Type *type;
     Doc *doc;
     Attrs *attrs;
     Decl *decl;
@@ -295,8 +301,8 @@ struct Program {
     bool want_refs;
     const char *const *search; /* -I directories, then the standard library; NULL-terminated */
     void *checker;             /* private to sema/, for sema_check_expr */
-    Def *builtin_some, *builtin_none, *builtin_ok, *builtin_err; /* DEF_VARIANT; their owners are
-                                                                    TY_OPTION and TY_RESULT */
+    /* the DEF_VARIANTs of the built-in Option and Result types */
+    Def *builtin_some, *builtin_none, *builtin_ok, *builtin_err;
 };
 
 /* Loads any imported modules that are not among `units`, resolves names, checks types, and runs the
@@ -317,7 +323,7 @@ Type *sema_member_type(TypeTable *tt, Type *owner, Type *declared);
 EnumInfo *sema_enum(const Program *p, const Type *t);
 /* Returns the type of payload `i` of a variant of the enumeration type `t`. */
 Type *sema_payload_type(const Program *p, Type *t, const VariantInfo *v, uint32_t i);
-/* Returns the record or system of a TY_GENE or TY_SYSTEM (or of a gene's TY_ENUM), else NULL. */
+/* Returns the TypeInfo of a gene (including an enum gene) or a system, or NULL for other types. */
 TypeInfo *sema_info(const Type *t);
 /* Returns the method `name` of type `t`: its own, or a trait's default method. */
 Def *sema_method(const Type *t, Sym name);

@@ -17,7 +17,8 @@ void sema_builtin_methods(Program *p, Type *t, BuiltinFn *f, void *user);
 void sema_builtin_statics(Program *p, Type *t, BuiltinFn *f, void *user);
 void sema_builtin_functions(Program *p, BuiltinFn *f, void *user);
 const char *sema_builtin_name(Builtin b);
-/* Returns the signature for a receiver of type t. If t is NULL, it contains "Self" and "T". */
+/* Returns the signature of the built-in `b` for a receiver of type `t`. If `t` is NULL, returns the
+   generic signature, written with "Self" and "T". */
 const char *sema_builtin_signature(Program *p, Builtin b, Type *t);
 /* Returns a description in Markdown. */
 const char *sema_builtin_text(Builtin b);
@@ -25,12 +26,13 @@ const char *sema_builtin_text(Builtin b);
    ("String"), or of the built-ins with a given name ("slice", "String.slice"). Returns false if
    `what` matches nothing. */
 bool sema_builtin_reference(Out *o, const char *what);
-/* Returns the i-th name of a built-in type, or NULL past the last: "UInt64", "List". */
+/* Returns the name of the i-th built-in type, such as "UInt64" or "List", or NULL if `i` is out of
+   range. */
 const char *sema_builtin_type(uint32_t i);
 
 /* Whether the text is the name of a built-in type, or Self. */
 bool sema_is_builtin_type(const char *text, size_t n);
-/* Returns the built-in type of that name, with variables as arguments, or NULL. */
+/* Returns the built-in type called `name`, or NULL. Its type arguments are fresh type variables. */
 Type *sema_type_named(Program *p, const char *name, uint32_t len);
 /* sema_attribute returns the i-th known attribute, and sema_crdt_strategy the i-th argument that
    @crdt accepts. Both return NULL past the last one. */

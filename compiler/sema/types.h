@@ -27,12 +27,12 @@ typedef enum TypeKind {
     TY_STRING,
     TY_OPTION, /* args[0] */
     TY_RESULT, /* args[0], args[1] */
-    TY_LIST,   /* args[0]; ranges are lists of integers, too */
+    TY_LIST,   /* args[0] is the element type; a range also has a list type */
     TY_MAP,    /* args[0] key, args[1] value */
     TY_SET,    /* args[0] */
     TY_TUPLE,  /* args; at least two */
-    TY_FUN,    /* args are the parameters; bit i of mut_mask: parameter i is `mut` */
-    TY_GENE,   /* def (record or named type), args */
+    TY_FUN,    /* args are the parameter types; bit i of mut_mask is set if parameter i is `mut` */
+    TY_GENE,   /* def is the record or named type; args are its type arguments */
     TY_ENUM,   /* def is an enum gene or an inline enum; args are the type arguments of the gene */
     TY_SYSTEM, /* def */
     TY_PARAM,  /* def = DEF_TYPARAM */
@@ -58,7 +58,8 @@ struct Type {
     uint64_t size;          /* private to types.c: flattened field count, 0 if not yet computed */
     Type *zonked;           /* private to types.c: cached result of the last traversal */
     uint32_t epoch;         /* private to types.c: the traversal that `zonked` belongs to */
-    uint16_t need_known, need_met, need_passed; /* private to generics.c: sets of NEED_* */
+    /* cached sets of NEED_* flags; private to generics.c */
+    uint16_t need_known, need_met, need_passed;
     uint8_t memo; /* private to types.c: cached results of the predicates below */
 };
 

@@ -14,13 +14,13 @@ typedef struct SourceFile {
     const char *path; /* as given by the user */
     const char *text; /* `len` bytes and a NUL */
     uint32_t len;
-    uint32_t base; /* offset of text[0]; at least 1 */
+    uint32_t base; /* session-wide offset of text[0]; at least 1 */
     uint32_t id;
     bool is_std;     /* in the standard library: lints do not apply */
     uint32_t *lines; /* offset of each line, computed on demand */
     uint32_t line_count;
     uint32_t lines_before; /* lines that precede `text` if it is a fragment of a file */
-    uint64_t bytes_before; /* bytes that precede `text` in that case */
+    uint64_t bytes_before; /* bytes that precede `text` if it is a fragment of a file */
     Arena *arena;          /* memory for lines[] */
     /* The byte offset and column of the latest source_linecol query. The next query resumes from
        there, which avoids rescanning long lines. */

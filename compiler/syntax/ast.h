@@ -37,7 +37,8 @@ typedef struct Path {
     bool dotted; /* at least one '.' between segments */
 } Path;
 
-/* A documentation comment: the raw text of an exegesis or docs block, or of /// lines. */
+/* The raw text of a documentation comment: an `exegesis` or `docs` block, or a run of `///`
+   lines. */
 typedef struct Doc {
     const char *text; /* with common indentation removed; NULL if absent */
     uint32_t len;
@@ -66,9 +67,9 @@ typedef SLICE(Attr) Attrs;
 typedef enum TypeExprKind {
     TE_ERROR,
     TE_PATH,  /* UInt64, Option<T>, SeptalGate.state, enr.core.Credits, Self */
-    TE_TUPLE, /* (A, B); () is Void; Tuple<A, B> stays a TE_PATH */
+    TE_TUPLE, /* (A, B), or () for Void. The spelling Tuple<A, B> is a TE_PATH instead. */
     TE_FUN,   /* fun(A, B) -> R; a NULL result means Void */
-    TE_LIST,  /* [T], and [T; N] with count */
+    TE_LIST,  /* [T], or [T; N], in which case `count` is N */
     TE_REF,   /* &T, &mut T: treated as T */
     TE_ENUM,  /* enum { A, B(T), C { x: T } } */
     TE_NEVER  /* ! */
@@ -231,14 +232,15 @@ typedef struct Binder { /* forall x in e, forall (k, v) in e, forall x: T */
 
 typedef enum CallKind {
     CALL_UNRESOLVED,
-    CALL_FUN,     /* free function, provides, extern: target->def; no receiver */
-    CALL_METHOD,  /* target->def with the receiver as `this` */
-    CALL_VARIANT, /* constructor of target->def (DEF_VARIANT), Some, Ok, Err included */
+    CALL_FUN,     /* calls target->def, a function without a receiver: free, `provides` or extern */
+    CALL_METHOD,  /* calls the method target->def, with the receiver as `this` */
+    CALL_VARIANT, /* constructs the variant target->def, which may also be Some, Ok or Err */
     CALL_NEWTYPE, /* NodeId("a"): target->def is the DEF_GENE */
     CALL_VALUE,   /* call of a function value */
     CALL_BUILTIN, /* free built-in or built-in method: target->builtin */
-    CALL_DERIVED, /* T::default(), T::zero() derived by the compiler: target->builtin */
-    CALL_TRAIT    /* method of a trait on a type parameter: resolved on instantiation */
+    CALL_DERIVED, /* a compiler-derived T::default() or T::zero(); target->builtin says which */
+    /* a trait method called on a type parameter; resolved when the generic code is instantiated */
+    CALL_TRAIT
 } CallKind;
 typedef struct CallTarget { /* sema: the callee of a call or an overloaded operator */
     CallKind kind;
@@ -547,7 +549,7 @@ typedef struct Sentence {
     Name quantifier;     /* each, all, no */
     SLICE(Name) subject; /* words before the predicate; dotted names are one word */
     SLICE(Name) object;  /* words after the predicate */
-    Name relation;       /* >=, >, = before a version */
+    Name relation;       /* the comparison operator before `version`: >=, > or = */
     Version version;
     Span span;
 } Sentence;
@@ -568,8 +570,9 @@ typedef struct ConstraintDecl {
 
 typedef struct ImplDecl {
     TypeParams tparams;
-    TypeExpr *trait;  /* NULL for a plain `impl X { }` */
-    TypeExpr *target; /* NULL inside a gene or system, which is then the target */
+    TypeExpr *trait; /* NULL for a plain `impl X { }` */
+    /* the X of `impl … for X`; NULL if the impl is nested in its target gene or system */
+    TypeExpr *target;
     SLICE(struct Member *) members;
     Span span;
     Span head;
@@ -578,7 +581,7 @@ typedef struct ImplDecl {
 typedef enum MemberKind {
     MEM_ERROR,
     MEM_FIELD, /* has, state, x: T */
-    MEM_ENUM,  /* type: enum { … }, and the variants of `enum X { }` */
+    MEM_ENUM,  /* a member `type: enum { … }`, or the variant list of `enum X { … }` */
     MEM_ALIAS, /* type: UInt64 */
     MEM_CONSTRAINT,
     MEM_LAW,
@@ -639,7 +642,8 @@ typedef struct EvolvesDecl {
     /* The A of `evolves A > B @ 2.0.0`. It has no segments if the target evolves from an older
        version of itself. */
     Path source;
-    Version to, from; /* the new and the old version; sema sets `from` if `source` is given */
+    /* the new and the old version; sema fills in `from` if `source` is given */
+    Version to, from;
     SLICE(EvolveItem) items;
     const char *because; /* the stated reason, or NULL */
     uint32_t because_len;
@@ -673,7 +677,7 @@ typedef enum DeclKind {
     DECL_IMPL,
     DECL_EVOLVES,
     DECL_SUBMOD, /* mod x { … } */
-    DECL_OTHER   /* spirit manifests, .dol.test blocks: kept as text */
+    DECL_OTHER   /* a Spirit manifest or a block of a .dol.test file, which is not parsed further */
 } DeclKind;
 
 struct Decl {

@@ -12,7 +12,8 @@ typedef enum FrameKind {
     FRAME_BLOCK,
     FRAME_ARMS,
     FRAME_ENUM,
-    FRAME_LAST_WITH_ITEMS = FRAME_ENUM, /* newlines are not terminators in the kinds below */
+    /* in the kinds after this one, a newline does not end an item */
+    FRAME_LAST_WITH_ITEMS = FRAME_ENUM,
     FRAME_USE,
     FRAME_RECORD, /* struct literal or pattern */
     FRAME_MAP,
@@ -22,8 +23,9 @@ typedef enum FrameKind {
 /* How the closing '}' of a body affects the enclosing item. */
 typedef enum AfterBody {
     AFTER_NOTHING,
-    AFTER_SOFT, /* expression block: a following word starts a new statement */
-    AFTER_ITEM  /* the item ends */
+    /* the body was an expression's block; if a word follows, it starts a new statement */
+    AFTER_SOFT,
+    AFTER_ITEM /* the item ends */
 } AfterBody;
 
 typedef enum ItemKind {
@@ -53,13 +55,15 @@ typedef struct Frame {
     uint32_t pending; /* length of the pending stack when the frame was opened */
 } Frame;
 
-/* an expected body, such as the block after `if`, whose '{' is still ahead */
+/* A body that is expected but whose '{' has not been reached yet, such as the block of an `if`. */
 typedef struct Pending {
     uint8_t frame, after;
     /* set until the '{' is reached; meanwhile `,` and `:` belong to a quantifier's binders or a
      * closure's result type, and do not end the item */
     bool quantifier;
-    bool loop; /* the body of a loop: until the '{', `invariant` after an operand is a keyword */
+    /* the body belongs to a loop, so `invariant` is a keyword if it follows an operand before the
+       '{' */
+    bool loop;
 } Pending;
 
 typedef struct Layout {
@@ -71,7 +75,7 @@ typedef struct Layout {
     uint32_t depth, frame_cap;
     uint32_t pending_len, pending_cap;
     uint32_t assumed_at; /* index of a misspelt keyword */
-    uint16_t assumed;    /* the keyword that it was corrected to */
+    uint16_t assumed;    /* the keyword that the word at `assumed_at` is assumed to mean */
     uint32_t prev;       /* index of the previous token */
     bool operand;        /* the previous token can end an operand */
     bool soft_end;

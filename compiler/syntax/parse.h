@@ -23,14 +23,17 @@ typedef struct Parser {
 
     uint32_t next;    /* index of the next token to pass to Bison */
     uint32_t current; /* index of the last token passed to Bison */
-    uint8_t start;    /* START_FILE or START_EXPR; 0 once passed to Bison */
-    bool term_done;   /* the T_NL that precedes token `next` has been passed to Bison */
-    uint8_t *open;    /* pkind of each open bracket */
+    /* the pseudo-token that selects the start rule (START_FILE or START_EXPR); 0 once Bison has
+       it */
+    uint8_t start;
+    bool term_done; /* the T_NL that precedes token `next` has been passed to Bison */
+    uint8_t *open;  /* pkind of each open bracket */
     uint32_t open_len, open_cap;
 
-    bool recovering;    /* error recovery: tokens are skipped until Bison can resume */
-    int *lookahead;     /* Bison's lookahead token */
-    int *errstatus;     /* Bison's yyerrstatus: 3 while it discards tokens, less after a shift */
+    bool recovering; /* error recovery: tokens are skipped until Bison can resume */
+    int *lookahead;  /* Bison's lookahead token */
+    /* points to Bison's yyerrstatus, which is 3 while Bison discards tokens after an error */
+    int *errstatus;
     uint32_t module_at; /* offset of the module line, or 0 */
     bool too_deep;      /* excessive nesting was reported */
     bool has_self;      /* the current function has a `self` parameter, an alias for `this` */

@@ -26,19 +26,21 @@ enum TokenClass { /* the flags in tokens.def */
                   TC_CLOSES = 64
 };
 extern const uint8_t token_class[T_COUNT];
-const char *token_text(TokenKind k); /* for messages: "'('", "a name", "if" */
+/* returns a description for messages, such as "'('" or "a name" */
+const char *token_text(TokenKind k);
 const char *token_name(TokenKind k); /* the identifier: "LPAREN" */
 
 enum TokenFlag {
-    TF_NEWLINE = 1,        /* first on its line */
-    TF_BLANK = 2,          /* preceded by whitespace, a comment or a newline */
-    TF_COMMENT = 4,        /* preceded by a comment whose `next` is this token's index */
-    TF_DOC_COMMENT = 8,    /* one of the preceding comments is a `///` */
-    TF_TERM = 16,          /* layout: a statement or member ends before this token */
-    TF_VIRTUAL = 32,       /* brackets: synthesized for a missing bracket; has no text */
-    TF_SKIP = 64,          /* ignored by the parser */
-    TF_ANGLE = 128,        /* parser: a `<` or `>` around type arguments */
-    TF_REPAIRED = 256,     /* brackets: on a repaired line, where parse errors are suppressed */
+    TF_NEWLINE = 1,     /* first on its line */
+    TF_BLANK = 2,       /* preceded by whitespace, a comment or a newline */
+    TF_COMMENT = 4,     /* preceded by a comment whose `next` is this token's index */
+    TF_DOC_COMMENT = 8, /* one of the preceding comments is a `///` */
+    TF_TERM = 16,       /* layout: a statement or member ends before this token */
+    TF_VIRTUAL = 32,    /* inserted by bracket repair in place of a missing bracket; has no text */
+    TF_SKIP = 64,       /* ignored by the parser */
+    TF_ANGLE = 128,     /* parser: a `<` or `>` around type arguments */
+    /* on a line whose brackets were repaired; parse errors there are suppressed */
+    TF_REPAIRED = 256,
     TF_ESCAPES = 512,      /* string or character literal with a backslash */
     TF_TRIPLE = 1024,      /* string in triple quotes */
     TF_ITEM = 2048,        /* layout: starts a declaration, member, arm, variant or statement */
@@ -51,8 +53,8 @@ typedef struct Token {
     uint32_t lo, hi; /* in the session's offset space */
     union {
         Sym sym;        /* only for words */
-        uint32_t match; /* brackets: index of the matching bracket */
-        uint32_t last;  /* SENTENCE, RAW: index of the last token it covers */
+        uint32_t match; /* for a bracket, the index of the matching bracket */
+        uint32_t last; /* for a SENTENCE or RAW token, the index of the last token that it covers */
     };
     uint8_t kind;  /* the token kind assigned by the lexer */
     uint8_t pkind; /* the token kind that the parser sees; set by layout */

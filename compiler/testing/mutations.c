@@ -91,7 +91,8 @@ static bool fills_list(const HExpr *e)
     return first && first->kind == HX_LOCAL && first->local->made;
 }
 
-/* Whether only whitespace precedes the span on its line, in its block or in its match arm. */
+/* Whether the span starts a statement: ignoring spaces and tabs, it is at the start of a line or
+   follows `{`, `;` or `>` (the end of `=>`). */
 static bool begins_statement(const Finder *f, Span at)
 {
     const SourceFile *file = sources_find(&f->session->sources, at.lo);

@@ -83,7 +83,8 @@ extern "C" {
 #define DOL_MINUS_INFINITY (-(double)INFINITY)
 #endif
 
-/* Checks the size of a structure on targets where pointers and uint64_t have eight bytes. */
+/* Asserts the size of a struct, but only on targets where pointers and uint64_t both have eight
+   bytes. */
 #if defined __TINYC__
 #define DOL_LAYOUT(T, bytes) DOL_STATIC_ASSERT(sizeof(T) >= (bytes), #T " is cut off")
 #elif defined __cplusplus
@@ -187,8 +188,8 @@ typedef enum dol_Kind {
     DOL_KIND_SET,
     DOL_KIND_MAP,
     DOL_KIND_RECORD,  /* struct of fields */
-    DOL_KIND_TUPLE,   /* struct of fields, written as an array */
-    DOL_KIND_NAMED,   /* struct of one field, written as that field */
+    DOL_KIND_TUPLE,   /* struct of fields; an array in JSON */
+    DOL_KIND_NAMED,   /* struct of one field; represented in JSON by that field alone */
     DOL_KIND_ENUM,    /* C enum; no case has a payload */
     DOL_KIND_VARIANT, /* C enum `tag`, then the payload of that case */
     DOL_KIND_OPTION,  /* bool `some`, then `value` */
@@ -203,7 +204,7 @@ enum {
 };
 
 typedef struct dol_Field {
-    const char *name; /* as in DOL; "0", "1" in tuples and positional payloads */
+    const char *name; /* the field's name in DOL; "0", "1", … in tuples and positional payloads */
     const dol_Type *type;
     uint32_t offset;
     uint32_t name_len; /* bytes */
@@ -232,10 +233,11 @@ typedef struct dol_Field {
 
 typedef struct dol_Case {
     const char *name;
-    int64_t number;          /* the explicit value, or the position of the case */
-    const dol_Field *fields; /* offsets from the start of the whole value */
+    int64_t number; /* the explicit value, or the position of the case */
+    /* the payload fields; their offsets are relative to the start of the whole variant value */
+    const dol_Field *fields;
     uint32_t count;
-    bool named; /* payload is written as an object */
+    bool named; /* the payload fields have names, so JSON represents the payload as an object */
 } dol_Case;
 
 typedef struct dol_Shown {
@@ -274,14 +276,15 @@ typedef struct dol_Constraint {
 struct dol_Type {
     const char *name; /* "enr.core.Credits", "List<u64>" */
     dol_Kind kind;
-    uint32_t size;        /* bytes in C */
-    uint32_t flags;       /* a combination of DOL_POINTS, DOL_VALIDATED and DOL_ALIEN */
-    uint32_t entry;       /* MAP: size of an entry in bytes */
-    uint32_t offset;      /* MAP: offset of the value in an entry; OPTION, RESULT: offset of the
-                             payload */
-    uint32_t count;       /* number of fields or cases */
-    const dol_Type *elem; /* LIST, SET, OPTION: element; MAP, RESULT: value */
-    const dol_Type *key;  /* MAP: key; RESULT: error */
+    uint32_t size;  /* bytes in C */
+    uint32_t flags; /* a combination of DOL_POINTS, DOL_VALIDATED and DOL_ALIEN */
+    uint32_t entry; /* MAP: size of an entry in bytes */
+    /* offset of the value within a MAP entry, or of the payload within an OPTION or RESULT */
+    uint32_t offset;
+    uint32_t count; /* number of fields or cases */
+    /* the element type of a LIST, SET or OPTION; the value type of a MAP or RESULT */
+    const dol_Type *elem;
+    const dol_Type *key; /* MAP: key; RESULT: error */
     const dol_Field *fields;
     const dol_Case *cases;
     const dol_Constraint *constraints;
@@ -322,8 +325,10 @@ typedef struct dol_Param {
 
 /* A function that can be called by name. `invoke` gets one pointer to a value per parameter. */
 struct dol_Function {
-    const char *name;       /* "enr.market.Ledger.transfer" */
-    const dol_Type *system; /* for a method, the type of the state, which is argument 0; or NULL */
+    const char *name; /* "enr.market.Ledger.transfer" */
+    /* for a method, the type of the system's state, which is passed as argument 0; otherwise
+       NULL */
+    const dol_Type *system;
     const dol_Type *result;
     const dol_Param *params;
     uint32_t count;
@@ -492,7 +497,7 @@ typedef struct dol_Region {
 } dol_Region;
 
 struct dol_Context {
-    uint64_t serial; /* stamped on new blocks to record their age; always even */
+    uint64_t serial; /* copied into each new block to record the block's age; always even */
     /* Blocks whose serial is at least `floor` are new enough to be changed without an undo
      * record. */
     uint64_t floor;
@@ -501,7 +506,7 @@ struct dol_Context {
     uint32_t depth, depth_limit;
     struct dol_Inner *inner;
     size_t used;       /* size of the region in use, in bytes */
-    size_t max_growth; /* bytes of growth allowed before a loop reclaims memory */
+    size_t max_growth; /* how many bytes a loop may allocate before it reclaims memory */
 };
 
 DOL_NORETURN DOL_API DOL_COLD void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at);
@@ -513,7 +518,7 @@ DOL_NORETURN DOL_API DOL_COLD void dol_trap_uint(dol_Context *ctx, dol_TrapKind 
                                                  const char *at, uint64_t a, uint64_t b);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_count(dol_Context *ctx, dol_TrapKind kind,
                                                   const char *at, int64_t a, uint64_t n);
-/* Traps and reports one value of any type. */
+/* Traps, and includes `value`, which may have any type, in the error. */
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_value(dol_Context *ctx, dol_TrapKind kind,
                                                   const char *at, const dol_Type *type,
                                                   const void *value);
@@ -647,7 +652,8 @@ DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *s
    `type` is the type of `given`. */
 typedef void dol_PartValue(dol_Context *ctx, const void *given, void *result);
 typedef bool dol_PartTest(dol_Context *ctx, const void *given);
-/* Returns the sum of an unsigned quantity over the items. */
+/* Returns the sum of an unsigned quantity over a collection. `part` computes the sum for one
+   slice. */
 DOL_API uint64_t dol_sum(dol_Context *ctx, const void *given, const dol_Type *type,
                          dol_PartValue *part);
 /* Returns the sum of a signed quantity over the items. `part` returns three int64_t values: the
@@ -691,7 +697,7 @@ typedef struct dol_Run {
     uint64_t from, end;
 } dol_Run;
 DOL_API dol_Run dol_tree_run(dol_List list, uint64_t index, size_t size);
-/* Returns the run that contains item `index`. */
+/* Returns the contiguous range of items (the run) that contains item `index`. */
 static inline dol_Run dol_run(dol_List list, uint64_t index, size_t size)
 {
     dol_Run all;

@@ -30,7 +30,7 @@ enum { DOL_FIRST_SERIAL = 4 };
 typedef struct dol_Chunk {
     struct dol_Chunk *older;
     size_t size; /* bytes, including this header */
-    char *next;  /* start of its free space when the next chunk was added */
+    char *next;  /* where the chunk's free space begins; not updated while the chunk is current */
 } dol_Chunk;
 
 /* Returns the number of the lowest bit that is set in `bits`, which is not 0. */
@@ -93,13 +93,13 @@ static inline unsigned dol_size_class(size_t size, size_t *room)
    it is unreferenced but not yet freed. */
 typedef struct Head {
     union {
-        struct Head *next;  /* fresh or dead: the next block in that list */
-        dol_System *system; /* stored: the system whose state it is part of */
+        struct Head *next;  /* next block in the system's list of fresh or dead blocks */
+        dol_System *system; /* for a stored block, the system whose state contains it */
     };
     struct Head *origin; /* fresh: the stored block that this block was copied from, or NULL */
     /* the type of the list; NULL if the block is dead and has no references left to release */
     const dol_Type *type;
-    struct Kept *kept; /* cached results of laws over its items */
+    struct Kept *kept; /* cached aggregates (such as sums) of the items, used by laws */
     uint32_t refs;     /* stored: reference count */
     uint32_t heir;     /* during dol_store: 1 + index of its Pair in dol_Inner.pairs, or 0 */
     uint32_t bytes;    /* size of the whole block, if it is in the memory of a system */
@@ -117,8 +117,8 @@ typedef struct Head {
     /* The capacity and length, in items. `count` and all later members are saved when tree.c logs a
      * node for rollback. */
     uint32_t room, count;
-    uint32_t leaf_from; /* root: the index of the first item in `leaf` */
-    uint64_t edited;    /* stored: the number of the latest call that edited it */
+    uint32_t leaf_from; /* in a root, the list index of the first item of `leaf` */
+    uint64_t edited;    /* for a stored block, the number of the last call that edited it */
     /* For a leaf that was edited in place: the log offset of its latest ItemsChange, or SIZE_MAX.
      * For an edited root: the number of edits to the tree. */
     size_t edits;
@@ -154,9 +154,9 @@ static inline bool dol_is_in_heap(const Head *h)
    Changes are undone in reverse order. */
 typedef enum ChangeKind {
     CHANGE_ITEMS,    /* the record is an ItemsChange */
-    CHANGE_BYTES,    /* the saved bytes were at `at` */
+    CHANGE_BYTES,    /* bytes at `at` were overwritten; the record saves the old ones */
     CHANGE_INSERTED, /* an element was inserted at `at`; `tail` bytes follow it */
-    CHANGE_REMOVED   /* an element was removed at `at`, where `tail` bytes followed it */
+    CHANGE_REMOVED   /* an element was removed at `at`; `tail` bytes followed it */
 } ChangeKind;
 typedef struct Change {
     size_t previous; /* offset of the previous record, or SIZE_MAX */
@@ -213,7 +213,7 @@ typedef struct Call {
     bool again;     /* WebAssembly: resuming delivery after a failed effect */
     size_t sent;    /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
-    dol_Chunk *chunk; /* `chunk`, `next`, `end`: the region's state before the call */
+    dol_Chunk *chunk; /* with `next` and `end`, the region's allocation position before the call */
     char *next, *end;
     uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
@@ -233,7 +233,7 @@ typedef struct Sought {
     uint32_t at; /* offset of the leading number or string in each key */
     /* if the key is a variant, its tag and the tag's offset; otherwise 0 and UINT32_MAX */
     uint32_t tag, tag_at;
-    bool more;       /* keys with an equal leading value can still differ */
+    bool more;       /* whether keys with the same leading number or string can still differ */
     uint64_t number; /* the number, or the first eight bytes of the string */
     uint64_t flip;   /* XOR mask that maps the number to unsigned order */
     uint64_t last;   /* the last eight bytes of the string, if it is that long */
@@ -252,13 +252,13 @@ typedef struct Find {
     uint64_t way;
 } Find;
 typedef struct FindList {
-    const void *data; /* the list's data pointer, or NULL */
-    Find *end;        /* the end of the used entries */
+    const void *data; /* the map or set (its data pointer) whose lookups these are; NULL if stale */
+    Find *end;        /* the end of the used entries of `at` */
     Find *next;       /* the next entry to evict */
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    /* `end` follows the last used entry of `of`; `next` is the next entry to evict */
+    /* `end` is the end of the used entries of the array `of`; `next` is the next entry to evict */
     FindList *end, *next;
     FindList of[FIND_LISTS];
     /* The last result of dol_tree_difference, cached during law checks because several laws often
@@ -289,9 +289,9 @@ typedef struct dol_Inner {
     dol_System *system;            /* the system being called or created, or NULL */
     dol_LawFrame *law_frames;      /* systems whose methods are running, the latest first */
     dol_Region law_memory;         /* the current region while laws are checked */
-    bool no_laws, in_laws;         /* laws are switched off; laws are being checked */
-    uint64_t looked_at;            /* blocks below this serial may have cached results of laws */
-    /* what to rerun if an incremental aggregate traps; see Instead */
+    bool no_laws, in_laws;         /* whether law checks are disabled; whether one is running */
+    uint64_t looked_at;            /* only blocks with a lower serial may have cached law results */
+    /* the plain loop to run if an incrementally computed aggregate traps; see Instead */
     const struct Instead *instead;
     Finds finds;
     size_t copied; /* bytes of stored state that the running call copied */
@@ -316,7 +316,7 @@ typedef struct dol_Inner {
 /* The header of a string, or of the captures of a function, in the memory of a system. */
 typedef struct Blob {
     union {
-        struct Blob *next; /* fresh or dead: the next blob in that list */
+        struct Blob *next; /* next blob in the system's list of fresh or dead blobs */
         uint64_t refs;     /* stored: reference count */
     };
     uint64_t bytes; /* size of the whole block */
@@ -356,7 +356,7 @@ struct dol_System {
        sentinel {NULL, 0, 1}. */
     Place *places;
     void *working;          /* During a call, the original state struct, which the call modifies. */
-    const dol_Inner *inner; /* the internals of the context that is running a call on it */
+    const dol_Inner *inner; /* the context that is currently running a call on this system */
     Results results;
     Head *fresh;              /* blocks allocated by the running call */
     Head *dead, *dead_before; /* unreferenced blocks of the latest call, and of earlier ones */
@@ -365,7 +365,7 @@ struct dol_System {
     bool doubtful;               /* nested systems may have changed without a check of their laws */
     size_t deaths;  /* blocks that have become unreferenced since the latest call began */
     uint64_t calls; /* call counter, incremented at the start and end of each call */
-    /* the value of `calls` when a value last shared stored blocks; see dol_has_lent */
+    /* the value of `calls` when stored blocks were last shared with a value; see dol_has_lent */
     uint64_t lent;
     uint64_t epoch; /* incremented at each savepoint, after which edits must be logged again */
 };
@@ -452,7 +452,7 @@ void dol_forget_kept(dol_System *system, Head *h);
 /* Discards the cached law results of a root that is about to be edited, except those that can be
    updated incrementally. */
 void dol_forget_most(dol_System *system, Head *root);
-/* At commit, keeps the root's law results computed since its last edit, and discards the rest. */
+/* At commit, discards the law results that were cached in `root` before its last edit. */
 void dol_settle_kept(dol_System *system, Head *root);
 /* Makes a trap in an incremental aggregate report the same values as a plain loop. The aggregate
  * may visit the slices of a list in a different order from the program, and so hit a different trap
@@ -564,7 +564,7 @@ typedef struct dol_Program {
     dol_Context *ctx;
     const dol_Module *const *modules;
     uint32_t count;
-    dol_System *system; /* the result of the last constructor */
+    dol_System *system; /* the system that the most recent constructor call created */
 } dol_Program;
 typedef enum dol_Called {
     CALLED_WELL,          /* the call succeeded; *out is the result as JSON */
@@ -839,7 +839,7 @@ static inline void dol_make_part(dol_Parts *parts, uint32_t i, const dol_Type *t
     parts->made[i].type = type;
     parts->made[i].offset = (uint32_t)offset;
 }
-/* Returns the value itself as its only part. */
+/* Returns a one-element field table that describes the whole value as a single part. */
 static inline const dol_Field *dol_whole(const dol_Type *type, dol_Parts *parts)
 {
     parts->count = 1;

@@ -27,7 +27,8 @@ enum { LONG_LIST = 1 << 20, WIDE_BYTES = 8192 - sizeof(Head) };
 enum { FAN = 1 << FAN_BITS }; /* the maximum number of children */
 DOL_STATIC_ASSERT(FAN <= 32, "Head.changed and dol_count_below have room for each child");
 
-/* The start of a key, as a 128-bit number. A smaller prefix implies a smaller key. */
+/* The first 128 bits of a key, as a number. If two prefixes differ, the keys are ordered like
+   them. */
 typedef struct Prefix {
     uint64_t high, low;
 } Prefix;
@@ -45,7 +46,7 @@ typedef struct Branch {
      * it has not been computed yet, and in the entries after the last child. Lists do not use
      * it. */
     Prefix prefix[FAN];
-    bool unread; /* whether some child's prefix may still have to be computed */
+    bool unread; /* whether the `prefix` of some child may not have been computed yet */
 } Branch;
 
 static inline Branch *dol_branch(const Head *h)
@@ -56,7 +57,7 @@ static inline Head **dol_children(const Head *branch)
 {
     return dol_branch(branch)->node;
 }
-/* The bytes that follow the Head of a node. */
+/* Returns the size in bytes of a node's contents, excluding its Head. */
 static inline size_t dol_node_size(const Head *h, size_t step)
 {
     return h->height ? sizeof(Branch) : h->room * step;
@@ -66,7 +67,7 @@ static inline uint32_t dol_start_of(const Head *branch, uint32_t child)
 {
     return child ? dol_branch(branch)->end[child - 1] : 0;
 }
-/* Adds `n` to the number of items below a child. UINT32_MAX subtracts one. */
+/* Adds `n` to the item count of a child's subtree. Pass UINT32_MAX to subtract one. */
 static inline void dol_count_below(const Head *branch, uint32_t child, uint32_t n)
 {
 #define EIGHT(x) x, x, x, x, x, x, x, x

@@ -18,10 +18,12 @@ typedef enum JsonKind {
 
 typedef struct JsonValue {
     JsonKind kind;
-    uint32_t offset;         /* byte offset where the value starts */
-    const char *text;        /* NUMBER: as written; STRING: decoded UTF-8; NUL-terminated */
-    uint32_t len;            /* length of text, or number of elements or members */
-    struct JsonValue *items; /* ARRAY: elements; OBJECT: key, value, key, value … (2 × len) */
+    uint32_t offset; /* byte offset where the value starts */
+    /* the source text of a NUMBER, or the decoded UTF-8 of a STRING; NUL-terminated */
+    const char *text;
+    uint32_t len; /* length of text, or number of elements or members */
+    /* the `len` elements of an ARRAY, or the 2 × `len` alternating keys and values of an OBJECT */
+    struct JsonValue *items;
 } JsonValue;
 
 typedef struct JsonError {

@@ -11,8 +11,9 @@
 typedef struct Out {
     char *data; /* NUL-terminated; NULL until something is written */
     size_t len, cap;
-    Arena *arena; /* NULL for the heap; may be set only while the buffer is empty */
-} Out;            /* a zeroed Out is empty */
+    /* the arena to allocate from, or NULL for malloc; may be set only while the buffer is empty */
+    Arena *arena;
+} Out; /* a zeroed Out is empty */
 
 /* Reserves space for `n` more bytes and a NUL. Reserving a known length avoids repeated
    doubling. */
@@ -45,7 +46,8 @@ void out_i64(Out *o, int64_t v);
 /* Writes the shortest decimal that round-trips to the same double, always with a '.' or an 'e', or
    "NaN", "Infinity", "-Infinity". Independent of the locale. */
 void out_f64(Out *o, double v);
-void out_f32(Out *o, float v); /* the same for a float: 0.1, not 0.10000000149011612 */
+/* Like out_f64, for a float: writes 0.1 rather than 0.10000000149011612. */
+void out_f32(Out *o, float v);
 /* Writes `s` between two `quote` characters, escaping `quote`, `\` and newlines. */
 void out_quoted(Out *o, const char *s, char quote);
 /* Writes `s` for display: control characters other than newline are escaped, as in \u{1b}. */

@@ -20,7 +20,7 @@
 
 /* ---- print.c: the printer ---- */
 typedef enum CMarkKind { C_OPEN, C_GROUP, C_CLOSE, C_BREAK, C_ASSIGN } CMarkKind;
-/* A position in the current line that is relevant to line breaking. */
+/* Marks a bracket or a possible line break in the current line, for wrapping long lines. */
 typedef struct CMark {
     /* byte offset in the line: just after an opening bracket, or just before a closing one */
     size_t at;
@@ -29,7 +29,7 @@ typedef struct CMark {
     uint32_t other;
     CMarkKind kind; /* an opening bracket is C_OPEN until it is closed, then C_GROUP */
     bool aligned;   /* continuation lines are aligned with the group's first item */
-    int level;      /* C_BREAK: 0 for a comma, otherwise the precedence of the operator */
+    int level; /* precedence of the operator at a C_BREAK mark, or 0 if the break is at a comma */
 } CMark;
 /* A buffer of generated C code. When a line is complete, it is wrapped if it exceeds 100 columns.
    The buffer also inserts a blank line after each function and collapses consecutive blank lines. A
@@ -76,23 +76,28 @@ void c_join(Out *file, const char *lines, size_t len);
 
 typedef struct CType {
     const char *name; /* its name in C */
-    const char *arg;  /* its spelling within the name of a generic instance: the X in dol_List_X */
+    /* how the type is spelled in the names of generic instances, e.g. the X in dol_List_X */
+    const char *arg;
     const char *desc; /* the name of its dol_Type descriptor */
-    uint32_t unit;    /* the unit that defines it; NO_UNIT for instances and runtime types */
-    uint32_t words;   /* number of scalars in it; large types are passed by pointer */
+    /* index of the unit that defines the type; NO_UNIT for generic instances and libdol's types */
+    uint32_t unit;
+    uint32_t words;       /* number of scalars in it; large types are passed by pointer */
     uint32_t size, align; /* in bytes, on targets with 8-byte pointers and uint64_t */
     bool builtin;         /* the runtime declares it */
     bool by_pointer;      /* parameters of this type are pointers */
-    bool is_enum;         /* variant without payload: a C enum */
-    bool points;          /* contains pointers: it is or has a string, list, map, set or function */
+    bool is_enum;         /* the type is a C enum, because none of its cases has a payload */
+    /* the type is or contains a string, list, map, set or function, and therefore has pointers */
+    bool points;
 } CType;
 
 typedef struct CFunc {
     const char *name;
     uint32_t unit;
     bool is_private; /* static; every unit that uses the function gets its own copy */
-    bool recursive;  /* it can call itself, directly or not, so its depth is counted */
-    bool wrapped; /* its body is called through a wrapper for recursion depth, rollback or laws */
+    /* the function can call itself, directly or indirectly, so its call depth is limited */
+    bool recursive;
+    /* the body is called through a wrapper that limits recursion, rolls back or checks laws */
+    bool wrapped;
     bool untyped; /* takes its argument as a const void *, so that libdol can call it */
     /* generated code also calls this `untyped` function directly, so it needs a prototype */
     bool called;
@@ -122,13 +127,16 @@ typedef struct CUnit {
     /* Units whose headers include each other form a group and share one header of types. `group` is
      * the id of the group's first unit, which also gives that header its name. */
     uint32_t group;
-    bool grouped;     /* the group has more than one unit */
-    bool *in_header;  /* by type id: generic instances that the header must define */
-    bool *in_source;  /* by type id: generic instances that the source file uses */
-    bool *descriptor; /* by type id: the source needs the descriptor of an instance */
-    bool *includes;   /* by unit: headers that the source needs */
+    bool grouped;    /* this unit's group contains other units too */
+    bool *in_header; /* indexed by type id: whether the header must define this generic instance */
+    bool *in_source; /* indexed by type id: whether the source file uses this generic instance */
+    /* indexed by type id: whether the source file needs this generic instance's descriptor */
+    bool *descriptor;
+    /* indexed by unit id: whether the source file must include that unit's header */
+    bool *includes;
     bool *header_includes;
-    bool *private_;    /* by function id: static functions that the source file defines */
+    /* indexed by function id: whether the source file defines the function as static */
+    bool *private_;
     VEC(HFunc *) todo; /* functions to be written; writing one may add more */
     VEC(COp) ops;
     VEC(HFunc *) closures; /* closures for which the unit must define a dol_Code */
@@ -136,7 +144,7 @@ typedef struct CUnit {
     uint32_t next_literal;
 } CUnit;
 
-/* The entries of the table `reserved` in names.c that begin with one particular letter. */
+/* The range of reserved words (the table `reserved` in names.c) that share a first letter. */
 typedef struct CWords {
     uint16_t first, end; /* the range of the words in the table */
     uint32_t lengths;    /* bit n is set if one of the words has length n */
@@ -159,7 +167,8 @@ typedef struct Cg {
     uint32_t nunits;
     uint32_t *unit_of_module; /* by position in hp->modules */
     Map by_name;              /* global C names in use: interned name -> its Claim (see names.c) */
-    Map in_the_way; /* generated names (see c_derived) that collide with a name in the program */
+    /* set of the helper names that c_derived must avoid, because the program already uses them */
+    Map in_the_way;
     bool some_in_the_way;
     Map words;            /* cached results of c_word, by the address of the name */
     Map local_names;      /* cached C names of local variables; see plain_name in locals.c */
@@ -326,7 +335,9 @@ void c_expr(Fn *fn, const HExpr *e, int level);
 void c_init(Fn *fn, const HExpr *e);
 /* Writes `place` as an lvalue. `change` must be true if the generated code modifies it. */
 void c_object(Fn *fn, const HExpr *place, bool change);
-void c_member(Fn *fn, const HExpr *place, bool change); /* like c_object, then writes '.' or '->' */
+/* Writes `place` followed by '.' or '->', so that the caller can append a member name. `change` is
+   as for c_object. */
+void c_member(Fn *fn, const HExpr *place, bool change);
 /* Writes a `const T *` that points to the value of `e`, using a compound literal if `e` is no
    lvalue. */
 void c_pointer(Fn *fn, const HExpr *e);
@@ -386,7 +397,8 @@ void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t);
 bool c_is_member(const HFunc *f);
 
 /* ---- acsl.c ---- */
-/* Writes the contract of a function that returns a condition, if ACSL can express it. */
+/* Writes an ACSL contract for a function that returns Bool. Writes nothing if ACSL cannot express
+   the function's result. */
 void c_contract(Cg *g, CText *o, const HFunc *f, const char *const *locals);
 
 /* ---- laws.c ---- */
@@ -425,7 +437,7 @@ void c_banner(Cg *g, const CUnit *u, CText *o);
    are reused. */
 CText c_spare(Cg *g);
 void c_give_back(Cg *g, CText *o);
-/* Adds a file with this text, and passes the buffer to c_give_back. */
+/* Adds a file with a copy of `text` to `files`, and releases the buffer `text` for reuse. */
 void c_add_file(Cg *g, EmitFiles *files, const char *path, CText *text);
 void c_emit_unit(Cg *g, CUnit *u, EmitFiles *files);
 

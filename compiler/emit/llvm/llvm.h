@@ -37,12 +37,14 @@ typedef struct LGen {
     Out code;         /* IR of function definitions */
     Map known;        /* set of the symbols already declared or defined */
     Map strings;      /* interned string -> name of its constant */
-    Map locations;    /* source offset + 1 -> name of its location string */
-    uint32_t next;    /* counter for naming private constants */
-    bool large;       /* some function is too large to optimise */
-    uint64_t frames;  /* total size of all functions' stack slots, in bytes */
-    bool recursive;   /* some function is recursive */
-    bool *requested;  /* by HFunc.id: the function has been added to `todo` */
+    /* maps a source offset plus 1 to the name of the string constant that describes that
+       location */
+    Map locations;
+    uint32_t next;   /* counter for naming private constants */
+    bool large;      /* some function is too large to optimise */
+    uint64_t frames; /* total size of all functions' stack slots, in bytes */
+    bool recursive;  /* some function is recursive */
+    bool *requested; /* by HFunc.id: the function has been added to `todo` */
     VEC(HFunc *) todo;
     bool *checked; /* by HType.id: the type has been added to `checks` */
     VEC(HType *) checks;
@@ -57,7 +59,7 @@ typedef struct LPart { /* the part of a value that is passed in one register */
     char kind;         /* 'i' integer, 'f' float, 'd' double */
     uint8_t offset, bytes;
     uint8_t align; /* alignment of the part in memory */
-    uint8_t wide;  /* width in bits of the integer register */
+    uint8_t wide;  /* for an integer part, the width of its register in bits: 32 or 64 */
 } LPart;
 typedef enum LHow {
     L_NOTHING, /* a void result */
@@ -100,7 +102,8 @@ typedef struct LData { /* builder for a constant; fill it in order of increasing
 } LData;
 LData ll_data(LGen *g);
 void ll_put(LData *d, uint32_t offset, uint32_t size, const char *type, LVal v);
-/* Emits the finished constant. `head` starts its definition: "@name = internal constant". */
+/* Emits the constant built in `d`. `head` is the start of its IR definition, e.g. "@name = internal
+   constant". */
 void ll_define_data(LData *d, const char *head, uint32_t size, uint32_t align);
 
 /* ---- func.c: building a function ---- */
@@ -123,12 +126,15 @@ typedef struct LJump {
     uint32_t label, break_, continue_;
     const HLocal *counter; /* the variable of a range loop */
     HRuns runs;            /* the lists that the loop reads sequentially */
-    LVal *bases;           /* per list, the base address for indexing its current contiguous run */
+    /* for each list in `runs`, the base address used to index the current contiguous block of
+       items */
+    LVal *bases;
 } LJump;
 typedef struct LFunc {
     LGen *g;
-    HFunc *fn;    /* NULL for a function that the back end synthesises */
-    bool inlines; /* a synthesised function whose callees may be inlined into it */
+    HFunc *fn; /* NULL for a function that the back end synthesises */
+    /* whether callees may be inlined into this function; only for synthesised functions */
+    bool inlines;
     Out head, slots, body;
     uint32_t next;   /* number of the next SSA value */
     uint32_t block;  /* label of the current basic block */
@@ -154,13 +160,15 @@ LVal ll_param(LFunc *f, const char *type, const char *name); /* adds a pointer o
 /* Adds a by-value parameter. Returns its value if it is a scalar, otherwise its address. */
 LVal ll_param_value(LFunc *f, const HType *t, const char *name);
 void ll_begin(LFunc *f); /* call after adding the last parameter */
-/* `number` is the scalar result, or NULL if the result is in f->result */
+/* Emits the function's `ret`. Pass a scalar result in `number`. For any other result, pass NULL:
+   the value is taken from f->result. */
 void ll_return(LFunc *f, LVal number);
 void ll_close(LFunc *f);
 /* Returns the symbol of a function, and queues the function for emission. */
 LVal ll_func(LGen *g, HFunc *fn);
 void ll_function(LGen *g, HFunc *fn);
-bool ll_by_pointer(const LGen *g, const HType *t); /* whether C passes the type by address */
+/* whether the C target passes values of type `t` by address */
+bool ll_by_pointer(const LGen *g, const HType *t);
 
 /* Emits an instruction that has a result, and returns the result's operand. */
 LVal ll_emit(LFunc *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
@@ -176,7 +184,8 @@ void ll_unreachable(LFunc *f);
    pass to ll_continue_at after emitting that block. */
 uint32_t ll_branch_unlikely(LFunc *f, LVal cond);
 void ll_continue_at(LFunc *f, uint32_t label);
-LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align); /* a slot that is never reused */
+/* allocates a stack slot that, unlike those of ll_temp, is never reused */
+LVal ll_alloca(LFunc *f, uint32_t size, uint32_t align);
 /* Returns a stack slot for a temporary. ll_temps_end releases it for reuse. */
 LVal ll_temp(LFunc *f, uint32_t size);
 static inline uint32_t ll_temps(const LFunc *f)
@@ -198,17 +207,21 @@ typedef struct LCall {
     LPass pass;
     LVal to; /* destination of a result that is not a scalar */
 } LCall;
-/* Starts a call. ll_call passes the context as the first argument; ll_call_plain does not. */
-LCall ll_call(LFunc *f, const HType *result, LVal to); /* if `to` is NULL, uses a temporary */
+/* These start a call. ll_call passes the context as the first argument; ll_call_plain does not. A
+   result that is not a scalar is stored at `to`, or in a temporary if `to` is NULL. */
+LCall ll_call(LFunc *f, const HType *result, LVal to);
 LCall ll_call_plain(LFunc *f, const HType *result, LVal to);
-void ll_arg(LCall *c, const char *type, LVal v);     /* adds a pointer or an integer */
-void ll_arg_value(LCall *c, const HType *t, LVal v); /* `v` is a scalar, or the value's address */
-/* These emit the call. They return a scalar result itself, and otherwise the result's address. */
+void ll_arg(LCall *c, const char *type, LVal v); /* adds a pointer or an integer */
+/* Adds an argument of type `t`. `v` is the value itself if it is a scalar, otherwise its
+   address. */
+void ll_arg_value(LCall *c, const HType *t, LVal v);
+/* These emit the call. They return the result's value if it is a scalar, otherwise its address. */
 LVal ll_call_end(LCall *c, LVal callee);
 LVal ll_call_runtime(LCall *c, const char *name);
-void ll_call_trap(LCall *c, const char *name); /* for a callee that never returns */
-LVal ll_invoke(LFunc *f, HExpr *e, LVal to);   /* emits HX_CALL, HX_CALL_VALUE or HX_CALL_HOST */
-LVal ll_code(LGen *g, HFunc *fn);              /* returns the dol_Code of a closure */
+/* emits a call to a libdol function that never returns */
+void ll_call_trap(LCall *c, const char *name);
+LVal ll_invoke(LFunc *f, HExpr *e, LVal to); /* emits HX_CALL, HX_CALL_VALUE or HX_CALL_HOST */
+LVal ll_code(LGen *g, HFunc *fn);            /* returns the dol_Code of a closure */
 void ll_closure(LFunc *f, LVal to, HExpr *e);
 /* Convert a scalar to and from the register type that C uses for a struct whose only field is that
  * scalar. */
@@ -218,7 +231,8 @@ LVal ll_load_part(LFunc *f, LVal from, const LPart *p);
 void ll_store_part(LFunc *f, LVal to, const LPart *p, LVal v);
 
 /* ---- helpers.c: libdol's inline functions ---- */
-LVal ll_helper(LGen *g, const char *name); /* emits the helper once; "get" returns "@dol.get" */
+/* Emits the helper on first use and returns its symbol, e.g. "@dol.get" for the name "get". */
+LVal ll_helper(LGen *g, const char *name);
 LVal ll_power(LGen *g, HTypeKind k);
 
 /* ---- expr.c ---- */

@@ -11,7 +11,7 @@ typedef struct Schema {
     Out json;
     VEC(const HType *) defined; /* the types with an entry in $defs, in the order of first use */
     Map names;                  /* HType -> the name of its entry */
-    Map taken;                  /* hash of a name -> non-NULL if an entry has that name */
+    Map taken;                  /* set of the names already used in $defs, keyed by their hashes */
 } Schema;
 
 /* Returns the name of the type's entry in $defs, and schedules the entry if it is new. Names are
@@ -20,9 +20,12 @@ const char *schema_define(Schema *s, const HType *t);
 
 /* These functions write the keywords of a schema object without its braces, so that the caller can
    add a title or a description. Each writes at least one keyword. */
-void schema_use(Schema *s, const HType *t);    /* a $ref if the type has an entry in $defs */
-void schema_shape(Schema *s, const HType *t);  /* the type's own keywords, never a $ref to itself */
-void schema_scalar(Schema *s, const HType *t); /* for the kinds HT_UNIT to HT_STRING */
+/* Writes a $ref to the type's entry in $defs, or its full schema if the type gets no entry. */
+void schema_use(Schema *s, const HType *t);
+/* Writes the full schema of the type, even if it has an entry in $defs. */
+void schema_shape(Schema *s, const HType *t);
+/* Writes the schema of a scalar type: one of the kinds from HT_UNIT to HT_STRING. */
+void schema_scalar(Schema *s, const HType *t);
 /* Writes a `pattern` that matches the decimal strings in the range of an integer type. */
 void schema_decimal_pattern(Schema *s, const HType *t);
 

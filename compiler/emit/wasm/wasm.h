@@ -36,18 +36,18 @@ typedef struct WGen {
     const char *table;
     uint32_t table_base;     /* the number of function table slots that libdol uses */
     VEC(const char *) slots; /* the names of the functions that the program adds to the table */
-    Map slot_of;             /* interned name -> slot + 1 */
-    Map texts;               /* interned string -> its address */
-    Map sites;               /* source location -> address of its string */
-    Map descriptors;         /* HType -> address */
-    Map checks;              /* HType -> name of its validation function */
-    Map codes;               /* HFunc of a closure -> address of its code object */
-    Map globals;             /* HConst -> address of its value */
-    Map laws;                /* HSystem -> address of its dol_Laws */
-    Map imports;             /* HHost -> name of the wrapper that calls the import */
-    uint32_t unsupported;    /* number of functions that cannot be translated */
-    Map files;               /* -g: SourceFile -> its index + 1 in the source map */
-    Map objects;             /* name of a global variable of libdol -> its address */
+    Map slot_of;     /* maps an interned function name to its index in the function table, plus 1 */
+    Map texts;       /* interned string -> its address */
+    Map sites;       /* source location -> address of its string */
+    Map descriptors; /* HType -> address */
+    Map checks;      /* HType -> name of its validation function */
+    Map codes;       /* HFunc of a closure -> address of its code object */
+    Map globals;     /* HConst -> address of its value */
+    Map laws;        /* HSystem -> address of its dol_Laws */
+    Map imports;     /* HHost -> name of the wrapper that calls the import */
+    uint32_t unsupported; /* number of functions that cannot be translated */
+    Map files;            /* -g: SourceFile -> its index + 1 in the source map */
+    Map objects;          /* name of a global variable of libdol -> its address */
 } WGen;
 
 enum { WASM_PAGE = 65536 };
@@ -68,7 +68,8 @@ typedef struct WHome { /* where a variable lives */
 } WHome;
 
 enum { WASM_NUMBER_TYPES = 4 };
-/* A mark of how many frame bytes and reusable wasm locals (per number type) are in use. */
+/* A snapshot of temporary storage in use: the number of frame bytes, and the number of reusable
+   wasm locals of each number type. */
 typedef struct WTemps {
     uint32_t frame, used[WASM_NUMBER_TYPES];
 } WTemps;
@@ -117,7 +118,8 @@ static inline bool wasm_in_memory(const WGen *g, const HType *t)
     return wasm_kind(g, t) > HT_F64;
 }
 BinaryenType wasm_number_type(const WGen *g, HTypeKind k);
-/* i32 for a value in memory; none for unit */
+/* Returns the wasm type that represents `t`: i32 (an address) if its values are stored in memory,
+   and none for the unit type. */
 BinaryenType wasm_type(const WGen *g, const HType *t);
 
 /* ---- runtime.c: libdol ---- */
@@ -223,8 +225,8 @@ WExpr wasm_own_address(WFunc *f, HExpr *e);
 uint32_t wasm_home_local(const WFunc *f, const HExpr *e);
 
 /* ---- call.c ---- */
-/* Translates HX_CALL, HX_CALL_VALUE or HX_CALL_HOST. `to` receives a result in memory, and is NULL
-   for other results. */
+/* Translates HX_CALL, HX_CALL_VALUE or HX_CALL_HOST. If the result is stored in memory, `to` is its
+   destination; otherwise `to` is NULL. */
 WExpr wasm_call(WFunc *f, HExpr *e, const WDest *to);
 void wasm_closure(WFunc *f, WDest to, HExpr *e, WSeq *seq);
 uint32_t wasm_code(WGen *g, HFunc *fn);

@@ -23,7 +23,8 @@ typedef struct real_Machine {
     int netns; /* file descriptor of its network namespace */
     real_Byzantine *byzantine;
     atomic_bool alive, paused;
-    atomic_uint stopped_ms; /* time per REAL_PERIOD_MS for which the process is stopped */
+    /* how long the process is paused in every REAL_PERIOD_MS, to slow it down */
+    atomic_uint stopped_ms;
     atomic_uint side;
     atomic_uint hindered; /* number of active faults that may make purchases fail */
     atomic_uint_least64_t served, healed;
@@ -60,7 +61,8 @@ typedef struct Real {
     atomic_uint_least64_t
         /* the latest time at which there was no partition, in ms since the start */
         unpartitioned_at;
-    atomic_bool writes[2];                 /* whether each side has a majority of the voters */
+    /* for each side of the partition, whether it has a majority of the voters */
+    atomic_bool writes[2];
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
     struct {

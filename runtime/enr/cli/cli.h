@@ -28,9 +28,10 @@ bool enr_read_number(const char *text, uint64_t max, uint64_t *number);
 /* ---- user-supplied DOL modules ---- */
 
 typedef struct enr_ModuleSpec {
-    const char *specification; /* module compiled with the file, relative to specs/ */
-    const char *name;          /* required declaration, exported as `expressions_e1` */
-    const char *declaration;   /* its signature, for the error message */
+    /* the module that is compiled together with the user's file, as a path relative to specs/ */
+    const char *specification;
+    const char *name;        /* required declaration, exported as `expressions_e1` */
+    const char *declaration; /* its signature, for the error message */
 } enr_ModuleSpec;
 
 /* Compiles a DOL file and loads it as a shared library, which is never unloaded. Returns the dlopen

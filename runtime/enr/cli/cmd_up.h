@@ -20,7 +20,7 @@ typedef struct up_Process {
 
 typedef struct up_Network {
     uint64_t count, seconds, port, kills, balance;
-    uint64_t regions; /* region sizes differ by at most one node */
+    uint64_t regions; /* number of regions; the nodes are divided evenly among them */
     bool quiet, idle;
     bool use_netns; /* each node runs in its own network namespace, at 10.77.0.N */
     char directory[100];

@@ -33,9 +33,10 @@ void client_response_free(client_Response *response);
    value of the wrong type, so that an unexpected response cannot crash the caller. */
 
 const JsonValue *client_member(const JsonValue *object, const char *key); /* or NULL */
-/* Returns a string member, the digits of a number member, or "". */
+/* Returns the member `key` as text if it is a string or a number, and "" otherwise. */
 const char *client_string(const JsonValue *object, const char *key);
-/* Returns an unsigned integer member, which may be written as a decimal string, or 0. */
+/* Returns the member `key` if it is an unsigned integer or a string of decimal digits, and 0
+   otherwise. */
 uint64_t client_u64(const JsonValue *object, const char *key);
 bool client_is_true(const JsonValue *object, const char *key);
 /* Returns an array member, or an empty array. Never returns NULL. */

@@ -26,7 +26,7 @@ typedef struct log_Logger {
     log_Format format;
     log_Level min_level;
     FILE *stream;     /* NULL for standard error; not owned */
-    const char *node; /* the node's name, of which 8 characters are logged; may be NULL or empty */
+    const char *node; /* the node's name, or NULL or ""; only its first 8 characters are logged */
 } log_Logger;
 
 /* Writes one line, unless `level` is below the logger's minimum. `event` is a dotted name such as

@@ -54,11 +54,13 @@ typedef enum ConsensusResult {
     CONSENSUS_TRANSFERRING, /* a leadership transfer is in progress; retry later */
     CONSENSUS_BUSY,         /* the log is too far ahead of the followers; retry later */
     CONSENSUS_IN_PROGRESS,  /* the membership change is incomplete; call again later */
-    CONSENSUS_BAD_ARGUMENT, /* too large, zero or duplicate id, no voters, or no such index */
-    CONSENSUS_BAD_MESSAGE,  /* the message is malformed; nothing has changed */
-    CONSENSUS_DAMAGED,      /* the stored log is corrupt: see consensus_open */
-    CONSENSUS_BROKEN,       /* internal error: free the member and open it again */
-    CONSENSUS_OBJECTION,    /* a command in the message was rejected by ConsensusOptions.accepts */
+    /* an argument is too large, an id is zero or duplicated, there are no voters, or the index does
+       not exist */
+    CONSENSUS_BAD_ARGUMENT,
+    CONSENSUS_BAD_MESSAGE, /* the message is malformed; nothing has changed */
+    CONSENSUS_DAMAGED,     /* the stored log is corrupt: see consensus_open */
+    CONSENSUS_BROKEN,      /* internal error: free the member and open it again */
+    CONSENSUS_OBJECTION,   /* a command in the message was rejected by ConsensusOptions.accepts */
 } ConsensusResult;
 
 /* Returns a static description of a result, such as "the group has no leader". */
@@ -76,7 +78,7 @@ typedef struct ConsensusBytes {
 typedef struct ConsensusOptions {
     uint64_t group; /* messages and logs of other groups are refused */
     uint64_t id;    /* this member */
-    uint64_t seed;  /* for the random delay of elections; may be the same for all members */
+    uint64_t seed;  /* seeds the random election delay; all members may use the same seed */
 
     /* A leader sends a message to its followers every heartbeat_ticks. A member that receives none
      * for a random time between election_ticks and twice that starts an election. A leader steps
@@ -250,13 +252,14 @@ typedef struct ConsensusStatus {
     ConsensusRole role;
     uint64_t leader; /* the leader that this member knows, perhaps itself; 0 if there is none */
     uint64_t term;
-    bool idle; /* the clock runs slower by idle_factor */
+    bool idle; /* the group is idle, so the member's clock is slowed by idle_factor */
 
     uint64_t committed; /* last index that is committed, as far as this member knows */
     uint64_t applied;   /* last index whose command consensus_ready has returned */
-    uint64_t entries;   /* number of entries in the log, including those that were kept */
+    uint64_t entries; /* number of entries in the log, including those retained after a snapshot */
 
-    /* In ascending order. While the voters change, decisions also need a majority of old_voters. */
+    /* Member ids, each array in ascending order. During a membership change, decisions need a
+       majority of both `voters` and `old_voters`. */
     const uint64_t *voters, *old_voters, *learners;
     size_t voter_count, old_voter_count, learner_count;
 } ConsensusStatus;

@@ -25,7 +25,8 @@ enum {
 
 enum { CORE_LAYERS = 3, CORE_CHANNELS = CORE_LAYERS + CORE_SUBSYSTEMS };
 
-/* The functions must run inside a call on the node's DOL system, and may trap. */
+/* The message types and handlers of one layer or subsystem. The handlers must be called inside a
+   call on the node's DOL system, and may trap. */
 typedef struct core_Channel {
     const char *name;
     core_ChannelId id;
@@ -36,7 +37,8 @@ typedef struct core_Channel {
     void (*on_message)(dol_Context *ctx, uint64_t now, enr_types_NodeId from, const void *message);
     void (*on_call)(dol_Context *ctx, uint64_t now, const void *call);
 
-    /* NULL for the built-in layers, whose events and timers node.node dispatches itself. */
+    /* The remaining handlers are NULL for the built-in layers, because the DOL module node.node
+       dispatches their events and timers directly. */
     void (*on_member_event)(dol_Context *ctx, uint64_t now,
                             const mesh_membership_MemberEvent *event);
     void (*on_time)(dol_Context *ctx, uint64_t now);

@@ -102,7 +102,8 @@ uint64_t core_next_deadline(const core_Node *node);
 /* Returns the node's replica of the ledger in packed form, valid until the next call on the core.
    The result is empty if the node has no replica. */
 dol_String core_snapshot(core_Node *node);
-/* Computes the node's status. The result stays valid during the next call on the core. */
+/* Computes the node's status. Its strings and lists stay valid until the next call on the core has
+   returned. */
 bool core_status(core_Node *node, node_status_NodeStatus *status);
 /* Returns the node's state, read-only and valid until the next call on the node. Generated
    functions may read it from any context of the same thread. */

@@ -26,7 +26,8 @@ struct core_Node {
     dol_System *system;
     void *user;
     dol_String name;
-    /* In ms, or UINT64_MAX if no timer is set. The three layers share one deadline. */
+    /* The time of the next timer in ms, or UINT64_MAX if none is set. `deadline` covers all three
+       built-in layers; each subsystem has its own entry. */
     uint64_t deadline, subsystem_deadlines[CORE_SUBSYSTEMS];
     uint64_t backoff_ms; /* the delay after the latest failed timer, or 0 */
     uint64_t resume;     /* when that delay ends */

@@ -44,14 +44,16 @@ typedef struct core_Voter {
 
     const core_VoterDriver *driver;
     void *user;
-    uint64_t ticked; /* the time up to which the member has received ticks */
+    uint64_t ticked; /* the time up to which the Raft member's clock has been advanced */
     uint64_t heard;  /* the time of the latest message from the group */
     /* the number and total size of the commands applied since the last snapshot */
     uint64_t commands, added;
     /* the values last reported to the core; `voters` is a hash of the voters' ids */
     uint64_t leader, term, voters;
-    uint64_t ignored, ignored_until; /* a member whose messages are ignored */
-    uint64_t objecting, objected;    /* times of the first and latest rejection */
+    /* messages from the member with the id `ignored` are dropped until `ignored_until` */
+    uint64_t ignored, ignored_until;
+    /* when this voter first and most recently rejected an invalid log entry */
+    uint64_t objecting, objected;
     struct core_PendingRequest **last_request;
     struct core_PendingRequest *wanted; /* the latest request to change the voters, or NULL */
     uint64_t wanted_until;
@@ -59,7 +61,7 @@ typedef struct core_Voter {
     bool changing;   /* a membership change is in progress */
 } core_Voter;
 
-/* The initial state of a member: its stored log or, if that is empty, the arguments for
+/* What a Raft member starts from: its stored log or, if there is none, the arguments for
    consensus_new. */
 typedef struct core_VoterStart {
     uint64_t group, id, seed; /* see ConsensusOptions */

@@ -26,7 +26,7 @@ enum {
     MAX_STREAM_BUFFER_BYTES = 1 << 20,     /* backpressure limit for a slow client */
     MAX_JSON_DEPTH = 200,
     MODEL_NAME_BYTES = 200, /* buffer size for a model name, with the NUL */
-    TAIL_BYTES = 2048       /* end of a response, retained for token counts */
+    TAIL_BYTES = 2048 /* how much of the end of a response is retained to read its token counts */
 };
 
 typedef struct gateway_Gateway Gateway;
@@ -161,7 +161,7 @@ typedef struct Attempt {
     unsigned status;
     char type[100], retry_after[20];
     bool paused;
-    bool lost;           /* a concurrent (hedged) attempt responded first */
+    bool lost;           /* another attempt of the same hedged request responded first */
     node_Bytes body;     /* request body rewritten to name the fallback model, or empty */
     node_Bytes response; /* received but not yet forwarded */
     char tail[TAIL_BYTES];
@@ -203,7 +203,8 @@ struct Request {
     uint64_t tokens;            /* estimated context length: prompt plus completion */
     uint64_t arrived, tried_at; /* in ms: arrival, and latest routing decision */
     uint64_t turn;
-    bool *tried; /* per provider: already tried or excluded */
+    /* for each provider, whether it was already tried for this request or is excluded */
+    bool *tried;
     uint8_t key[CACHE_KEY_BYTES];
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
@@ -213,9 +214,10 @@ struct Request {
     char type[100], retry_after[20];
     node_Bytes response;
     size_t buffered_bytes; /* written to the stream but not yet sent to the client */
-    /* The stream so far, for caching and resuming; stops growing at MAX_STREAM_BUFFER_BYTES. */
+    /* A copy of the response streamed so far, used to cache or resume it. It stops growing at
+       MAX_STREAM_BUFFER_BYTES. */
     node_Bytes copy;
-    /* Set when a provider fails mid-stream: */
+    /* The following fields are set when a provider fails in the middle of a stream. */
     char stream_error[300]; /* error sent if no provider can resume */
     node_Bytes resumed;     /* `body` with the partial completion appended, or empty */
     uint32_t resumed_model_at;

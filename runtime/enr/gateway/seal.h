@@ -9,9 +9,9 @@
 
 typedef enum gateway_Sealed { SEAL_MISSING, SEAL_GOOD, SEAL_WRONG } gateway_Sealed;
 
-/* Both functions must be called inside dol_call. */
+/* gateway_seal and gateway_sealed must be called inside dol_call. */
 
-/* Storage for the hexadecimal strings of a seal. */
+/* Buffers for the public key and the signature of a decision record, in hexadecimal. */
 typedef struct gateway_Digits {
     char key[2 * NODE_KEY + 1], signature[2 * NODE_SIGNATURE + 1];
 } gateway_Digits;

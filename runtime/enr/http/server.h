@@ -27,7 +27,8 @@ typedef struct http_Options {
     /* An idle connection is closed after this time, and a body that takes longer to arrive gets
        status 408. The timeout does not apply while the server waits for a handler. */
     unsigned timeout_s;
-    /* Above 90% of this number, each new connection evicts the one that has been idle longest. */
+    /* The connection limit. Once 90% of it is in use, each new connection evicts the connection
+       that has been idle longest. */
     unsigned max_connections;
     /* How often to check whether the clients of deferred or stalled responses have disconnected.
        With 0, a disconnect is noticed only when the response is sent. */
@@ -50,7 +51,8 @@ typedef struct http_Options {
 http_Server *http_start(uv_loop_t *loop, const http_Options *options);
 /* Adds a route table, which must outlive the server. Its handlers receive `user`. */
 void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
-/* Accepts a bearer token, which is copied. http_token_owner returns `owner` for its requests. */
+/* Registers a valid bearer token, which is copied. For requests that carry the token,
+   http_token_owner returns `owner`. */
 void http_add_token(http_Server *server, const char *token, void *owner);
 /* Stops accepting connections. Open connections are still served. */
 void http_stop_accepting(http_Server *server);

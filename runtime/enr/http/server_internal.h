@@ -68,9 +68,9 @@ struct http_Request {
 
     http_ResponseState state;
     unsigned status;
-    node_Bytes headers; /* NUL-terminated strings: name, value, name, ... */
+    node_Bytes headers; /* alternating header names and values, each NUL-terminated */
     node_Bytes output;
-    size_t sent_bytes; /* the prefix of `output` that a stream has already sent */
+    size_t sent_bytes; /* how many bytes of `output` a streamed response has already sent */
     void (*on_sent)(void *data, size_t buffered_bytes);
     void *sent_data;
 };

@@ -42,8 +42,8 @@ typedef struct node_Peer {
     /* The replay window: the highest sequence number received, and a bitmap of the 63 numbers
        before it. */
     uint64_t highest, seen;
-    void *stream;   /* stream to this node, or NULL */
-    uint64_t tried; /* when this node last tried to open a stream */
+    void *stream;   /* the stream to this peer, or NULL */
+    uint64_t tried; /* when the local node last tried to open a stream to the peer */
     bool has_clock; /* whether the peer has sent its time */
     int64_t ahead;  /* the peer's clock minus this node's clock, in ms */
     bool revoked;   /* the key is revoked, and its messages are dropped */

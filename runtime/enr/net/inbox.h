@@ -28,9 +28,10 @@ typedef struct node_Inbox {
         node_Datagram queue[NODE_WAITING];
         uint64_t first, end; /* ring buffer indices, modulo NODE_WAITING */
         uint64_t ttl;        /* time to live in ms */
-        int turn;            /* round-robin credit; the class with the highest goes next */
+        int turn; /* weighted round-robin credit; the class with the most is served next */
     } classes[NODE_PRIORITIES];
-    uint64_t stale, full; /* number of datagrams that were dropped, by reason */
+    /* datagrams dropped because they waited too long, and because their queue was full */
+    uint64_t stale, full;
 } node_Inbox;
 
 /* Returns a datagram's class from its header, which has not been authenticated yet. */

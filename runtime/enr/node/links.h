@@ -10,7 +10,7 @@ void node_connect_peer(node_Node *node, node_Peer *peer);
 /* Writes the known peer records to the data directory. */
 void node_save_peers(node_Node *node);
 
-/* The core's `send` effect. `user` is the node. */
+/* Implements core_Effects.send: sends a frame to the node named `to`. `user` is the node_Node. */
 void node_send_frame(void *user, dol_String to, dol_String frame);
 
 /* The callbacks of the node_Listener. `user` is the node. */

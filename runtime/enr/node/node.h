@@ -68,10 +68,10 @@ typedef struct node_Plugin {
 typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
 
-/* The state of a peer that was last logged. */
+/* The most recently logged state of a peer, used to log only changes. */
 typedef struct node_ReportedState {
     mesh_messages_MemberState state;
-    bool shut;     /* this node's gate towards it is closed */
+    bool shut;     /* this node has closed its septal gate to the peer */
     bool isolated; /* according to the ledger */
 } node_ReportedState;
 
@@ -102,8 +102,9 @@ typedef struct node_Node {
     const node_Plugin *companion;
     node_Subsystems subsystems;
     node_SqlExport *view;
-    uint64_t viewed;     /* index of the last entry passed to `view` */
-    node_Bytes loopback; /* frames that the node sends to itself: length (4), bytes */
+    uint64_t viewed; /* index of the last entry passed to `view` */
+    /* frames that the node has sent to itself, each prefixed with its 4-byte length */
+    node_Bytes loopback;
     node_Payment *payments;
     uint64_t requests;
     node_Counts counts;
@@ -212,7 +213,8 @@ void node_raft_end(node_Node *node);   /* call it after the event loop has ended
 /* whether this node creates its region's ledger */
 bool node_raft_is_bootstrapping(const node_Node *node);
 uint32_t node_raft_generation(const node_Node *node);
-/* the time at which the latest log record was stored */
+/* Returns the Unix time in ms of the last acknowledged write to the log, as of when the log was
+   last read, or 0. */
 uint64_t node_raft_time(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
@@ -238,7 +240,8 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 
 /* ---- the HTTP API: api/ ---- */
 
-/* These complete the HTTP request `user`, which was passed to a function of payments.c. */
+/* These send the response to a deferred HTTP request. `user` is the request, as it was passed to
+   node_pay_out or another function of payments.c. */
 void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);

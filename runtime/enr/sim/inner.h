@@ -7,16 +7,16 @@
 typedef enum sim_Kind {
     SIM_FRAME,  /* a frame arrives */
     SIM_WAKE,   /* the timers of a node are due */
-    SIM_BUY,    /* the next purchase of a node */
-    SIM_TRADE,  /* the next order of a node for the market */
+    SIM_BUY,    /* a node makes its next purchase */
+    SIM_TRADE,  /* a node places its next market order */
     SIM_DRAIN,  /* a wallet is emptied */
-    SIM_REBOOT, /* a node that reboots is stopped or restarted */
+    SIM_REBOOT, /* one step of a node's reboot: stopping it, or starting it again */
     SIM_GROUP,  /* a message of a consensus group arrives */
     SIM_TICK,   /* a Raft member's tick */
     SIM_STORED, /* a disk has finished a write */
-    SIM_LEDGER, /* single writer: entries of the log reach a voter */
-    SIM_LEADER, /* single writer: a voter learns who leads */
-    SIM_REVIEW  /* single writer: a region checks whether its writer still runs */
+    SIM_LEDGER, /* single-writer mode: a voter receives log entries */
+    SIM_LEADER, /* single-writer mode: a voter is notified of the current leader */
+    SIM_REVIEW  /* single-writer mode: a region checks whether its writer is alive */
 } sim_Kind;
 
 typedef struct sim_Event {
@@ -24,7 +24,8 @@ typedef struct sim_Event {
     sim_Kind kind;
     uint32_t node; /* the index of a node, or of a region for events that concern a region */
     uint32_t from;
-    /* the node's `starts` when the event was scheduled; a restart cancels the event */
+    /* The node's start count when the event was scheduled. The event is discarded if the node has
+       restarted since. */
     uint64_t starts;
     bool late;           /* the event has already been delayed for a slow machine */
     bool damaged;        /* the signature is invalid */
@@ -32,7 +33,7 @@ typedef struct sim_Event {
     size_t len;
 } sim_Event;
 
-/* A binary min-heap of tickets, ordered by time. */
+/* A binary min-heap of references to events, ordered by time. */
 typedef struct sim_Heap {
     struct sim_Ticket *tickets;
     size_t len;
@@ -112,7 +113,7 @@ typedef struct sim_Fault {
 /* Hashes of a region's log entries, by index, used to check that all nodes apply the same
    entries. */
 typedef struct sim_Log {
-    uint64_t id; /* the number of the region in the specifications */
+    uint64_t id; /* the region's RegionId in the DOL code */
     uint64_t *hashes;
     uint64_t len;
 } sim_Log;
@@ -175,7 +176,8 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node);
 uint64_t sim_digest(const void *bytes, size_t len);
 /* Records that a node has applied an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
-/* Restarts a node after an input that it must not skip has failed for lack of memory. */
+/* Schedules a restart of a node that ran out of memory on an input that cannot be skipped, such as
+   a log entry. */
 void sim_reboot(sim_World *world, sim_Node *node);
 
 /* The workload: nodes buy from each other. */
@@ -187,7 +189,8 @@ void sim_abandon(sim_World *world, const sim_Node *buyer);
 void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
                     uint64_t *earned);
 
-/* The market. sim_traded returns false if the request was not for the market. */
+/* The market workload. sim_trade makes the node place or cancel an order. sim_traded handles the
+   result of a request, and returns false if it was not a market request. */
 void sim_trade(sim_World *world, sim_Node *node);
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
                 const economy_calls_PaymentResult *end);

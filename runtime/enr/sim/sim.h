@@ -30,9 +30,10 @@ typedef struct sim_Config {
     sim_Time pay_every;   /* mean time between two purchases of one node; 0 for none */
     sim_Time trade_every; /* mean time between two market orders of one node */
     sim_Link link;
-    uint32_t skew;             /* maximum initial clock offset, in ms */
-    uint32_t drift;            /* maximum clock drift, in parts per million */
-    bool no_consensus;         /* no consensus groups, even if the build has them */
+    uint32_t skew;  /* maximum initial clock offset, in ms */
+    uint32_t drift; /* maximum clock drift, in parts per million */
+    /* use the single-writer log instead of Raft, even if the build includes Raft */
+    bool no_consensus;
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
 } sim_Config;
 
@@ -56,31 +57,34 @@ typedef struct sim_World sim_World;
 /* A node's latest order in the market of its region. */
 typedef struct sim_Bid {
     uint64_t order; /* the order's id, or 0 if there is none to cancel */
-    uint64_t worst; /* the most that any node can have paid or earned through this order */
+    /* upper bound on the credits that any node can have paid or earned through this order */
+    uint64_t worst;
     uint32_t region, serial;
-    bool open; /* the node has not answered yet */
+    bool open; /* the result of the request is still pending */
 } sim_Bid;
 
-/* Purchase counts since the latest partition began, for the main side, the isolated side, or a
-   single node. */
+/* Purchase counts since the latest partition began. One instance covers either one side of the
+   partition or a single node. */
 typedef struct sim_Traffic {
     uint64_t inside_done, inside_failed, without_replica, outside_refused;
     uint64_t outside_broken; /* see Traffic in specs/chaos/observation.dol */
-    uint64_t with_rights;    /* paid from a prefunded balance in another region */
-    /* the longest latency of a purchase without a quorum, not counting waits for a lower price */
+    uint64_t with_rights;    /* purchases paid from a prefunded balance in another region */
+    /* The maximum latency of a purchase made while there was no quorum. Time spent waiting for a
+       lower price is excluded. */
     sim_Time slowest;
 } sim_Traffic;
 
 typedef struct sim_Node {
     sim_World *world;
     core_Node *mesh; /* NULL if the node does not run */
-    /* the stopped core that had the node's most up-to-date replica, kept for audits; or NULL */
+    /* A stopped core of this node, kept so that audits can read its ledger replica; or NULL. Of
+     * several stopped cores, the one with the most up-to-date replica is kept. */
     core_Node *remains;
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;
-    uint32_t side; /* the partition that isolates it, or 0 */
-    /* The fault of each kind that affects it, or 0. */
+    uint32_t side; /* id of the partition that isolates the node, or 0 */
+    /* For each kind of fault, the id of the active fault that affects this node, or 0. */
     uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];
     sim_Time paused_until; /* the node is paused until this time */
     sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
@@ -88,25 +92,30 @@ typedef struct sim_Node {
     int64_t skew, drift;   /* clock offset in ms, and drift in parts per million */
     uint64_t starts;       /* how often it has been started */
     sim_Time served;       /* when it last bought or sold something */
-    /* Credits definitely spent and earned, and the amounts of purchases with an unknown result. */
+    /* Credits that the node has certainly spent and earned, and credits that it may have spent and
+       earned in purchases whose result is unknown. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
-    uint64_t surcharges; /* the part of `spent` that went to the pool, which may return it */
+    /* the part of `spent` that was paid to the revival pool as surcharges and may be paid back */
+    uint64_t surcharges;
     sim_Bid bid;
     sim_Traffic traffic;
     bool has_led; /* before a restart */
     bool touched; /* a fault has emptied its wallet */
     sim_Time died;
-    bool reboots;               /* it is down and will restart by itself */
-    bool runs_service;          /* meaningful only while the node is alive */
-    uint32_t service_addresses; /* how many replicas the node has last reported */
+    bool reboots; /* it is down and will restart by itself */
+    /* whether the node runs a replica of the service; valid only while it is alive */
+    bool runs_service;
+    /* number of service replicas in the node's latest AddressesChanged action */
+    uint32_t service_addresses;
 } sim_Node;
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
-    uint64_t asked;                       /* purchases started */
-    uint64_t abandoned;                   /* purchases whose buyer died */
-    uint64_t overcharged;                 /* purchases that cost more than the buyer's limit */
-    uint64_t offers, fills, traded, fees; /* in the markets: orders, trades, and credits */
+    uint64_t asked;       /* purchases started */
+    uint64_t abandoned;   /* purchases whose buyer died */
+    uint64_t overcharged; /* purchases that cost more than the buyer's limit */
+    /* market totals: orders placed, trades made, credits traded and fees paid */
+    uint64_t offers, fills, traded, fees;
     uint64_t service_starts;
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;
@@ -168,7 +177,7 @@ sim_Node *sim_leader(sim_World *world, uint32_t region);
 
 /* Returns how many regions there have been, including those that have ended. */
 uint32_t sim_regions(const sim_World *world);
-/* Returns the number that a region has in the specifications. */
+/* Returns the RegionId that the DOL code uses for the region with this index. */
 uint64_t sim_region_id(const sim_World *world, uint32_t region);
 
 /* Returns a description of the log backend: "a consensus group for each region", or "one writer for

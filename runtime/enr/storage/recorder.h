@@ -11,12 +11,13 @@ typedef enum node_InputKind {
     NODE_IN_GENESIS = 1, /* bytes: a node_options_NodeOptions */
     NODE_IN_FRAME,       /* a frame */
     NODE_IN_ENTRY,       /* an entry of the log; `number` is its index */
-    NODE_IN_LEADER,      /* names on separate lines: the leader (or an empty line), then the voters;
-                            `number` is the term */
-    NODE_IN_TIME,        /* nothing */
-    NODE_IN_SNAPSHOT,    /* a ledger snapshot */
-    NODE_IN_CALL,        /* a packed local call; `number` is its channel */
-    NODE_IN_END          /* `number` is a hash of the state */
+    /* A leader change. The data has one node name per line: first the leader (empty if there is
+       none), then the voters. `number` is the term. */
+    NODE_IN_LEADER,
+    NODE_IN_TIME,     /* nothing */
+    NODE_IN_SNAPSHOT, /* a ledger snapshot */
+    NODE_IN_CALL,     /* a packed local call; `number` is its channel */
+    NODE_IN_END       /* `number` is a hash of the state */
 } node_InputKind;
 
 typedef struct node_Input {

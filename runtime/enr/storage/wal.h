@@ -36,7 +36,7 @@ typedef struct node_LogReport {
     uint64_t first, last;      /* numbers of the first and last valid records */
     uint64_t promised;         /* number of the last record that was acknowledged */
     unsigned format;           /* MESH_FORMAT of the last record read */
-    const char *why;           /* the defect at file offset `bytes`, or NULL */
+    const char *why;           /* what is wrong with the record at file offset `bytes`, or NULL */
     uint8_t check[NODE_CHECK]; /* checksum of the last valid record */
     uint64_t member;           /* the Raft member id that owns the log */
     uint64_t time;             /* Unix time in ms of the last acknowledged write, or 0 */
