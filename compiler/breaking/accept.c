@@ -1,4 +1,4 @@
-/* Asks the prover about constraints and preconditions whose texts differ. */
+/* Uses the prover to compare constraints and preconditions whose source text has changed. */
 #include "breaking/inner.h"
 
 #include "hir/lower.h"

@@ -91,7 +91,7 @@ static const Term *call_target(Reader *r, const CallTarget *t, const Type *recei
         types[i] = known_type(r, t->targs.data[i]);
     Def *d = own_method(t->def, t->targs.len ? types[0] : receiver);
     TypeArgs all = {d->fun->tparams.data, types, t->targs.len};
-    /* the call resolved to a type's own method, which takes that type's type arguments */
+    /* A trait method was resolved to a type's implementation, so use that type's type arguments. */
     if (d != t->def) {
         all.args = t->targs.len ? types[0]->args.data : NULL;
         all.n = t->targs.len ? types[0]->args.len : 0;
@@ -149,7 +149,8 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
     return term_make(r->terms, TERM_OTHER, "apply", all, n + 1);
 }
 
-/* Translates a function used as a value. The term equals that of a closure that calls it. */
+/* Translates a function `f` that is used as a value. It gets the same term as the closure `|x|
+   f(x)`. */
 static const Term *mean_function(Reader *r, Def *d, const Expr *e)
 {
     uint32_t level = r->level, n = d->fun->params.len;

@@ -401,7 +401,8 @@ static const Term *mean_assign(Reader *r, Expr *e)
     return make(r, arena_printf(r->arena, "%s=", op), parts, 2);
 }
 
-/* An invariant can trap, so it is part of the meaning of the loop. */
+/* Translates a loop's body together with its invariants, which affect the loop's behaviour because
+   they can trap. */
 static const Term *mean_loop_body(Reader *r, Invariants invariants, Expr *body)
 {
     const Term *t = mean_expr(r, body);

@@ -30,7 +30,8 @@ static Sym key_of(Terms *t, const Term *model, size_t text_len)
     out_bytes(&o, (const char *)&model->integer, sizeof model->integer);
     for (uint32_t i = 0; i < model->parts.len; i++)
         out_bytes(&o, (const char *)&model->parts.data[i]->id, sizeof model->parts.data[i]->id);
-    /* a separator, so that keys are unambiguous: the text varies in length, the parts do not */
+    /* Append a separator and the number of parts, so that the text cannot be mistaken for more
+       parts. */
     out_char(&o, '\0');
     out_u64(&o, model->parts.len);
     out_char(&o, ' ');

@@ -1,4 +1,4 @@
-/* Finds the type for a name on the command line: a gene, or a type made of genes. */
+/* Resolves a type name given on the command line: a gene, or a compound type such as List<Gene>. */
 #include "data/data.h"
 
 #include <string.h>

@@ -224,7 +224,8 @@ static void put_cell(Printer *p, const Blocks *cell)
     }
 }
 
-/* Markdown has no nested tables, so rows become lines and cells are separated by commas. */
+/* Writes a table that is nested in a table cell. Markdown has no nested tables, so each row becomes
+   a line of comma-separated values. */
 static void put_table_in_cell(Printer *p, const Block *b)
 {
     for (uint32_t i = 0; i < b->table.head.len; i++) {

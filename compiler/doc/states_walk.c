@@ -39,7 +39,8 @@ typedef struct Change {
     Place subject;
     States from;
     States to;
-    /* if not NULL, the new state is the argument for this parameter, not `to` */
+    /* if not NULL, the new state is whatever the caller passes for this parameter, and `to` is
+       ignored */
     const Def *to_param;
     const Def *where; /* the function that contains the change */
     bool begins;      /* the change constructs a value, so there is no old state */
@@ -579,7 +580,7 @@ static void visit_call(Walk *w, const Expr *e)
     for (uint32_t i = 0; i < s->changes.len; i++) {
         Change c = s->changes.data[i];
         if (!c.subject.known && !c.to_param)
-            continue; /* the change does not depend on the caller */
+            continue; /* the call site adds no information about this change */
         if (c.subject.known) {
             Place p = place_of(w, argument(e, t->def->fun, c.subject.root));
             p.path = arena_printf(w->r->arena, "%s%s", p.path, c.subject.path);

@@ -56,7 +56,7 @@ static HProgram *finished(void *user)
     return good ? again.hir : NULL;
 }
 
-/* Saves the failing generated calls as tests. */
+/* Saves each randomly generated call that failed as a regression test. */
 static int save_failures(Driver *d, const Tests *t)
 {
     Arena *a = t->session->arena;

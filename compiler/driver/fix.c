@@ -6,7 +6,7 @@
 typedef struct Edit {
     Span span;
     const char *text;
-    uint32_t order; /* the position of its diagnostic; orders insertions at the same offset */
+    uint32_t order; /* index of its diagnostic; breaks ties between insertions at one offset */
 } Edit;
 typedef VEC(Edit) Edits;
 
@@ -121,7 +121,8 @@ uint32_t fixes_apply(Session *s, Arena *a, const Inputs *in, DiagCode only, Fixe
     return applied;
 }
 
-/* limits the rounds of fixing, because a fix can cause new diagnostics without end */
+/* The maximum number of rounds of fixing. Each fix can cause new diagnostics, so the process might
+   otherwise never end. */
 enum { MAX_ROUNDS = 20 };
 
 static void copy_files(Arena *a, FixedFiles *to, const FixedFiles *from)

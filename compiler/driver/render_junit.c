@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-/* XML 1.0 cannot represent most control characters. */
+/* Writes `s` escaped for XML. Characters that XML 1.0 cannot represent, such as most control
+   characters, become U+FFFD. */
 void xml_text(Out *out, const char *s)
 {
     size_t left = strlen(s);

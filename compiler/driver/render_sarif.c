@@ -1,4 +1,5 @@
-/* Writes SARIF 2.1.0 (OASIS standard, 27 March 2020). The numbers in comments are its sections. */
+/* Writes SARIF 2.1.0 (OASIS standard, 27 March 2020). Section numbers in the comments below refer
+   to that standard. */
 #include "driver/render.h"
 
 #include "config.h"

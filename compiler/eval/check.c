@@ -322,7 +322,8 @@ static const Word *enter_part(Check *c, const HType *t, const Word *v, Word numb
     return v + p.offsets[i];
 }
 
-/* Checks the parts that the rows select. As in `check`, parts come before the whole. */
+/* Checks only those parts of `v` that the rows `r` select. Like `check`, it checks the parts before
+   the value that contains them. */
 static bool check_rows(Check *c, const HType *t, const Word *v, Rows r)
 {
     ev_charge(c->ev, 1, c->at);

@@ -15,7 +15,7 @@ enum { CHUNK_WORDS = 1 << 15 };
 static StackChunk *chunk_for(Eval *ev, uint32_t words)
 {
     StackChunk *c = ev->stack.chunk;
-    /* Later chunks remain from deeper calls and are used again. */
+    /* Reuse the chunks that earlier, deeper calls have left allocated. */
     while (c && c->next) {
         c = c->next;
         if ((size_t)(c->end - c->words) >= words)

@@ -10,7 +10,8 @@ enum { MAX_WORDS = 3, MAX_GIVEN = 8 };
 typedef struct Kept {
     struct Kept *next;
     const HFunc *part;
-    /* the cache key (the argument of `part` without its list), and the cached result */
+    /* `given` is the cache key: the scalar arguments with which `part` was called. `result` is what
+       that call returned. */
     Word given[MAX_GIVEN], result[MAX_WORDS];
 } Kept;
 

@@ -23,7 +23,7 @@ bool ev_find_key(Eval *ev, const HType *t, const Seq *s, const Word *key, uint64
     const Layout *y = layout_of(&ev->layouts, t);
     const HType *k = key_type(t);
     uint64_t lo = 0, hi = s->len;
-    /* Keys often come in order, so the end is tried first. */
+    /* Keys are often inserted in ascending order, so compare with the last key first. */
     if (hi && value_compare(&ev->walker, k, seq_item(s, hi - 1, y->stride), key) < 0)
         lo = hi;
     while (lo < hi) {

@@ -1,4 +1,4 @@
-/* Primitives of characters and strings. Offsets are bytes. */
+/* Primitives for characters and strings. String offsets are measured in bytes. */
 #include "util/num.h"
 #include "util/utf8.h"
 #include "eval/interp.h"

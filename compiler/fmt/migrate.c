@@ -26,9 +26,10 @@ typedef struct Migration {
     uint32_t kept;
     /* number of open braces; `depth` stops at MAX_DEPTH, and `deeper` counts the excess */
     unsigned depth, deeper;
-    bool declarations[MAX_DEPTH]; /* per depth: this is the top level or a `mod` body */
-    bool declared[MAX_DEPTH];     /* per depth: a declaration has been seen */
-    uint8_t brace[MAX_DEPTH];     /* per depth: the pkind of the opening brace */
+    /* for each nesting depth, whether it is the top level or a `mod` body */
+    bool declarations[MAX_DEPTH];
+    bool declared[MAX_DEPTH]; /* for each nesting depth, whether a declaration has been seen */
+    uint8_t brace[MAX_DEPTH]; /* for each nesting depth, the pkind of its opening brace */
 } Migration;
 
 /* Copies the pending source text up to token `t`, then writes `word` in place of the next `len`

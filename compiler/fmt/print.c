@@ -152,7 +152,9 @@ static void open_level(Printer *p, uint32_t i)
     bool body = fmt_is_body(&p->t->data[i]) && p->t->data[i].pkind != T_LB_ENUM;
     uint32_t line = body && outer->has_head ? outer->head : p->indent;
     if (p->t->data[i].pkind == T_LB_BLOCK && p->nl[i])
-        line = p->indent; /* after clauses, `head` may be that of a quantifier in a clause */
+        /* The '{' is on its own line, after clauses such as `requires`. Do not use `head`, which
+           may belong to a quantifier in one of those clauses. */
+        line = p->indent;
     Level l = {.token = i, .line = line, .content = line + FMT_INDENT, .chain = p->indent};
     vec_push(p->s->arena, &p->levels, l);
 }

@@ -93,7 +93,7 @@ static bool same_route(const Route *a, const Route *b)
     return i == a->n && i == b->n;
 }
 
-/* Whether `step` selects the entry keyed by the law's parameter in the map at `r`. */
+/* Whether `step` is a lookup in the map at route `r` that uses the law's parameter as the key. */
 static bool is_entry_of_key(const Look *k, const HExpr *step, const Route *r)
 {
     const HExpr *index = step->kind == HX_SLOT ? step->slot.index : NULL;

@@ -4,7 +4,7 @@
 /* How an operand of a primitive is used. */
 typedef enum Use {
     READ, /* only read */
-    OWN,  /* stored, so it must be owned */
+    OWN,  /* the primitive stores the operand, so it must not share storage */
     PLACE /* mutated in place */
 } Use;
 

@@ -221,7 +221,8 @@ static void closure_params(Fn *inner, Expr *e, HType *t)
         else
             fn_param(inner, p->def, p->name.sym->text, t->params.data[i], by_ref, p->name.span);
     }
-    /* a second loop, because these locals must be declared after all the parameters */
+    /* This is a separate loop because the locals that it declares must follow all the
+       parameters. */
     for (uint32_t i = 0; i < t->params.len; i++) {
         const Param *p = &e->closure.params.data[i];
         HLocal *l = inner->f->locals.data[inner->f->ncaptures + i];

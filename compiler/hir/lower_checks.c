@@ -15,8 +15,10 @@ typedef struct Watch {
     HExpr *place; /* the outermost value to check; paths in violation reports are relative to it */
     /* number of access steps from the root to `place`; deeper values are checked first */
     uint32_t depth;
-    HBlock *scope; /* the block of the place's root alias, or the function body */
-    HStmt *from;   /* the ALIAS, or NULL if the place is in scope in the whole body */
+    /* the block that declares the alias at the root of `place`; without an alias, the function
+       body */
+    HBlock *scope;
+    HStmt *from; /* the statement that declares that alias, or NULL if there is no alias */
     /* Normally NULL. If a later statement may remove the value that the alias refers to, this is
      * the statement with the alias's last use, and the check runs right after it. */
     HStmt *until;
@@ -278,7 +280,8 @@ static HExpr *row_of(Fn *fn, const HExpr *outer, const HExpr *inner, uint64_t la
 
 /* ---- recording mutated elements -------------------------------------------------------------- */
 
-/* A row to append to a watch's `parts` list just before the mutating statement. */
+/* A pending insertion of code: `row` is to be appended to the list in `parts` just before the
+   mutating statement `before`. */
 typedef struct Note {
     HStmt *before;
     HLocal *parts;

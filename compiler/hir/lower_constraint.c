@@ -12,8 +12,9 @@ typedef struct Part {
     /* the type that declares the constraint: `type` itself, or a type that `type` extends */
     HType *base;
     FunInfo *info;
-    FieldInfo *field; /* the field that owns a `where` clause and is in scope in it, or NULL */
-    Expr *body;       /* the subexpression to lower, or NULL for all of info->body */
+    /* for a `where` clause, its field, which the clause can refer to by name; otherwise NULL */
+    FieldInfo *field;
+    Expr *body; /* the subexpression to lower, or NULL for all of info->body */
 } Part;
 
 static Expr *inner(Expr *e)
@@ -392,7 +393,7 @@ static void run_law(Lower *lw, Job *job)
     fn_close(&fn);
 }
 
-/* `sys` and `self` are NULL for a law that belongs to no system. */
+/* Lowers a law into *out. `sys` and `self` are NULL if the law does not belong to a system. */
 static void lower_law(Lower *lw, HSystem *sys, Type *self, LawInfo *law, HLaw *out)
 {
     const Def *rule = law->owner && law->owner->kind == DEF_CONSTRAINT ? law->owner : NULL;

@@ -12,8 +12,9 @@ typedef struct Stage {
     HExpr *count; /* take, skip: the number of elements */
     /* number of elements seen so far; for skip_while, a Bool that is true while skipping */
     HLocal *counter;
-    Seq *other;     /* zip: the second sequence */
-    bool in_bounds; /* take, skip, zip: the stage is folded into the loop bounds */
+    Seq *other; /* zip: the second sequence */
+    /* for take, skip and zip: the stage is implemented by adjusting the loop's bounds */
+    bool in_bounds;
     Span at;
 } Stage;
 
@@ -35,7 +36,7 @@ typedef struct Rest { /* the remaining stages, and the consumer at their end */
     Seq *s;
     SeqBody *body;
     void *data;
-    const char *name; /* the consumer's name for an element, if it has one */
+    const char *name; /* the variable name that the consumer gives to each element, or NULL */
 } Rest;
 
 static Builtin builtin_of(const Expr *e)

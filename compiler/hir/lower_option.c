@@ -136,7 +136,7 @@ static Value *option_receiver(Fn *fn, Expr *call)
     return value_as_option(fn, value_of(fn, fn_temp(fn, lw_value(fn, receiver))), receiver->span);
 }
 
-/* Lowers o.ok_or(e) to a Result. The error is an argument, so it is always evaluated. */
+/* Lowers o.ok_or(e) to a Result. Like any argument, `e` is evaluated even if `o` is Some. */
 static Value *ok_or(Fn *fn, Expr *e, HType *t)
 {
     Value *o = option_receiver(fn, e);

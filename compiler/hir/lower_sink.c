@@ -6,9 +6,10 @@ typedef struct Sink {
     Builtin b;
     HType *type; /* type of the result */
     Callable f;
-    HLocal *acc;   /* the result so far */
-    HLocal *key;   /* min_by, max_by: the key of the best element */
-    HLocal *count; /* mean, position: counts the elements if the loop index cannot be used */
+    HLocal *acc; /* the result so far */
+    HLocal *key; /* min_by, max_by: the key of the best element */
+    /* for mean and position: an element counter, if the loop index cannot serve as one */
+    HLocal *count;
     /* min_by, max_by: index of the best element; used when copying elements is expensive */
     HLocal *where;
     HExpr *mean; /* std_dev: the mean from the first pass */

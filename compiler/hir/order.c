@@ -54,8 +54,7 @@ int hir_compare_constants(const HExpr *a, const HExpr *b)
     return compare_parts(a, b);
 }
 
-/* Uses an insertion sort that searches from the end, because constant collections are small and
-   often already sorted. */
+/* Uses insertion sort, because constant collections are small and often already sorted. */
 HExpr **hir_sorted_keys(Arena *a, HExpr *const *items, uint32_t step, uint32_t *n)
 {
     HExpr **out = ARENA_ARRAY(a, HExpr *, *n * step + 1);

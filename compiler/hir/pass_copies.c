@@ -12,7 +12,8 @@ typedef struct Copies {
     HExpr **alias_of; /* the same as use.alias_of */
     bool *owned;      /* indexed by local: whether it is the sole owner of its storage */
     bool *moved;      /* indexed by local: whether its storage has been moved to another owner */
-    /* indexed by local: position in its block of the statement that moves it, or 0 */
+    /* For each local, the index (within its block) of the statement that moves its storage to
+       another owner, or 0. */
     uint32_t *moved_at;
     HExpr **lender; /* indexed by local: the expression whose elements it borrows, or NULL */
     uint32_t *seen; /* indexed by local: number of uses so far in the current statement */
@@ -154,7 +155,8 @@ typedef struct Loan {
     Copies *c;
     HBlock *b;
     uint32_t at, last; /* indexes in `b` of its declaration and its last use */
-    /* set while checking an indirect borrow: the value that the lender borrows in turn */
+    /* true while following a chain of borrows, i.e. checking the value from which the lender has
+       itself borrowed */
     bool indirect;
     bool changed;
 } Loan;

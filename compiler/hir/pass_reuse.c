@@ -114,7 +114,7 @@ static HReuse *changes(const Search *s, const HFunc *f, Span at)
     return r;
 }
 
-/* `most` is the maximum number of locals in any function. */
+/* Creates a Search. `most` is the maximum number of locals in any function. */
 static Search search_new(HProgram *p, uint32_t most)
 {
     Search s = {.p = p};

@@ -22,7 +22,7 @@ enum { MAX_ROUNDS = 16 };
 /* How the function uses a variable. Later enumerators allow less sharing. */
 typedef enum Role {
     VIEW,
-    GROWING, /* like VIEW, but appended to: it owns its list, and shares the storage of the items */
+    GROWING, /* like VIEW, but the list is appended to, so only its items may share storage */
     OWNER    /* mutated in place, moved from, or contains a value that is not steady */
 } Role;
 

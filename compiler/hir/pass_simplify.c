@@ -188,12 +188,14 @@ static void coalesce_block(void *user, HBlock *b)
 
 /* ---- inlining temporaries -------------------------------------------------------------------- */
 
-/* State of the walk over a statement, in evaluation order, up to the only use of a temporary. */
+/* The state of an attempt to inline the temporary `t`. The walk visits a statement in evaluation
+   order until it reaches the only use of `t`. */
 typedef struct Inline {
     HLocal *t;
     HExpr *value;
     uint32_t effects; /* effects of the value */
-    /* inlining would reorder the value with a trap, effect or mutation, so it is not allowed */
+    /* inlining is not allowed, because it would move the value's evaluation past a trap, effect or
+       mutation */
     bool bad;
     bool done;
 } Inline;

@@ -9,7 +9,8 @@ enum { MAX_CALLS = 16 };
 
 typedef struct Question {
     HProgram *p;
-    /* the result of hir_names: the targets of aliases and of never-mutated copies */
+    /* for each local that is an alias or a never-mutated copy, the place that it stands for (see
+       hir_names) */
     HExpr **alias_of;
     const HLocal *param;
     const HExpr *const *steps; /* path from the parameter to the mutated part, in reverse order */

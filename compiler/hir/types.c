@@ -88,10 +88,11 @@ static const TypeLink *type_chain(const HProgram *p, uint64_t hash)
     return map_get(&p->type_index, hash);
 }
 
-/* The lookup key of a structural type. `items` has `n` elements, and all fields are compared. */
+/* The key by which a structural type is interned. Two keys match if all their members do; `items`
+   has `n` elements. */
 typedef struct Shape {
     HTypeKind kind;
-    uint32_t tag; /* record or variant origin, or mut_mask */
+    uint32_t tag; /* the origin of a record or variant type, or a function type's mut_mask */
     /* the component types: element and key of a collection; payload of an Option; error and success
      * type of a Result; result of a function */
     HType *a, *b;

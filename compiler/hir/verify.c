@@ -356,7 +356,7 @@ static void constant(Verify *v, const HConst *c)
                     c->type->name);
 }
 
-/* `s` is NULL for a law that belongs to no system. */
+/* Verifies a law. `s` is its system, or NULL if it does not belong to one. */
 static void law(Verify *v, const HSystem *s, const HLaw *l)
 {
     const HFunc *f = l->holds;

@@ -131,8 +131,8 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
-    /* The call's receiver operand if the method never mutates the field that contains `place`;
-     * otherwise NULL. */
+    /* An operand to ignore, or NULL. It is set to a method call's receiver if that method never
+       mutates the field that contains `place`. */
     HExpr **spared;
 } Change;
 

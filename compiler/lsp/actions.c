@@ -1,4 +1,5 @@
-/* Code actions: each fix of a diagnostic, and actions that apply all certain fixes at once. */
+/* Code actions: one for each fix of a diagnostic, and "fix all" actions for the fixes that are
+   certain to be correct. */
 #include "lsp/server.h"
 
 #include "driver/fix.h"

@@ -27,7 +27,7 @@ static Span item_span(const UseItem *it)
     return (Span){it->name.span.lo, it->alias.sym ? it->alias.span.hi : it->name.span.hi};
 }
 
-/* Returns the declaration with its names sorted. */
+/* Returns the text of a `use` declaration with its imported names sorted. */
 static const char *sorted_names(Arena *a, const SourceFile *f, const UseDecl *use)
 {
     uint32_t n = use->items.len, at = use->span.lo;

@@ -1,4 +1,4 @@
-/* The methods from initialize to exit, where client and server exchange their capabilities. */
+/* The LSP lifecycle methods, from `initialize` (the exchange of capabilities) to `exit`. */
 #include "lsp/server.h"
 
 #include "dolc.h"

@@ -99,7 +99,8 @@ Type *check_closure(Sema *sm, Expr *e, Type *hint)
     if (want && want->kind == TY_FUN && want->args.len != n)
         report_params(sm, e, want);
     ClosureInfo *info = ARENA_NEW(sm->a, ClosureInfo);
-    /* assume that it escapes; a call of a built-in that does not keep it clears the flag */
+    /* Assume that the closure escapes. The flag is cleared if it is passed to a built-in that does
+       not store it. */
     info->escapes = true;
     e->closure.info = info;
     Frame *outer = sm->work.body->frame;

@@ -319,7 +319,8 @@ static bool starts_upper(Sym s)
 static Type *missing_name(Sema *sm, Expr *e, Name name, Type *hint)
 {
     if (hint && is_error(hint) && starts_upper(name.sym))
-        /* no error: the name may be a variant of the expected type, which has an error itself */
+        /* Report nothing: the expected type is already erroneous, and the name may be one of its
+           variants. */
         return fail(sm, e);
     Def *d = import_anyway(sm, name);
     return d ? def_value(sm, e, d) : unknown_name(sm, e, name);

@@ -130,7 +130,7 @@ static void unknown_field(Sema *sm, const Made *m, Name name, const bool *seen)
 {
     Def *known =
         m->def->kind == DEF_VARIANT ? NULL : map_get(&m->def->info->members, map_key(name.sym));
-    /* no new error if the name's declaration already has one */
+    /* do not report the field as unknown if its declaration already has an error */
     bool lost = known && known->kind == DEF_ERROR;
     if (lost || is_broken(m->def) || reported_member(sm, m->def, name))
         return;

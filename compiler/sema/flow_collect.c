@@ -445,7 +445,8 @@ static bool walk_assign(Collect *c, Expr *e)
         base = base->field.base;
     }
     if (base->kind != EX_THIS || e->assign.compound) {
-        /* not reached for a plain `this.x = e`, which writes the state without reading it */
+        /* Record a read of the target's base. A plain `this.x = e` is exempt, because it writes the
+           state without reading it. */
         walk(c, base);
     }
     Place p = place_of(target);

@@ -11,8 +11,8 @@ enum {
     SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
-    /* limits the comparisons, per match, spent on finding the earlier arm that makes an arm
-     * unreachable */
+    /* maximum number of comparisons per match when searching for the earlier arm that shadows an
+       unreachable one */
     COVER_CHECKS = 64
 };
 

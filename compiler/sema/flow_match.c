@@ -443,8 +443,8 @@ static uint32_t fields_looked_at(MatchCheck *c, Row *const *rows, uint32_t n, ui
     return count;
 }
 
-/* Solves the matrix specialized to one case: the rows that match it, with its payload columns
-   prepended. */
+/* Solves the matrix specialized to the case `index`. That matrix keeps only the rows that match the
+   case, and replaces the first column with the case's payload columns. */
 static void solve_case(MatchCheck *c, Matrix *m, Row *const *rows, uint32_t n, uint32_t index,
                        Type *subject)
 {

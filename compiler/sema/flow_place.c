@@ -254,7 +254,7 @@ static bool branch_copies(const Expr *e)
 
 bool copies_place(const Expr *e)
 {
-    bool part = false; /* set if the original expression denotes only a part of the current `e` */
+    bool part = false; /* whether the loop has passed through an access to a field or element */
     bool copied = false;
     for (;;) {
         uint32_t step;

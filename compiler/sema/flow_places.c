@@ -13,7 +13,7 @@ enum { SCRATCH_KEPT = 1 << 20 };
 
 /* Facts about a local of the current body. */
 typedef struct Local {
-    /* the value of Places.body when this entry was written; other entries are stale */
+    /* the value of Places.body when this entry was written; the entry is stale if they differ */
     uint32_t body;
     /* the expression that binds the local: EX_LET, EX_ASSIGN, EX_FOR, EX_MATCH, EX_IF or
        EX_CLOSURE; NULL for a parameter */

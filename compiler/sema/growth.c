@@ -18,7 +18,7 @@ typedef struct Edge {
 
 typedef struct Growth {
     Sema *sm;
-    Map first; /* maps a Def to 1 + the node of its first parameter */
+    Map first; /* maps a Def to the graph node of its first type parameter, plus 1 */
     uint32_t nodes;
     VEC(Edge) edges;
     uint32_t *start; /* the edges of node i are order[start[i]] to order[start[i + 1] - 1] */

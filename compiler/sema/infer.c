@@ -321,7 +321,7 @@ void check_literal_range(Sema *sm, Expr *e)
 
 static void default_vars(Sema *sm)
 {
-    /* A literal that is too large for Int64 makes its type variable a UInt64. */
+    /* If a literal is too large for Int64, its type defaults to UInt64. */
     for (uint32_t i = 0; i < sm->work.literals.len; i++) {
         Expr *e = sm->work.literals.data[i];
         Type *t = type_resolve(e->type);

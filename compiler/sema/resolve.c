@@ -132,8 +132,8 @@ static Module *use_module(Sema *sm, Sym name)
 
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
 {
-    /* The longest prefix that names a module, or a declaration with dots in its name, takes
-       precedence. */
+    /* Find the longest prefix of the path that names a module or a declaration with a dotted
+       name. */
     uint32_t i = 1;
     bool found = false;
     for (uint32_t k = n; k > 1 && !found; k--) {

@@ -51,7 +51,7 @@ void layout_mark(Layout *l, uint32_t i, TokenKind k)
 
 void layout_cover(Layout *l, uint32_t i, TokenKind k, uint32_t last)
 {
-    /* the token is no longer a word; its `sym` is overwritten by `last` */
+    /* The token stops being a word, so `last` may overwrite `sym`, with which it shares a union. */
     l->tok[i].kind = l->tok[i].pkind = (uint8_t)k;
     l->tok[i].last = last;
 }

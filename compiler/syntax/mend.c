@@ -13,7 +13,7 @@ typedef struct Open {
     uint32_t token;
     uint32_t line;   /* index of the first token on its line */
     uint32_t indent; /* column of that token */
-    uint32_t inner;  /* column of the first deeper-indented line inside, or 0 */
+    uint32_t inner; /* column of the first line inside the bracket that is indented further, or 0 */
     bool last_on_line;
 } Open;
 
@@ -285,8 +285,8 @@ static bool brace_open_at(const Mend *m, uint32_t indent)
     return false;
 }
 
-/* Whether a '}' in the middle of a line is spurious, because the innermost body spans several
-   lines. */
+/* Whether to treat a '}' in the middle of a line as stray. That is the case if the innermost open
+   body spans several lines, because such a body normally ends at the start of a line. */
 static bool is_stray_brace(const Mend *m)
 {
     uint32_t outermost = m->len > MAX_LOOK ? m->len - MAX_LOOK : 0;

@@ -289,7 +289,7 @@ static void take_apart(double v, Format f, uint64_t *m, int *e)
    distance to the next higher float, and down / s is half the distance to the next lower float. */
 typedef struct Printing {
     Big r, s, up, down;
-    bool even; /* the significand is even, so a decimal exactly halfway also rounds to it */
+    bool even; /* whether the significand is even; if so, ties round to this float */
 } Printing;
 
 static bool over(const Printing *p) /* whether r + up exceeds s */

@@ -252,7 +252,7 @@ typedef struct Find {
     uint64_t way;
 } Find;
 typedef struct FindList {
-    const void *data; /* the map or set (its data pointer) whose lookups these are; NULL if stale */
+    const void *data; /* data pointer of the collection whose lookups are cached; NULL if stale */
     Find *end;        /* the end of the used entries of `at` */
     Find *next;       /* the next entry to evict */
     Find at[FINDS];

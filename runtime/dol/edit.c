@@ -135,8 +135,9 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
 {
     if (leaf->height || !dol_is_edited(ctx, leaf) || leaf->edits == SIZE_MAX)
         return;
+    /* Save the current items, so that a rollback can undo the loop below. */
     dol_save_items(ctx, record_at(ctx->inner, leaf->edits)->root, leaf, dol_items(leaf),
-                   leaf->count * dol_step(leaf->type)); /* lets a rollback undo the restore below */
+                   leaf->count * dol_step(leaf->type));
     for (size_t o = leaf->edits; o != SIZE_MAX;) {
         const ItemsChange *r = record_at(ctx->inner, o);
         memcpy(r->change.at, r + 1, r->change.size);
@@ -380,7 +381,8 @@ char *dol_items_before(dol_Context *ctx, const Head *leaf, size_t step, uint32_t
     return was;
 }
 
-/* Returns the changes to a leaf for which `r` is the only undo record. */
+/* Returns the items removed from and added to a leaf, given that `r` is the leaf's only undo
+   record. */
 static inline Difference of_record(const ItemsChange *r, size_t step)
 {
     char *was = (char *)(uintptr_t)(r + 1);

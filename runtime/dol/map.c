@@ -134,7 +134,8 @@ static inline int64_t search_anew(FindList *known, const dol_Type *type, dol_Lis
 static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, const void *list,
                                       const void *wanted, int64_t least)
 {
-    /* the cache is not worthwhile for flat lists of at most this many items, or with 8-byte keys */
+    /* A flat list is searched directly, without the cache, if it has at most FEW items or 8-byte
+       keys. */
     enum { FEW = 8 };
     dol_List l = dol_list_load(list);
     const dol_Type *key = key_of(type);

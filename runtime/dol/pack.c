@@ -152,7 +152,8 @@ static inline char *pack_part(Text *t, char *at, const dol_Type *type, const voi
     case DOL_KIND_RECORD:
     case DOL_KIND_TUPLE:
     case DOL_KIND_NAMED:
-        /* an empty record takes one byte, so that a list never has more items than bytes */
+        /* Encode an empty record as one byte. Every item then takes at least one byte, so the input
+           size bounds the length of a list. */
         if (type->count == 0)
             return pack_u64(at, 0);
         break;
@@ -430,7 +431,7 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
     Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
     dol_Parts p;
     const dol_Field *f = first_parts(type, out, &p);
-    /* if `f` are a record's own fields, the record is already one level of nesting */
+    /* For a record, `f` lists its fields, so unpacking starts one nesting level down. */
     b.depth = f != p.made;
     const char *end = unpack(&b, b.start, f, p.count, memset(out, 0, type->size));
     if (end != b.end)

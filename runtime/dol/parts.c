@@ -42,7 +42,7 @@ struct Kept {
     Total newer;
     uint64_t call;
     size_t edits;
-    uint64_t n, numbers[]; /* the callback's `n` numeric arguments, which must also match */
+    uint64_t n, numbers[]; /* the rest of the cache key: the callback's `n` numeric arguments */
 };
 
 /* An aggregate to compute, and the list to compute it over. */
@@ -52,10 +52,11 @@ typedef struct Parts {
     const dol_Type *type; /* the type of `given` */
     dol_PartValue *value; /* either `value` or `test` is set */
     dol_PartTest *test;
-    const dol_Type *option; /* LEAST, MOST: type of the result */
+    const dol_Type *option; /* for LEAST and MOST, the Option type of the result */
     How how;
-    bool expected; /* what `test` returns for a passing slice: true for all, false for any */
-    bool failed;   /* a prefix sum overflowed, so the whole list must be summed in order */
+    /* the result of `test` with which the search continues: true for `all`, false for `any` */
+    bool expected;
+    bool failed; /* a prefix sum overflowed, so the whole list must be summed in order */
     /* The following fields are set by find_tree. */
     const void *key; /* the cache key of the results */
     Head *root;

@@ -295,7 +295,7 @@ static uint32_t read_field_name(Reader *r, const dol_Field *f, uint32_t count, u
     return count;
 }
 
-/* A bit for each field that has been read. */
+/* A bit set that records which fields of a record have been read. */
 typedef struct Seen {
     uint64_t first, *bits;
 } Seen;

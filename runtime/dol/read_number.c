@@ -45,7 +45,7 @@ static bool store_int(const dol_Type *type, bool negative, uint64_t v, void *out
     return true;
 }
 
-/* Accepts a minus sign only for signed types. */
+/* Reads an integer. A minus sign is accepted only if the type is signed. */
 bool dol_read_int(const dol_Type *type, const char *s, size_t n, void *out)
 {
     bool negative = n && s[0] == '-' && type->kind <= DOL_KIND_I64;

@@ -19,16 +19,16 @@ enum { LARGE_BUFFER = 1 << 20 }; /* scratch buffers larger than this are freed a
 
 enum { LEAST = DOL_REUSE_AFTER, ALWAYS = LEAST == 0 };
 
-/* The range of one chunk that was allocated since the loop began. */
+/* The part of a chunk that has been allocated since the loop began. */
 typedef struct Part {
     const char *start, *end;
     size_t first; /* index of its first entry in Reuse.marks */
 } Part;
 
-/* The mark bits for WORD consecutive grains. */
+/* The mark bits for WORD consecutive units of GRAIN bytes each. */
 typedef struct Marks {
     uint64_t live;
-    size_t before; /* the number of marked grains in all preceding Marks */
+    size_t before; /* number of bits set in all preceding Marks */
 } Marks;
 
 /* Values that are still to be searched for pointers. */

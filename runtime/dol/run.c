@@ -1,4 +1,5 @@
-/* dol_main: calls functions by name with JSON, one result per line. */
+/* Implements dol_main, which calls functions by name with JSON arguments and prints one result per
+   line. */
 #include "dol_inner.h"
 
 #include <stdio.h>

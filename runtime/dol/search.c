@@ -227,14 +227,15 @@ static inline const Prefix *step_over(const Prefix *at, uint32_t n, Prefix p)
     return (const Prefix *)(const void *)((const char *)at + (n * sizeof p & -(size_t)later));
 }
 
-/* Returns the last child whose first key does not come after the wanted key, or the first child. */
+/* Returns the index of the last child whose first key is at most the wanted key, or 0 if there is
+   no such child. */
 static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 {
     const Branch *b = dol_branch(h);
     if (b->unread)
         read_prefixes(h, wanted->key);
     const Prefix *at = b->prefix;
-    if (h->count > 4) { /* skip the large steps for few children, which is common in roots */
+    if (h->count > 4) { /* skip the large steps if there are few children, as in most roots */
         DOL_UNROLL(8)
         for (uint32_t half = FAN / 2; half > 2; half /= 2)
             at = step_over(at, half, p);

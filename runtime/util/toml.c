@@ -26,10 +26,11 @@ typedef struct Entry {
 } Entry;
 
 struct Node {
-    JsonValue value; /* complete for scalars; other values are completed at the end */
+    JsonValue value; /* set immediately for a scalar; tables and arrays are built after parsing */
     bool is_tables;  /* an array of tables, created by [[header]] */
     Origin origin;   /* only for tables */
-    /* for a table created by a dotted key: the number of the header that was current then */
+    /* for a table created by a dotted key, the sequence number of the [header] under which that key
+       appears */
     uint32_t header;
     VEC(Entry *) entries; /* only for tables */
     VEC(Node *) items;    /* only for arrays */

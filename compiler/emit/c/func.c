@@ -155,7 +155,7 @@ typedef struct Wrapper {
     CText *o;
     HFunc *f;
     const char *const *locals;
-    bool value; /* the function returns a value in C */
+    bool value; /* the generated C function has a non-void return type */
 } Wrapper;
 
 static void wrapper_opens(const Wrapper *w, const HSystem *lawful)

@@ -50,7 +50,8 @@ static void close_header(CText *o)
     c_code(o, "#if defined __cplusplus\n}\n#endif\n#endif\n");
 }
 
-/* Large buffers are reused, because faulting in new memory pages takes longer than filling them. */
+/* Returns an empty text buffer, reusing a released one if possible. Page faults for a new large
+   buffer would cost more than filling it. */
 CText c_spare(Cg *g)
 {
     CText o = g->spare;

@@ -61,7 +61,7 @@ typedef struct Parts {
     VEC(Slice) slices[S_COUNT];
 } Parts;
 
-/* Assigns the text that was written since the previous call to section `s`. */
+/* Adds to section `s` all text that has been written since this function was last called. */
 static void add_slice(Cg *g, Parts *p, Section s)
 {
     size_t at = p->text.start, len = p->text.out.len - at;

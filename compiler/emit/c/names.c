@@ -193,7 +193,7 @@ static const char *const reserved[] = {
     "xor_eq",
 };
 
-/* Prefixes of whole families of macros, such as limits of numbers. */
+/* Prefixes reserved for families of C macros, such as the numeric limits. */
 static const char *const reserved_prefixes[] = {
     "DBL_",      "DOL_",       "EXIT_",   "FD_",     "FLT_",     "FP_",         "HUGE_",
     "INT16_",    "INT32_",     "INT64_",  "INT8_",   "INTMAX_",  "INTPTR_",     "INT_FAST",

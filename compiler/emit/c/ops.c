@@ -1,4 +1,5 @@
-/* Operations on instances of generic types: thin typed functions over the runtime. */
+/* Emits the operations on generic types such as lists and maps, as thin typed wrappers around
+   libdol's functions. */
 #include "emit/c/c.h"
 
 #include <assert.h>

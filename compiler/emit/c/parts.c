@@ -52,7 +52,8 @@ static const char *tag_of(const HType *t)
     return t->variant_origin == HV_OPTION ? "some" : t->variant_origin == HV_RESULT ? "ok" : "tag";
 }
 
-/* Begins a statement that runs only if *pointer has this case. */
+/* Begins a statement. For a variant, guards it with an `if` that tests whether *pointer has the
+   case `c`. */
 static void begin_statement(const Case *c, const char *pointer)
 {
     const HType *t = c->type;

@@ -69,7 +69,7 @@ typedef struct Layout {
     bool ascii; /* every byte is one column */
 } Layout;
 
-/* A part of the line, and the marks in it. */
+/* A range of the line being wrapped, and the range of marks that lie within it. */
 typedef struct Part {
     size_t from, to;
     uint32_t first, end;

@@ -295,7 +295,8 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     const HType *f64 = hir_type(g->hp, HT_F64);
     uint32_t bits = width(to) - is_signed(to);
     double power = 2.0 * (double)(UINT64_C(1) << (bits - 1));
-    /* for i64 this rounds to -2^63, so the test below uses >= instead of > */
+    /* For i64, -power - 1 rounds to -2^63, which is in range, so the test below uses >= instead of
+       >. */
     double low = is_signed(to) ? -power - 1 : -1;
     uint64_t below, above;
     memcpy(&below, &low, sizeof below);

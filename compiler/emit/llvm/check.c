@@ -55,7 +55,8 @@ static void require_constraint(LFunc *f, const HConstraint *c, LVal value)
     }
 }
 
-/* Fields are checked first, because a record's constraints may rely on its fields being valid. */
+/* Defines the function that validates a value of type `t`. It checks the fields first, because a
+   record's constraints may assume that they are valid. */
 void ll_checker(LGen *g, HType *t)
 {
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "valid")),
@@ -81,7 +82,8 @@ void ll_checker(LGen *g, HType *t)
 
 static void define_violations(LGen *g, HType *t)
 {
-    /* Use the string type in place of the list type: the calling convention returns both alike. */
+    /* The result is a list, but the string type can stand for it here, because the calling
+       convention returns both in the same way. */
     const HType *list = hir_type(g->hp, HT_STRING);
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "violations")), list);
     LVal value = ll_param(&f, "ptr", "value");

@@ -48,7 +48,8 @@ static LVal length(LFunc *f, HExpr *e)
     return ll_emit(f, "zext i32 %s to i64", ll_emit(f, "load i32, ptr %s", at));
 }
 
-/* Completes the Option at `to`, whose payload is already written, by storing the tag `some`. */
+/* Stores the Bool `some` as the tag of the Option at `to`. The payload must already have been
+   written. */
 static LVal option(LFunc *f, LVal to, LVal some)
 {
     ll_store_scalar(f, HT_BOOL, to, some);
@@ -90,7 +91,8 @@ static LVal to_string(LFunc *f, HExpr *e, LVal to)
 
 /* ---- lists ---- */
 
-/* Evaluates the item before growing the list, because the item may read the list. */
+/* Emits a list push. The item is evaluated before the list grows, because the item's expression may
+   read the list. */
 static void push(LFunc *f, HExpr *e)
 {
     HExpr *item = arg(e, 1);

@@ -211,7 +211,8 @@ static WExpr wide_add_sub(WFunc *f, HExpr *e, Op op)
     if (!is_signed(k)) {
         bad = op == ADD ? iop(f, LTU, true, use(f, r), use(f, a))
                         : iop(f, LTU, true, use(f, a), use(f, b));
-        /* signed: it overflowed if operands with these signs cannot give a result with this sign */
+        /* A signed operation has overflowed if the result's sign is impossible for the operands'
+           signs. */
     } else {
         WExpr x = iop(f, XOR, true, use(f, a), op == ADD ? use(f, r) : use(f, b));
         WExpr y = op == ADD ? iop(f, XOR, true, use(f, b), use(f, r))

@@ -1,5 +1,5 @@
-/* The program's static data, which follows libdol's; the function table; and the strings for trap
-   locations. */
+/* Builds the program's static data (placed after libdol's data), the function table, and the source
+   location strings for traps. */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>

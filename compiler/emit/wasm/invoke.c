@@ -261,7 +261,8 @@ void wasm_exports(WGen *g)
                {"dol_flat", "dol_wasm_flat"},
                {"dol_snapshot", "dol_wasm_snapshot"},
                {"dol_restore", "dol_wasm_restore"}};
-    /* number of `own` exports that are always added; the last two need a system */
+    /* All exports in `own` but the last two are always added. The last two are added only if the
+       program has a system. */
     enum { ALWAYS = sizeof own / sizeof *own - 2 };
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-/* Domain separation: a program's signature is never valid as one of the node's own. */
+/* A separate signature domain, so that data signed for a local program can never pass as one of the
+   node's own messages. */
 static const char signature_domain[] = "enr: program";
 
 static void post_sign(http_Request *request, void *user)

@@ -16,7 +16,8 @@ enum { MAX_FILE_BYTES = 1 << 20, MAX_NESTING = 32 };
  * position in enr.toml. */
 typedef struct Reader {
     const char *path;
-    /* `offsets` has the position in `text` of each value in `json` */
+    /* `text` is the TOML source and `json` its translation. `offsets` maps each JSON value back to
+       its position in `text`. */
     node_Bytes text, json, offsets;
     node_config_EnrConfig config;
     enr_types_NodeRecord record;
@@ -111,7 +112,8 @@ static void put_value(Reader *r, const JsonValue *v, const dol_Type *type)
 
 /* ---- reporting errors ---- */
 
-/* Returns the element of `array` whose index begins `digits`, or NULL if there is none. */
+/* Parses an index from the start of `digits`, and returns that element of `array`, or NULL if there
+   is none. */
 static const JsonValue *element_at(const JsonValue *array, const char *digits)
 {
     unsigned long index = strtoul(digits, NULL, 10);

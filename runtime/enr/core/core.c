@@ -24,7 +24,8 @@ typedef struct Input {
     uint32_t count;
     void *out;
     Body *body;
-    /* simulate an allocation failure (see core_Effects); stays set if the input is retried */
+    /* Whether to simulate an allocation failure (see core_Effects). It stays set when the input is
+       retried. */
     bool starves;
     dol_Option_UInt64 deadline; /* the next deadline of the layers, or of the subsystem */
 } Input;
@@ -285,7 +286,8 @@ bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_
     return dol_call(node->core->ctx, NULL, validate_entry, &input) && !accepted;
 }
 
-/* Leaves the batch in in->value and the replies in *in->out, for send_replies. */
+/* Applies a log entry. Stores the decoded batch in in->value and the replies in *in->out, where
+   send_replies reads them. */
 static void apply_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;

@@ -134,7 +134,7 @@ static void take_head(Attempt *attempt)
     curl_off_t pause = 0;
     attempt->status = (unsigned)transfer_status(&attempt->transfer);
     if (attempt->status < 200 || attempt->status > 999)
-        attempt->status = 502; /* not a final status that can be forwarded */
+        attempt->status = 502; /* an informational or invalid status cannot be forwarded */
     curl_easy_getinfo(attempt->transfer.easy, CURLINFO_CONTENT_TYPE, &type);
     curl_easy_getinfo(attempt->transfer.easy, CURLINFO_RETRY_AFTER, &pause);
     snprintf(attempt->type, sizeof attempt->type, "%s", type ? type : "application/json");

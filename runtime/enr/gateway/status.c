@@ -29,8 +29,8 @@ static bool is_loaded(const Gateway *gateway, const char *name)
 void status_handle_models(http_Request *http, void *user)
 {
     const Gateway *gateway = user;
-    /* List only local models for another gateway, because its requests are never forwarded to a
-     * third gateway. */
+    /* If the client is another gateway, list only local models, because its requests are never
+       forwarded to a third gateway. */
     bool local_only = http_header(http, "X-Enr-Gateway") != NULL;
     size_t capacity = 1;
     uint32_t count = 0;

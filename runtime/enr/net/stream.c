@@ -220,7 +220,7 @@ static bool exchange_keys(node_Stream *stream, const uint8_t other[EPHEMERAL_BYT
         text[32] = side;
         crypto_generichash(keys[side], 32, text, sizeof text, shared, sizeof shared);
     }
-    /* replaces the ephemeral secret by the receive key */
+    /* The ephemeral secret is no longer needed, so overwrite it with the key for receiving. */
     memcpy(stream->secret, keys[stream->initiator], 32);
     if (!stream->initiator)
         node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);

@@ -101,7 +101,8 @@ static void store(sim_World *world, const sim_Node *node, RaftMember *raft,
     sim_schedule(world, world->now + SYNC_DELAY_US, SIM_STORED, node);
 }
 
-/* Completes the earliest write, or only its first bytes. */
+/* Completes the oldest pending write and returns its number. If `bytes` is less than the size of
+   the write, simulates a torn write. */
 static uint64_t finish_write(RaftMember *raft, size_t bytes)
 {
     Write *write = raft->writes;
@@ -240,8 +241,8 @@ static bool do_work(void *user, const ConsensusReady *work)
     return follows;
 }
 
-/* Most messages fit in a datagram. The log limit is low, so that even short runs exercise
-   snapshots. */
+/* The size limits are chosen so that most messages fit in a datagram, and so that even short runs
+   take snapshots. */
 static const core_VoterDriver driver = {.id_of = id_named,
                                         .name_of = name_of,
                                         .objects = objects,

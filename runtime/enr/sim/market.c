@@ -81,7 +81,8 @@ static bool concerns(const sim_Bid *bid, const sim_Node *owner, const sim_Node *
     return bid->worst && (node->region == bid->region || node->region == owner->region);
 }
 
-/* It is unknown whether the order was filled, and by which counterparty. */
+/* Handles an order with an unknown result: adds its maximum value to the amounts that every node
+   involved may have spent and earned. */
 static void leave_open(sim_World *world, const sim_Node *owner)
 {
     for (uint32_t i = 0; i < world->count; i++)

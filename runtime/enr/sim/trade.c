@@ -53,7 +53,8 @@ static void leave_open(sim_World *world, const sim_Purchase *deal)
     world->nodes[deal->seller].maybe_earned += deal->amount;
 }
 
-/* Chooses any other node, sometimes from another region. Returns NULL if there is none. */
+/* Chooses a random seller other than the buyer, sometimes in another region. Returns NULL if there
+   is none. */
 static const sim_Node *choose_seller(sim_World *world, const sim_Node *buyer)
 {
     bool cross_region = world->region_count > 1 && !sim_below(&world->customers, CROSS_REGION);

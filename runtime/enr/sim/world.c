@@ -1,4 +1,4 @@
-/* The nodes and the event loop. */
+/* The simulated nodes and the simulator's event loop. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
@@ -336,7 +336,7 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
         .drift = 50};
 }
 
-/* Returns a random error from -most to most. */
+/* Returns a random clock error in the range [-most, most]. */
 static int64_t wrong(sim_World *world, uint32_t most)
 {
     return (int64_t)sim_below(&world->births, 2 * (uint64_t)most + 1) - most;

@@ -16,8 +16,9 @@ struct node_SqlExport {
     uv_loop_t *loop;
     uv_work_t work;
     bool busy;
-    node_Bytes waiting; /* entries: index (8), length (4), bytes */
-    /* Owned by the worker thread while `busy`. Each account is: credits (8), length (4), name. */
+    node_Bytes waiting; /* queued log entries, each as index (8 bytes), length (4 bytes) and data */
+    /* The worker thread owns these buffers while `busy` is set. Each account is stored as credits
+       (8 bytes), name length (4 bytes) and name. */
     node_Bytes entries, accounts;
     sqlite3 *file;
     sqlite3_stmt *add_request, *add_account, *count_pages, *drop_requests;
