@@ -255,6 +255,10 @@ typedef struct Target {
 /* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
    an error. */
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out);
+/* Returns the module with the full name `name`, or NULL. An import may be the only reason that the
+   module was loaded, so one import of the module is marked as used. `item` is the name that follows
+   the module in the path, or NULL. */
+Module *use_module(Sema *sm, Sym name, Sym item);
 /* Resolves the whole path into *out. If the path names a member of a built-in type or type
  * parameter, only the type is resolved, and the caller must look up the member. Returns false after
  * reporting an error. */

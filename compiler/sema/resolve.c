@@ -119,15 +119,36 @@ static bool resolve_next(Sema *sm, const PathSeg *seg, Target *t)
     return false;
 }
 
-/* Returns the module with this full name, or NULL. `use a.b` may be the only reason that a.b was
-   loaded, so a path such as `a.b.f` counts as a use of that import. */
-static Module *use_module(Sema *sm, Sym name)
+/* Ranks an import of the module `m` by how closely it matches the path `m.item`. */
+static int import_rank(const Import *im, const Module *m, Sym item)
+{
+    if (im->def == m->def)
+        return 4;
+    if (im->from != m)
+        return 0;
+    return item && im->item.sym == item ? 3 : im->used ? 2 : 1;
+}
+
+Module *use_module(Sema *sm, Sym name, Sym item)
 {
     Module *found = module_find(sm, name), *here = sm->scope.module;
-    for (uint32_t i = 0; found && i < here->import_list.len; i++)
-        if (here->import_list.data[i]->def == found->def)
-            here->import_list.data[i]->used = true;
+    Import *best = NULL;
+    int best_rank = 0;
+    for (uint32_t i = 0; found && i < here->import_list.len; i++) {
+        int rank = import_rank(here->import_list.data[i], found, item);
+        if (rank > best_rank) {
+            best = here->import_list.data[i];
+            best_rank = rank;
+        }
+    }
+    if (best)
+        best->used = true;
     return found;
+}
+
+static Sym segment_name(const Path *p, uint32_t i)
+{
+    return i < p->segs.len ? p->segs.data[i].name.sym : NULL;
 }
 
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
@@ -139,7 +160,7 @@ bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
     for (uint32_t k = n; k > 1 && !found; k--) {
         Sym joined = intern_path(sm, p, k);
         Def *d = lookup_global(sm, joined);
-        Module *m = d ? NULL : use_module(sm, joined);
+        Module *m = d ? NULL : use_module(sm, joined, segment_name(p, k));
         if (m)
             d = m->def;
         if (d && target_of(sm, d, &p->segs.data[k - 1], out)) {
@@ -148,7 +169,7 @@ bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out)
         }
     }
     if (!found && !resolve_first(sm, &p->segs.data[0], out)) {
-        Module *m = use_module(sm, p->segs.data[0].name.sym);
+        Module *m = use_module(sm, p->segs.data[0].name.sym, segment_name(p, 1));
         if (!m)
             return false;
         out->def = m->def;

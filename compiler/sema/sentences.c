@@ -82,7 +82,7 @@ static Def *sentence_def(Sema *sm, const Def *owner, Sym name)
         d = lookup_global(sm, name);
     if (d)
         return d;
-    Module *m = module_find(sm, name);
+    Module *m = use_module(sm, name, NULL);
     if (m)
         return m->def;
     const char *dot = NULL;
@@ -90,8 +90,9 @@ static Def *sentence_def(Sema *sm, const Def *owner, Sym name)
         dot = *c == '.' ? c : dot;
     if (!dot)
         return NULL;
-    m = module_find(sm, intern(sm->s->names, name->text, (size_t)(dot - name->text)));
-    return m ? module_export(sm, m, intern_z(sm->s->names, dot + 1)) : NULL;
+    Sym item = intern_z(sm->s->names, dot + 1);
+    m = use_module(sm, intern(sm->s->names, name->text, (size_t)(dot - name->text)), item);
+    return m ? module_export(sm, m, item) : NULL;
 }
 
 /* Resolves the words of a sentence, and returns how many of them name a declaration. */
