@@ -203,6 +203,8 @@ static Session *same_texts(const Site *s)
     Session *own = session_new();
     own->allow_unfinished = s->session->allow_unfinished;
     own->limits = s->session->limits;
+    for (uint32_t i = 0; i < s->session->roots.len; i++)
+        vec_push(own->arena, &own->roots, s->session->roots.data[i]);
     for (uint32_t i = 0; i < s->session->sources.files.len; i++) {
         const SourceFile *f = s->session->sources.files.data[i];
         session_overlay(own, f->path, f->text, f->len);

@@ -21,6 +21,8 @@ static int write_library(Driver *d, const char *output, EmitFiles *files)
     const char *library = path_join(a, output, f->path), *name = f->path;
     const char *object = arena_printf(a, "%s.o", library);
     bool missing = false;
+    if (output_check_links(d, library) != EXIT_FINE)
+        return EXIT_USAGE;
     f->path = arena_printf(a, "%s.o", name);
     int code = output_files(d, output, files);
     f->path = name;

@@ -1,4 +1,5 @@
 #include "driver/graphviz.h"
+#include "driver/output.h"
 #include "driver/pipeline.h"
 
 #include "util/fs.h"
@@ -16,6 +17,8 @@ static int write_files(Driver *d, const char *dir, const DocFiles *files)
     for (uint32_t i = 0; i < files->files.len; i++) {
         const DocFile *f = &files->files.data[i];
         const char *path = path_join(d->session->arena, dir, f->path);
+        if (output_check_links(d, path) != EXIT_FINE)
+            return EXIT_USAGE;
         err = fs_write_output(path, f->bytes, f->len);
         if (err)
             return driver_error(d, "cannot write '%s': %s", path, strerror(-err));

@@ -1,6 +1,7 @@
 #include "driver/input.h"
 
 #include "util/fs.h"
+#include "source/confine.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -29,7 +30,8 @@ static void add_file(Session *s, Inputs *in, const char *path)
     vec_push(s->arena, &in->files, path);
 }
 
-static bool add_folder(Session *s, Inputs *in, const char *dir)
+/* Adds the .dol files under `dir`. Symbolic links among them must stay inside `root`. */
+static bool add_directory(Session *s, Inputs *in, const char *root, const char *dir)
 {
     char **paths;
     uint32_t n;
@@ -43,17 +45,14 @@ static bool add_folder(Session *s, Inputs *in, const char *dir)
                  arena_printf(s->arena, "no .dol file in '%s'", dir));
         return false;
     }
-    for (uint32_t i = 0; i < n; i++)
-        add_file(s, in, paths[i]);
-    return true;
-}
-
-static bool add_path(Session *s, Inputs *in, const char *path)
-{
-    if (strcmp(path, "-") != 0 && fs_is_dir(path))
-        return add_folder(s, in, path);
-    add_file(s, in, path);
-    return true;
+    bool good = true;
+    for (uint32_t i = 0; i < n; i++) {
+        if (confine_file(s, root, paths[i], no_place))
+            add_file(s, in, paths[i]);
+        else
+            good = false;
+    }
+    return good;
 }
 
 static bool add_project(Session *s, Inputs *in, const char *dir)
@@ -64,8 +63,13 @@ static bool add_project(Session *s, Inputs *in, const char *dir)
         diags_set_warning(s->diags, p.warnings.data[i]);
     for (uint32_t i = 0; i < p.include.len; i++)
         vec_push(s->arena, &in->search, p.include.data[i]);
-    for (uint32_t i = 0; good && i < p.sources.len; i++)
-        good = add_path(s, in, p.sources.data[i]);
+    vec_push(s->arena, &s->roots, dir);
+    for (uint32_t i = 0; good && i < p.sources.len; i++) {
+        if (fs_is_dir(p.sources.data[i]))
+            good = add_directory(s, in, dir, p.sources.data[i]);
+        else
+            add_file(s, in, p.sources.data[i]);
+    }
     return good;
 }
 
@@ -119,14 +123,18 @@ bool inputs_collect(Session *s, const Options *o, Inputs *in)
 {
     bool good = true;
     memset(in, 0, sizeof *in);
-    for (uint32_t i = 0; i < o->given[OPT_INCLUDE].values.len; i++)
+    for (uint32_t i = 0; i < o->given[OPT_INCLUDE].values.len; i++) {
         vec_push(s->arena, &in->search, o->given[OPT_INCLUDE].values.data[i]);
+        vec_push(s->arena, &s->roots, o->given[OPT_INCLUDE].values.data[i]);
+    }
     for (uint32_t i = 0; i < o->args.len; i++) {
         const char *path = o->args.data[i];
-        if (strcmp(path, "-") != 0 && fs_is_dir(path) && has_project(s, path))
+        if (strcmp(path, "-") == 0 || !fs_is_dir(path))
+            add_file(s, in, path);
+        else if (has_project(s, path))
             good = add_project(s, in, path) && good;
         else
-            good = add_path(s, in, path) && good;
+            good = add_directory(s, in, path, path) && good;
     }
     if (!o->args.len)
         good = add_nearest_project(s, in);

@@ -17,8 +17,26 @@ const char *output_path(Arena *a, const char *output, const EmitFile *f, bool on
     return is_file ? output : path_join(a, output, f->path);
 }
 
+int output_check_links(Driver *d, const char *path)
+{
+    const char *named = opt_value(&d->options, OPT_OUTPUT, ".");
+    for (size_t n = 1; path[n - 1]; n++) {
+        if (path[n] && path[n] != '/')
+            continue;
+        const char *prefix = arena_strndup(d->session->arena, path, n);
+        if (!fs_is_below(named, prefix) && fs_is_link(prefix))
+            return driver_error(d,
+                                "cannot write '%s': '%s' is a symbolic link; remove it, or choose "
+                                "another directory with -o",
+                                path, prefix);
+    }
+    return EXIT_FINE;
+}
+
 int output_file(Driver *d, const char *path, const EmitFile *f)
 {
+    if (output_check_links(d, path) != EXIT_FINE)
+        return EXIT_USAGE;
     const char *slash = strrchr(path, '/');
     int err = 0;
     if (slash && slash > path)

@@ -17,5 +17,8 @@ int output_files(Driver *d, const char *output, const EmitFiles *files);
 /* Moves the functions in `b->expr_funs` into a new module named `module`, so that a back end
    exports them. They are numbered: with the prefix "e", their names are e1, e2 and so on. */
 void output_name(Build *b, const char *module, const char *prefix);
+/* Reports an error if a component of `path` that the user did not name with -o is a symbolic link.
+   An untrusted project could use such a link to redirect a generated file. Returns an exit code. */
+int output_check_links(Driver *d, const char *path);
 
 #endif

@@ -1,7 +1,10 @@
 #include "driver/project.h"
 
+#include "util/fs.h"
 #include "util/toml.h"
+#include "source/confine.h"
 
+#include <errno.h>
 #include <string.h>
 
 enum { NESTING = 100 };
@@ -66,14 +69,47 @@ static void take_string(const Reader *r, const JsonValue *key, const JsonValue *
         expected(r, key, v, "a string");
 }
 
+/* Returns the path that the string `v` names, or NULL after reporting that it is outside the
+   project. The result has no `..` below the project directory: the language server removes `..`
+   lexically, which after a symbolic link would select a file that has not been checked. */
+static const char *confined_path(const Reader *r, const JsonValue *v)
+{
+    Arena *a = r->session->arena;
+    const char *path = path_join(a, r->dir, v->text);
+    const char *real = confine_relative(a, r->dir, path);
+    bool descends = v->text[0] != '/' && !strstr(arena_printf(a, "/%s/", v->text), "/../");
+    if (descends && (real || !fs_exists(path)))
+        return path;
+    if (real)
+        return path_join(a, r->dir, real);
+    confine_report(r->session, v->text, span_of(r, v));
+    return NULL;
+}
+
+/* Whether `path`, the entry `v` of `sources`, is a directory or a DOL file. Reports an error
+   otherwise. */
+static bool check_source(const Reader *r, const JsonValue *v, const char *path)
+{
+    const char *dot = strrchr(path, '.');
+    bool exists = session_file_exists(r->session, path);
+    if (exists && fs_is_dir(path))
+        return true;
+    if (exists && dot && strcmp(dot, ".dol") == 0)
+        return confine_file(r->session, r->dir, path, span_of(r, v));
+    diag_add(r->session->diags, DIAG_IO_READ, span_of(r, v), path,
+             exists ? "it is neither a directory nor a .dol file" : strerror(ENOENT));
+    return false;
+}
+
 static void take_paths(const Reader *r, const JsonValue *key, const JsonValue *v, Strings *to)
 {
     bool good = v->kind == JSON_ARRAY;
     for (uint32_t i = 0; good && i < v->len; i++)
         good = is_string(&v->items[i]);
     for (uint32_t i = 0; good && i < v->len; i++) {
-        const char *path = path_join(r->session->arena, r->dir, v->items[i].text);
-        vec_push(r->session->arena, to, path);
+        const char *path = confined_path(r, &v->items[i]);
+        if (path && (to != &r->project->sources || check_source(r, &v->items[i], path)))
+            vec_push(r->session->arena, to, path);
     }
     if (!good)
         expected(r, key, v, "an array of strings");
@@ -166,7 +202,8 @@ bool project_load(Session *s, const char *dir, Project *p)
 {
     Span none = {0, 0};
     uint32_t errors = diags_errors(s->diags);
-    SourceFile *f = session_load(s, path_join(s->arena, dir, PROJECT_FILE), none);
+    const char *path = path_join(s->arena, dir, PROJECT_FILE);
+    SourceFile *f = confine_file(s, dir, path, none) ? session_load(s, path, none) : NULL;
     memset(p, 0, sizeof *p);
     if (!f)
         return false;

@@ -8,7 +8,8 @@
 
 typedef VEC(const char *) Strings;
 
-/* A project's settings. Relative paths have been resolved against the directory of dol.toml. */
+/* A project's settings. Relative paths have been resolved against the directory of dol.toml, and
+   all paths are inside that directory. */
 typedef struct Project {
     const char *name, *version; /* NULL if missing */
     Strings sources;            /* files and directories; by default the project directory */

@@ -198,11 +198,3 @@ char *path_normal(Arena *a, const char *path)
     *o = '\0';
     return out;
 }
-
-bool path_below(const char *path, const char *dir)
-{
-    size_t n = strlen(dir);
-    if (n == 1 && dir[0] == '/')
-        return path[0] == '/';
-    return strncmp(path, dir, n) == 0 && (path[n] == '/' || path[n] == '\0');
-}

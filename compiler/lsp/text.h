@@ -39,7 +39,5 @@ char *uri_to_path(Arena *a, const char *uri);
 char *path_to_uri(Arena *a, const char *path);
 /* Returns the path without "//", "/./" and "/../". */
 char *path_normal(Arena *a, const char *path);
-/* Whether path is dir or is below it. */
-bool path_below(const char *path, const char *dir);
 
 #endif

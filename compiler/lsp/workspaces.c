@@ -2,6 +2,7 @@
 #include "lsp/server.h"
 
 #include "util/fs.h"
+#include "source/confine.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -139,7 +140,7 @@ static bool belongs_elsewhere(const Server *srv, const Workspace *p, const char 
 {
     for (uint32_t i = 0; i < srv->workspace_count; i++) {
         const Workspace *q = srv->workspaces[i];
-        if (q != p && q->kind != WORKSPACE_FILE && path_below(path, q->root) &&
+        if (q != p && q->kind != WORKSPACE_FILE && fs_is_below(path, q->root) &&
             strlen(q->root) >= strlen(p->root))
             return true;
     }
@@ -156,11 +157,12 @@ static void add_folder_files(const Server *srv, const Workspace *p, Session *s, 
     if (err)
         diag_add(s->diags, DIAG_IO_READ, (Span){0, 0}, p->root, strerror(-err));
     for (uint32_t i = 0; i < n; i++)
-        if (!belongs_elsewhere(srv, p, paths[i]))
+        if (!belongs_elsewhere(srv, p, paths[i]) &&
+            confine_file(s, p->root, paths[i], (Span){0, 0}))
             vec_push(a, &o->args, paths[i]);
     for (uint32_t i = 0; i < srv->document_count; i++) {
         const char *path = srv->documents[i]->path;
-        if (path_below(path, p->root) && has_suffix(path, ".dol") && !fs_exists(path) &&
+        if (fs_is_below(path, p->root) && has_suffix(path, ".dol") && !fs_exists(path) &&
             !belongs_elsewhere(srv, p, path))
             vec_push(a, &o->args, path);
     }
@@ -293,7 +295,7 @@ void workspaces_touch(Server *srv, const char *path)
         is_new = is_new && !reads(srv->workspaces[i], path);
     for (uint32_t i = 0; i < srv->workspace_count; i++) {
         Workspace *p = srv->workspaces[i];
-        bool near = p->kind != WORKSPACE_FOLDER || path_below(path, p->root);
+        bool near = p->kind != WORKSPACE_FOLDER || fs_is_below(path, p->root);
         if (reads(p, path) || (is_new && near))
             p->stale = p->unreported = true;
     }
@@ -310,7 +312,7 @@ static Workspace *nearest(const Server *srv, const char *path)
     Workspace *best = NULL;
     for (uint32_t i = 0; i < srv->workspace_count; i++) {
         Workspace *p = srv->workspaces[i];
-        if (p->kind != WORKSPACE_FILE && path_below(path, p->root) &&
+        if (p->kind != WORKSPACE_FILE && fs_is_below(path, p->root) &&
             (!best || strlen(p->root) > strlen(best->root)))
             best = p;
     }

@@ -3,6 +3,7 @@
 #include "sema/tools.h"
 
 #include "util/fs.h"
+#include "source/confine.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -95,10 +96,13 @@ static Module *read_module(Sema *sm, Sym name, Span from)
         char *path = module_path(sm, *dir, name);
         if (!session_file_exists(sm->s, path))
             continue;
+        bool is_std = !dir[1];
+        if (!is_std && !confine_import(sm->s, *dir, path, from))
+            return NULL;
         SourceFile *f = session_load(sm->s, path, from);
         if (!f)
             return NULL;
-        f->is_std = !dir[1];
+        f->is_std = is_std;
         SourceUnit *u = parse_file(sm->s, f);
         Module *m = add_module(sm, u, name, false);
         add_submodules(sm, m);

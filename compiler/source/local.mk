@@ -1,4 +1,5 @@
 libdolc_sources += \
+    compiler/source/confine.c compiler/source/confine.h \
     compiler/source/diag.c compiler/source/diag.def compiler/source/diag.h \
     compiler/source/elsewhere.c compiler/source/elsewhere.def compiler/source/elsewhere.h \
     compiler/source/session.c compiler/source/session.h \

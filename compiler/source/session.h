@@ -35,6 +35,9 @@ typedef struct Session {
     DiagBag *diags;
     Limits limits;
     VEC(Overlay) overlays;
+    /* The project directories and -I directories. An imported file may be a symbolic link into any
+       of them (see confine.h). */
+    VEC(const char *) roots;
     Map loaded;                 /* maps the Sym of a path to its SourceFile */
     const volatile int *cancel; /* if non-zero, work stops at the next declaration; may be NULL */
     void (*on_stage)(void *user, const char *stage); /* see session_stage; may be NULL */

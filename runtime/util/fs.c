@@ -243,6 +243,20 @@ const char *fs_name(const char *path)
     return slash ? slash + 1 : path;
 }
 
+bool fs_is_below(const char *path, const char *dir)
+{
+    size_t n = strlen(dir);
+    if (n == 1 && dir[0] == '/')
+        return path[0] == '/';
+    return strncmp(path, dir, n) == 0 && (path[n] == '/' || path[n] == '\0');
+}
+
+bool fs_is_link(const char *path)
+{
+    struct stat st;
+    return lstat(path, &st) == 0 && S_ISLNK(st.st_mode);
+}
+
 bool fs_is_dir(const char *path)
 {
     struct stat st;

@@ -19,6 +19,9 @@ int fs_mkdirs(const char *path);
    is none. The directory may not exist yet. */
 const char *fs_cache(Arena *a);
 const char *fs_name(const char *path); /* the part after the last slash */
+/* Whether `path` is `dir` or is below it. Compares only the strings, so both must be normalised. */
+bool fs_is_below(const char *path, const char *dir);
+bool fs_is_link(const char *path); /* whether the last component is a symbolic link */
 bool fs_is_dir(const char *path);
 bool fs_exists(const char *path);
 /* Finds all files below `dir` whose names end in `suffix`, in bytewise order. Hidden directories
