@@ -86,6 +86,7 @@ typedef struct Body {
     bool in_ensures; /* `result` and `old` are allowed */
     /* the frame of the loop whose invariant is being checked, or NULL */
     const Frame *invariant_frame;
+    VEC(Expr *) field_lookalikes; /* each `x = e` that declares x although `this` has a field x */
     bool temporal, two_state; /* whether the body contains `eventually` and `old`, respectively */
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
@@ -387,6 +388,10 @@ void report_undeclared(Sema *sm);
 bool is_undeclared_result(Sema *sm, Type *var);
 Type *unknown_name(Sema *sm, Expr *e, Name name);
 void report_open(Sema *sm, Expr *base, Type *var, Name member);
+Def *this_field(Sema *sm, Sym name); /* returns the field `name` of `this`, or NULL */
+/* If `at` is in the value of one of Body.field_lookalikes, adds the fix `this.x = e` to `d` and
+   returns true. */
+bool explain_missing_this(Sema *sm, Diag *d, Span at);
 Def *import_anyway(Sema *sm, Name name);
 /* Adds a note with the DOL equivalent of `name` from another language. Returns false if there is
    none. */

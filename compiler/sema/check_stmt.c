@@ -256,6 +256,8 @@ static Type *declare(Sema *sm, Expr *e)
 {
     Expr *place = e->assign.place;
     Name name = place->name.name;
+    if (this_field(sm, name.sym))
+        vec_push(sm->a, &sm->work.body->field_lookalikes, e);
     Type *t = value_type(sm, e->assign.value, check_any(sm, e->assign.value, NULL));
     Def *d = local_new(sm, name, t, false, false);
     if (name.sym != sm->sym_underscore) /* `_ = e` declares a variable that cannot be read */

@@ -1,6 +1,7 @@
 /* Local type inference: the type variables of a body are unified while its expressions are checked,
    and resolved at its end. */
 #include "sema/check.h"
+#include "syntax/token.h"
 
 #include <math.h>
 #include <string.h>
@@ -185,6 +186,16 @@ bool suggest_float_division(Sema *sm, Diag *d, const Expr *e, Type *want)
 
 /* ---- other conversions --------------------------------------------------------------------- */
 
+static void fix_char_literal(Sema *sm, Diag *d, const Expr *e)
+{
+    const char *text = source_text(sm, e->span);
+    const char *open = strchr(text, '\''), *close = strrchr(text, '\'');
+    if (open && close > open)
+        diag_fix(sm->d, d, FIX_MAYBE, e->span,
+                 double_quoted(sm->a, open + 1, (size_t)(close - open - 1)),
+                 "a string is written in double quotes");
+}
+
 void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want)
 {
     if (type_is_int(found) && suggest_float_division(sm, d, e, want))
@@ -209,6 +220,8 @@ void suggest_conversion(Sema *sm, Diag *d, Expr *e, Type *found, Type *want)
         fix_wrap(sm, d, e, "", type_is_float(found) ? " != 0.0" : " != 0", "compare it");
     } else if (want->kind == TY_BOOL && (found->kind == TY_STRING || found->kind == TY_LIST)) {
         diag_note(sm->d, d, "`x.is_empty()` tells whether it is empty");
+    } else if (want->kind == TY_STRING && e->kind == EX_CHAR) {
+        fix_char_literal(sm, d, e);
     } else if (want->kind == TY_STRING && type_is_plain(found) && found->kind != TY_UNIT) {
         fix_wrap(sm, d, e, "", ".to_string()", "make it a String");
     } else if ((want->kind == TY_GENE) && want->def->info && want->def->info->lifts &&
@@ -350,9 +363,10 @@ static void report_open_vars(Sema *sm)
         if (silent || !v->var_span.lo)
             continue;
         Diag *d = diag_add(sm->d, DIAG_CANNOT_INFER, v->var_span);
-        diag_note(sm->d, d,
-                  "give the variable a type, as in `let x: List<UInt64> = []`, or use it "
-                  "where its type is clear");
+        if (!explain_missing_this(sm, d, v->var_span))
+            diag_note(sm->d, d,
+                      "give the variable a type, as in `let x: List<UInt64> = []`, or use it "
+                      "where its type is clear");
         /* report only the first; the other unresolved variables usually depend on it */
         silent = true;
     }

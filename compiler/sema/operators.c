@@ -83,9 +83,11 @@ static Diag *report_operands(Sema *sm, Expr *e, Sides s)
             which->parens)
             diag_fix(sm->d, d, FIX_MAYBE, (Span){which->span.hi, which->span.hi},
                      arena_printf(sm->a, " as %s", to), "convert it to %s", to);
-    } else if (e->binary.op == OP_ADD && s.left->kind == TY_STRING) {
+    } else if (s.left->kind == TY_STRING &&
+               (e->binary.op == OP_ADD || e->binary.right->kind == EX_CHAR)) {
         suggest_conversion(sm, d, e->binary.right, s.right, s.left);
-    } else if (e->binary.op == OP_ADD && s.right->kind == TY_STRING) {
+    } else if (s.right->kind == TY_STRING &&
+               (e->binary.op == OP_ADD || e->binary.left->kind == EX_CHAR)) {
         suggest_conversion(sm, d, e->binary.left, s.left, s.right);
     } else if (e->binary.op == OP_REM && s.left->kind == TY_STRING) {
         diag_note(sm->d, d, "values are put into a text with `format!(\"{} items\", n)`");

@@ -210,11 +210,49 @@ static bool explain_variant(Sema *sm, Diag *d, Sym name, Span at)
     return true;
 }
 
-static void explain_unknown(Sema *sm, Diag *d, Sym name, Span at)
+Def *this_field(Sema *sm, Sym name)
 {
     const TypeInfo *info = sm->work.body->self ? sema_info(sm->work.body->self) : NULL;
     Def *m = info ? map_get(&info->members, map_key(name)) : NULL;
-    if (m && m->kind == DEF_FIELD) {
+    return m && m->kind == DEF_FIELD ? m : NULL;
+}
+
+bool explain_missing_this(Sema *sm, Diag *d, Span at)
+{
+    const Body *b = sm->work.body;
+    for (uint32_t i = b->field_lookalikes.len; i-- > 0;) {
+        const Expr *e = b->field_lookalikes.data[i];
+        if (at.lo < e->assign.value->span.lo || at.hi > e->assign.value->span.hi)
+            continue;
+        Name name = e->assign.place->name.name;
+        diag_peer(sm->d, d, this_field(sm, name.sym)->span, "the field");
+        diag_fix(sm->d, d, FIX_MAYBE, (Span){name.span.lo, name.span.lo}, "this.",
+                 "`%s = …` declares a new variable; the field of that name is `this.%s`",
+                 name.sym->text, name.sym->text);
+        return true;
+    }
+    return false;
+}
+
+/* Whether `name` at `at` begins the value of the latest of Body.field_lookalikes, and is a variant
+   of that field's type, as in `state = Closed`. */
+static bool is_variant_of_field(Sema *sm, Sym name, Span at)
+{
+    const Body *b = sm->work.body;
+    const Expr *e =
+        b->field_lookalikes.len ? b->field_lookalikes.data[b->field_lookalikes.len - 1] : NULL;
+    if (!e || e->assign.value->span.lo != at.lo)
+        return false;
+    const Type *t = this_field(sm, e->assign.place->name.name.sym)->type;
+    return t && find_variant(sema_enum(sm->p, t), name);
+}
+
+static void explain_unknown(Sema *sm, Diag *d, Sym name, Span at)
+{
+    const Def *m = this_field(sm, name);
+    if (is_variant_of_field(sm, name, at) && explain_missing_this(sm, d, at))
+        return;
+    if (m) {
         diag_fix(sm->d, d, FIX_CERTAIN, (Span){at.lo, at.lo}, "this.", "the field of `this`");
         diag_peer(sm->d, d, m->span, "the field");
         return;
@@ -287,7 +325,8 @@ void report_open(Sema *sm, Expr *base, Type *var, Name member)
     if (diags_errors(sm->d) > sm->work.body->errors)
         return; /* probably caused by an earlier error in this body */
     Diag *d = diag_add(sm->d, DIAG_CANNOT_INFER, base->span);
-    diag_note(sm->d, d, "its type must be known before `.%s`", member.sym->text);
+    if (var->kind != TY_VAR || !explain_missing_this(sm, d, var->var_span))
+        diag_note(sm->d, d, "its type must be known before `.%s`", member.sym->text);
 }
 
 static const char *argument_name(Sema *sm, const Expr *arg, uint32_t i)

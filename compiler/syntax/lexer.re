@@ -382,6 +382,49 @@ static void string(Lexer *lx, const char *start)
         t->flags |= TF_ESCAPES;
 }
 
+const char *double_quoted(Arena *a, const char *contents, size_t len)
+{
+    char *text = arena_alloc(a, 2 * len + 3), *to = text;
+    *to++ = '"';
+    for (size_t i = 0; i < len; i++) {
+        bool escaped = contents[i] == '\\' && i + 1 < len;
+        i += escaped;
+        if (contents[i] == '"' || (escaped && contents[i] != '\''))
+            *to++ = '\\';
+        *to++ = contents[i];
+    }
+    memcpy(to, "\"", 2);
+    return text;
+}
+
+/* Returns the position of the quote that closes a string in single quotes whose contents begin at
+   `p`, or NULL. A quote that is followed by an operand begins a quoted expression or a lifetime
+   instead, as in `'a + 'b`. */
+static const char *closing_quote(const Lexer *lx, const char *p)
+{
+    while (p < lx->limit && *p != '\'' && *p != '\n')
+        p += *p == '\\' && p + 1 < lx->limit && p[1] != '\n' ? 2 : 1;
+    return p < lx->limit && *p == '\'' && strchr(" \t\r\n)[]},;:.+=!?", p[1]) ? p : NULL;
+}
+
+/* Lexes a quote that does not begin a character literal. A string in single quotes is reported, and
+   then treated as a string so that it causes no further errors. */
+static void single_quote(Lexer *lx, const char *start)
+{
+    const char *end = closing_quote(lx, lx->cursor);
+    if (!end) {
+        emit(lx, T_QUOTE, start);
+        return;
+    }
+    size_t len = (size_t)(end - lx->cursor);
+    lx->cursor = end + 1;
+    Span at = span_of(lx, start, lx->cursor);
+    Diag *d = diag_add(lx->s->diags, DIAG_ELSEWHERE, at, "a string is written in double quotes");
+    diag_fix(lx->s->diags, d, FIX_MAYBE, at, double_quoted(lx->s->arena, start + 1, len),
+             "single quotes are for one `Char`");
+    emit(lx, T_STRING, start)->flags |= memchr(start + 1, '\\', len) ? TF_ESCAPES : 0;
+}
+
 /* Lexes the foreign module name after `use @`. The name ends before unquoted whitespace, `::`, `.{`
    or `.*`. */
 static bool foreign_module(Lexer *lx, const char *start)
@@ -571,7 +614,7 @@ next:
         emit(lx, T_CHAR, (const char *)start)->flags |= TF_ESCAPES;
         goto next;
     }
-    "'"             { TOK(T_QUOTE); }
+    "'"             { CALL(single_quote); }
 
     "("     { TOK(T_LPAREN); }      ")"     { TOK(T_RPAREN); }
     "["     { TOK(T_LBRACKET); }    "]"     { TOK(T_RBRACKET); }

@@ -100,6 +100,8 @@ void syntax_keywords(Session *s);
    brackets: an exegesis then ends, with an error, before the first line that is not indented deeper
    than its opening line. */
 void lex(Session *s, SourceFile *f, bool dedent_ends_text, Tokens *out);
+/* Returns the string literal for `contents`, the `len` bytes of source between single quotes. */
+const char *double_quoted(Arena *a, const char *contents, size_t len);
 
 /* --- brackets.c: matches the brackets (Token.match). If they are unbalanced, infers from
    indentation and keywords which bracket is missing or extra, reports it, and inserts or drops
