@@ -15,6 +15,8 @@ static HProgram *lowered(HProgram **hir, Program *p)
 
 static HType *gene_of(const Comparison *c, const HProgram *p, const Module *m)
 {
+    if (c->gene->module != c->new_module) /* a gene of a dependency */
+        m = c->gene->module;
     return hir_find_named(p, arena_printf(p->arena, "%s.%s", m->name->text, c->gene->name->text));
 }
 

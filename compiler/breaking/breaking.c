@@ -1,10 +1,28 @@
 #include "breaking/inner.h"
 
+#include "sema/tools.h"
+
 static const Span nowhere = {0, 0};
 
-static bool is_host(const Def *d)
+const Def *counterpart(const Comparison *c, const Def *old)
 {
-    return d->kind == DEF_FUN && d->fun->decl && d->fun->decl->flags & FUN_EXTERN;
+    const Module *m = old->module == c->old_module
+                          ? c->new_module
+                          : map_get(&c->after->by_name, map_key(old->module->name));
+    return m ? map_get(&m->names, map_key(old->name)) : NULL;
+}
+
+bool is_compared_separately(const Comparison *c, const Def *old)
+{
+    const Module *m = old->module;
+    if (m == c->old_module)
+        return old->is_pub;
+    if (m->is_std)
+        return true; /* both versions use the same standard library */
+    /* The new version of a dependency permits its own breaking changes, but not those that it
+       causes in the modules that use it. */
+    const Module *now = map_get(&c->after->by_name, map_key(m->name));
+    return old->is_pub && m->requested && !(now && announces_breaks(now->version, m->version));
 }
 
 static void compare_defs(Comparison *c, const Def *old, const Def *new)
@@ -31,55 +49,41 @@ static bool has_name(const Def *d)
            d->kind == DEF_FUN || d->kind == DEF_CONST;
 }
 
-/* ---- private types in public data ---------------------------------------------------------- */
+/* ---- re-exports ---------------------------------------------------------------------------- */
 
-typedef VEC(const Def *) Defs;
+typedef struct Exports {
+    Comparison *c;
+    Map now;     /* maps each name that the new module exports to its Def */
+    Defs *roots; /* receives the declarations that the old module re-exports */
+} Exports;
 
-static void add_private(Arena *a, const Module *m, const Type *t, Defs *out)
+static void add_export(void *user, Sym name, Def *d)
 {
-    const Def *d = t->def;
-    for (uint32_t i = 0; i < t->args.len; i++)
-        add_private(a, m, t->args.data[i], out);
-    if (!d || d->kind != DEF_GENE || d->is_pub || d->module != m)
+    Exports *e = user;
+    if (!map_get(&e->now, map_key(name)))
+        map_put(e->c->session->arena, &e->now, map_key(name), d);
+}
+
+static void compare_reexport(void *user, Sym name, Def *old)
+{
+    Exports *e = user;
+    Comparison *c = e->c;
+    if (map_get(&c->old_module->names, map_key(name)))
         return;
-    for (uint32_t i = 0; i < out->len; i++)
-        if (out->data[i] == d)
-            return;
-    vec_push(a, out, d);
+    const Def *new = map_get(&e->now, map_key(name));
+    if (!new) {
+        change(c, CHANGE_REEXPORT_REMOVED, name, old->span, c->new_module->def->span, NULL);
+    } else if (new != counterpart(c, old) || !is_compared_separately(c, old)) {
+        compare_defs(c, old, new);
+        vec_push(c->session->arena, e->roots, old);
+    }
 }
 
-static void add_parts(Arena *a, const Module *m, const TypeInfo *info, Defs *out)
+static void compare_reexports(Comparison *c, Defs *roots)
 {
-    const EnumInfo *e = info->enumeration;
-    for (uint32_t i = 0; i < info->fields.len; i++)
-        if (info->fields.data[i].type)
-            add_private(a, m, info->fields.data[i].type, out);
-    for (uint32_t i = 0; e && i < e->variants.len; i++)
-        for (uint32_t k = 0; k < e->variants.data[i].fields.len; k++)
-            add_private(a, m, e->variants.data[i].fields.data[k].type, out);
-}
-
-/* Compares the private genes that are reachable from public types. Only changes to their serialized
- * form (WIRE) are reported: users cannot name these genes in code, but stored data may contain
- * their values. */
-static void compare_private(Comparison *c)
-{
-    Defs found = {0};
-    const Module *m = c->old_module;
-    Arena *a = c->session->arena;
-    for (uint32_t i = 0; i < m->defs.len; i++) {
-        const Def *d = m->defs.data[i];
-        if (d->is_pub && (d->kind == DEF_GENE || d->kind == DEF_SYSTEM))
-            add_parts(a, m, d->info, &found);
-    }
-    c->counts = WIRE;
-    for (uint32_t i = 0; i < found.len; i++) { /* worklist: grows during the loop */
-        const Def *d = found.data[i], *now = map_get(&c->new_module->names, map_key(d->name));
-        add_parts(a, m, d->info, &found);
-        if (now && now->kind == DEF_GENE && !now->is_pub)
-            compare_genes(c, d, now);
-    }
-    c->counts = EVERYTHING;
+    Exports e = {.c = c, .roots = roots};
+    sema_exports(c->after, c->new_module, add_export, &e);
+    sema_exports(c->before, c->old_module, compare_reexport, &e);
 }
 
 /* ---- modules ------------------------------------------------------------------------------- */
@@ -87,8 +91,14 @@ static void compare_private(Comparison *c)
 static void compare_modules(Comparison *c)
 {
     const Module *old = c->old_module, *new = c->new_module;
+    Defs roots = {0};
+    /* A module without a `module` line is named after its file, which may be a renamed copy. */
+    if (old->name != new->name && old->unit->module.segs.len &&new->unit->module.segs.len)
+        change(c, CHANGE_MODULE_RENAMED, old->name, old->def->span, new->def->span, NULL);
     for (uint32_t i = 0; i < old->defs.len; i++) {
         const Def *d = old->defs.data[i];
+        if (d->is_pub ? has_name(d) : is_host(d))
+            vec_push(c->session->arena, &roots, d);
         if (!has_name(d) || !d->is_pub)
             continue;
         const Def *now = map_get(&new->names, map_key(d->name));
@@ -97,13 +107,10 @@ static void compare_modules(Comparison *c)
         else
             change(c, CHANGE_REMOVED, d->name, d->span, nowhere, NULL);
     }
-    for (uint32_t i = 0; i < new->defs.len; i++) {
-        const Def *d = new->defs.data[i];
-        if (is_host(d) && !map_get(&old->names, map_key(d->name)))
-            change(c, CHANGE_HOST_ADDED, d->name, nowhere, d->span, NULL);
-    }
+    compare_reexports(c, &roots);
+    compare_hosts(c);
     compare_loose_laws(c);
-    compare_private(c);
+    compare_exposed(c, &roots);
 }
 
 static Module *only_module(const Program *p)

@@ -38,6 +38,7 @@ static const Term *mean_said(Reader *r, const Said *s)
 {
     if (s->def)
         return mean_declaration(r, s->def);
+    r->types = s->types;
     for (uint32_t i = 0; i < s->params.len; i++)
         mean_bind(r, s->params.data[i], parameter(r, i));
     const Term **parts = ARENA_ARRAY(r->arena, const Term *, s->parts.len);

@@ -4,6 +4,9 @@ libdolc_sources += \
     compiler/breaking/breaking.c compiler/breaking/breaking.h \
     compiler/breaking/change.def \
     compiler/breaking/conditions.c \
+    compiler/breaking/exposed.c \
+    compiler/breaking/generics.c \
+    compiler/breaking/hosts.c \
     compiler/breaking/implies.c \
     compiler/breaking/inner.h \
     compiler/breaking/meaning.c compiler/breaking/meaning.h \

@@ -57,10 +57,22 @@ static Span span_of(const FieldInfo *f)
     return f->def ? f->def->span : nowhere;
 }
 
+Type *field_type(const Program *p, const TypeInfo *info, const FieldInfo *f)
+{
+    return f->type ? sema_member_type(p->types, info->type, f->type) : NULL;
+}
+
+/* Returns the element of info->fields with that name, or NULL. For an inherited field, Def.field
+   belongs to the parent, where the field may have another index. */
 static const FieldInfo *field_named(const TypeInfo *info, Sym name)
 {
     const Def *d = map_get(&info->members, map_key(name));
-    return d && d->kind == DEF_FIELD ? d->field : NULL;
+    if (!d || d->kind != DEF_FIELD)
+        return NULL;
+    for (uint32_t i = 0; info->extends && i < info->fields.len; i++)
+        if (info->fields.data[i].name == name)
+            return &info->fields.data[i];
+    return d->field;
 }
 
 /* Numbers the fields that `of` and `other` have in common, in the order of `of`. order[i] receives
@@ -83,14 +95,17 @@ static bool became_private(Comparison *c, const Def *old, const Def *new)
     return now;
 }
 
-static void compare_field(Comparison *c, const FieldInfo *old, const FieldInfo *new, bool moved)
+/* `old` is a field of the gene `owner`, and `new` is a field of c->gene. */
+static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo *old,
+                          const FieldInfo *new, bool moved)
 {
+    Type *was = field_type(c->before, owner, old);
     const unsigned counts = c->counts;
     if ((old->def && old->def->is_private) || became_private(c, old->def, new->def))
         c->counts &= ~(unsigned)SOURCE;
-    if (!same_type(c, old->type, new->type))
+    if (!same_type(c, was, field_type(c->after, c->gene->info, new)))
         change(c, CHANGE_FIELD_RETYPED, new->name, span_of(old), span_of(new),
-               type_written(c->before->types, old->type));
+               type_written(c->before->types, was));
     else if (moved)
         change(c, CHANGE_FIELD_MOVED, new->name, span_of(old), span_of(new), NULL);
     if (has_default(old) && !has_default(new))
@@ -112,7 +127,7 @@ static void compare_fields(Comparison *c, const TypeInfo *old, const TypeInfo *n
     for (uint32_t i = 0; i < old->fields.len; i++) {
         const FieldInfo *f = &old->fields.data[i], *g = field_named(new, f->name);
         if (g)
-            compare_field(c, f, g, was[i] != is[g->index]);
+            compare_field(c, old, f, g, was[i] != is[g->index]);
         else
             change(c, CHANGE_FIELD_REMOVED, f->name, span_of(f), nowhere, NULL);
     }
@@ -126,8 +141,24 @@ static void compare_fields(Comparison *c, const TypeInfo *old, const TypeInfo *n
 
 /* ---- methods ----------------- */
 
-static const Def *method_like(const TypeInfo *info, const Def *m)
+/* Returns the operator of `info` with the symbol and the operand type of the old operator `m`, or
+   NULL. */
+static const Def *operator_like(const Comparison *c, const TypeInfo *info, const Def *m)
 {
+    for (uint32_t i = 0; i < info->methods.len; i++) {
+        const FunInfo *f = m->fun, *g = info->methods.data[i]->fun;
+        if (g->decl && g->decl->flags & FUN_OPERATOR && g->decl->op == f->decl->op &&
+            f->params.len == 1 && g->params.len == 1 &&
+            same_type(c, f->params.data[0]->type, g->params.data[0]->type))
+            return info->methods.data[i];
+    }
+    return NULL;
+}
+
+static const Def *method_like(const Comparison *c, const TypeInfo *info, const Def *m)
+{
+    if (m->fun->decl->flags & FUN_OPERATOR)
+        return operator_like(c, info, m);
     const Def *d =
         map_get(m->fun->self == SELF_NONE ? &info->statics : &info->members, map_key(m->name));
     if (!d)
@@ -138,9 +169,10 @@ static const Def *method_like(const TypeInfo *info, const Def *m)
 static void compare_methods(Comparison *c, const TypeInfo *old, const TypeInfo *new)
 {
     for (uint32_t i = 0; i < old->methods.len; i++) {
-        const Def *m = old->methods.data[i], *n = method_like(new, m);
-        if (!m->fun->decl || m->fun->decl->flags & FUN_OPERATOR || m->is_private)
+        const Def *m = old->methods.data[i];
+        if (!m->fun->decl || m->is_private)
             continue;
+        const Def *n = method_like(c, new, m);
         if (n && became_private(c, m, n))
             continue;
         if (n)
@@ -170,6 +202,29 @@ static void compare_own_consts(Comparison *c, const TypeInfo *old, const TypeInf
     }
 }
 
+static bool has_body(const Def *method)
+{
+    return method->fun->decl && method->fun->decl->body;
+}
+
+/* Compares the methods that the type `old` has from the default bodies of `trait`. Other modules
+   can call them even if the trait is private. */
+static void compare_default_methods(Comparison *c, const Def *trait, const Def *old, const Def *new)
+{
+    for (uint32_t i = 0; i < trait->trait->methods.len; i++) {
+        const Def *m = trait->trait->methods.data[i];
+        if (!has_body(m) || sema_method(old->info->type, m->name) != m)
+            continue;
+        const Def *n = sema_method(new->info->type, m->name);
+        if (!n)
+            change(c, CHANGE_REMOVED, m->name, m->span, nowhere, NULL);
+        else if (n->parent->kind == DEF_TRAIT)
+            compare_functions(c, m, n);
+        else /* an override, whose signature the checker has compared with the trait's */
+            compare_clauses(c, m, n);
+    }
+}
+
 static void compare_implemented(Comparison *c, const Def *old, const Def *new)
 {
     for (uint32_t i = 0; i < old->info->traits.len; i++) {
@@ -179,6 +234,23 @@ static void compare_implemented(Comparison *c, const Def *old, const Def *new)
             still = still || same_type(c, t, new->info->traits.data[k]);
         if (!still)
             change(c, CHANGE_NOT_IMPLEMENTED, t->def->name, old->span, new->span, NULL);
+        else if (!is_compared_separately(c, t->def))
+            compare_default_methods(c, t->def, old, new);
+    }
+}
+
+/* `G { ...x }` accepts a value of any ancestor of G, so G must keep its public ancestors. */
+static void compare_ancestors(Comparison *c, const Def *old, const Def *new)
+{
+    for (Type *t = old->info->extends; t; t = sema_extended(c->before->types, t)) {
+        Type *u = new->info->extends;
+        while (u && !same_def(c, t->def, u->def))
+            u = sema_extended(c->after->types, u);
+        if (!u && t->def->is_pub) {
+            change(c, CHANGE_PARENT_REMOVED, new->name, old->span, new->span,
+                   arena_printf(c->session->arena, "derived from %s", t->def->name->text));
+            return;
+        }
     }
 }
 
@@ -188,32 +260,26 @@ void compare_genes(Comparison *c, const Def *old, const Def *new)
     c->gene = new;
     if (a->kind != b->kind || a->is_system != b->is_system) {
         change(c, CHANGE_OTHER_KIND, new->name, old->span, new->span, NULL);
-    } else if (a->type->args.len != b->type->args.len) {
-        change(c, CHANGE_PARAMETERS, new->name, old->span, new->span, NULL);
-    } else {
+    } else if (compare_type_params(c, old, new)) {
+        compare_ancestors(c, old, new);
         compare_fields(c, a, b);
         if (a->enumeration && b->enumeration)
             compare_enums(c, a->enumeration, b->enumeration);
         compare_constraints(c, a, b);
-        compare_laws(c, a->laws.data, a->laws.len, b->laws.data, b->laws.len);
+        compare_type_laws(c, a, b);
         compare_methods(c, a, b);
+        if (a->lifts && !a->has_arith && b->has_arith)
+            change(c, CHANGE_ARITHMETIC_REMOVED, new->name, old->span, new->span, NULL);
         compare_own_consts(c, a, b);
         compare_implemented(c, old, new);
     }
     c->gene = NULL;
 }
 
-static bool has_body(const Def *method)
-{
-    return method->fun->decl && method->fun->decl->body;
-}
-
 void compare_traits(Comparison *c, const Def *old, const Def *new)
 {
-    if (old->trait->type->args.len != new->trait->type->args.len) {
-        change(c, CHANGE_PARAMETERS, new->name, old->span, new->span, NULL);
+    if (!compare_type_params(c, old, new))
         return;
-    }
     c->gene = new;
     compare_laws(c, old->trait->laws.data, old->trait->laws.len, new->trait->laws.data,
                  new->trait->laws.len);
@@ -235,10 +301,16 @@ void compare_traits(Comparison *c, const Def *old, const Def *new)
     c->gene = NULL;
 }
 
+static bool has_flag(const FunInfo *f, FunFlag flag)
+{
+    return f->decl && f->decl->flags & flag;
+}
+
 void compare_functions(Comparison *c, const Def *old, const Def *new)
 {
     const FunInfo *f = old->fun, *g = new->fun;
-    if (!same_type(c, f->type, g->type) || f->self != g->self || f->tparams.len != g->tparams.len) {
+    if (!same_type(c, f->type, g->type) || f->self != g->self || f->tparams.len != g->tparams.len ||
+        (is_host(old) && is_host(new) && has_flag(f, FUN_EFFECT) != has_flag(g, FUN_EFFECT))) {
         change(c, CHANGE_SIGNATURE, new->name, old->span, new->span,
                type_written(c->before->types, f->type));
         return;
@@ -249,6 +321,12 @@ void compare_functions(Comparison *c, const Def *old, const Def *new)
                    g->params.data[i]->span, f->params.data[i]->name->text);
             break;
         }
+    for (uint32_t i = 0; i < g->tparams.len; i++)
+        if (g->tparams.data[i]->parent == new) /* not a type parameter of the enclosing type */
+            compare_type_param(c, new, f->tparams.data[i], g->tparams.data[i]);
+    if (f->result->kind == TY_RESULT && has_flag(f, FUN_ATOMIC) != has_flag(g, FUN_ATOMIC))
+        change(c, has_flag(f, FUN_ATOMIC) ? CHANGE_ATOMIC_REMOVED : CHANGE_ATOMIC_ADDED, new->name,
+               old->span, new->span, NULL);
     if (!(f->effects & EFF_IMPURE) && g->effects & EFF_IMPURE)
         change(c, CHANGE_IMPURE, new->name, old->span, new->span, NULL);
     compare_clauses(c, old, new);

@@ -12,10 +12,7 @@ static const struct {
 #undef CHANGE
 };
 
-/* Whether the version change from `old` to `new` permits breaking changes, by rules 4 and 8 of
-   https://semver.org/spec/v2.0.0.html. Below 1.0.0 that takes a new minor version, as is common
-   practice, and below 0.1.0 any new version. */
-static bool announces_breaks(Version new, Version old)
+bool announces_breaks(Version new, Version old)
 {
     if (!new.span.lo || !old.span.lo || !version_is_newer(new, old))
         return false;

@@ -37,10 +37,22 @@ static void report_condition(Comparison *c, ChangeKind kind, Sym name, const Sai
 
 /* ---- constraints --------------------------------------------------------------------------- */
 
-static const ConstraintInfo *constraint_like(const TypeInfo *info, const ConstraintInfo *k)
+typedef VEC(ConstraintInfo *) Constraints;
+
+/* Returns the constraints of a gene, followed by those that it inherits. */
+static Constraints all_constraints(Arena *a, const TypeInfo *info)
 {
-    for (uint32_t i = 0; i < info->constraints.len; i++) {
-        const ConstraintInfo *x = info->constraints.data[i];
+    Constraints all = {0};
+    for (; info; info = info->extends ? sema_info(info->extends) : NULL)
+        for (uint32_t i = 0; i < info->constraints.len; i++)
+            vec_push(a, &all, info->constraints.data[i]);
+    return all;
+}
+
+static const ConstraintInfo *constraint_like(const Constraints *among, const ConstraintInfo *k)
+{
+    for (uint32_t i = 0; i < among->len; i++) {
+        const ConstraintInfo *x = among->data[i];
         bool same = k->field ? x->field && x->field->name == k->field->name
                              : !x->field && x->name == k->name;
         if (same && x->body)
@@ -60,15 +72,17 @@ static bool same_text(const Session *s, Span a, Span b)
    breaks nothing, regardless of its name. */
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new)
 {
-    Expr **bodies = ARENA_ARRAY(c->session->arena, Expr *, old->constraints.len);
+    const Constraints olds = all_constraints(c->session->arena, old);
+    const Constraints news = all_constraints(c->session->arena, new);
+    Expr **bodies = ARENA_ARRAY(c->session->arena, Expr *, olds.len);
     uint32_t n = 0;
-    for (uint32_t i = 0; i < old->constraints.len; i++)
-        if (old->constraints.data[i]->body)
-            bodies[n++] = old->constraints.data[i]->body;
+    for (uint32_t i = 0; i < olds.len; i++)
+        if (olds.data[i]->body)
+            bodies[n++] = olds.data[i]->body;
     const Said all = said(bodies, n);
-    for (uint32_t i = 0; i < new->constraints.len; i++) {
-        ConstraintInfo *k = new->constraints.data[i];
-        const ConstraintInfo *was = constraint_like(old, k);
+    for (uint32_t i = 0; i < news.len; i++) {
+        ConstraintInfo *k = news.data[i];
+        const ConstraintInfo *was = constraint_like(&olds, k);
         Sym name = k->field ? k->field->name : k->name;
         if (!k->body || !name)
             continue;
@@ -112,52 +126,105 @@ static bool binds(const LawInfo *l)
     return l->body && l->name && !l->temporal;
 }
 
-static Said said_by_law(LawInfo *l)
+/* A law, and for the law of a trait optionally the type whose methods the law calls. */
+typedef struct AppliedLaw {
+    LawInfo *law;
+    TypeArgs types; /* binds the trait's Self; empty for all other laws */
+} AppliedLaw;
+typedef VEC(AppliedLaw) Laws;
+
+static Laws laws_of(Arena *a, LawInfo *const *laws, uint32_t n)
 {
-    Said s = said(&l->body, 1);
-    s.params.data = l->params.data;
-    s.params.len = l->params.len;
+    Laws all = {0};
+    for (uint32_t i = 0; i < n; i++)
+        vec_push(a, &all, ((AppliedLaw){.law = laws[i]}));
+    return all;
+}
+
+static Said said_by_law(const AppliedLaw *l)
+{
+    Said s = said(&l->law->body, 1);
+    s.params.data = l->law->params.data;
+    s.params.len = l->law->params.len;
+    s.types = l->types;
     return s;
 }
 
-/* Returns the law in `old` that has the same name as the new law `l`, or NULL. Sets *held to
- * whether some old law implies `l`; in that case the search stops early. */
-static LawInfo *law_before(Comparison *c, LawInfo *const *old, uint32_t n, LawInfo *l, bool *held)
+/* Whether one of the old laws implies the new law `l`. */
+static bool is_implied(Comparison *c, const Laws *old, const AppliedLaw *l)
 {
-    LawInfo *named = NULL;
-    Said is = said_by_law(l);
-    *held = false;
-    for (uint32_t i = 0; i < n && !*held; i++) {
-        if (!binds(old[i]))
+    const Said is = said_by_law(l);
+    for (uint32_t i = 0; i < old->len; i++) {
+        if (!binds(old->data[i].law) || !same_params(c, old->data[i].law, l->law))
             continue;
-        if (old[i]->name == l->name)
-            named = old[i];
-        if (!same_params(c, old[i], l))
-            continue;
-        Said was = said_by_law(old[i]);
+        const Said was = said_by_law(&old->data[i]);
         Difference d = compare_said(c, &was, &is);
-        *held = d == SAME || d == LOOSER;
+        if (d == SAME || d == LOOSER)
+            return true;
     }
-    return named;
+    return false;
+}
+
+static void compare_law(Comparison *c, const Laws *old, const AppliedLaw *new)
+{
+    const LawInfo *l = new->law;
+    if (!binds(l) || is_implied(c, old, new))
+        return;
+    for (uint32_t i = 0; i < old->len; i++) {
+        const LawInfo *was = old->data[i].law;
+        if (!binds(was) || was->name != l->name)
+            continue;
+        const Said before = said_by_law(&old->data[i]), is = said_by_law(new);
+        report_condition(c, l->two_state ? CHANGE_STEP_LAW_CHANGED : CHANGE_LAW_CHANGED, l->name,
+                         &before, was->body->span, &is, l->body->span, NULL);
+        return;
+    }
+    change(c, l->two_state ? CHANGE_STEP_LAW_ADDED : CHANGE_LAW_ADDED, l->name, nowhere,
+           l->body->span, NULL);
 }
 
 void compare_laws(Comparison *c, LawInfo *const *old, uint32_t n, LawInfo *const *new, uint32_t m)
 {
-    for (uint32_t i = 0; i < m; i++) {
-        LawInfo *l = new[i];
-        bool held;
-        LawInfo *was = binds(l) ? law_before(c, old, n, l, &held) : NULL;
-        if (!binds(l) || held)
-            continue;
-        if (!was) {
-            change(c, l->two_state ? CHANGE_STEP_LAW_ADDED : CHANGE_LAW_ADDED, l->name, nowhere,
-                   l->body->span, NULL);
-            continue;
-        }
-        Said before = said_by_law(was), is = said_by_law(l);
-        report_condition(c, l->two_state ? CHANGE_STEP_LAW_CHANGED : CHANGE_LAW_CHANGED, l->name,
-                         &before, was->body->span, &is, l->body->span, NULL);
+    const Laws was = laws_of(c->session->arena, old, n);
+    for (uint32_t i = 0; i < m; i++)
+        compare_law(c, &was, &(AppliedLaw){.law = new[i]});
+}
+
+/* Returns the laws of a gene or system, followed by those of the traits that it implements. */
+static Laws all_laws(Arena *a, const TypeInfo *info)
+{
+    Laws all = laws_of(a, info->laws.data, info->laws.len);
+    Type **self = ARENA_NEW(a, Type *);
+    *self = info->type;
+    for (uint32_t i = 0; i < info->traits.len; i++) {
+        const TraitInfo *t = info->traits.data[i]->def->trait;
+        for (uint32_t k = 0; k < t->laws.len; k++)
+            vec_push(a, &all, ((AppliedLaw){t->laws.data[k], {&t->self_param, self, 1}}));
     }
+    return all;
+}
+
+/* Whether the new law `l` belongs to a trait that `old` already implemented, and is reported as a
+   change of that trait. */
+static bool is_reported_for_trait(Comparison *c, const TypeInfo *old, LawInfo *l)
+{
+    for (uint32_t i = 0; binds(l) && i < old->traits.len; i++) {
+        const Def *trait = old->traits.data[i]->def;
+        if (!same_def(c, trait, l->owner) || !is_compared_separately(c, trait))
+            continue;
+        const Laws was =
+            laws_of(c->session->arena, trait->trait->laws.data, trait->trait->laws.len);
+        return !is_implied(c, &was, &(AppliedLaw){.law = l});
+    }
+    return false;
+}
+
+void compare_type_laws(Comparison *c, const TypeInfo *old, const TypeInfo *new)
+{
+    const Laws was = all_laws(c->session->arena, old), is = all_laws(c->session->arena, new);
+    for (uint32_t i = 0; i < is.len; i++)
+        if (!is_reported_for_trait(c, old, is.data[i].law))
+            compare_law(c, &was, &is.data[i]);
 }
 
 static bool is_finite(const Type *t)
@@ -181,9 +248,9 @@ static bool is_tried_out(const LawInfo *l)
     return true;
 }
 
-typedef VEC(LawInfo *) Laws;
+typedef VEC(LawInfo *) LooseLaws;
 
-static void collect_loose_laws(Arena *a, const Module *m, Laws *out)
+static void collect_loose_laws(Arena *a, const Module *m, LooseLaws *out)
 {
     for (uint32_t i = 0; i < m->defs.len; i++) {
         const Def *d = m->defs.data[i];
@@ -198,7 +265,7 @@ static void collect_loose_laws(Arena *a, const Module *m, Laws *out)
 
 void compare_loose_laws(Comparison *c)
 {
-    Laws old = {0}, new = {0};
+    LooseLaws old = {0}, new = {0};
     collect_loose_laws(c->session->arena, c->old_module, &old);
     collect_loose_laws(c->session->arena, c->new_module, &new);
     compare_laws(c, old.data, old.len, new.data, new.len);

@@ -24,7 +24,7 @@ static uint32_t position(const Def *param)
     return i;
 }
 
-static bool same_def(const Comparison *c, const Def *a, const Def *b)
+bool same_def(const Comparison *c, const Def *a, const Def *b)
 {
     if (!a || !b)
         return a == b;

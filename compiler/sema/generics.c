@@ -1,6 +1,7 @@
 /* Requirements that operations impose on types, such as being ordered. They are inferred for type
    parameters and checked against the type arguments at each use of a generic declaration. */
 #include "sema/check.h"
+#include "sema/tools.h"
 
 static bool declares_static(const TypeInfo *info, Sym name)
 {
@@ -148,7 +149,7 @@ bool type_meets(Sema *sm, Type *t, uint32_t need)
     return met;
 }
 
-static const char *need_text(uint32_t need)
+const char *sema_need_text(uint32_t need)
 {
     switch (need) {
     case NEED_EQ: return "can be compared with `==`";
@@ -192,7 +193,7 @@ void require(Sema *sm, Type *t, uint32_t need, Span at, const char *what)
     }
     if (type_meets(sm, t, need))
         return;
-    Diag *d = diag_add(sm->d, DIAG_NEED, at, what, need_text(need), type_name(sm->tt, t));
+    Diag *d = diag_add(sm->d, DIAG_NEED, at, what, sema_need_text(need), type_name(sm->tt, t));
     const char *part = missing_part(sm, t, need);
     if (part)
         diag_note(sm->d, d, "its field `%s` has none", part);
@@ -243,7 +244,7 @@ static void verify(Sema *sm, const GenericUse *u)
             if (!(needs & bit) || type_meets(sm, t, bit))
                 continue;
             Diag *d = diag_add(sm->d, DIAG_GENERIC_NEED, u->at, u->def->name->text,
-                               u->params[i]->name->text, need_text(bit), type_name(sm->tt, t));
+                               u->params[i]->name->text, sema_need_text(bit), type_name(sm->tt, t));
             diag_peer(sm->d, d, u->params[i]->span, "`%s` is declared here",
                       u->params[i]->name->text);
             break;

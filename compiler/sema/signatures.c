@@ -73,6 +73,8 @@ static void resolve_bounds(Sema *sm, TypeParams *tp)
             if (t)
                 d->typaram->bounds.data[d->typaram->bounds.len++] = t;
         }
+        if (p->value)
+            resolve_type(sm, p->value);
     }
 }
 

@@ -38,6 +38,8 @@ Type *sema_type_named(Program *p, const char *name, uint32_t len);
    @crdt accepts. Both return NULL past the last one. */
 const char *sema_attribute(uint32_t i);
 const char *sema_crdt_strategy(uint32_t i);
+/* Describes one TypeNeed as a predicate on values: "are numbers". */
+const char *sema_need_text(uint32_t need);
 
 /* ---- names --------------------------------------------------------------------------------- */
 

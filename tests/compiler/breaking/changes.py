@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import sys
 
-CHANGE = re.compile(r"[a-z-]+ [\w.]+ (source|wire|abi)[a-z,]*( through .*)?$")
+CHANGE = re.compile(r"[a-z-]+ [\w.]+( [-+*/])? (source|wire|abi)[a-z,]*( through .*)?$")
 FILE = re.compile(r"^// file: (.*)\n", re.M)
 
 

@@ -6,6 +6,8 @@ python3 "$srcdir/tests/compiler/breaking/changes.py" dolc "$srcdir/tests/compile
     echo "not ok changes.py ended early"
 python3 "$srcdir/tests/compiler/breaking/changes.py" dolc "$srcdir/tests/compiler/breaking/meaning.txt" "$scratch" ||
     echo "not ok changes.py ended early in meaning.txt"
+python3 "$srcdir/tests/compiler/breaking/changes.py" dolc "$srcdir/tests/compiler/breaking/indirect.txt" "$scratch" ||
+    echo "not ok changes.py ended early in indirect.txt"
 cd "$scratch" || exit 2
 printf 'module m @ 1.2.0\n' >new.dol
 printf 'module m @ 1.1.0\n' >old.dol
