@@ -327,7 +327,9 @@ void compare_functions(Comparison *c, const Def *old, const Def *new)
     if (f->result->kind == TY_RESULT && has_flag(f, FUN_ATOMIC) != has_flag(g, FUN_ATOMIC))
         change(c, has_flag(f, FUN_ATOMIC) ? CHANGE_ATOMIC_REMOVED : CHANGE_ATOMIC_ADDED, new->name,
                old->span, new->span, NULL);
-    if (!(f->effects & EFF_IMPURE) && g->effects & EFF_IMPURE)
+    /* A trait method without a body has only the effects of its implementations. */
+    bool has_own_effects = has_body(new) || is_host(new);
+    if (has_own_effects && !(f->effects & EFF_IMPURE) && g->effects & EFF_IMPURE)
         change(c, CHANGE_IMPURE, new->name, old->span, new->span, NULL);
     compare_clauses(c, old, new);
 }
