@@ -117,9 +117,10 @@ project 'sources = ["src"]'
 mkdir site
 ln -s ../../other/secret.dol site/index.html
 refused "a link among the pages" "'site/index.html' is a symbolic link" doc -o site
-ln -s ../other/secret.dol main.h
-refused "a link among the C files" "'main.h' is a symbolic link" compile . --target c
-rm main.h
+printf 'module shop @ 1.0.0\n\npub const A = 1\n' >src/shop.dol
+ln -s ../other/secret.dol shop.h
+refused "a link among the C files" "'shop.h' is a symbolic link" compile . --target c
+rm shop.h
 ln -s ../other/secret.dol dolc.d
 refused "a link as the dependency file" "'dolc.d' is a symbolic link" compile . --target c --deps
 printf 'module deep.x @ 1.0.0\n\npub const A = 1\n' >src/x.dol
