@@ -122,7 +122,9 @@ bool layout_typo_of_member(Layout *l, uint32_t i)
 {
     static const char *const words[] = {"has", "state", "constraint", "provides",
                                         "fun", "law",   "impl",       "const"};
-    if (at(l, i)->sym->keyword || !same_line_word(l, i + 1))
+    /* `invariant` is a keyword only in loops; other languages use it for a constraint. */
+    uint32_t keyword = at(l, i)->sym->keyword;
+    if ((keyword && keyword != T_K_INVARIANT) || !same_line_word(l, i + 1))
         return false;
     const Elsewhere *row = member_elsewhere(l, i);
     if (row && fits_member(l, i, row->instead))

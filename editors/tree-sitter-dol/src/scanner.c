@@ -291,7 +291,8 @@ static bool continues_next(const Ahead *a)
 enum { LINE_SIZE = 48 };
 
 typedef struct Line {
-    Ahead at[LINE_SIZE]; /* ends with A_END; `next` is what ended it */
+    Ahead at[LINE_SIZE]; /* ends with A_END */
+    Ahead next;          /* the token after the line; A_END if the line is not plain */
     unsigned count;
     bool plain; /* all tokens are allowed in a sentence */
     unsigned words, predicates;
@@ -324,8 +325,10 @@ static void read_line(TSLexer *lx, Line *line)
     for (;;) {
         Ahead a = read_ahead(lx);
         bool ends = a.kind == A_END || (line->count && a.newline) || is(&a, ";") || is(&a, "}");
-        if (ends)
+        if (ends) {
+            line->next = a;
             a = (Ahead){.kind = A_END, .newline = true};
+        }
         if (line->count < LINE_SIZE - 1)
             line->at[line->count++] = a;
         if (ends)
@@ -486,6 +489,16 @@ static bool scan_sentence(TSLexer *lx, const bool *valid)
 
 /* ---- line ends -------------------------------------------------------------------------- */
 
+/* Whether a body or another part of a contract follows `line`, which is `requires` and a name. If
+   not, the line is a sentence. Overwrites `line`. */
+static bool function_goes_on(TSLexer *lx, Line *line)
+{
+    while (is(&line->next, "requires"))
+        read_line(lx, line);
+    return !line->plain || is(&line->next, "{") || is(&line->next, "ensures") ||
+           (continues_last(&line->next) && !is(&line->next, "}") && !is(&line->next, ","));
+}
+
 /* Whether the line is a `requires` or `ensures` clause of a signature. A dependency such as
    `requires a.b >= 1.0.0` is a sentence instead. The keyword has been consumed. */
 static bool is_clause(TSLexer *lx, const Ahead *word)
@@ -498,8 +511,10 @@ static bool is_clause(TSLexer *lx, const Ahead *word)
     if (!is(word, "requires") || t[0].kind != A_WORD || is_reserved(&t[0]))
         return true;
     unsigned j = dotted_end(&line, 0);
-    if (t[j].kind == A_END || t[j].kind == A_WORD)
-        return t[j].kind == A_WORD && is_one_of(t[j].text, infix_words);
+    if (t[j].kind == A_END)
+        return function_goes_on(lx, &line);
+    if (t[j].kind == A_WORD)
+        return is_one_of(t[j].text, infix_words);
     return !((is(&t[j], ">=") || is(&t[j], ">") || is(&t[j], "=")) && t[j + 1].kind == A_NUMBER &&
              is(&t[j + 2], ".") && is(&t[j + 4], ".")); /* `x >= 1.0` compares */
 }
