@@ -277,6 +277,15 @@ def match_statement(g, _):
     return [Stmt("match ", subject, " ", Block(rows, "arms"))]
 
 
+def invariants(g, *variables):
+    """Returns the parts of a loop's `invariant` clauses: usually none, and rarely a false one."""
+    parts = []
+    while not g.scope.pure and len(parts) < 6 and g.chance(0.25):
+        small = Expr(BOOL, "(", g.quiet(U64, *variables, known=False), " < 9000)")
+        parts += ["invariant ", Expr(BOOL, "(", g.quiet(BOOL, *variables), " or ", small, ")"), " "]
+    return parts
+
+
 def loop_body(g, *variables):
     with g.inner(*variables, loops=g.scope.loops + 1):
         return Block(g.statements(2))
@@ -291,7 +300,9 @@ def for_range(g, _):
     v = Variable(g.name("v"), t, range=(0, n))
     lo = g.pick((0, 0, 1, "-2" if t.signed else 2))
     bound = str(n) if t == I64 else f"({n} as {t})"
-    return [Stmt(f"for {v.name} in {lo}{g.pick(('..', '..='))}{bound} ", loop_body(g, v))]
+    dots = g.pick(("..", "..="))
+    clauses = invariants(g, Variable(v.name, t)) if dots == ".." else invariants(g)
+    return [Stmt(f"for {v.name} in {lo}{dots}{bound} ", *clauses, loop_body(g, v))]
 
 
 @does(4)
@@ -303,11 +314,12 @@ def for_each(g, _):
     v = Variable(g.name("v"), xs.type.elem)
     if xs.type.form == "Map":
         k = Variable(g.name("v"), xs.type.key)
-        return [Stmt(f"for ({k.name}, {v.name}) in ", xs, " ", loop_body(g, k, v))]
+        return [Stmt(f"for ({k.name}, {v.name}) in ", xs, " ", *invariants(g), loop_body(g, k, v))]
     if xs.type.form == "List" and g.chance(0.25):
         i = Variable(g.name("v"), U64, range=(0, 20))
-        return [Stmt(f"for ({i.name}, {v.name}) in ", xs, ".enumerate() ", loop_body(g, i, v))]
-    return [Stmt(f"for {v.name} in (", xs, ") ", loop_body(g, v))]
+        return [Stmt(f"for ({i.name}, {v.name}) in ", xs, ".enumerate() ", *invariants(g),
+                     loop_body(g, i, v))]
+    return [Stmt(f"for {v.name} in (", xs, ") ", *invariants(g), loop_body(g, v))]
 
 
 @does(2)
@@ -321,7 +333,7 @@ def while_counting(g, _):
     body = loop_body(g)
     body.rows.insert(0, Stmt(f"{i.name} += 1"))
     head = Expr(BOOL, f"({i.name} < {g.rng.randint(1, 5)} and ", g.quiet(BOOL), ")")
-    return [counter, Stmt("while ", head, " ", body)]
+    return [counter, Stmt("while ", head, " ", *invariants(g), body)]
 
 
 @does(2)
@@ -336,7 +348,7 @@ def loop_until(g, _):
     enough = Expr(BOOL, f"({i.name} > {g.rng.randint(0, 4)} or ", g.quiet(BOOL), ")")
     leave = Stmt("if ", enough, " ", Block([Stmt("break")]))
     body.rows[0:0] = [Stmt(f"{i.name} += 1"), leave]
-    return [counter, Stmt("loop ", body)]
+    return [counter, Stmt("loop ", *invariants(g), body)]
 
 
 @does(3, lambda g: g.scope.loops > 0)
