@@ -33,6 +33,8 @@ static const char *tell_proof(void *user, Span function)
         [VERDICT_BOUNDED] = "for short lists and few rounds of loops, nothing traps and all rules "
                             "hold",
         [VERDICT_UNKNOWN] = "none was found",
+        [VERDICT_NOT_INDUCTIVE] =
+            "it can fail in a state that the laws allow, but that may be unreachable",
         [VERDICT_REFUTED] = "some valid arguments make it trap or break a rule",
         [VERDICT_COUNT] = NULL,
     };

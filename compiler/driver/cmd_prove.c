@@ -1,14 +1,17 @@
+#include "driver/progress.h"
 #include "driver/replay.h"
 #include "driver/save_tests.h"
 
 #include "util/fs.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* The exit code for each verdict. Codes 1 and 2 are skipped, because in every command they mean
    errors in the input and a usage error. */
 static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
                                            [VERDICT_REFUTED] = 3,
+                                           [VERDICT_NOT_INDUCTIVE] = 4,
                                            [VERDICT_UNKNOWN] = 4,
                                            [VERDICT_BOUNDED] = 5};
 
@@ -19,8 +22,11 @@ static void list(Session *s, Out *o, const Proof *p)
         const Property *c = &p->properties.data[i];
         SourceFile *f = c->span.lo ? sources_find(&s->sources, c->span.lo) : NULL;
         LineCol at = f ? source_linecol(f, c->span.lo) : (LineCol){0};
-        out_printf(o, "%s:%u:%u: %s: %s: %s\n", f ? f->path : "", (unsigned)at.line,
+        out_printf(o, "%s:%u:%u: %s: %s: %s", f ? f->path : "", (unsigned)at.line,
                    (unsigned)at.column, verdict_name(c->verdict), c->about, c->text);
+        if (c->verdict == VERDICT_PROVED && c->reason)
+            out_printf(o, " (%s)", c->reason);
+        out_char(o, '\n');
     }
 }
 
@@ -35,10 +41,30 @@ static void summary(Out *o, const Proof *p)
         out_printf(o, "%s %u %s", comma, (unsigned)p->count[v], verdict_name(v));
         comma = ",";
     }
+    uint32_t omitted = 0;
+    for (uint32_t i = 0; i < p->remarks.len; i++)
+        omitted += p->remarks.data[i].remark == REMARK_NOT_EXAMINED;
+    out_str(o, p->properties.len ? "" : " nothing to prove");
+    if (omitted)
+        out_printf(o, "; %u declaration%s not examined", (unsigned)omitted,
+                   omitted == 1 ? "" : "s");
     out_char(o, '\n');
 }
 
-static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
+static void show_progress(void *user, const ProveProgress *p)
+{
+    char detail[120] = "";
+    (void)user;
+    if (p->states)
+        snprintf(detail, sizeof detail, "%.30s: %u states, depth %u", p->name, (unsigned)p->states,
+                 (unsigned)p->depth);
+    if (p->name)
+        progress_show(p->done - 1, p->total, p->states ? detail : p->name);
+    else
+        progress_clear();
+}
+
+static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Proof *proof)
 {
     /* Verdicts from a custom solver are not cached, because its version is unknown. */
     bool kept = !opt_given(&d->options, OPT_SOLVER) && !opt_given(&d->options, OPT_FRESH);
@@ -47,7 +73,9 @@ static bool prove(Driver *d, Build *b, uint32_t trials, Proof *proof)
                                   .confirm = replay_confirm,
                                   .confirm_user = &replay,
                                   .cache = kept ? fs_cache(d->session->arena) : NULL,
-                                  .trials = trials};
+                                  .trials = trials,
+                                  .max_states = max_states,
+                                  .progress = progress_is_visible() ? show_progress : NULL};
     if (!build_proof(b, &options, proof))
         return false;
     if (replay.missing)
@@ -83,18 +111,19 @@ int cmd_PROVE(Driver *d)
 {
     Build b = build_start(d);
     Proof proof = {0};
-    uint64_t trials = 0;
+    uint64_t trials = 0, max_states = 0;
     bool text = strcmp(opt_value(&d->options, OPT_FORMAT, "text"), "text") == 0;
     if (opt_given(&d->options, OPT_ALL) && !text)
         return driver_error(d, "--all is text: it does not go with --format");
     timing_start(d);
     bool good = driver_prepare(d) && driver_number(d, OPT_TRIALS, 10000000, &trials) &&
-                build_check(&b) && prove(d, &b, (uint32_t)trials, &proof);
+                driver_number(d, OPT_STATES, 1000000000, &max_states) && build_check(&b) &&
+                prove(d, &b, (uint32_t)trials, (uint32_t)max_states, &proof);
     timing_report(d);
     int reported = driver_report(d);
     if (!good || reported == EXIT_USAGE)
         return reported;
-    if (text && proof_verdict(&proof) != VERDICT_PROVED)
+    if (text)
         summary(&d->err, &proof);
     int code = exit_of[proof_verdict(&proof)];
     if (opt_given(&d->options, OPT_SAVE) && save_refuted(d, &proof) != EXIT_FINE)

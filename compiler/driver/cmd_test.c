@@ -1,6 +1,7 @@
 #include "driver/emit_tests.h"
 #include "driver/evaluate.h"
 #include "driver/mutate_tests.h"
+#include "driver/progress.h"
 #include "driver/render_tests.h"
 #include "driver/save_tests.h"
 #include "driver/test_examples.h"
@@ -15,29 +16,16 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Shows a progress line, which the next update overwrites. */
-static void show_progress(const Tests *t, uint32_t done)
-{
-    enum { WIDTH = 30 };
-    uint32_t filled = (uint32_t)((uint64_t)WIDTH * done / t->all.len);
-    char bar[WIDTH + 1];
-    memset(bar, '.', WIDTH);
-    memset(bar, '#', filled);
-    bar[WIDTH] = '\0';
-    fprintf(stderr, "\r[%s] %u/%u\x1b[K", bar, (unsigned)done, (unsigned)t->all.len);
-    fflush(stderr);
-}
-
 static void run_all(Tests *t, Eval *ev)
 {
-    bool shown = isatty(STDERR_FILENO) && t->all.len > 1;
+    bool shown = progress_is_visible() && t->all.len > 1;
     for (uint32_t i = 0; i < t->all.len; i++) {
         test_run(t, &t->all.data[i], ev);
         if (shown)
-            show_progress(t, i + 1);
+            progress_show(i + 1, t->all.len, "");
     }
     if (shown)
-        fprintf(stderr, "\r\x1b[K");
+        progress_clear();
 }
 
 /* Lowers the program and its tests a second time, with all passes, for the JIT. The evaluator's HIR

@@ -35,6 +35,7 @@ libdolc_sources += \
     compiler/driver/replay.c compiler/driver/replay.h \
     compiler/driver/rewrite.c compiler/driver/rewrite.h \
     compiler/driver/pipeline_hir.c \
+    compiler/driver/progress.c compiler/driver/progress.h \
     compiler/driver/project.c compiler/driver/project.h \
     compiler/driver/render.c compiler/driver/render.h \
     compiler/driver/render_edit.c \

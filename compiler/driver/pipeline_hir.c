@@ -83,7 +83,9 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
         diags_errors(s->diags))
         return false;
     session_stage(s, "prove");
-    prove_program(b->hir, options, out);
+    ProveOptions with_source = *options;
+    with_source.source = b->program;
+    prove_program(b->hir, &with_source, out);
     /* Cache the proof only if it produced no diagnostics. They are not cached, so a later run that
      * used the cache would not report them. */
     if (diagnostics(s) == told)

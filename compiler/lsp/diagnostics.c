@@ -217,7 +217,8 @@ static void log_placeless(Server *srv, Workspace *p)
    so only the built-in solver and cached verdicts are used. */
 static void prove_snapshot(Server *srv, Snapshot *s)
 {
-    const ProveOptions options = {.solver = "", .cache = fs_cache(s->session->arena)};
+    const ProveOptions options = {
+        .solver = "", .skip_search = true, .cache = fs_cache(s->session->arena)};
     if (build_proof(&s->build, &options, &s->proof))
         prove_report(s->session, &s->proof);
     if (s->proof.properties.len && srv->client.refresh_hints)

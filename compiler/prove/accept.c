@@ -57,27 +57,32 @@ static void find_counterexample(Versions *v, Prover *p, const Model *m)
 static void compare(void *user)
 {
     Versions *v = user;
-    v->first = symex_new(v->before, v->arena, 0);
+    Outlines *earlier = outlines_new(v->before, v->arena);
+    v->first = symex_new(earlier, v->arena, (Strategy){0});
     v->first->syms.version = "old ";
-    v->was = sym_new(&v->first->syms, v->old, "$value", NULL, 0, true);
-    const Formula *valid = symex_assumptions(v->first, v->was);
-    v->second = symex_new(v->after, v->arena, 0);
+    v->was =
+        symex_learn(v->first, sym_new(&v->first->syms, v->old, "$value", NULL, 0, 0), KNOWN_VALID);
+    Outlines *later = outlines_new(v->after, v->arena);
+    v->second = symex_new(later, v->arena, (Strategy){0});
     v->second->syms = v->first->syms; /* both must share formulas and string constants */
     v->second->syms.program = v->after;
+    v->second->syms.outlines = later;
     v->second->syms.version = "new ";
-    v->second->state.path_cond = f_bool(v->second->syms.f, true);
-    v->is = sym_new(&v->second->syms, v->new, "$value", NULL, 0, true);
-    const Formula *holds = symex_holds(v->second, v->constraint->holds, &v->is);
+    v->second->state.path_cond = v->first->state.path_cond;
+    v->is = sym_new(&v->second->syms, v->new, "$value", NULL, 0, 0);
+    const Formula *lost =
+        f_not(v->second->syms.f, symex_holds(v->second, v->constraint->holds, &v->is));
+    const Formula *query = symex_instantiate(
+        v->second, f_and(v->second->syms.f, v->second->state.path_cond, lost), false);
+    /* Each version instantiates its own quantifiers, in its own program. */
     v->first->syms = v->second->syms;
+    v->first->syms.program = v->before;
+    v->first->syms.outlines = earlier;
+    v->first->syms.version = "old ";
     Model m;
-    const char *why;
-    Formulas *f = v->second->syms.f;
     const ProveOptions options = {0};
     Prover p = {.program = v->before, .options = &options, .arena = v->arena};
-    const Formula *lost = f_and(f, valid, f_not(f, holds));
-    SatResult a = solve_builtin(&p, v->second, lost, &m, &why);
-    if (a == RESULT_UNKNOWN)
-        a = solve_external(&p, v->second, lost, &m, &why);
+    SatResult a = solve_with_both(&p, v->first, query, lost, &m);
     if (v->first->exhausted || v->second->exhausted)
         a = RESULT_UNKNOWN;
     if (a == RESULT_UNSAT)
@@ -157,7 +162,7 @@ static void look_for_refusal(void *user)
     Prover p = {.program = c->before,
                 .options = &options,
                 .arena = a,
-                .contents = contents_new(c->before, a)};
+                .contents = contents_new(outlines_new(c->before, a), a)};
     p.eval = c->earlier = eval_new(c->before, &limits);
     c->later = eval_new(c->after, &limits);
     c->args = ARENA_ARRAY(a, EvalValue, c->new->nparams);

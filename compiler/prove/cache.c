@@ -1,6 +1,6 @@
-/* The on-disk verdict cache: one file per module, with records keyed by fingerprint and a checksum
-   at the end. A file that is corrupt, or was written by a different build of dolc, is treated as
-   empty. Spans are stored relative to their function or gene, so moving it keeps its record
+/* The on-disk verdict cache: one file per module, with records keyed by SHA-256 and a hash of the
+   file at the end. A file that is corrupt, or was written by a different build of dolc, is treated
+   as empty. Spans are stored relative to their function or gene, so moving it keeps its record
    valid. */
 #include "prove/inner.h"
 
@@ -8,16 +8,15 @@
 #include "prove/identity.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum { MAX_FILE_BYTES = 64 << 20 };
 
-/* All properties of one function or gene. */
+/* All findings of one function, gene or system. */
 typedef struct Record {
-    Fingerprint fingerprint;
-    const char *text; /* the serialised properties */
+    Digest key;
+    const char *text; /* the serialised findings */
     size_t len;
     bool used; /* looked up or added in this run */
 } Record;
@@ -25,15 +24,21 @@ typedef struct Record {
 struct Cache {
     Arena *arena;
     const char *dir, *path;
-    Map records; /* Fingerprint.a -> Record */
+    Map records; /* index_of(key) -> Record */
     bool changed;
 };
 
-static Fingerprint checksum(const char *text, size_t n)
+static uint64_t index_of(const Digest *key)
 {
-    Fingerprint sum = {0, 0};
-    fingerprint_add(&sum, text, n);
-    return sum;
+    uint64_t index;
+    memcpy(&index, key->bytes, sizeof index);
+    return index;
+}
+
+void cache_key_options(Sha256 *key, const ProveOptions *o)
+{
+    const uint32_t options[] = {o->unroll, o->trials, o->max_states};
+    sha256_add(key, options, sizeof options);
 }
 
 /* ---- reading ------------------------------------------------------------------------------- */
@@ -47,7 +52,7 @@ static uint64_t take_number(const char **at)
 }
 
 /* Parses a length-prefixed string such as "5:abcde ", or "- " for NULL. The input needs no
-   validation, because the file's checksum has been verified. */
+   validation, because the file's hash has been verified. */
 static const char *take_text(Arena *a, const char **at)
 {
     if (**at == '-') {
@@ -62,33 +67,32 @@ static const char *take_text(Arena *a, const char **at)
 
 static void read_records(Cache *c, const char *at, const char *end)
 {
-    while (at < end) {
+    while (end - at > SHA256_BYTES) {
         Record *r = ARENA_NEW(c->arena, Record);
-        r->fingerprint.a = take_number(&at);
-        r->fingerprint.b = take_number(&at);
+        memcpy(r->key.bytes, at, SHA256_BYTES);
+        at += SHA256_BYTES;
         r->len = take_number(&at);
         r->text = at;
         at += r->len;
-        map_put(c->arena, &c->records, r->fingerprint.a, r);
+        map_put(c->arena, &c->records, index_of(&r->key), r);
     }
 }
 
 static const char header[] = "dolc proofs " PROVER_IDENTITY "\n";
 
-Cache *cache_open(Arena *a, const char *dir, const char *module)
+Cache *cache_open(Arena *a, const char *dir, const char *name)
 {
-    enum { CHECKSUM_BYTES = 34 }; /* two 16-digit numbers, a space and a newline */
     Cache *c = ARENA_NEW(a, Cache);
-    char *text, sum[CHECKSUM_BYTES + 1];
+    char *text;
     size_t n, first = sizeof header - 1;
-    *c = (Cache){.arena = a, .dir = dir, .path = arena_printf(a, "%s/%s.proofs", dir, module)};
-    if (fs_read(a, c->path, MAX_FILE_BYTES, &text, &n) || n < first + CHECKSUM_BYTES ||
+    *c = (Cache){.arena = a, .dir = dir, .path = arena_printf(a, "%s/%s.proofs", dir, name)};
+    if (fs_read(a, c->path, MAX_FILE_BYTES, &text, &n) || n < first + SHA256_BYTES ||
         memcmp(text, header, first) != 0)
         return c;
-    Fingerprint is = checksum(text, n - CHECKSUM_BYTES);
-    snprintf(sum, sizeof sum, "%016" PRIx64 " %016" PRIx64 "\n", is.a, is.b);
-    if (memcmp(sum, text + n - CHECKSUM_BYTES, CHECKSUM_BYTES) == 0)
-        read_records(c, text + first, text + n - CHECKSUM_BYTES);
+    n -= SHA256_BYTES;
+    const Digest sum = sha256(text, n);
+    if (memcmp(sum.bytes, text + n, SHA256_BYTES) == 0)
+        read_records(c, text + first, text + n);
     return c;
 }
 
@@ -99,37 +103,66 @@ static Span take_span(const char **at, uint32_t anchor)
     return s;
 }
 
-static void take_property(Prover *p, const char **at, uint32_t anchor)
+static Property take_property(Arena *a, const char **at, uint32_t anchor)
 {
-    Verdict v = (Verdict)take_number(at);
-    Span span = take_span(at, anchor);
-    const char *about = take_text(p->arena, at);
-    Property *c = property_add(p, v, span, about, take_text(p->arena, at));
-    c->reason = take_text(p->arena, at);
+    Property c = {.verdict = (Verdict)take_number(at)};
+    c.remark = (Remark)take_number(at);
+    c.span = take_span(at, anchor);
+    c.about = take_text(a, at);
+    c.caller = take_text(a, at);
+    c.text = take_text(a, at);
+    c.reason = take_text(a, at);
     for (uint64_t n = take_number(at); n-- > 0;)
-        vec_push(p->arena, &c->inputs, take_text(p->arena, at));
+        vec_push(a, &c.inputs, take_text(a, at));
     for (uint64_t n = take_number(at); n-- > 0;)
-        vec_push(p->arena, &c->conflict, take_span(at, anchor));
-    c->call.function = take_text(p->arena, at);
-    c->call.state = take_text(p->arena, at);
-    c->call.args = take_text(p->arena, at);
-    c->call.trap = take_text(p->arena, at);
-    c->call.test = take_text(p->arena, at);
-    c->call.is_confirmed = take_number(at) != 0;
+        vec_push(a, &c.conflict, take_span(at, anchor));
+    c.call.function = take_text(a, at);
+    c.call.state = take_text(a, at);
+    c.call.args = take_text(a, at);
+    c.call.trap = take_text(a, at);
+    c.call.test = take_text(a, at);
+    c.call.is_confirmed = take_number(at) != 0;
+    return c;
 }
 
-bool cache_find(Cache *c, Prover *p, Fingerprint fingerprint, uint32_t anchor)
+static HFunc *take_function(Prover *p, const char **at)
 {
-    Record *r = c ? map_get(&c->records, fingerprint.a) : NULL;
-    if (!r || r->fingerprint.b != fingerprint.b)
+    const char *name = take_text(p->own, at);
+    return name ? content_find_function(p->contents, name) : NULL;
+}
+
+/* The key covers the HIR of every function that a record names, so the function and its site exist.
+ */
+static Finding take_finding(Prover *p, const char **at, uint32_t anchor)
+{
+    Finding f = {.property = take_property(p->arena, at, anchor)};
+    f.is_deferred = take_number(at) != 0;
+    f.subject = take_function(p, at);
+    HFunc *owner = take_function(p, at);
+    if (owner) {
+        f.site = outline_of(p->outlines, owner)->sites.all.data[take_number(at)];
+        f.property.span = f.site->span;
+    }
+    return f;
+}
+
+bool cache_find(Cache *c, Prover *p, const Digest *key, uint32_t anchor, Findings *out)
+{
+    Record *r = map_get(&c->records, index_of(key));
+    if (!r || memcmp(r->key.bytes, key->bytes, SHA256_BYTES) != 0)
         return false;
     r->used = true;
     for (const char *at = r->text; at < r->text + r->len;)
-        take_property(p, &at, anchor);
+        vec_push(p->own, out, take_finding(p, &at, anchor));
     return true;
 }
 
 /* ---- writing ------------------------------------------------------------------------------- */
+
+static void put_number(Out *o, uint32_t v)
+{
+    out_printf(o, "%" PRIx32 " ", v);
+}
 
 static void put_text(Out *o, const char *text)
 {
@@ -141,20 +174,23 @@ static void put_text(Out *o, const char *text)
 
 static void put_span(Out *o, Span s, uint32_t anchor)
 {
-    out_printf(o, "%" PRIx32 " %" PRIx32 " ", s.lo - anchor, s.hi - anchor);
+    put_number(o, s.lo - anchor);
+    put_number(o, s.hi - anchor);
 }
 
 static void put_property(Out *o, const Property *c, uint32_t anchor)
 {
-    out_printf(o, "%x ", (unsigned)c->verdict);
+    put_number(o, c->verdict);
+    put_number(o, c->remark);
     put_span(o, c->span, anchor);
     put_text(o, c->about);
+    put_text(o, c->caller);
     put_text(o, c->text);
     put_text(o, c->reason);
-    out_printf(o, "%" PRIx32 " ", c->inputs.len);
+    put_number(o, c->inputs.len);
     for (uint32_t i = 0; i < c->inputs.len; i++)
         put_text(o, c->inputs.data[i]);
-    out_printf(o, "%" PRIx32 " ", c->conflict.len);
+    put_number(o, c->conflict.len);
     for (uint32_t i = 0; i < c->conflict.len; i++)
         put_span(o, c->conflict.data[i], anchor);
     put_text(o, c->call.function);
@@ -162,20 +198,27 @@ static void put_property(Out *o, const Property *c, uint32_t anchor)
     put_text(o, c->call.args);
     put_text(o, c->call.trap);
     put_text(o, c->call.test);
-    out_str(o, c->call.is_confirmed ? "1 " : "0 ");
+    put_number(o, c->call.is_confirmed);
 }
 
-void cache_add(Cache *c, Fingerprint fingerprint, uint32_t anchor, const Property *properties,
-               uint32_t n)
+static void put_finding(Out *o, const Finding *f, uint32_t anchor)
 {
-    if (!c)
-        return;
+    put_property(o, &f->property, anchor);
+    put_number(o, f->is_deferred);
+    put_text(o, f->subject ? f->subject->name : NULL);
+    put_text(o, f->site ? f->site->fn->name : NULL);
+    if (f->site)
+        put_number(o, f->site->index);
+}
+
+void cache_add(Cache *c, const Digest *key, uint32_t anchor, const Findings *findings)
+{
     Out o = {.arena = c->arena};
-    for (uint32_t i = 0; i < n; i++)
-        put_property(&o, &properties[i], anchor);
+    for (uint32_t i = 0; i < findings->len; i++)
+        put_finding(&o, &findings->data[i], anchor);
     Record *r = ARENA_NEW(c->arena, Record);
-    *r = (Record){fingerprint, o.data, o.len, true};
-    map_put(c->arena, &c->records, fingerprint.a, r);
+    *r = (Record){*key, o.len ? o.data : "", o.len, true};
+    map_put(c->arena, &c->records, index_of(key), r);
     c->changed = true;
 }
 
@@ -186,7 +229,8 @@ static void put_records(const Cache *c, Out *o, bool used, uint32_t *left)
         const Record *r = c->records.entries[i].value;
         if (r->used != used)
             continue;
-        out_printf(o, "%" PRIx64 " %" PRIx64 " %zx ", r->fingerprint.a, r->fingerprint.b, r->len);
+        out_bytes(o, (const char *)r->key.bytes, SHA256_BYTES);
+        out_printf(o, "%zx ", r->len);
         out_bytes(o, r->text, r->len);
         --*left;
     }
@@ -200,8 +244,8 @@ void cache_close(Cache *c, uint32_t max_records)
     out_str(&o, header);
     put_records(c, &o, true, &max_records);
     put_records(c, &o, false, &max_records);
-    Fingerprint sum = checksum(o.data, o.len);
-    out_printf(&o, "%016" PRIx64 " %016" PRIx64 "\n", sum.a, sum.b);
+    const Digest sum = sha256(o.data, o.len);
+    out_bytes(&o, (const char *)sum.bytes, SHA256_BYTES);
     fs_write_output(c->path, o.data, o.len); /* a failure only costs time in the next run */
     out_free(&o);
 }

@@ -2,15 +2,10 @@
    cross-check the solvers' proofs. */
 #include "prove/inner.h"
 
-/* Each batch of calls has its own arena. Effort is limited by the memory that the arguments use,
-   not by time, so that results are the same on every machine. */
-enum { BATCH = 1000, TRIES = 4, MAX_SLOW = 10, MAX_MEMORY_BYTES = 64 << 20 };
-
-/* Whether the last call hit the step limit. */
-static bool was_slow(const Prover *p)
-{
-    return eval_trap(p->eval)->kind == HTRAP_STEPS;
-}
+/* Each batch of calls has its own arena. Effort is limited by the evaluator's steps and by the
+   memory that the arguments use, not by time, so that results are the same on every machine. */
+enum { BATCH = 1000, TRIES = 4, MAX_MEMORY_BYTES = 64 << 20 };
+enum { BASE_STEPS = 2000000, STEPS_PER_CALL = 1000, MAX_ENUMERATION_STEPS = 30000000 };
 
 /* Returns a generator whose `reach` covers the full range of every integer type. */
 static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
@@ -39,21 +34,24 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
     for (uint32_t i = 0; i < f->nparams; i++)
         if (f->locals.data[i]->type->has_fun)
             return;
-    uint32_t slow = 0;
+    uint64_t steps = 0, max_steps = BASE_STEPS + (uint64_t)count * STEPS_PER_CALL;
     size_t used = 0;
-    for (uint32_t first = 0; first < count && used < MAX_MEMORY_BYTES; first += BATCH) {
+    for (uint32_t first = 0; first < count && steps < max_steps && used < MAX_MEMORY_BYTES;
+         first += BATCH) {
         ValueGenerator m = new_batch(p, first, f, NULL);
         Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
         for (uint32_t i = 0; i < BATCH && first + i < count && m.left; i++) {
-            if (slow == MAX_SLOW || used + arena_used(m.arena) > MAX_MEMORY_BYTES)
+            if (steps >= max_steps || used + arena_used(m.arena) > MAX_MEMORY_BYTES)
                 break;
             m.size = 1 + i % 4;
             if (i % 32 == 0)
                 eval_settle(p->eval, NULL, 0);
-            if (!generate_inputs(&m, f, constraint, args) || !inputs_trap(p->eval, f, args))
+            if (!generate_inputs(&m, f, constraint, args))
                 continue;
-            slow += was_slow(p);
-            trapped(user, args);
+            bool traps = inputs_trap(p->eval, f, args);
+            steps += eval_steps(p->eval);
+            if (traps)
+                trapped(user, args);
         }
         used += m.left ? arena_used(m.arena)
                        : MAX_MEMORY_BYTES; /* stop if valid arguments are too rare */
@@ -140,6 +138,7 @@ static uint32_t count_arguments(const HFunc *f)
 bool concrete_all(Prover *p, HFunc *f, ConcreteFn *trapped, void *user)
 {
     uint32_t n = count_arguments(f);
+    uint64_t steps = 0;
     bool ended = true;
     if (n > FEW_VALUES || f->effects & HEFF_HOST)
         return false;
@@ -147,14 +146,18 @@ bool concrete_all(Prover *p, HFunc *f, ConcreteFn *trapped, void *user)
         Arena *a = arena_new(0, NULL, NULL);
         Sample **args = ARENA_ARRAY(a, Sample *, f->nparams);
         eval_settle(p->eval, NULL, 0);
-        for (uint32_t i = first; i < first + BATCH && i < n; i++) {
+        for (uint32_t i = first; i < first + BATCH && i < n && ended; i++) {
             uint32_t number = i;
             for (uint32_t k = 0; k < f->nparams; k++)
                 args[k] = value_at(a, f->locals.data[k]->type, &number);
-            if (!inputs_trap(p->eval, f, args))
+            bool traps = inputs_trap(p->eval, f, args);
+            steps += eval_steps(p->eval);
+            ended = steps < MAX_ENUMERATION_STEPS;
+            if (!traps)
                 continue;
             HTrap kind = eval_trap(p->eval)->kind;
-            ended = ended && kind != HTRAP_STEPS && kind != HTRAP_DEPTH && kind != HTRAP_MEMORY;
+            ended = ended && kind != HTRAP_STEPS && kind != HTRAP_DEPTH && kind != HTRAP_MEMORY &&
+                    kind != HTRAP_HOST;
             trapped(user, args);
         }
         arena_free(a);

@@ -1,6 +1,6 @@
-/* Fingerprints for the verdict cache. The program is a dependency graph of functions, types,
-   constants and systems. The verdicts for a node depend only on the HIR of the nodes that are
-   reachable from it, so the fingerprint is a hash of that HIR. */
+/* The program as a dependency graph of functions, types, constants and systems. The verdicts for a
+ * node depend only on the nodes that are reachable from it, so its cache key is a hash of those
+ * nodes. */
 #include "prove/inner.h"
 
 #include "hir/order.h"
@@ -11,13 +11,15 @@
 
 typedef struct Item {
     bool known;
-    Fingerprint own;    /* hash of the item's own HIR dump */
+    Digest own;         /* hash of the item's own HIR dump */
     VEC(uint32_t) uses; /* indexes of the items that it depends on */
     uint32_t seen;      /* number of the last search that visited the item */
 } Item;
 
 struct Contents {
     HProgram *program;
+    Outlines *outlines;
+    Map by_name; /* key_of_name -> HFunc */
     Arena *arena;
     Item *items; /* all functions by id, then all types, constants and systems */
     uint32_t first_type, first_const, first_system;
@@ -27,40 +29,55 @@ struct Contents {
     Out text;
 };
 
-Contents *contents_new(HProgram *p, Arena *a)
+static uint64_t key_of_name(const char *name)
 {
+    uint64_t key;
+    memcpy(&key, sha256(name, strlen(name)).bytes, sizeof key);
+    return key;
+}
+
+Contents *contents_new(Outlines *o, Arena *a)
+{
+    HProgram *p = o->program;
     Contents *c = ARENA_NEW(a, Contents);
     c->program = p;
+    c->outlines = o;
     c->arena = a;
     c->first_type = p->funcs.len;
     c->first_const = c->first_type + p->types.len;
     c->first_system = c->first_const + p->consts.len;
     c->items = ARENA_ARRAY(a, Item, c->first_system + p->systems.len);
     c->text.arena = a;
+    for (uint32_t i = 0; i < p->funcs.len; i++)
+        map_put(a, &c->by_name, key_of_name(p->funcs.data[i]->name), p->funcs.data[i]);
     return c;
 }
 
-static void mix(Fingerprint *to, uint64_t word)
+/* ---- source spans ---------------------------------------------------------------------------- */
+
+typedef struct SpanWriter {
+    Out *text;
+    uint32_t anchor;
+} SpanWriter;
+
+/* Writes a span relative to the anchor, so that moving a declaration does not change its hash. */
+static void put_span(const SpanWriter *w, Span at)
 {
-    to->a = (to->a ^ word) * UINT64_C(0x9e3779b97f4a7c15);
-    to->a ^= to->a >> 32;
-    to->b = (to->b + word) * UINT64_C(0xbf58476d1ce4e5b9);
-    to->b ^= to->b >> 29;
+    const uint32_t distance[2] = {at.lo - w->anchor, at.hi - w->anchor};
+    out_bytes(w->text, (const char *)distance, sizeof distance);
 }
 
-void fingerprint_add(Fingerprint *to, const void *data, size_t n)
+static void put_expr_span(void *user, HExpr **slot)
 {
-    const char *at = data;
-    uint64_t word = n;
-    mix(to, word);
-    for (; n >= sizeof word; n -= sizeof word, at += sizeof word) {
-        memcpy(&word, at, sizeof word);
-        mix(to, word);
+    put_span(user, (*slot)->span);
+}
+
+static void put_block_spans(void *user, HBlock *b)
+{
+    for (uint32_t i = 0; i < b->stmts.len; i++) {
+        put_span(user, b->stmts.data[i]->span);
+        hir_stmt_blocks(b->stmts.data[i], put_block_spans, user);
     }
-    word = 0;
-    if (n)
-        memcpy(&word, at, n);
-    mix(to, word);
 }
 
 /* ---- dependencies of one item ---------------------------------------------------------------- */
@@ -93,6 +110,8 @@ static void use_expr(void *user, HExpr **slot)
         use_function(c, e->call.fn);
     else if (e->kind == HX_CLOSURE)
         use_function(c, e->closure.fn);
+    else if (e->kind == HX_CALL_HOST)
+        out_char(&c->text, e->host.host->is_effect ? 'e' : 'h');
 }
 
 static void read_function(Contents *c, HFunc *f)
@@ -103,14 +122,23 @@ static void read_function(Contents *c, HFunc *f)
         use_type(c, f->locals.data[i]->type);
     hir_block_exprs(&f->body, use_expr, c);
     hir_dump_function(&c->text, c->program, f);
-    out_char(&c->text, is_subject(c->program, f) ? 's' : ' ');
+    out_printf(&c->text, "%d %d %d %u", is_subject(c->program, f), f->is_pub,
+               !hir_lawful(c->program, f), (unsigned)f->effects);
+    SpanWriter spans = {&c->text, f->span.lo}; /* they identify the function's sites */
+    put_span(&spans, f->span);
+    put_block_spans(&spans, &f->body);
+    hir_block_exprs(&f->body, put_expr_span, &spans);
 }
 
-static void read_constraint(Contents *c, const HConstraint *one)
+static void read_constraint(Contents *c, const HType *t, const HConstraint *one)
 {
+    const SpanWriter spans = {&c->text, t->span.lo};
+    put_span(&spans, t->span);
     use_function(c, one->holds);
-    for (uint32_t i = 0; i < one->conjuncts.len; i++)
+    for (uint32_t i = 0; i < one->conjuncts.len; i++) {
         use_function(c, one->conjuncts.data[i].holds);
+        put_span(&spans, one->conjuncts.data[i].span);
+    }
 }
 
 /* The state type of a system depends on the system, because the laws apply to every value of the
@@ -131,7 +159,7 @@ static void read_type(Contents *c, const HType *t)
         for (uint32_t k = 0; k < t->cases.data[i].fields.len; k++)
             use_type(c, t->cases.data[i].fields.data[k].type);
     for (uint32_t i = 0; i < t->constraints.len; i++)
-        read_constraint(c, &t->constraints.data[i]);
+        read_constraint(c, t, &t->constraints.data[i]);
     hir_dump_type(&c->text, c->program, t);
 }
 
@@ -169,7 +197,7 @@ static Item *item_at(Contents *c, uint32_t i)
         read_constant(c, p->consts.data[i - c->first_const]);
     else
         read_system(c, p->systems.data[i - c->first_system]);
-    fingerprint_add(&item->own, c->text.data, c->text.len);
+    item->own = sha256(c->text.data, c->text.len);
     return item;
 }
 
@@ -194,71 +222,85 @@ static void search(Contents *c, uint32_t from)
     }
 }
 
-static Fingerprint fingerprint_of(Contents *c, uint32_t item)
+static void add_in_postorder(Contents *c, uint32_t i, Functions *out)
 {
-    Fingerprint all = {0, 0};
-    search(c, item);
-    for (uint32_t i = 0; i < c->found.len; i++)
-        fingerprint_add(&all, &c->items[c->found.data[i]].own, sizeof(Fingerprint));
+    Item *item = item_at(c, i);
+    if (item->seen == c->searches)
+        return;
+    item->seen = c->searches;
+    for (uint32_t k = 0; k < item->uses.len; k++)
+        add_in_postorder(c, item->uses.data[k], out);
+    if (i < c->first_type)
+        vec_push(c->arena, out, c->program->funcs.data[i]);
+}
+
+Functions content_in_order(Contents *c)
+{
+    Functions all = {0};
+    c->searches++;
+    for (uint32_t i = 0; i < c->first_type; i++)
+        add_in_postorder(c, i, &all);
     return all;
 }
 
-/* ---- source spans ---------------------------------------------------------------------------- */
+/* ---- cache keys ------------------------------------------------------------------------------ */
 
-typedef struct SpanHasher {
-    Fingerprint *fingerprint;
-    uint32_t anchor;
-} SpanHasher;
-
-/* Hashes a span relative to the anchor, which is how the cache stores spans. */
-static void add_span(const SpanHasher *p, Span at)
+/* Adds what the proof of a caller relies on. It depends on the solver as well as on the HIR. */
+static void add_proof_status(Sha256 *key, const Outline *of)
 {
-    const uint32_t distance[2] = {at.lo - p->anchor, at.hi - p->anchor};
-    fingerprint_add(p->fingerprint, distance, sizeof distance);
-}
-
-static void add_expr_span(void *user, HExpr **slot)
-{
-    add_span(user, (*slot)->span);
-}
-
-static void add_block_spans(void *user, HBlock *b)
-{
-    for (uint32_t i = 0; i < b->stmts.len; i++) {
-        add_span(user, b->stmts.data[i]->span);
-        hir_stmt_blocks(b->stmts.data[i], add_block_spans, user);
+    const uint32_t status[] = {of->progress, of->has_open_obligation, of->deferred.len};
+    sha256_add(key, status, sizeof status);
+    for (uint32_t i = 0; i < of->deferred.len; i++) {
+        const Site *site = of->deferred.data[i];
+        sha256_add(key, site->fn->name, strlen(site->fn->name) + 1);
+        sha256_add(key, &site->index, sizeof site->index);
     }
 }
 
-static void add_spans(Fingerprint *fingerprint, HFunc *f, uint32_t anchor)
+static void add_reachable(Contents *c, uint32_t from, Sha256 *key)
 {
-    SpanHasher p = {fingerprint, anchor};
-    add_span(&p, f->span);
-    add_block_spans(&p, &f->body);
-    hir_block_exprs(&f->body, add_expr_span, &p);
+    search(c, from);
+    sha256_add(key, &c->found.len, sizeof c->found.len);
+    for (uint32_t i = 0; i < c->found.len; i++) {
+        uint32_t item = c->found.data[i];
+        sha256_add(key, &c->items[item].own, sizeof(Digest));
+        if (item < c->first_type && is_subject(c->program, c->program->funcs.data[item]))
+            add_proof_status(key, outline_of(c->outlines, c->program->funcs.data[item]));
+    }
 }
 
-Fingerprint content_of_function(Contents *c, HFunc *f)
+void content_of_function(Contents *c, const HFunc *f, Sha256 *key)
 {
     assert(f->id < c->first_type);
-    Fingerprint all = fingerprint_of(c, f->id);
-    add_spans(&all, f, f->span.lo);
-    return all;
+    add_reachable(c, f->id, key);
 }
 
-Fingerprint content_of_type(Contents *c, HType *t)
+void content_of_type(Contents *c, const HType *t, Sha256 *key)
 {
     assert(t->id < c->first_const - c->first_type);
-    Fingerprint all = fingerprint_of(c, c->first_type + t->id);
-    SpanHasher p = {&all, t->span.lo};
-    add_span(&p, t->span);
-    for (uint32_t i = 0; i < t->constraints.len; i++) {
-        const HConstraint *one = &t->constraints.data[i];
-        add_spans(&all, one->holds, t->span.lo);
-        for (uint32_t k = 0; k < one->conjuncts.len; k++)
-            add_span(&p, one->conjuncts.data[k].span);
+    add_reachable(c, c->first_type + t->id, key);
+}
+
+void content_of_system(Contents *c, const HSystem *s, Sha256 *key)
+{
+    add_reachable(c, c->first_system + s->id, key);
+    for (uint32_t i = 0; i < s->methods.len; i++)
+        content_of_function(c, s->methods.data[i], key);
+    /* Any other function that handles the state can make the model checker's search incomplete. */
+    for (uint32_t i = 0; i < c->first_type; i++) {
+        const Item *item = item_at(c, i);
+        bool uses_state = false;
+        for (uint32_t k = 0; k < item->uses.len; k++)
+            uses_state = uses_state || item->uses.data[k] == c->first_type + s->state->id;
+        if (uses_state)
+            sha256_add(key, &item->own, sizeof item->own);
     }
-    return all;
+}
+
+HFunc *content_find_function(const Contents *c, const char *name)
+{
+    HFunc *f = map_get(&c->by_name, key_of_name(name));
+    return f && strcmp(f->name, name) == 0 ? f : eval_find(c->program, name);
 }
 
 void content_add_constants(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m)

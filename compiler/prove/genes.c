@@ -1,8 +1,10 @@
-/* Checks the conditions of a gene's constraints: together they must be satisfiable, and none may be
-   implied by the others. */
+/* Checks the conditions of a gene's constraints: together they must be satisfiable. A condition
+   that is implied by the others gets a remark. */
 #include "prove/inner.h"
 
 #include <assert.h>
+
+static const char SATISFIABLE[] = "some value satisfies all constraints";
 
 typedef struct Condition {
     const HConjunct *conjunct;
@@ -12,10 +14,12 @@ typedef struct Condition {
 
 typedef struct Gene {
     Prover *prover;
+    Findings *findings;
     HType *type;
     SymExec *symex;
     const SVal *value;
-    const Formula *parts; /* the assumption that the value's fields are valid */
+    const Formula
+        *parts; /* the value's fields are valid, and the facts about the conditions hold */
     VEC(Condition) conditions;
 } Gene;
 
@@ -23,15 +27,9 @@ static void read_conditions(Gene *g)
 {
     SymExec *ex = g->symex;
     const HType *t = g->type;
-    g->value = sym_new(&ex->syms, g->type, "$value", NULL, 0, true);
-    if (ex->unroll)
+    g->value = symex_partly_valid(ex, g->type, "$value", 0);
+    if (ex->strategy.unroll)
         symex_bound_input(ex, g->value);
-    const Formula *parts = ex->state.path_cond;
-    for (uint32_t i = 0; i < g->value->n && t->kind == HT_RECORD; i++)
-        if (t->fields.data[i].type->validated)
-            parts =
-                f_and(ex->syms.f, parts, symex_assumptions(ex, sym_part(&ex->syms, g->value, i)));
-    g->parts = parts;
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         for (uint32_t k = 0; k < c->conjuncts.len; k++) {
@@ -41,12 +39,13 @@ static void read_conditions(Gene *g)
             vec_push(ex->syms.arena, &g->conditions, new);
         }
     }
+    g->parts = ex->state.path_cond;
 }
 
 /* Returns the conjunction of the non-redundant conditions, omitting the one at index `except`. */
 static const Formula *others(const Gene *g, uint32_t except)
 {
-    const Formula *all = g->parts;
+    const Formula *all = f_bool(g->symex->syms.f, true);
     for (uint32_t i = 0; i < g->conditions.len; i++)
         if (i != except && !g->conditions.data[i].redundant)
             all = f_and(g->symex->syms.f, all, g->conditions.data[i].holds);
@@ -55,9 +54,7 @@ static const Formula *others(const Gene *g, uint32_t except)
 
 static SatResult check_sat(Gene *g, const Formula *f, Model *m)
 {
-    const char *why;
-    SatResult a = solve_builtin(g->prover, g->symex, f, m, &why);
-    return a == RESULT_UNKNOWN ? solve_external(g->prover, g->symex, f, m, &why) : a;
+    return solve_with_both(g->prover, g->symex, g->parts, f, m);
 }
 
 /* Reports a minimal unsatisfiable core: drops each condition that the conflict does not need. */
@@ -85,7 +82,8 @@ static bool has_short_value(const Gene *g)
     Prover *p = g->prover;
     Gene s = {.prover = p,
               .type = g->type,
-              .symex = symex_new(p->program, g->symex->syms.arena, p->unroll)};
+              .symex =
+                  symex_new(p->outlines, g->symex->syms.arena, (Strategy){.unroll = p->unroll})};
     read_conditions(&s);
     return check_sat(&s, others(&s, UINT32_MAX), &m) == RESULT_SAT && is_valid_value(&s, &m);
 }
@@ -108,12 +106,12 @@ static bool check_satisfiable(Gene *g)
 {
     Model m;
     Prover *p = g->prover;
-    Property *c = property_add(p, VERDICT_PROVED, g->type->span, g->type->name,
-                               "some value satisfies all constraints");
+    Property *c =
+        &finding_add(p, g->findings, VERDICT_PROVED, g->type->span, g->type->name, SATISFIABLE)
+             ->property;
     SatResult a = check_sat(g, others(g, UINT32_MAX), &m);
     if (a == RESULT_UNSAT && has_random_value(g)) /* a witness overrules the solver */
         a = RESULT_UNKNOWN;
-    p->proof->count[VERDICT_PROVED]--;
     if (a == RESULT_UNSAT) {
         c->verdict = VERDICT_REFUTED;
         find_unsat_core(g, c);
@@ -122,7 +120,6 @@ static bool check_satisfiable(Gene *g)
         c->verdict = VERDICT_UNKNOWN;
         c->reason = "no such value was found";
     }
-    p->proof->count[c->verdict]++;
     return a != RESULT_UNSAT;
 }
 
@@ -131,7 +128,7 @@ static bool check_satisfiable(Gene *g)
 static const Formula *no_other_rejects(const Gene *g, uint32_t except)
 {
     Formulas *f = g->symex->syms.f;
-    const Formula *all = g->parts;
+    const Formula *all = f_bool(f, true);
     for (uint32_t i = 0; i < g->conditions.len; i++)
         if (i != except && !g->conditions.data[i].redundant)
             all = f_and(f, all, f_not(f, g->conditions.data[i].rejects));
@@ -149,9 +146,11 @@ static void find_redundant(Gene *g)
         if (check_sat(g, f_and(f, no_other_rejects(g, i), not_this), &m) != RESULT_UNSAT)
             continue;
         c->redundant = true;
-        Property *property = property_add(
-            g->prover, VERDICT_REFUTED, c->conjunct->span, g->type->name,
-            arena_printf(g->prover->arena, "the condition `%s` is needed", c->conjunct->text));
+        Property *property =
+            &finding_add(g->prover, g->findings, VERDICT_PROVED, c->conjunct->span, g->type->name,
+                         arena_printf(g->prover->arena, "the condition `%s`", c->conjunct->text))
+                 ->property;
+        property->remark = REMARK_REDUNDANT;
         bool always = check_sat(g, not_this, &m) == RESULT_UNSAT;
         property->reason = always ? "it is always true" : NULL;
         for (uint32_t k = 0; !always && k < g->conditions.len; k++) {
@@ -164,17 +163,18 @@ static void find_redundant(Gene *g)
     }
 }
 
-void prove_gene(Prover *p, HType *t)
+void prove_gene(Prover *p, HType *t, Findings *out)
 {
     Arena *a = arena_new(0, NULL, NULL);
     p->solver_failures = 0;
-    Gene g = {.prover = p, .type = t, .symex = symex_new(p->program, a, 0)};
+    Gene g = {
+        .prover = p, .findings = out, .type = t, .symex = symex_new(p->outlines, a, (Strategy){0})};
     read_conditions(&g);
     if (g.symex->exhausted)
-        property_add(p, VERDICT_UNKNOWN, t->span, t->name, "some value satisfies all constraints")
-            ->reason = "the constraints are too large";
+        finding_add(p, out, VERDICT_UNKNOWN, t->span, t->name, SATISFIABLE)->property.reason =
+            "the constraints are too large";
     else if (check_satisfiable(&g))
         find_redundant(&g);
     arena_free(a);
-    prove_constraints(p, t);
+    prove_constraints(p, t, out);
 }

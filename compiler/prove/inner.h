@@ -4,23 +4,21 @@
 
 #include "prove/prove.h"
 #include "prove/symex.h"
-#include "solver/solve.h"
 #include "testing/generator.h"
-
-/* A 128-bit non-cryptographic hash, used as a cache key and as a checksum. */
-typedef struct Fingerprint {
-    uint64_t a, b;
-} Fingerprint;
+#include "util/sha256.h"
 
 typedef struct Contents Contents;
 typedef struct Cache Cache;
 
-/* The properties of one function or gene, waiting to be written to the cache. */
+/* What the proof of one function, gene or system found out about one obligation, or a remark. An
+   obligation of a private function can have a finding in the proof of each caller. */
 typedef struct Finding {
-    Cache *cache;
-    Fingerprint fingerprint;
-    uint32_t anchor, first, count;
+    const Site *site; /* NULL if the property is not about a site */
+    HFunc *subject;   /* the function in whose proof it was decided; NULL for a gene */
+    bool is_deferred; /* not proved for all arguments, so the callers must prove it */
+    Property property;
 } Finding;
+typedef VEC(Finding) Findings;
 
 typedef struct Prover {
     HProgram *program;
@@ -28,20 +26,36 @@ typedef struct Prover {
     Arena *arena; /* for results, which outlive the prover */
     Arena *own;   /* for temporary data; freed when the proof ends */
     Contents *contents;
-    Map caches; /* hash of a module name -> Cache */
-    VEC(Finding) findings;
-    Proof *proof;
+    Outlines *outlines;
+    Map open_sites;    /* set of the sites that a finished proof has neither proved nor deferred */
+    Map preservations; /* private to preserve.c */
     uint32_t unroll;
+    ProveProgress progress;
     Eval *eval;               /* replays counterexamples and runs concrete tests */
     uint32_t solver_failures; /* external queries on the current function that returned unknown */
     bool by_solver;           /* the external solver returned unsat for the current function */
-    bool solver_unavailable;  /* the external solver is missing or failed: do not cache */
+    bool is_incomplete; /* a solver is missing or failed, or a search was skipped: do not cache */
 } Prover;
 
-/* decide.c: decide whether `f` is satisfiable, with the built-in or the external solver. *m
-   receives the model for RESULT_SAT, and *why an explanation for RESULT_UNKNOWN. */
-SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
-SatResult solve_external(Prover *p, SymExec *ex, const Formula *f, Model *m, const char **why);
+/* Appends a finding. The returned pointer is valid until the next append. */
+Finding *finding_add(Prover *p, Findings *to, Verdict v, Span span, const char *about,
+                     const char *text);
+void proof_add(Arena *a, Proof *to, const Property *c); /* a property or a remark */
+void prove_show_progress(const Prover *p);
+
+/* decide.c: decide whether the conjunction of `given` and `goal` is satisfiable, with the built-in
+   or the external solver. `goal` is the part that a refutation most likely needs. *m receives the
+   model for RESULT_SAT, and *why an explanation for RESULT_UNKNOWN. */
+typedef SatResult SolveFn(Prover *p, SymExec *ex, const Formula *given, const Formula *goal,
+                          Model *m, const char **why);
+SolveFn solve_builtin, solve_external;
+/* Runs the built-in solver, and the external solver if the result is unknown. */
+SatResult solve_with_both(Prover *p, SymExec *ex, const Formula *given, const Formula *goal,
+                          Model *m);
+bool solve_on_path(Prover *p, SymExec *ex, const Formula *goal); /* see Strategy.is_unsat */
+/* Whether the external solver finds loop invariants that make `query` false. `ex` must have run
+   with Strategy.horn. */
+bool solve_with_invariants(Prover *p, SymExec *ex, const Formula *query);
 
 /* inputs.c: returns the concrete value of `v` under the model, allocated in the arena of `ex`.
    Returns NULL if the value cannot be built, for example because it is a function. */
@@ -74,32 +88,50 @@ void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, Argum
 typedef bool ValueFn(void *user, const Sample *s);
 bool concrete_value(Prover *p, HType *t, uint32_t count, ValueFn *wanted, void *user);
 
-/* content.c: fingerprints of a function or type together with everything that it depends on. */
-void fingerprint_add(Fingerprint *to, const void *data, size_t n);
-Contents *contents_new(HProgram *p, Arena *a);
-Fingerprint content_of_function(Contents *c, HFunc *f);
-Fingerprint content_of_type(Contents *c, HType *t);
+/* content.c: the dependency graph of the program. */
+Contents *contents_new(Outlines *o, Arena *a);
+typedef VEC(HFunc *) Functions;
+/* Returns all functions. Unless they form a cycle, each follows the functions that it depends on.
+ */
+Functions content_in_order(Contents *c);
+/* Each of these adds to `key` the HIR of a declaration and of everything that it depends on, and
+   what has been proved about these dependencies so far. */
+void content_of_function(Contents *c, const HFunc *f, Sha256 *key);
+void content_of_type(Contents *c, const HType *t, Sha256 *key);
+void content_of_system(Contents *c, const HSystem *s, Sha256 *key);
 /* Seeds the generator with the constants in `f`, or in the constraints of `t`, and in every
    function that they call. Exactly one of `f` and `t` is non-NULL. */
 void content_add_constants(Contents *c, const HFunc *f, const HType *t, ValueGenerator *m);
+HFunc *content_find_function(const Contents *c, const char *name); /* NULL if there is none */
 
-/* cache.c: the cached verdicts of one module, stored as a file in `dir`. In the functions below,
-   `anchor` is the source offset of the function or gene, to which cached spans are relative. */
-Cache *cache_open(Arena *a, const char *dir, const char *module);
-/* Appends the properties cached under the fingerprint to p->proof. Returns false on a miss. */
-bool cache_find(Cache *c, Prover *p, Fingerprint fingerprint, uint32_t anchor);
-void cache_add(Cache *c, Fingerprint fingerprint, uint32_t anchor, const Property *properties,
-               uint32_t n);
+/* cache.c: cached findings, stored as the file `name` in `dir`. In the functions below, `anchor` is
+   the source offset of the declaration, to which cached spans are relative. */
+Cache *cache_open(Arena *a, const char *dir, const char *name);
+/* Appends the findings that are cached under `key` to *out. Returns false on a miss. */
+bool cache_find(Cache *c, Prover *p, const Digest *key, uint32_t anchor, Findings *out);
+void cache_add(Cache *c, const Digest *key, uint32_t anchor, const Findings *findings);
 /* Writes the file if a record was added. Keeps at most `max_records` records, preferring those used
    in this run. */
 void cache_close(Cache *c, uint32_t max_records);
+/* Adds the options that verdicts depend on to `key`. */
+void cache_key_options(Sha256 *key, const ProveOptions *o);
 
-/* functions.c, genes.c: each prove_* function decides properties and appends them to p->proof. */
-void prove_function(Prover *p, HFunc *f);
+/* functions.c, genes.c: each prove_* function decides properties and appends them to *out. */
+void prove_function(Prover *p, HFunc *f, Findings *out);
 /* Checks that no constraint of `t` traps on a value that satisfies the constraints before it. */
-void prove_constraints(Prover *p, const HType *t);
-void prove_gene(Prover *p, HType *t);
-/* Appends a property to p->proof. The returned pointer is valid until the next append. */
-Property *property_add(Prover *p, Verdict v, Span span, const char *about, const char *text);
+void prove_constraints(Prover *p, const HType *t, Findings *out);
+void prove_gene(Prover *p, HType *t, Findings *out);
+
+/* preserve.c: whether the method `f` is proved to preserve the law, by following only that law
+   through the functions that `f` calls. */
+bool prove_preservation(Prover *p, HFunc *f, const HLaw *law);
+
+/* systems.c: searches the reachable states of a system. `known` are the findings of its
+   constructors and methods. Appends a replacement to *out for each of them that the search changes.
+ */
+void prove_system(Prover *p, HSystem *s, const Findings *known, Findings *out);
+
+/* omissions.c: appends a remark for each declaration that the proof has not examined. */
+void find_omissions(Prover *p, Findings *out);
 
 #endif

@@ -1,137 +1,150 @@
-/* Assumes and asserts the laws of systems.
-
-   A gene that is the entire state of a system is created and modified only by that system's
-   methods. A function that takes such a gene is therefore verified under the assumption that the
-   laws hold. Each caller must establish this assumption; where it cannot, the callee's traps are
-   reported at the call site. */
+/* The laws of systems as formulas. A law with parameters is a universal statement. As a goal, it is
+   evaluated for one arbitrary value of each parameter (Skolemization). As a fact, it is
+   instantiated with every value of a small type, and with the keys in use for other types. */
 #include "prove/symex.h"
 
 #include "hir/order.h"
-#include "hir/walk.h"
-#include "solver/solve.h"
 
-/* Returns the condition that the law holds in state `new`. Only a two-state law uses `old`. */
-static const Formula *law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
-                                const SVal *new)
+enum { MAX_INSTANCES = 125 };
+
+/* Returns the number of values of Bool or of an enumeration without payloads. Returns 0 for other
+   types, whose parameters range only over the values that occur in the state. */
+static uint32_t count_values(const HType *t)
+{
+    if (t->kind != HT_VARIANT)
+        return t->kind == HT_BOOL ? 2 : 0;
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        if (t->cases.data[i].fields.len)
+            return 0;
+    return t->cases.len;
+}
+
+static HType *param_type(const HLaw *l, uint32_t i)
+{
+    return l->holds->locals.data[i]->type;
+}
+
+static const SVal **new_arguments(SymExec *ex, const HLaw *l, const SVal *state)
 {
     const SVal **args = ARENA_ARRAY(ex->syms.arena, const SVal *, l->holds->nparams);
+    args[l->holds->nparams - 1] = state;
+    return args;
+}
+
+/* The arbitrary value of a small type is shared with the fact that the law held before, in case
+   there are too many combinations to instantiate them all. */
+static const SVal *arbitrary_value(SymExec *ex, const HLaw *l, uint32_t i)
+{
+    HType *t = param_type(l, i);
+    const char *name = arena_printf(ex->syms.arena, "law %s %u", l->holds->name, (unsigned)i);
+    return count_values(t) ? sym_new(&ex->syms, t, name, NULL, 0, 0)
+                           : sym_fresh(&ex->syms, t, name);
+}
+
+const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
+                               const SVal *state)
+{
+    const SVal **args = new_arguments(ex, l, state);
     uint32_t n = hir_law_quantified(s, l);
     for (uint32_t i = 0; i < n; i++)
-        args[i] = sym_new(&ex->syms, l->holds->locals.data[i]->type,
-                          arena_printf(ex->syms.arena, "$law %s %u", l->name, (unsigned)i), NULL, 0,
-                          true);
+        args[i] = arbitrary_value(ex, l, i);
     if (l->two_state)
-        args[n++] = old;
-    args[n] = new;
+        args[n] = old;
     return symex_holds(ex, l->holds, args);
 }
 
-/* Whether every quantified parameter of the law ranges over its whole type. That is true of Bool
-   and of enumerations without payloads; other types range over the values that occur in the
-   state. */
-static bool is_for_all_values(const HSystem *s, const HLaw *l)
-{
-    for (uint32_t i = 0; i < hir_law_quantified(s, l); i++) {
-        const HType *t = l->holds->locals.data[i]->type;
-        bool plain = t->kind == HT_VARIANT;
-        for (uint32_t k = 0; plain && k < t->cases.len; k++)
-            plain = t->cases.data[k].fields.len == 0;
-        if (t->kind != HT_BOOL && !plain)
-            return false;
-    }
-    return true;
-}
+/* ---- instances ------------------------------------------------------------------------------- */
 
-void symex_assume_laws(SymExec *ex, const HSystem *s, const SVal *state)
+/* A single-state law that holds in `state`. */
+typedef struct LawFact {
+    const HLaw *law;
+    const SVal *state;
+    uint32_t params;
+    VEC(const SVal *) keys; /* the keys that it has been instantiated with */
+    uint32_t instances_left;
+} LawFact;
+
+/* Returns a condition that implies that `key` occurs in `v`: it is a key of one of its maps. */
+static const Formula *is_key_in(SymExec *ex, const SVal *v, const SVal *key)
 {
     Formulas *f = ex->syms.f;
-    for (uint32_t i = 0; i < s->laws.len; i++) {
-        const HLaw *l = &s->laws.data[i];
-        if (!hir_law_is_checked(l) || l->two_state)
+    const Formula *found = f_bool(f, false);
+    if (sym_is_map(v->type) && sym_key_type(v->type) == key->type)
+        return sym_has(&ex->syms, v, key);
+    for (uint32_t i = 0; v->type->kind == HT_RECORD && v->type->has_heap && i < v->n; i++)
+        found = f_or(f, found, is_key_in(ex, sym_part(&ex->syms, v, i), key));
+    return found;
+}
+
+/* Returns the instances for all values of the parameters from `param` on. If `needed` is not NULL,
+   only the instances that use this key are new. */
+static const Formula *instances(SymExec *ex, LawFact *fact, const SVal **args, uint32_t param,
+                                const SVal *needed)
+{
+    Formulas *f = ex->syms.f;
+    const Formula *all = f_bool(f, true);
+    if (param == fact->params) {
+        if (needed || !fact->instances_left)
+            return all;
+        fact->instances_left--;
+        const Suspended outer = symex_begin_predicate(ex);
+        symex_fact(ex, symex_holds(ex, fact->law->holds, args));
+        return symex_end_predicate(ex, &outer);
+    }
+    HType *t = param_type(fact->law, param);
+    for (uint32_t i = 0; i < count_values(t); i++) {
+        args[param] =
+            t->kind == HT_BOOL ? sym_constant(&ex->syms, t, i) : sym_make(&ex->syms, t, i, NULL, 0);
+        all = f_and(f, all, instances(ex, fact, args, param + 1, needed));
+    }
+    for (uint32_t i = 0; !count_values(t) && i < fact->keys.len; i++) {
+        const SVal *key = args[param] = fact->keys.data[i];
+        if (key->type != t)
             continue;
-        const Formula *occurs = f_bool(f, true), *holds = law_holds(ex, s, l, NULL, state);
-        if (!is_for_all_values(s, l))
-            occurs = f_fresh_bool(f, "occurs");
-        symex_assume(ex, f_or(f, f_not(f, occurs), holds));
-    }
-}
-
-void symex_assert_laws(SymExec *ex, const HSystem *s, const SVal *old, const SVal *new)
-{
-    for (uint32_t i = 0; i < s->laws.len; i++) {
-        const HLaw *l = &s->laws.data[i];
-        if (!hir_law_is_checked(l) || (l->two_state && !old))
-            continue;
-        Obligation g = {.trap = HTRAP_LAW, .span = l->span, .law = l};
-        symex_trap_with(ex, g, f_not(ex->syms.f, law_holds(ex, s, l, old, new)));
-    }
-}
-
-static void find_break(void *user, HBlock *b)
-{
-    bool *found = user;
-    for (uint32_t i = 0; i < b->stmts.len && !*found; i++) {
-        *found = b->stmts.data[i]->kind == HS_BREAK;
-        hir_stmt_blocks(b->stmts.data[i], find_break, found);
-    }
-}
-
-const HSystem *symex_system_around(const HProgram *p, const HType *t)
-{
-    for (uint32_t i = 0; i < p->systems.len; i++) {
-        const HSystem *s = p->systems.data[i];
-        bool whole = s->state->fields.len == 1 && s->state->fields.data[0].type == t;
-        if (whole && hir_checked_laws(s))
-            return s;
-    }
-    return NULL;
-}
-
-/* Returns the laws that a function taking the gene `v` may assume: single-state laws without
-   quantifiers. Laws with a loop that exits early, such as `all`, are excluded too, because methods
-   often break them temporarily. */
-static const Formula *laws_around(SymExec *ex, const HSystem *s, const SVal *v)
-{
-    const SVal *state = sym_make(&ex->syms, s->state, 0, &v, 1);
-    const Formula *all = f_bool(ex->syms.f, true);
-    for (uint32_t i = 0; i < s->laws.len; i++) {
-        const HLaw *l = &s->laws.data[i];
-        bool ends_early = false;
-        hir_stmt_blocks(&(HStmt){.kind = HS_BLOCK, .loop.body = l->holds->body}, find_break,
-                        &ends_early);
-        if (hir_law_is_checked(l) && !l->two_state && !hir_law_quantified(s, l) && !ends_early)
-            all = f_and(ex->syms.f, all, law_holds(ex, s, l, NULL, state));
+        const Formula *rest = instances(ex, fact, args, param + 1, key == needed ? NULL : needed);
+        all = f_and(f, all, f_or(f, f_not(f, is_key_in(ex, fact->state, key)), rest));
     }
     return all;
 }
 
-static bool is_unchanged(const SVal *v, const SVal *from)
+static const Formula *instances_with_key(SymExec *ex, const Quantifier *q, const SVal *key)
 {
-    bool same = from && from->type == v->type;
-    for (uint32_t i = 0; same && i < v->n; i++)
-        same = v->parts[i] == from->parts[i];
-    return same;
+    LawFact *fact = (LawFact *)(uintptr_t)q->data;
+    vec_push(ex->syms.arena, &fact->keys, key);
+    return instances(ex, fact, new_arguments(ex, fact->law, fact->state), 0, key);
 }
 
-void symex_assume_lawful(SymExec *ex, const SVal *v)
+static const Formula *law_given(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *state)
 {
-    const HSystem *s = symex_system_around(ex->program, v->type);
-    if (!s)
-        return;
-    ex->lawful = v;
-    symex_assume(ex, laws_around(ex, s, v));
-}
-
-bool symex_is_lawful(SymExec *ex, const SVal *v)
-{
-    enum { FEW_STEPS = 5000, MAX_QUERIES = 100 };
-    const HSystem *s = symex_system_around(ex->program, v->type);
-    if (!s || ex->silent || !ex->frame || is_unchanged(v, ex->lawful))
-        return true;
-    if (ex->law_queries++ >= MAX_QUERIES)
-        return false;
     Formulas *f = ex->syms.f;
-    Model m = {.arena = ex->syms.arena};
-    const Formula *bad = f_and(f, ex->state.path_cond, f_not(f, laws_around(ex, s, v)));
-    return f_is_false(bad) || solve(f, bad, FEW_STEPS, &m) == RESULT_UNSAT;
+    LawFact *fact = ARENA_NEW(ex->syms.arena, LawFact);
+    *fact = (LawFact){.law = l,
+                      .state = state,
+                      .params = hir_law_quantified(s, l),
+                      .instances_left = MAX_INSTANCES};
+    bool is_finite = true;
+    for (uint32_t i = 0; i < fact->params; i++) {
+        if (count_values(param_type(l, i)))
+            continue;
+        is_finite = false;
+        symex_quantify(ex, &(Quantifier){.trigger = f_fresh_bool(f, "lawful"),
+                                         .instance = instances_with_key,
+                                         .data = fact,
+                                         .key_type = param_type(l, i)});
+    }
+    const Formula *all = instances(ex, fact, new_arguments(ex, l, state), 0, NULL);
+    return is_finite && !fact->instances_left
+               ? f_and(f, all, symex_law_holds(ex, s, l, NULL, state))
+               : all;
+}
+
+const Formula *symex_laws_given(SymExec *ex, const HSystem *s, const SVal *state)
+{
+    const Formula *all = f_bool(ex->syms.f, true);
+    for (uint32_t i = 0; i < s->laws.len; i++) {
+        const HLaw *l = &s->laws.data[i];
+        if (hir_law_is_checked(l) && !l->two_state)
+            all = f_and(ex->syms.f, all, law_given(ex, s, l, state));
+    }
+    return all;
 }

@@ -1,57 +1,73 @@
 /* Caches the verdicts of a whole program, so that an unchanged program need not even be lowered. */
 #include "prove/inner.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-/* Returns a fingerprint of all sources and options. *names receives a fingerprint of the file paths
-   alone. It selects the cache file, so each program keeps only its latest verdicts. */
-static Fingerprint sources_of(const Session *s, const Program *program, const ProveOptions *o,
-                              Fingerprint *names)
+static Digest key_of(const Session *s, const Program *program, const ProveOptions *o)
 {
-    Fingerprint all = {o->trials, o->unroll};
-    *names = (Fingerprint){0, 0};
+    Sha256 key = sha256_start();
+    cache_key_options(&key, o);
     for (uint32_t i = 0; i < s->sources.files.len; i++) {
         const SourceFile *f = s->sources.files.data[i];
-        fingerprint_add(names, f->path, strlen(f->path));
-        fingerprint_add(&all, f->path, strlen(f->path));
-        fingerprint_add(&all, f->text, f->len);
+        const uint64_t len = f->len;
+        sha256_add(&key, f->path, strlen(f->path) + 1);
+        sha256_add(&key, &len, sizeof len);
+        sha256_add(&key, f->text, f->len);
     }
     for (uint32_t i = 0; i < program->modules.len; i++)
-        fingerprint_add(&all, &program->modules.data[i]->requested, sizeof(bool));
-    return all;
+        sha256_add(&key, &program->modules.data[i]->requested, sizeof(bool));
+    return sha256_finish(&key);
 }
 
-static Cache *open_run(Arena *a, const ProveOptions *o, Fingerprint names)
+/* The file is named after the paths of the sources, so each program keeps only its latest verdicts.
+ */
+static Cache *open_run(Arena *a, const Session *s, const ProveOptions *o)
 {
-    return cache_open(a, o->cache, arena_printf(a, "run-%016" PRIx64, names.a));
+    enum { NAME_BYTES = 8 };
+    Sha256 paths = sha256_start();
+    Out name = {.arena = a};
+    for (uint32_t i = 0; i < s->sources.files.len; i++)
+        sha256_add(&paths, s->sources.files.data[i]->path,
+                   strlen(s->sources.files.data[i]->path) + 1);
+    const Digest digest = sha256_finish(&paths);
+    out_str(&name, "run-");
+    for (uint32_t i = 0; i < NAME_BYTES; i++)
+        out_printf(&name, "%02x", digest.bytes[i]);
+    return cache_open(a, o->cache, name.data);
 }
 
 bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out)
 {
-    Fingerprint names, all;
     if (!o->cache)
         return false;
-    Prover p = {.arena = s->arena, .proof = out, .own = arena_new(0, NULL, NULL)};
+    Prover p = {.arena = s->arena, .own = arena_new(0, NULL, NULL)};
+    const Digest key = key_of(s, program, o);
+    Findings all = {0};
+    bool found = cache_find(open_run(p.own, s, o), &p, &key, 0, &all);
     *out = (Proof){0};
-    all = sources_of(s, program, o, &names);
-    bool found = cache_find(open_run(p.own, o, names), &p, all, 0);
+    for (uint32_t i = 0; i < all.len; i++) {
+        const Property *c = &all.data[i].property;
+        found = found && !(o->confirm && property_is_unconfirmed(c));
+        proof_add(s->arena, out, c);
+    }
     arena_free(p.own);
-    for (uint32_t i = 0; o->confirm && i < out->properties.len; i++)
-        found = found && !property_is_unconfirmed(&out->properties.data[i]);
     return found;
 }
 
 void prove_cache_store(Session *s, const Program *program, const ProveOptions *o,
                        const Proof *proof)
 {
-    Fingerprint names, all;
     if (!o->cache || !proof->is_final)
         return;
     Arena *a = arena_new(0, NULL, NULL);
-    all = sources_of(s, program, o, &names);
-    Cache *c = open_run(a, o, names);
-    cache_add(c, all, 0, proof->properties.data, proof->properties.len);
+    const Digest key = key_of(s, program, o);
+    Cache *c = open_run(a, s, o);
+    Findings all = {0};
+    for (uint32_t i = 0; i < proof->properties.len; i++)
+        vec_push(a, &all, ((Finding){.property = proof->properties.data[i]}));
+    for (uint32_t i = 0; i < proof->remarks.len; i++)
+        vec_push(a, &all, ((Finding){.property = proof->remarks.data[i]}));
+    cache_add(c, &key, 0, &all);
     cache_close(c, 1);
     arena_free(a);
 }

@@ -7,7 +7,8 @@
 
 const char *verdict_name(Verdict v)
 {
-    static const char *const names[VERDICT_COUNT] = {"proved", "bounded", "unknown", "refuted"};
+    static const char *const names[VERDICT_COUNT] = {"proved", "bounded", "unknown",
+                                                     "not inductive", "refuted"};
     assert(v < VERDICT_COUNT);
     return names[v];
 }
@@ -44,116 +45,325 @@ void proof_set_verdict(Proof *p, Property *c, Verdict v)
     c->verdict = v;
 }
 
-Property *property_add(Prover *p, Verdict v, Span span, const char *about, const char *text)
+void proof_add(Arena *a, Proof *to, const Property *c)
 {
-    Property c = {.verdict = v, .span = span, .about = about, .text = text};
-    vec_push(p->arena, &p->proof->properties, c);
-    p->proof->count[v]++;
-    return &p->proof->properties.data[p->proof->properties.len - 1];
-}
-
-static bool is_requested(const HProgram *p, const char *module)
-{
-    for (uint32_t i = 0; i < p->modules.len; i++)
-        if (p->modules.data[i]->requested && strcmp(p->modules.data[i]->name, module) == 0)
-            return true;
-    return false;
-}
-
-bool is_subject(const HProgram *p, const HFunc *f)
-{
-    bool is_kind =
-        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_CLOSURE;
-    return is_kind && is_requested(p, f->module);
-}
-
-/* ---- proving, with the cache ----------------------------------------------------------------- */
-
-static Cache *cache_of(Prover *p, const char *module)
-{
-    Fingerprint name = {0, 0};
-    if (!p->options->cache)
-        return NULL;
-    fingerprint_add(&name, module, strlen(module));
-    Cache *c = map_get(&p->caches, name.a);
-    if (!c) {
-        c = cache_open(p->own, p->options->cache, module);
-        map_put(p->own, &p->caches, name.a, c);
+    if (c->remark) {
+        vec_push(a, &to->remarks, *c);
+    } else {
+        vec_push(a, &to->properties, *c);
+        to->count[c->verdict]++;
     }
-    return c;
 }
 
-/* Verifies the gene `t` or the function `f`, unless it is cached. Exactly one is non-NULL. */
-static void prove_one(Prover *p, HType *t, HFunc *f)
+Finding *finding_add(Prover *p, Findings *to, Verdict v, Span span, const char *about,
+                     const char *text)
 {
-    Cache *c = cache_of(p, t ? t->module : f->module);
-    uint32_t first = p->proof->properties.len, anchor = t ? t->span.lo : f->span.lo;
-    const uint32_t options[] = {t ? 1 : 0, p->unroll, p->options->trials};
-    Fingerprint fingerprint = {0, 0};
-    if (c) {
-        fingerprint = t ? content_of_type(p->contents, t) : content_of_function(p->contents, f);
-        fingerprint_add(&fingerprint, options, sizeof options);
-    }
-    bool found = c && cache_find(c, p, fingerprint, anchor);
-    p->solver_unavailable = false;
-    if (t && !found)
-        prove_gene(p, t);
-    else if (!found)
-        prove_function(p, f);
-    p->proof->is_final = p->proof->is_final && !p->solver_unavailable;
-    bool open = !found;
-    for (uint32_t i = first; i < p->proof->properties.len; i++)
-        open = open || property_is_unconfirmed(&p->proof->properties.data[i]);
-    const Finding new = {c, fingerprint, anchor, first, p->proof->properties.len - first};
-    if (c && open && !p->solver_unavailable)
-        vec_push(p->own, &p->findings, new);
+    vec_push(p->own, to,
+             ((Finding){.property = {.verdict = v, .span = span, .about = about, .text = text}}));
+    return &to->data[to->len - 1];
 }
 
-static void store_findings(Prover *p)
+void prove_show_progress(const Prover *p)
+{
+    if (p->options->progress)
+        p->options->progress(p->options->progress_user, &p->progress);
+}
+
+/* ---- units ----------------------------------------------------------------------------------- */
+
+/* A gene, a function or a system. Its findings are computed and cached together. */
+typedef struct Unit {
+    HType *gene; /* exactly one of these three is set */
+    HFunc *fn;
+    HSystem *system;
+    const char *name, *module;
+    uint32_t anchor;
+    Cache *cache; /* NULL if the findings must not be cached */
+    Digest key;
+    bool is_changed; /* the findings differ from those in the cache */
+    Findings findings;
+} Unit;
+
+typedef struct Campaign {
+    Prover prover;
+    Proof *proof;
+    Map caches; /* HModule -> Cache */
+    VEC(Unit *) genes, systems;
+    Unit **functions; /* by HFunc.id; NULL unless the function is a subject */
+} Campaign;
+
+static Cache *cache_of(Campaign *c, const char *module)
+{
+    Prover *p = &c->prover;
+    for (uint32_t i = 0; p->options->cache && i < p->program->modules.len; i++) {
+        const HModule *m = p->program->modules.data[i];
+        if (strcmp(m->name, module) != 0)
+            continue;
+        if (!map_get(&c->caches, map_key(m)))
+            map_put(p->own, &c->caches, map_key(m), cache_open(p->own, p->options->cache, module));
+        return map_get(&c->caches, map_key(m));
+    }
+    return NULL;
+}
+
+static Digest key_of(Prover *p, const Unit *u)
+{
+    Sha256 key = sha256_start();
+    sha256_add(&key, u->gene ? "g" : u->fn ? "f" : "s", 1);
+    cache_key_options(&key, p->options);
+    if (u->gene)
+        content_of_type(p->contents, u->gene, &key);
+    else if (u->fn)
+        content_of_function(p->contents, u->fn, &key);
+    else
+        content_of_system(p->contents, u->system, &key);
+    return sha256_finish(&key);
+}
+
+static Findings findings_of_methods(Campaign *c, const HSystem *s)
+{
+    Findings all = {0};
+    for (uint32_t i = 0; i < s->methods.len; i++) {
+        const Unit *u = c->functions[s->methods.data[i]->id];
+        for (uint32_t k = 0; u && is_entry_point(u->fn) && k < u->findings.len; k++)
+            if (u->findings.data[k].site)
+                vec_push(c->prover.own, &all, u->findings.data[k]);
+    }
+    return all;
+}
+
+static void prove_unit(Campaign *c, Unit *u)
+{
+    Prover *p = &c->prover;
+    p->progress.name = u->name;
+    p->progress.done++;
+    u->cache = cache_of(c, u->module);
+    if (u->cache)
+        u->key = key_of(p, u);
+    if (session_cancelled(p->program->session) ||
+        (u->cache && cache_find(u->cache, p, &u->key, u->anchor, &u->findings)))
+        return;
+    prove_show_progress(p);
+    p->is_incomplete = false;
+    if (u->gene) {
+        prove_gene(p, u->gene, &u->findings);
+    } else if (u->fn) {
+        prove_function(p, u->fn, &u->findings);
+    } else {
+        const Findings known = findings_of_methods(c, u->system);
+        prove_system(p, u->system, &known, &u->findings);
+    }
+    /* The findings of a system depend on those of its methods, which are not part of its key. */
+    bool is_final = !p->is_incomplete && !session_cancelled(p->program->session);
+    c->proof->is_final = c->proof->is_final && is_final;
+    u->is_changed = u->system ? c->proof->is_final : is_final;
+}
+
+/* Makes the result of a function's proof available to the proofs of its callers. */
+static void finish_function(Prover *p, const Unit *u)
+{
+    Outline *of = outline_of(p->outlines, u->fn);
+    for (uint32_t i = 0; i < u->findings.len; i++) {
+        const Finding *f = &u->findings.data[i];
+        bool is_open = !f->is_deferred && f->property.verdict != VERDICT_PROVED;
+        of->has_open_obligation = of->has_open_obligation || is_open;
+        if (f->is_deferred)
+            vec_push(p->own, &of->deferred, f->site);
+        else if (is_open)
+            map_put(p->own, &p->open_sites, map_key(f->site ? f->site : of->sites.all.data[0]), p);
+    }
+    of->progress = PROOF_FINISHED;
+}
+
+static Unit *new_unit(Prover *p, Unit u)
+{
+    Unit *copy = ARENA_NEW(p->own, Unit);
+    *copy = u;
+    p->progress.total++;
+    return copy;
+}
+
+static void list_units(Campaign *c)
+{
+    Prover *p = &c->prover;
+    const HProgram *hir = p->program;
+    c->functions = ARENA_ARRAY(p->own, Unit *, hir->funcs.len);
+    for (uint32_t i = 0; i < hir->types.len; i++) {
+        HType *t = hir->types.data[i];
+        if (t->constraints.len && *t->module && hir_is_requested(hir, t->module))
+            vec_push(
+                p->own, &c->genes,
+                new_unit(
+                    p,
+                    (Unit){.gene = t, .name = t->name, .module = t->module, .anchor = t->span.lo}));
+    }
+    for (uint32_t i = 0; i < hir->funcs.len; i++) {
+        HFunc *f = hir->funcs.data[i];
+        if (is_subject(hir, f))
+            c->functions[i] = new_unit(
+                p, (Unit){.fn = f, .name = f->name, .module = f->module, .anchor = f->span.lo});
+    }
+    for (uint32_t i = 0; i < hir->systems.len; i++) {
+        HSystem *s = hir->systems.data[i];
+        if (hir_is_requested(hir, s->module))
+            vec_push(p->own, &c->systems,
+                     new_unit(p, (Unit){.system = s, .name = s->name, .module = s->module}));
+    }
+}
+
+/* ---- from findings to properties ------------------------------------------------------------- */
+
+/* The finding that a property of the proof shows, and the unit that it belongs to. */
+typedef struct Origin {
+    Unit *unit;
+    Finding *finding;
+} Origin;
+
+typedef struct Collector {
+    Campaign *campaign;
+    VEC(Origin) origins; /* one for each property */
+    Map index_of;        /* Site -> index in `origins` + 1 */
+} Collector;
+
+/* Returns the finding by which the search of a system has replaced `own`, or else `own`. */
+static Origin after_search(const Campaign *c, Origin own)
+{
+    for (uint32_t i = 0; own.finding->site && i < c->systems.len; i++) {
+        Unit *u = c->systems.data[i];
+        for (uint32_t k = 0; k < u->findings.len; k++)
+            if (u->findings.data[k].site == own.finding->site &&
+                u->findings.data[k].subject == own.finding->subject)
+                return (Origin){u, &u->findings.data[k]};
+    }
+    return own;
+}
+
+/* A site has one property, with the worst verdict among all functions that had to decide it. */
+static void collect(Collector *all, Unit *u)
+{
+    Prover *p = &all->campaign->prover;
+    for (uint32_t i = 0; u && i < u->findings.len; i++) {
+        const Origin o = after_search(all->campaign, (Origin){u, &u->findings.data[i]});
+        const Finding *f = o.finding;
+        uintptr_t known = f->site ? (uintptr_t)map_get(&all->index_of, map_key(f->site)) : 0;
+        if (f->property.remark) {
+            proof_add(p->arena, all->campaign->proof, &f->property);
+        } else if (!f->is_deferred && !known) {
+            vec_push(p->own, &all->origins, o);
+            map_put(p->own, &all->index_of, map_key(f->site), (void *)(uintptr_t)all->origins.len);
+        } else if (!f->is_deferred &&
+                   f->property.verdict > all->origins.data[known - 1].finding->property.verdict) {
+            all->origins.data[known - 1] = o;
+        }
+    }
+}
+
+static void add_property(Prover *p, Proof *proof, const Finding *f)
+{
+    Property c = f->property;
+    c.caller = f->site && f->subject != f->site->fn && c.verdict != VERDICT_PROVED
+                   ? f->subject->name
+                   : NULL;
+    proof_add(p->arena, proof, &c);
+}
+
+/* Has the counterexamples replayed, and copies the outcomes back so that they are cached. */
+static void confirm(Campaign *c, const Collector *all)
+{
+    const ProveOptions *o = c->prover.options;
+    o->confirm(o->confirm_user, c->proof);
+    for (uint32_t i = 0; i < all->origins.len; i++) {
+        const Origin *origin = &all->origins.data[i];
+        const Property *now = &c->proof->properties.data[i];
+        if (!property_is_unconfirmed(&origin->finding->property) || property_is_unconfirmed(now))
+            continue;
+        origin->finding->property = *now;
+        origin->unit->is_changed = origin->unit->is_changed || c->proof->is_final;
+    }
+}
+
+static void make_proof(Campaign *c)
+{
+    Prover *p = &c->prover;
+    Collector all = {.campaign = c};
+    Unit omissions = {0};
+    for (uint32_t i = 0; i < c->genes.len; i++)
+        collect(&all, c->genes.data[i]);
+    for (uint32_t i = 0; i < p->program->funcs.len; i++)
+        collect(&all, c->functions[i]);
+    find_omissions(p, &omissions.findings);
+    collect(&all, &omissions);
+    for (uint32_t i = 0; i < all.origins.len; i++)
+        add_property(p, c->proof, all.origins.data[i].finding);
+    if (p->options->confirm)
+        confirm(c, &all);
+}
+
+/* ---- the whole program ----------------------------------------------------------------------- */
+
+static void store(const Unit *u)
+{
+    if (u && u->cache && u->is_changed)
+        cache_add(u->cache, &u->key, u->anchor, &u->findings);
+}
+
+static void store_all(Campaign *c)
 {
     enum { MAX_RECORDS = 20000 }; /* per module */
-    for (uint32_t i = 0; i < p->findings.len; i++) {
-        const Finding *f = &p->findings.data[i];
-        const Property *properties = f->count ? &p->proof->properties.data[f->first] : NULL;
-        cache_add(f->cache, f->fingerprint, f->anchor, properties, f->count);
-    }
-    for (uint32_t i = 0; i < p->caches.len; i++)
-        cache_close(p->caches.entries[i].value, MAX_RECORDS);
+    for (uint32_t i = 0; i < c->genes.len; i++)
+        store(c->genes.data[i]);
+    for (uint32_t i = 0; i < c->prover.program->funcs.len; i++)
+        store(c->functions[i]);
+    for (uint32_t i = 0; i < c->systems.len; i++)
+        store(c->systems.data[i]);
+    for (uint32_t i = 0; i < c->caches.len; i++)
+        cache_close(c->caches.entries[i].value, MAX_RECORDS);
 }
 
+/* Callees come first, because a caller needs to know what they have proved and deferred. */
 static void prove_all(void *user)
 {
-    Prover *p = user;
-    const Session *s = p->program->session;
-    uint32_t types = p->program->types.len, funcs = p->program->funcs.len;
-    for (uint32_t i = 0; i < types && !session_cancelled(s); i++) {
-        HType *t = p->program->types.data[i];
-        if (t->constraints.len && is_requested(p->program, t->module))
-            prove_one(p, t, NULL);
+    Campaign *c = user;
+    Prover *p = &c->prover;
+    const Functions order = content_in_order(p->contents);
+    list_units(c);
+    for (uint32_t i = 0; i < order.len; i++) {
+        Unit *u = c->functions[order.data[i]->id];
+        if (!u)
+            continue;
+        outline_of(p->outlines, u->fn)->progress = PROOF_RUNNING;
+        prove_unit(c, u);
+        finish_function(p, u);
     }
-    for (uint32_t i = 0; i < funcs && !session_cancelled(s); i++)
-        if (is_subject(p->program, p->program->funcs.data[i]))
-            prove_one(p, NULL, p->program->funcs.data[i]);
-    p->proof->is_final = p->proof->is_final && !session_cancelled(s);
-    if (p->options->confirm && !session_cancelled(s))
-        p->options->confirm(p->options->confirm_user, p->proof);
-    store_findings(p);
+    for (uint32_t i = 0; i < c->genes.len; i++)
+        prove_unit(c, c->genes.data[i]);
+    for (uint32_t i = 0; i < c->systems.len; i++)
+        prove_unit(c, c->systems.data[i]);
+    p->progress.name = NULL;
+    prove_show_progress(p);
+    if (session_cancelled(p->program->session))
+        c->proof->is_final = false;
+    else
+        make_proof(c);
+    store_all(c);
 }
 
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out)
 {
     enum { UNROLL = 3 };
     EvalOptions limits = {.steps = 1000000};
-    Prover prover = {.program = p,
-                     .options = o,
-                     .arena = p->session->arena,
-                     .proof = out,
-                     .own = arena_new(0, NULL, NULL),
-                     .unroll = o->unroll ? o->unroll : UNROLL,
-                     .eval = eval_new(p, &limits)};
-    prover.contents = contents_new(p, prover.own);
+    Campaign c = {.proof = out,
+                  .prover = {.program = p,
+                             .options = o,
+                             .arena = p->session->arena,
+                             .own = arena_new(0, NULL, NULL),
+                             .unroll = o->unroll ? o->unroll : UNROLL,
+                             .eval = eval_new(p, &limits)}};
+    assert(o->source);
+    c.prover.outlines = outlines_new(p, c.prover.own);
+    c.prover.contents = contents_new(c.prover.outlines, c.prover.own);
     *out = (Proof){.is_final = true};
-    on_large_stack(prove_all, &prover);
-    arena_free(prover.own);
-    eval_free(prover.eval);
+    on_large_stack(prove_all, &c);
+    arena_free(c.prover.own);
+    eval_free(c.prover.eval);
 }

@@ -4,7 +4,7 @@
      - No function traps on valid arguments that satisfy its preconditions. This covers the
        postconditions, and the constraints of every value that is built or modified.
      - Methods preserve the laws of their system.
-     - The conditions of a gene's constraints are satisfiable, and none is redundant.
+     - The constraints of each gene, and the preconditions of each function, are satisfiable.
 
    Resource limits (memory, steps, call depth) and the behaviour of the host are out of scope. */
 #ifndef DOLC_PROVE_PROVE_H
@@ -18,6 +18,8 @@ typedef enum Verdict {
     VERDICT_PROVED,
     VERDICT_BOUNDED, /* holds as long as lists and loops stay within the unroll bound */
     VERDICT_UNKNOWN,
+    /* violated from a state that satisfies all laws, but that no known sequence of calls reaches */
+    VERDICT_NOT_INDUCTIVE,
     VERDICT_REFUTED,
     VERDICT_COUNT
 } Verdict;
@@ -33,20 +35,34 @@ typedef struct Counterexample {
     bool is_confirmed;    /* a second executor reproduced the trap */
 } Counterexample;
 
+/* A finding that has no verdict, and does not affect the exit code. */
+typedef enum Remark {
+    REMARK_NONE,
+    REMARK_DEAD_BRANCH,
+    REMARK_REDUNDANT,   /* a condition of a constraint follows from the others */
+    REMARK_NOT_EXAMINED /* `text` names the declaration, and `reason` says why */
+} Remark;
+
 typedef struct Property {
     Verdict verdict;
+    Remark remark;
     Span span;
-    const char *about;        /* the function or gene: "bank.Account.withdraw" */
-    const char *text;         /* the statement: "the result fits its type" */
-    const char *reason;       /* an explanation of the verdict, or NULL */
-    VEC(const char *) inputs; /* REFUTED: the counterexample, such as "amount = 3" */
-    VEC(Span) conflict;       /* REFUTED: the conditions that cause the conflict or redundancy */
-    Counterexample call;      /* REFUTED only */
+    const char *about; /* the function or gene: "bank.Account.withdraw" */
+    /* If `about` is private, the public function whose calls decided the verdict; otherwise NULL.
+     */
+    const char *caller;
+    const char *text;   /* the statement: "the result fits its type" */
+    const char *reason; /* an explanation of the verdict, or NULL */
+    /* The counterexample: arguments such as "amount = 3", or the calls of a trace. */
+    VEC(const char *) inputs;
+    VEC(Span) conflict;  /* the conditions that cause a conflict or a redundancy */
+    Counterexample call; /* REFUTED only */
 } Property;
 
 typedef struct Proof {
     VEC(Property) properties; /* genes first, then functions, each in program order */
-    uint32_t count[VERDICT_COUNT];
+    VEC(Property) remarks;
+    uint32_t count[VERDICT_COUNT]; /* of `properties` */
     bool is_final; /* the verdicts may be cached: no solver failed and the run was not cancelled */
 } Proof;
 
@@ -54,15 +70,26 @@ typedef struct Proof {
    replay does not trap, the callback must change the verdict to VERDICT_UNKNOWN. */
 typedef void ProveConfirm(void *user, Proof *proof);
 
+typedef struct ProveProgress {
+    const char *name; /* of the current function, gene or system; NULL when the proof has ended */
+    uint32_t done, total;   /* functions, genes and systems */
+    uint32_t states, depth; /* visited by the model checker; 0 while it is not running */
+} ProveProgress;
+
 typedef struct ProveOptions {
+    Program *source;       /* the program from which the HIR was lowered */
     const char *solver;    /* an SMT-LIB 2 solver; "" for none; NULL for z3, if installed */
     ProveConfirm *confirm; /* may be NULL */
     void *confirm_user;
     const char *cache; /* directory of the verdict cache; NULL disables the cache */
     uint32_t unroll;   /* unroll bound for loops; 0 selects the default of 3 */
-    /* Number of random calls that cross-check every function. If 0, only functions with a proof
-       from the external solver are cross-checked, with 10,000 calls. */
+    /* Number of random calls that cross-check every function. 0 selects 200, and 10,000 for a
+       function with a proof from the external solver. */
     uint32_t trials;
+    uint32_t max_states; /* see ExploreOptions.max_states */
+    bool skip_search;    /* do not search for the reachable states of systems */
+    void (*progress)(void *user, const ProveProgress *p); /* may be NULL */
+    void *progress_user;
 } ProveOptions;
 
 /* Verifies the requested modules. The passes `const` and `effects` must have run on the program.
@@ -79,7 +106,7 @@ Verdict proof_verdict(const Proof *p);
 /* Returns the worst verdict among the properties located within `span`, or VERDICT_COUNT if there
    are none. */
 Verdict proof_within(const Proof *p, Span span);
-/* Emits a diagnostic (E0971, W1151 or W1152) for each property that is not proved. */
+/* Emits a diagnostic for each property that is not proved, and for each remark. */
 void prove_report(Session *s, const Proof *p);
 
 /* Whether a constraint in the new version of a gene accepts every value that was valid before. */

@@ -1,31 +1,34 @@
-/* Reports properties that are not proved as diagnostics. */
+/* Reports remarks, and the properties that are not proved, as diagnostics. */
 #include "prove/prove.h"
 
-static void add_counterexample(DiagBag *b, Diag *d, const Property *c)
+static void report(Session *s, DiagCode code, const Property *c)
 {
+    DiagBag *b = s->diags;
+    Diag *d = diag_add_any(b, code, c->span, c->text);
     for (uint32_t i = 0; i < c->inputs.len; i++)
         diag_note(b, d, "%s", c->inputs.data[i]);
     for (uint32_t i = 0; i < c->conflict.len; i++)
         diag_peer(b, d, c->conflict.data[i], "because of this condition");
-}
-
-static void report(Session *s, const Property *c)
-{
-    Diag *d;
-    switch (c->verdict) {
-    case VERDICT_REFUTED: d = diag_add(s->diags, DIAG_REFUTED, c->span, c->text); break;
-    case VERDICT_UNKNOWN: d = diag_add(s->diags, DIAG_UNPROVED, c->span, c->text); break;
-    case VERDICT_BOUNDED: d = diag_add(s->diags, DIAG_BOUNDED, c->span, c->text); break;
-    default: return;
-    }
-    add_counterexample(s->diags, d, c);
     if (c->reason)
-        diag_note(s->diags, d, "%s", c->reason);
-    diag_note(s->diags, d, "in `%s`", c->about);
+        diag_note(b, d, "%s", c->reason);
+    if (c->caller)
+        diag_note(b, d, "in `%s`, when it is reached from `%s`", c->about, c->caller);
+    else if (c->remark != REMARK_NOT_EXAMINED)
+        diag_note(b, d, "in `%s`", c->about);
 }
 
 void prove_report(Session *s, const Proof *p)
 {
+    static const DiagCode of_verdict[] = {[VERDICT_BOUNDED] = DIAG_BOUNDED,
+                                          [VERDICT_UNKNOWN] = DIAG_UNPROVED,
+                                          [VERDICT_NOT_INDUCTIVE] = DIAG_NOT_INDUCTIVE,
+                                          [VERDICT_REFUTED] = DIAG_REFUTED};
+    static const DiagCode of_remark[] = {[REMARK_DEAD_BRANCH] = DIAG_DEAD_BRANCH,
+                                         [REMARK_REDUNDANT] = DIAG_REDUNDANT_CONDITION,
+                                         [REMARK_NOT_EXAMINED] = DIAG_NOT_EXAMINED};
     for (uint32_t i = 0; i < p->properties.len; i++)
-        report(s, &p->properties.data[i]);
+        if (p->properties.data[i].verdict != VERDICT_PROVED)
+            report(s, of_verdict[p->properties.data[i].verdict], &p->properties.data[i]);
+    for (uint32_t i = 0; i < p->remarks.len; i++)
+        report(s, of_remark[p->remarks.data[i].remark], &p->remarks.data[i]);
 }

@@ -1,5 +1,7 @@
 #include "prove/sym.h"
 
+#include "hir/order.h"
+
 #include <assert.h>
 #include <string.h>
 
@@ -105,24 +107,37 @@ static const char *part_name(Arena *a, const char *parent, const HType *t, uint3
 
 /* ---- constructors ---------------------------------------------------------------------------- */
 
+Known sym_known_by_type(const SVals *s, const HType *t)
+{
+    bool has_laws = t->id < s->outlines->types && s->outlines->has_laws[t->id];
+    return (t->validated ? 0 : KNOWN_VALID) | (has_laws ? 0 : KNOWN_LAWFUL);
+}
+
+/* Returns what a value of the type satisfies if its parts do. */
+static Known known_by_parts(const SVals *s, const HType *t)
+{
+    return (t->constraints.len ? 0 : KNOWN_VALID) |
+           (hir_lawful_state(s->program, t) ? 0 : KNOWN_LAWFUL);
+}
+
 static SVal *alloc_value(SVals *s, HType *t)
 {
     SVal *v = ARENA_NEW(s->arena, SVal);
     v->type = t;
     v->n = part_count(t);
     v->parts = ARENA_ARRAY(s->arena, const SVal *, v->n);
-    v->valid = !t->validated;
+    v->known = sym_known_by_type(s, t);
     return v;
 }
 
 const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *args,
-                    uint32_t nargs, bool valid)
+                    uint32_t nargs, Known known)
 {
     SVal *v = alloc_value(s, t);
     v->name = name;
     v->args = args;
     v->nargs = nargs;
-    v->valid = v->valid || valid;
+    v->known |= known;
     if (t->kind == HT_BOOL) {
         v->value = f_bool_var(s->f, name, args, nargs);
     } else if (t->kind != HT_RECORD) {
@@ -140,7 +155,7 @@ const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *
 const SVal *sym_fresh(SVals *s, HType *t, const char *name)
 {
     const Formula *mark = f_fresh_int(s->f, name, WIDE_MIN, WIDE_MAX);
-    return sym_new(s, t, mark->name, NULL, 0, false);
+    return sym_new(s, t, mark->name, NULL, 0, 0);
 }
 
 const SVal *sym_scalar(SVals *s, HType *t, const Formula *value)
@@ -187,7 +202,7 @@ const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *part
         v->value = f_number(s->f, case_);
         v->name = "nothing"; /* payloads of other cases are never read */
     }
-    v->valid = !t->validated || !t->constraints.len;
+    v->known = known_by_parts(s, t);
     uint32_t first = t->kind == HT_VARIANT ? payload_index(t, case_, 0) : 0;
     if (t->kind == HT_LIST) {
         v->parts = ARENA_ARRAY(s->arena, const SVal *, n);
@@ -197,7 +212,7 @@ const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *part
     }
     for (uint32_t i = 0; i < n; i++) {
         v->parts[first + i] = parts[i];
-        v->valid = v->valid && parts[i]->valid;
+        v->known &= parts[i]->known;
     }
     if (t->kind == HT_LIST) {
         FormulaVec args = {0};
@@ -217,7 +232,7 @@ const SVal *sym_part(SVals *s, const SVal *of, uint32_t index)
     if (!of->parts[index]) {
         const char *name = part_name(s->arena, of->name ? of->name : "part", of->type, index);
         of->parts[index] =
-            sym_new(s, part_type(of->type, index), name, of->args, of->nargs, of->valid);
+            sym_new(s, part_type(of->type, index), name, of->args, of->nargs, of->known);
     }
     return of->parts[index];
 }
@@ -230,25 +245,44 @@ const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *ind
     return b;
 }
 
+static const char ELEMENT_PREFIX[] = "item ";
+
+bool sym_is_element_term(const Formula *term)
+{
+    return term->name && term->n == 2 &&
+           strncmp(term->name, ELEMENT_PREFIX, sizeof ELEMENT_PREFIX - 1) == 0;
+}
+
+static const SVal *explicit_element(SVals *s, const SVal *list, const Formula *index)
+{
+    const SVal *v = list->parts[list->n - 1];
+    for (uint32_t i = list->n - 1; i-- > 0;)
+        v = sym_ite(s, f_equal(s->f, index, f_number(s->f, i)), list->parts[i], v);
+    return v;
+}
+
 const SVal *sym_element(SVals *s, const SVal *list, const Formula *index)
 {
+    enum { MAX_CHOICES = 16 };
     const SBinding *binding = sym_binding(s, list, index, NULL);
-    if (binding)
+    if (binding && binding->item)
         return binding->item;
     if (list->is_explicit && f_is_constant(index) && index->constant >= 0 &&
         index->constant < list->n)
         return list->parts[index->constant];
-    if (list->cond)
-        return sym_ite(s, list->cond, sym_element(s, list->first, index),
-                       sym_element(s, list->second, index));
-    if (list->at)
-        return sym_ite(s, f_equal(s->f, index, list->at), list->first,
-                       sym_element(s, list->second, index));
+    if (list->is_explicit && list->n && list->n <= MAX_CHOICES)
+        return explicit_element(s, list, index);
+    if (list->cond || list->at) {
+        const Formula *cond = list->cond ? list->cond : f_equal(s->f, index, list->at);
+        const SVal *first = list->cond ? sym_element(s, list->first, index) : list->first;
+        return sym_marked(s, sym_ite(s, cond, first, sym_element(s, list->second, index)),
+                          list->known);
+    }
     const Formula **args = ARENA_ARRAY(s->arena, const Formula *, 2);
     args[0] = list->value;
     args[1] = index;
-    return sym_new(s, list->type->elem, arena_printf(s->arena, "item %s", list->type->elem->name),
-                   args, 2, list->valid);
+    const char *name = arena_printf(s->arena, "%s%s", ELEMENT_PREFIX, list->type->elem->name);
+    return sym_new(s, list->type->elem, name, args, 2, list->known);
 }
 
 /* Of derived lists; reading an element visits both branches at each level. */
@@ -274,7 +308,7 @@ const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, c
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *sym_fresh(s, list->type, "changed");
     v->length = sym_length(s, list);
-    v->valid = list->valid && element->valid;
+    v->known = list->known & element->known;
     if (list->depth < MAX_DEPTH) {
         join_lists(v, element, list, false);
         v->at = index;
@@ -321,27 +355,26 @@ const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *of;
     v->parts = ARENA_ARRAY(s->arena, const SVal *, v->n);
-    v->valid = !of->type->validated || !of->type->constraints.len;
+    v->known = known_by_parts(s, of->type);
     for (uint32_t i = 0; i < v->n; i++) {
         v->parts[i] = i == index ? part : sym_part(s, of, i);
-        v->valid = v->valid && v->parts[i]->valid;
+        v->known &= v->parts[i]->known;
     }
     return v;
 }
 
-const SVal *sym_marked_valid(SVals *s, const SVal *of)
+/* The values that a collection is derived from are not marked, because an overwritten item may have
+   been invalid. Items are marked when they are read instead. */
+const SVal *sym_marked(SVals *s, const SVal *of, Known known)
 {
-    if (of->valid)
+    if (!(known & ~of->known))
         return of;
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *of;
-    v->valid = true;
-    v->first = of->first ? sym_marked_valid(s, of->first) : NULL;
-    v->second = of->second ? sym_marked_valid(s, of->second) : NULL;
-    v->key = of->key ? sym_marked_valid(s, of->key) : NULL;
+    v->known |= known;
     v->parts = ARENA_ARRAY(s->arena, const SVal *, v->n);
     for (uint32_t i = 0; i < v->n; i++)
-        v->parts[i] = of->parts[i] ? sym_marked_valid(s, of->parts[i]) : NULL;
+        v->parts[i] = of->parts[i] ? sym_marked(s, of->parts[i], known) : NULL;
     return v;
 }
 
@@ -434,7 +467,7 @@ static const SVal *ite_collection(SVals *s, const Formula *cond, const SVal *a, 
         return map;
     SVal *v = alloc_value(s, a->type);
     v->value = f_ite(s->f, cond, a->value, b->value);
-    v->valid = a->valid && b->valid;
+    v->known = a->known & b->known;
     v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
     if (a->type->kind != HT_STRING && a->depth < MAX_DEPTH && b->depth < MAX_DEPTH) {
         join_lists(v, a, b, true);
@@ -466,7 +499,7 @@ const SVal *sym_ite(SVals *s, const Formula *cond, const SVal *a, const SVal *b)
         v->value = f_ite(s->f, cond, a->value, b->value);
     for (uint32_t i = 0; i < v->n; i++)
         v->parts[i] = sym_ite(s, cond, sym_part(s, a, i), sym_part(s, b, i));
-    v->valid = a->valid && b->valid;
+    v->known = a->known & b->known;
     v->key = a->key && b->key && f_is_true(sym_equal(s, a->key, b->key)) ? a->key : NULL;
     return v;
 }

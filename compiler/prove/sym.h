@@ -10,8 +10,16 @@
 #ifndef DOLC_PROVE_SYM_H
 #define DOLC_PROVE_SYM_H
 
-#include "hir/hir.h"
+#include "prove/outline.h"
 #include "solver/formula.h"
+
+/* What a value and all its parts are known to satisfy: a set of the flags below. */
+typedef uint8_t Known;
+enum {
+    KNOWN_VALID = 1,  /* the constraints of their types */
+    KNOWN_LAWFUL = 2, /* the single-state laws of the systems among them */
+    KNOWN_ALL = KNOWN_VALID | KNOWN_LAWFUL
+};
 
 typedef struct SVal SVal;
 struct SVal {
@@ -21,7 +29,7 @@ struct SVal {
     const SVal **parts;    /* fields, or the payloads of all cases, or explicit elements */
     uint32_t n;
     bool is_explicit; /* a list whose elements are all in `parts` */
-    bool valid;       /* known to satisfy its constraints, and those of its parts */
+    Known known;
     /* A collection can be derived from other values, in one of three ways:
          - `at` is set: the list `second`, with `first` stored at index `at`.
          - `cond` is set: `first` if `cond` holds, otherwise `second`.
@@ -48,7 +56,7 @@ struct SVal {
 typedef struct SBinding {
     const Formula *list;    /* identity of the collection (SVal.value) */
     const Formula *index;   /* the loop index */
-    const SVal *key, *item; /* `key` is NULL for a list, and `item` for a set */
+    const SVal *key, *item; /* `key` is NULL for a list; `item` is NULL if it is not replaced */
     const struct SBinding *outer;
 } SBinding;
 
@@ -58,16 +66,26 @@ typedef struct SKeys {
     VEC(const SVal *) keys;
 } SKeys;
 
+/* One test of whether an unmodified map or set contains a key. */
+typedef struct SLookup {
+    const SVal *map, *key;
+} SLookup;
+
 typedef struct SVals {
     const char *version; /* prefix of function names, to tell two programs apart; usually "" */
     Formulas *f;
     Arena *arena;
     HProgram *program;
+    Outlines *outlines;
     VEC(const char *) strings; /* string constants; the identity of each is its index + 1 */
     VEC(uint32_t) lengths;
     VEC(SKeys *) maps;
+    Map lookups; /* Formula.id of the result of sym_has on an unmodified map -> SLookup */
     const SBinding *binding;
 } SVals;
+
+/* Returns what every value of the type satisfies, because there is nothing to violate. */
+Known sym_known_by_type(const SVals *s, const HType *t);
 /* Returns the loop binding of `list` for `index`, or for `key` if `index` is NULL. Returns NULL if
    there is none. */
 const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *index,
@@ -76,7 +94,7 @@ const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *ind
 /* Returns an unconstrained value of type `t`, which is an uninterpreted function of `args`. Calls
    with the same name and arguments yield equal values. */
 const SVal *sym_new(SVals *s, HType *t, const char *name, const Formula *const *args,
-                    uint32_t nargs, bool valid);
+                    uint32_t nargs, Known known);
 const SVal *sym_fresh(SVals *s, HType *t, const char *name); /* unrelated to any other value */
 const SVal *sym_scalar(SVals *s, HType *t, const Formula *value);
 const SVal *sym_bool(SVals *s, const Formula *formula);
@@ -96,7 +114,11 @@ const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, c
 const SVal *sym_pushed(SVals *s, const SVal *list, const SVal *element);
 const Formula *sym_length(SVals *s, const SVal *of);
 const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *part);
-const SVal *sym_marked_valid(SVals *s, const SVal *of);
+/* Returns the value with the flags `known` added. symex_learn also assumes what they imply. */
+const SVal *sym_marked(SVals *s, const SVal *of, Known known);
+/* Whether the term is a scalar of a list element. Its operands are then the identity of the list
+   and the index. */
+bool sym_is_element_term(const Formula *term);
 const Formula *sym_is_case(SVals *s, const SVal *of, uint32_t case_);
 
 /* ---- sym_map.c: maps and sets ---- */

@@ -51,9 +51,6 @@ static void record_key(SVals *s, const SVal *map, const SVal *key)
         known->map = map;
         vec_push(s->arena, &s->maps, known);
     }
-    for (uint32_t i = 0; i < known->keys.len; i++)
-        if (is_same_key(s, known->keys.data[i], key))
-            return;
     vec_push(s->arena, &known->keys, key);
 }
 
@@ -71,19 +68,21 @@ const Formula *sym_has(SVals *s, const SVal *map, const SVal *key)
         const Formula *before = sym_has(s, map->second, key);
         return f_or(s->f, f_and(s->f, same, map->present), f_and(s->f, f_not(s->f, same), before));
     }
-    record_key(s, map, key);
     const FormulaVec args = numbers_of(s, map, key);
     const char *name = arena_printf(s->arena, "has %s", map->type->name);
     const Formula *has = f_bool_var(s->f, name, args.data, args.len), *one = f_number(s->f, 1);
+    if (map_get(&s->lookups, has->id))
+        return has;
+    SLookup *lookup = ARENA_NEW(s->arena, SLookup);
+    *lookup = (SLookup){map, key};
+    map_put(s->arena, &s->lookups, has->id, lookup);
+    record_key(s, map, key);
     f_add_lemma(s->f, has, f_or(s->f, f_not(s->f, has), f_le(s->f, one, sym_length(s, map))));
     return has;
 }
 
-const SVal *sym_entry(SVals *s, const SVal *map, const SVal *key)
+static const SVal *unmarked_entry(SVals *s, const SVal *map, const SVal *key)
 {
-    const SBinding *binding = sym_binding(s, map, NULL, key);
-    if (binding)
-        return binding->item;
     if (map->cond)
         return sym_ite(s, map->cond, sym_entry(s, map->first, key), sym_entry(s, map->second, key));
     if (map->key) {
@@ -93,7 +92,15 @@ const SVal *sym_entry(SVals *s, const SVal *map, const SVal *key)
     }
     const FormulaVec args = numbers_of(s, map, key);
     return sym_new(s, map->type->elem, arena_printf(s->arena, "entry %s", map->type->name),
-                   args.data, args.len, map->valid);
+                   args.data, args.len, map->known);
+}
+
+const SVal *sym_entry(SVals *s, const SVal *map, const SVal *key)
+{
+    const SBinding *binding = sym_binding(s, map, NULL, key);
+    if (binding && binding->item)
+        return binding->item;
+    return sym_marked(s, unmarked_entry(s, map, key), map->known);
 }
 
 const SVal *sym_key_at(SVals *s, const SVal *map, const Formula *index)
@@ -105,7 +112,7 @@ const SVal *sym_key_at(SVals *s, const SVal *map, const Formula *index)
     args[0] = map->value;
     args[1] = index;
     return sym_new(s, sym_key_type(map->type), arena_printf(s->arena, "key of %s", map->type->name),
-                   args, 2, map->valid);
+                   args, 2, map->known);
 }
 
 /* ---- stores ---------------------------------------------------------------------------------- */
@@ -125,7 +132,7 @@ static SVal *store(SVals *s, const SVal *map, const SVal *key, const Formula *pr
 {
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *sym_fresh(s, map->type, "changed");
-    v->valid = map->valid && key->valid && (!value || value->valid);
+    v->known = map->known & key->known & (value ? value->known : KNOWN_ALL);
     if (count_stores(map) >= MAX_STORES)
         return v;
     v->key = key;
@@ -150,6 +157,7 @@ static const SVal *with_length(SVals *s, const SVal *map, const SVal *key, const
                                const SVal *value, const Formula *length)
 {
     SVal *v = store(s, without(s, map, key), key, present, value);
+    v->known |= map->known & key->known & (value ? value->known : KNOWN_ALL);
     v->length = length;
     return v;
 }
@@ -208,13 +216,13 @@ const SVal *sym_ite_maps(SVals *s, const Formula *cond, const SVal *a, const SVa
     }
     if (y->value != x->value || count_stores(a) + count_stores(b) > MAX_STORES)
         return NULL;
-    Join j = {s, cond, a, b, x->valid ? y : x};
+    Join j = {s, cond, a, b, x->known == KNOWN_ALL ? y : x};
     join_keys(&j, a, x->value);
     join_keys(&j, b, x->value);
     SVal *v = ARENA_NEW(s->arena, SVal);
     *v = *j.merged;
     v->value = f_ite(s->f, cond, a->value, b->value);
     v->length = f_ite(s->f, cond, sym_length(s, a), sym_length(s, b));
-    v->valid = a->valid && b->valid;
+    v->known = a->known & b->known;
     return v;
 }

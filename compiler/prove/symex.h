@@ -1,27 +1,23 @@
 /* Symbolic execution of HIR (King, "Symbolic Execution and Program Testing", 1976), with states
-   merged wherever control flow joins. Each possible trap yields a proof obligation: a formula that
-   holds for the inputs that reach the trap. An operation that is not modelled yields an
-   unconstrained value. The formulas therefore over-approximate the program: if an obligation is
-   unsatisfiable, the trap cannot occur.
+   merged wherever control flow joins. Each possible trap extends the condition of a proof
+   obligation: a formula that holds for the inputs that reach the trap. An operation that is not
+   modelled yields an unconstrained value. The formulas therefore over-approximate the program: if
+   execution completes and an obligation's condition is unsatisfiable, its site cannot trap.
 
-   If `unroll` is 0, a loop havocs the variables that it modifies, and inferred invariants constrain
-   them. Otherwise each loop is unrolled `unroll` times, as in bounded model checking, and
-   `truncated` records whether any path was cut off. */
+   docs/dol/design/prover.md lists every assumption that these files make, and why it is sound. */
 #ifndef DOLC_PROVE_SYMEX_H
 #define DOLC_PROVE_SYMEX_H
 
 #include "prove/sym.h"
+#include "solver/smt.h"
+#include "solver/solve.h"
 
 typedef struct Obligation {
-    HTrap trap;
-    Span span; /* where the trap is reported, in the function under verification */
-    const HConstraint *constraint; /* VIOLATION: the violated constraint, or NULL if unknown */
-    const HType *owner;            /* VIOLATION: the type that declares the constraint */
-    const HLaw *law;               /* LAW: the violated law */
-    const char *text;              /* REQUIRES, ENSURES, ASSERT: the condition's source; or NULL */
-    const Formula *path_cond;      /* holds for the inputs that trap */
-    bool unbounded_is_hard;        /* the latest query with loop invariants returned unknown */
-    bool unrolled_is_hard;         /* the latest query with unrolled loops returned unknown */
+    const Site *site;
+    const Formula *path_cond; /* holds for the inputs that trap; NULL if no trap was reached */
+    const Formula *goal;      /* the conditions of the traps, without the paths that lead to them */
+    /* What traps, if `site` is collective and all its traps have one kind; otherwise NULL. */
+    const Site *origin;
 } Obligation;
 
 /* A branch in the function under verification, with the path condition that reaches it. */
@@ -57,13 +53,15 @@ typedef struct SymState {
 typedef struct Activation {
     struct Activation *outer;
     HFunc *fn;
+    Outline *outline;
     uint32_t first; /* index of the slot of the function's first local */
     Span called_at;
-    /* All arguments are valid and satisfy the laws that the function assumes. */
-    bool assumptions_met;
+    bool by_value; /* called through a function value */
+    /* The function has its own proof, and the arguments satisfy the assumptions of that proof. */
+    bool is_covered;
     VEC(SymState) returns;
     VEC(const SVal *) results;
-    const SVal **before; /* in an atomic function, the values of the REF parameters on entry */
+    const SVal **before; /* the values of the parameters on entry */
 } Activation;
 
 typedef struct Jump {
@@ -79,40 +77,150 @@ typedef struct Conversion {
     const SVal *to;
 } Conversion;
 
-typedef struct Reduction Reduction; /* see symex_sum.c */
-typedef struct SymSum SymSum;
+/* A construct whose effect the formulas only approximate. It explains an "unknown" verdict. */
+typedef struct Approximation {
+    const char *prefix; /* the names of the symbols that stand for the effect begin with this */
+    enum {
+        APPROX_LOOP,
+        APPROX_CALL,
+        APPROX_HOST,
+        APPROX_FUNCTION_VALUE,
+        APPROX_FLOAT,
+        APPROX_OPERATION
+    } kind;
+    Span span;
+    const char *name; /* of the function or operation, or NULL */
+} Approximation;
 
-typedef struct SymExec {
+struct Prover;
+typedef struct SymExec SymExec;
+typedef struct Quantifier Quantifier;
+typedef struct Reduction Reduction;
+
+/* A proof that follows a single law through the call graph (preserve.c). */
+typedef struct LawFocus {
+    const HSystem *system;
+    const HLaw *law;
+    const Place *state;
+    void *user;
+    /* Whether `f` preserves the law if its parameter `param` is the part `place` of the state. */
+    bool (*preserves)(void *user, HFunc *f, uint32_t param, const Place *place);
+} LawFocus;
+
+/* How to execute a function. The default, all zero, abstracts loops by inferred invariants. */
+typedef struct Strategy {
+    /* If nonzero, loops and recursion are unrolled this many times, as in bounded model checking.
+     */
+    uint32_t unroll;
+    bool modular;    /* all callees but the smallest are replaced by their contracts */
+    bool thorough;   /* infers invariants about list elements, and unrolls longer constant ranges */
+    bool horn;       /* describes loops by Horn clauses, for the external solver */
+    bool escaping;   /* function values may be called anywhere, with any valid arguments */
+    bool constraint; /* the function is a constraint, which an overflow makes false */
+    const LawFocus *focus;
+    const HLocal *fixed; /* if set, this integer parameter has the value `fixed_value` */
+    uint32_t fixed_value;
+    /* If set, decides whether `goal` is unsatisfiable on the current path, using every available
+       solver. It is called for declared invariants and for the focused law. */
+    bool (*is_unsat)(struct Prover *p, SymExec *ex, const Formula *goal);
+    struct Prover *prover;
+} Strategy;
+
+struct SymExec {
     SVals syms;
     HProgram *program;
-    Session *session;
-    uint32_t unroll;
-    bool truncated;  /* the unroll bound excluded some paths or inputs */
-    bool restricted; /* input maps and sets were forced to be empty, so unsat proves nothing */
-    uint32_t silent; /* while > 0, traps add no obligations */
-    uint32_t inference_depth; /* number of nested loops whose invariants are being inferred */
-    uint32_t assume_depth;    /* recursion depth of symex_assumptions */
-    uint64_t stmts_left;      /* remaining budget of statements */
-    uint64_t max_work;        /* execution stops as `exhausted` when f_work exceeds this */
-    bool exhausted;
+    Strategy strategy;
     SymState state;
     Activation *frame;
     VEC(Jump) jumps;
+
+    /* Results. */
     VEC(Obligation) obligations;
+    Map obligation_of; /* Site -> index in `obligations` + 1 */
     VEC(Branch) branches;
-    Map loops;          /* HFunc -> whether it contains a loop */
-    VEC(double) floats; /* integral float constants seen so far, used as thresholds in lemmas */
+    const Formula *precondition; /* the path condition after the outermost function's `requires` */
+    VEC(Approximation) approximations;
+    HornSystem horn;
+    bool exhausted;  /* a budget ran out, so the obligations are incomplete and prove nothing */
+    bool truncated;  /* the unroll bound excluded some paths or inputs */
+    bool restricted; /* input maps and sets were forced to be empty, so unsat proves nothing */
+    bool made_function, lost_function; /* if both are set, Strategy.escaping is required */
+
+    /* Nesting depths of the modes in which code is executed hypothetically. */
+    uint32_t silent;     /* traps extend no obligation */
+    uint32_t predicates; /* path conditions are relative; see symex_begin_predicate */
+    uint32_t exact;      /* a loop without a closed form sets `inexact` and ends the path */
+    uint32_t inference_depth, assume_depth;
+    bool inexact;
+    const Formula *facts; /* collected by symex_fact while `predicates` is nonzero */
+
+    /* Remaining budgets. */
+    uint64_t stmts_left;
+    uint64_t max_work; /* for f_work */
+    uint32_t queries_left;
+
+    Map not_summarizable;  /* set of the functions and loops that have no closed form */
+    Map quantifiers;       /* Formula.id of Quantifier.trigger -> Quantifier */
+    uint32_t placeholders; /* number of enclosing loops that are executed on a generic element */
+    VEC(double) floats;    /* integral float constants seen so far, used as thresholds in lemmas */
     VEC(Conversion) conversions;
-    VEC(SymSum *) sums;
-    Map not_summarizable; /* set of the functions with a loop that is not a reduction */
-    uint32_t summarizing; /* while > 0, every loop must be summarised as a reduction */
-    bool summary_failed;  /* a loop could not be summarised */
-    const SVal *lawful;   /* an input that is assumed to satisfy its system's laws */
-    uint32_t law_queries; /* number of solver queries made by symex_is_lawful */
-} SymExec;
+};
 
-SymExec *symex_new(HProgram *p, Arena *a, uint32_t unroll);
+/* ---- symex.c: states and places ---- */
+SymExec *symex_new(Outlines *outlines, Arena *a, Strategy strategy);
+/* Restricts the current path to the executions in which `condition` holds. */
+void symex_assume(SymExec *ex, const Formula *condition);
+/* States that `fact` holds in every execution that takes the current path. */
+void symex_fact(SymExec *ex, const Formula *fact);
+void symex_stop(SymExec *ex); /* makes the current state unreachable */
+/* Whether the path condition is not trivially false. No solver is consulted. */
+bool symex_is_reachable(const SymExec *ex);
+SymState state_copy(SymExec *ex, const SymState *s);
+SymState state_merge(SymExec *ex, const SymState *a, const SymState *b);
 
+/* What symex_end_predicate restores. */
+typedef struct Suspended {
+    SymState state;
+    Activation *frame;
+    uint32_t jumps;
+    const Formula *facts;
+} Suspended;
+/* Starts to execute code only to obtain a formula. The path condition restarts at true, so that it
+   describes the executions that do not trap. symex_end_predicate undoes all effects of the code,
+   and returns the facts that it stated. */
+Suspended symex_begin_predicate(SymExec *ex);
+const Formula *symex_end_predicate(SymExec *ex, const Suspended *s);
+
+/* Stores the value in a new slot and returns its place, so that it can be passed by reference. */
+const Place *symex_slot(SymExec *ex, const SVal *value);
+Place symex_place(SymExec *ex, HExpr *e);
+/* Returns the place of the first `fields` fields of a write in the current function. */
+Place symex_written_place(SymExec *ex, const Write *w, uint32_t fields);
+const SVal *place_read(SymExec *ex, const Place *p);
+void place_write(SymExec *ex, const Place *p, const SVal *v);
+void symex_set_local(SymExec *ex, const HLocal *l, const SVal *v);
+/* Returns the map's key at `position`, which is the result of a lookup or a loop index, and states
+   that the map contains this key. */
+const SVal *symex_key(SymExec *ex, const SVal *map, const SVal *position);
+/* Registers an approximation, and returns a.prefix. */
+const char *symex_approximate(SymExec *ex, Approximation a);
+/* Gives everything that the block `b` of the current function may modify an unconstrained value.
+   The names of the new symbols begin with `prefix`. */
+void symex_havoc(SymExec *ex, HBlock *b, const char *prefix);
+
+/* ---- symex_trap.c: obligations ---- */
+/* Adds an obligation for the site, unless it has one. Call it before execution begins. */
+void symex_add_obligation(SymExec *ex, const Site *site);
+/* Reports that the current function traps at `site` if `bad` holds, and continues with the other
+   inputs. `site` needs only its identifying fields. */
+void symex_trap_at(SymExec *ex, Site site, const Formula *bad);
+void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad); /* for a SITE_OPERATION */
+/* Like symex_trap_at, but continues with all inputs. Returns whether an obligation was extended. */
+bool symex_report(SymExec *ex, Site site, const Formula *bad);
+/* Reports that the current function may trap anywhere, including in its callees, if `bad` holds. */
+void symex_trap_anywhere(SymExec *ex, const Formula *bad);
+
+/* ---- symex_call.c ---- */
 /* An argument of a call: a value, or a place for a REF parameter. */
 typedef struct Arg {
     const SVal *value;
@@ -120,99 +228,95 @@ typedef struct Arg {
 } Arg;
 /* Executes a call of `f` and returns its result, or NULL if no path returns. */
 const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at);
-/* Whether `f` is verified on its own. If so, its traps are reported in `f`, not at call sites. */
-bool is_subject(const HProgram *p, const HFunc *f);
-/* Stores the value in a new slot and returns its place, so that it can be passed by reference. */
-const Place *symex_slot(SymExec *ex, const SVal *value);
-
+const SVal *symex_call_value(SymExec *ex, HFunc *f, const Arg *args, Span at);
+/* Returns from the current function, after the rollback of a failed atomic function. */
+void symex_return(SymExec *ex, const SVal *result);
 /* Returns the condition under which the pure predicate `f` returns true without trapping. */
 const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args);
 /* Returns the condition under which the pure predicate `f` returns false without trapping. */
 const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args);
-/* Returns what may be assumed about a value that is known to be valid: its constraints and those of
-   its parts. Elements of collections are included only if they are explicit. */
-const Formula *symex_assumptions(SymExec *ex, const SVal *v);
-/* Like symex_assumptions, but includes only the first `count` of the value's own constraints. */
-const Formula *symex_assumptions_before(SymExec *ex, const SVal *v, uint32_t count);
-/* Returns the condition under which `v` is valid. Elements that are not modelled may be invalid. */
-const Formula *symex_valid(SymExec *ex, const SVal *v);
+
+/* ---- symex_valid.c: constraints and laws of values ---- */
+/* States what follows from v->known. Elements of collections are covered when they are read. */
+void symex_recall(SymExec *ex, const SVal *v);
+/* States that `v` satisfies `known`, and returns the value with these flags. */
+const SVal *symex_learn(SymExec *ex, const SVal *v, Known known);
+/* Returns the condition under which `v` satisfies `known`. Unknown elements may violate it. */
+const Formula *symex_satisfies(SymExec *ex, const SVal *v, Known known);
+/* Returns `v` with those flags of `wanted` added that the built-in solver can prove cheaply. */
+const SVal *symex_establish(SymExec *ex, const SVal *v, Known wanted);
+/* Returns an input whose parts are valid, and which satisfies its first `count` constraints. */
+const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t count);
 /* Restricts an input for bounded checking: its lists have at most `unroll` elements, all valid, and
    its maps and sets are empty. */
 void symex_bound_input(SymExec *ex, const SVal *v);
-void symex_assume(SymExec *ex, const Formula *condition);
+void symex_check(SymExec *ex, HStmt *s);
+void symex_try_mark_valid(SymExec *ex, HStmt *check);
 
-/* ---- internal to the symex*.c files ---- */
+/* ---- laws.c ---- */
+/* Returns a condition that is true if the single-state laws hold in `state`, for use as a fact. */
+const Formula *symex_laws_given(SymExec *ex, const HSystem *s, const SVal *state);
+/* Returns a condition that can be false if the law is violated in `state`, for use as a goal. Only
+   a two-state law uses `old`. */
+const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
+                               const SVal *state);
+
+/* ---- symex_expr.c, symex_stmt.c, symex_prim.c ---- */
 const SVal *symex_expr(SymExec *ex, HExpr *e);
 const Formula *symex_bool(SymExec *ex, HExpr *e);
 const SVal *symex_prim(SymExec *ex, HExpr *e);
-/* Returns the result of applying the uninterpreted function `name` to `args`. */
+/* Returns the result of applying the uninterpreted function `name` to `args`. Functions with the
+   same name but different types are unrelated. */
 const SVal *symex_uninterpreted(SymExec *ex, HType *t, const char *name, const SVal *const *args,
                                 uint32_t n);
 void symex_block(SymExec *ex, HBlock *b);
-Place symex_place(SymExec *ex, HExpr *e);
-/* Returns the map's key at `position`, which is the result of a lookup or a loop index, and assumes
-   that the map contains this key. */
-const SVal *symex_key(SymExec *ex, const SVal *map, const SVal *position);
-const SVal *place_read(SymExec *ex, const Place *p);
-void place_write(SymExec *ex, const Place *p, const SVal *v);
-/* Records an obligation for the inputs that satisfy `bad`, then continues with the other inputs. */
-void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad);
-void symex_trap_with(SymExec *ex, Obligation obligation, const Formula *bad);
-void symex_check(SymExec *ex, HStmt *s);
-void symex_try_mark_valid(SymExec *ex, HStmt *check);
-void symex_loop(SymExec *ex, HStmt *s);  /* executes an HS_LOOP */
-void symex_range(SymExec *ex, HStmt *s); /* executes an HS_RANGE */
-void symex_set_local(SymExec *ex, const HLocal *l, const SVal *v);
-void symex_stop(SymExec *ex); /* makes the current state unreachable */
 /* Merges the pending breaks to `label` (or the continues, if `is_continue`) into the current state,
    and removes them from the list of jumps. */
 void symex_merge_jumps(SymExec *ex, uint32_t label, bool is_continue);
 
-/* symex_sum.c: replaces a range loop by its closed form, if the loop only computes sums or tests a
-   predicate on each element. Returns false if the loop does anything else. */
-bool symex_summarize_loop(SymExec *ex, HStmt *s);
-/* The variables in which a loop accumulates sums. The loop may have other effects as well. */
-enum { MAX_ACCUMULATORS = 6 };
-typedef struct Accumulators {
-    const Reduction *total[MAX_ACCUMULATORS];
-    const SVal *start[MAX_ACCUMULATORS];  /* value of the variable before the loop */
-    const Formula *sum[MAX_ACCUMULATORS]; /* value of the variable after the loop */
-    uint32_t n;
-} Accumulators;
-/* Finds the accumulators of the loop `s`. `havocked` is the state with the loop's variables
-   havocked, and `mark` is the f_fresh_count from before the havoc. */
-void symex_find_sums(SymExec *ex, HStmt *s, const SymState *havocked, uint32_t mark,
-                     Accumulators *found);
-/* Assumes that each accumulator holds a partial sum at the start of iteration `index`. */
-void symex_assume_partial_sums(SymExec *ex, const Accumulators *g, const Formula *index);
-void symex_assume_final_sums(SymExec *ex, const Accumulators *g);
-/* Adds lemmas that bound each sum over a map from below by the entries that were looked up. */
-void symex_add_sum_lemmas(SymExec *ex);
-
-/* ---- laws.c ---- */
-void symex_assume_laws(SymExec *ex, const HSystem *s, const SVal *state);
-/* Records an obligation for each law on the state `new`. `old` is the state before the call, or
-   NULL for a constructor. */
-void symex_assert_laws(SymExec *ex, const HSystem *s, const SVal *old, const SVal *new);
-/* Returns the system that has checked laws and whose only state field has type `t`, or NULL. */
-const HSystem *symex_system_around(const HProgram *p, const HType *t);
-/* Assumes that the input `v` satisfies the laws of the system around it, if there is one. */
-void symex_assume_lawful(SymExec *ex, const SVal *v);
-/* Whether `v` provably satisfies the laws of the system around it. True if there is no system. */
-bool symex_is_lawful(SymExec *ex, const SVal *v);
-
-/* symex_float.c: in these functions, `e` is the operation and the other values are its operands. */
+/* ---- symex_float.c: `e` is the operation, and the other values are its operands ---- */
 const SVal *symex_float_binary(SymExec *ex, const HExpr *e, const SVal *const *ab);
-const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v);
+const SVal *symex_to_float(SymExec *ex, const HExpr *e, const SVal *v);
 const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v);
 /* Models a float primitive with operands `a` and `b`. Returns an exact result if possible, and
    otherwise the uninterpreted result `r`, with lemmas attached. */
 const SVal *symex_float_prim(SymExec *ex, const HExpr *e, const SVal *r, const Formula *a,
                              const Formula *b);
 
-SymState state_copy(SymExec *ex, const SymState *s);
-SymState state_merge(SymExec *ex, const SymState *a, const SymState *b);
-/* Whether the path condition is not trivially false. No solver is consulted. */
-bool symex_is_reachable(const SymExec *ex);
+/* ---- symex_loop.c ---- */
+void symex_loop(SymExec *ex, HStmt *s);  /* executes an HS_LOOP */
+void symex_range(SymExec *ex, HStmt *s); /* executes an HS_RANGE */
+
+/* ---- quantifiers.c ---- */
+/* A fact about all keys of a type, or about all integers. The solvers accept no quantifiers, so it
+   is instantiated with the keys and list indexes that occur in each query. */
+struct Quantifier {
+    /* A Boolean variable that is true in the executions for which the fact holds. */
+    const Formula *trigger;
+    /* Returns the fact for one key or index. It is called in predicate mode. */
+    const Formula *(*instance)(SymExec *ex, const Quantifier *q, const SVal *key);
+    const void *data;
+    HType *key_type; /* NULL for integers */
+    /* For integers: a formula that reads the lists whose indexes are relevant, and an integer to
+       try in other quantifiers. */
+    const Formula *pattern, *witness;
+    /* Set instead of `instance` for the total of a reduction over an unmodified collection. */
+    const Reduction *reduction;
+    const SVal *collection;
+    const Formula *total;
+    Map instances; /* identifier of a key -> the formula for it */
+};
+/* Registers a copy of `q`, unless its trigger is in use already, and states the trigger as a fact.
+ */
+void symex_quantify(SymExec *ex, const Quantifier *q);
+/* Returns `query` together with the instances of the quantifiers that it mentions. If `closed`, it
+   also requires that maps contain only the keys in the query: that loses models, but those that
+   remain are easier to turn into inputs. */
+const Formula *symex_instantiate(SymExec *ex, const Formula *query, bool closed);
+/* Instantiates the conjunction of `given` and `goal`, and runs the built-in solver on it. */
+SatResult symex_solve(SymExec *ex, const Formula *given, const Formula *goal, uint64_t steps,
+                      Model *m);
+/* Whether the built-in solver proves, with little effort, that `claim` follows from `given`. */
+bool symex_implies(SymExec *ex, const Formula *given, const Formula *claim);
 
 #endif

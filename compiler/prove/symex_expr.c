@@ -20,9 +20,12 @@ const SVal *symex_uninterpreted(SymExec *ex, HType *t, const char *name, const S
                                 uint32_t n)
 {
     FormulaVec parts = {0};
-    for (uint32_t i = 0; i < n; i++)
+    name = arena_printf(ex->syms.arena, "%s %s", name, t->name);
+    for (uint32_t i = 0; i < n; i++) {
         sym_flatten(&ex->syms, args[i], &parts);
-    return sym_new(&ex->syms, t, name, parts.data, parts.len, false);
+        name = arena_printf(ex->syms.arena, "%s %s", name, args[i]->type->name);
+    }
+    return sym_new(&ex->syms, t, name, parts.data, parts.len, 0);
 }
 
 /* ---- arithmetic and comparisons -------------------------------------------------------------- */
@@ -61,8 +64,10 @@ static const SVal *power(SymExec *ex, const HExpr *e, const Formula *a, const Fo
     const SVal *args[2] = {sym_scalar(&ex->syms, e->binary.left->type, a),
                            sym_scalar(&ex->syms, e->binary.right->type, n)};
     const Formula *small = f_or(f, f_equal(f, a, f_number(f, 0)), f_equal(f, a, f_number(f, 1)));
-    symex_trap(ex, HTRAP_OVERFLOW, e->span, f_and(f, f_not(f, small), f_fresh_bool(f, "overflow")));
-    return symex_uninterpreted(ex, e->type, "power", args, 2);
+    const char *name =
+        symex_approximate(ex, (Approximation){"power", APPROX_OPERATION, e->span, "pow"});
+    symex_trap(ex, HTRAP_OVERFLOW, e->span, f_and(f, f_not(f, small), f_fresh_bool(f, name)));
+    return symex_uninterpreted(ex, e->type, name, args, 2);
 }
 
 static const SVal *arithmetic(SymExec *ex, const HExpr *e, const Formula *a, const Formula *b)
@@ -154,7 +159,7 @@ static const SVal *convert(SymExec *ex, HExpr *e)
             number = f_ite(f, v->value, f_number(f, 1), f_number(f, 0));
         return checked(ex, HTRAP_CAST, e, number);
     }
-    return is_float(to) ? symex_to_float(ex, e->type, v) : symex_from_float(ex, e, v);
+    return is_float(to) ? symex_to_float(ex, e, v) : symex_from_float(ex, e, v);
 }
 
 /* ---- conditional expressions ----------------------------------------------------------------- */
@@ -205,23 +210,56 @@ static const SVal *never(SymExec *ex, HType *t)
     return sym_fresh(&ex->syms, t, "unreached");
 }
 
+static Arg argument(SymExec *ex, HExpr *e, bool by_reference)
+{
+    if (!by_reference)
+        return (Arg){.value = symex_expr(ex, e)};
+    Place *p = ARENA_NEW(ex->syms.arena, Place);
+    *p = symex_place(ex, e);
+    return (Arg){.place = p};
+}
+
 static const SVal *call(SymExec *ex, HExpr *e)
 {
     HFunc *f = e->call.fn;
     Arg *args = ARENA_ARRAY(ex->syms.arena, Arg, e->call.args.len);
     uint32_t before = ex->state.len;
-    for (uint32_t i = 0; i < e->call.args.len; i++) {
-        if (f->locals.data[i]->kind == HL_REF) {
-            Place *p = ARENA_NEW(ex->syms.arena, Place);
-            *p = symex_place(ex, e->call.args.data[i]);
-            args[i].place = p;
-        } else {
-            args[i].value = symex_expr(ex, e->call.args.data[i]);
-        }
-    }
+    for (uint32_t i = 0; i < e->call.args.len; i++)
+        args[i] = argument(ex, e->call.args.data[i], f->locals.data[i]->kind == HL_REF);
     const SVal *v = symex_is_reachable(ex) ? symex_call(ex, f, args, e->span) : NULL;
     ex->state.len = before;
     return v ? v : never(ex, e->type);
+}
+
+/* A function value that is an input of the function under verification was made, and is verified,
+   elsewhere. Any other unknown function could be one that this execution made. */
+static bool is_input(const SVal *fn)
+{
+    return fn->name && fn->name[0] == '$';
+}
+
+/* Function values are verified for valid arguments where they are made. */
+static const SVal *call_unknown(SymExec *ex, HExpr *e, const SVal *fn, const Arg *args)
+{
+    SVals *s = &ex->syms;
+    const char *name = symex_approximate(
+        ex, (Approximation){arena_printf(s->arena, "result@%u ", (unsigned)e->span.lo),
+                            APPROX_FUNCTION_VALUE, e->span, NULL});
+    Known known = KNOWN_ALL;
+    ex->lost_function = ex->lost_function || !is_input(fn);
+    for (uint32_t i = 0; i < e->apply.args.len; i++) {
+        const SVal *v = args[i].place ? place_read(ex, args[i].place) : args[i].value;
+        known &= symex_establish(ex, v, KNOWN_ALL)->known;
+        ex->lost_function = ex->lost_function || v->type->has_fun;
+    }
+    if (known != KNOWN_ALL || ex->predicates)
+        symex_trap_at(ex, (Site){.kind = SITE_CALL, .span = e->span}, f_fresh_bool(s->f, name));
+    for (uint32_t i = 0; i < e->apply.args.len; i++)
+        if (args[i].place)
+            place_write(
+                ex, args[i].place,
+                symex_learn(ex, sym_fresh(s, fn->type->params.data[i], name), known & KNOWN_VALID));
+    return symex_learn(ex, sym_fresh(s, e->type, name), known & KNOWN_VALID);
 }
 
 static const SVal *call_value(SymExec *ex, HExpr *e)
@@ -231,28 +269,33 @@ static const SVal *call_value(SymExec *ex, HExpr *e)
     Arg *args = ARENA_ARRAY(ex->syms.arena, Arg, n + captured);
     for (uint32_t i = 0; i < captured; i++)
         args[i].value = fn->parts[i];
-    for (uint32_t i = 0; i < n; i++) {
-        if (hir_takes_ref(fn->type, i)) {
-            Place *p = ARENA_NEW(ex->syms.arena, Place);
-            *p = symex_place(ex, e->apply.args.data[i]);
-            args[captured + i].place = p;
-        } else {
-            args[captured + i].value = symex_expr(ex, e->apply.args.data[i]);
-        }
-    }
-    const SVal *v = NULL;
-    if (fn->fn) {
-        v = symex_is_reachable(ex) ? symex_call(ex, fn->fn, args, e->span) : NULL;
-        v = v ? v : never(ex, e->type);
-    } else {
-        for (uint32_t i = 0; i < n; i++)
-            if (args[i].place)
-                place_write(ex, args[i].place,
-                            sym_fresh(&ex->syms, fn->type->params.data[i], "given"));
-        v = sym_fresh(&ex->syms, e->type, "result");
-    }
+    for (uint32_t i = 0; i < n; i++)
+        args[captured + i] = argument(ex, e->apply.args.data[i], hir_takes_ref(fn->type, i));
+    const SVal *v = !symex_is_reachable(ex) ? NULL
+                    : fn->fn                ? symex_call_value(ex, fn->fn, args, e->span)
+                                            : call_unknown(ex, e, fn, args);
     ex->state.len = before;
-    return v;
+    return v ? v : never(ex, e->type);
+}
+
+/* Calls a new function value with arbitrary valid arguments, only for its obligations. */
+static void call_with_any_arguments(SymExec *ex, const SVal *fn, Span at)
+{
+    const SymState before = state_copy(ex, &ex->state);
+    Arg *args = ARENA_ARRAY(ex->syms.arena, Arg, fn->fn->nparams);
+    const char *name = symex_approximate(
+        ex, (Approximation){arena_printf(ex->syms.arena, "argument@%u ", (unsigned)at.lo),
+                            APPROX_FUNCTION_VALUE, at, fn->fn->name});
+    for (uint32_t i = 0; i < fn->fn->nparams; i++) {
+        const HLocal *param = fn->fn->locals.data[i];
+        args[i].value = i < fn->n
+                            ? fn->parts[i]
+                            : symex_learn(ex, sym_fresh(&ex->syms, param->type, name), KNOWN_ALL);
+        if (param->kind == HL_REF)
+            args[i].place = symex_slot(ex, args[i].value);
+    }
+    symex_call_value(ex, fn->fn, args, at);
+    ex->state = before;
 }
 
 static const SVal *closure(SymExec *ex, HExpr *e)
@@ -263,12 +306,23 @@ static const SVal *closure(SymExec *ex, HExpr *e)
     v->fn = e->closure.fn;
     v->n = n;
     v->parts = ARENA_ARRAY(ex->syms.arena, const SVal *, n);
-    v->valid = true;
-    for (uint32_t i = 0; i < n; i++) {
+    for (uint32_t i = 0; i < n; i++)
         v->parts[i] = symex_expr(ex, e->closure.captures.data[i]);
-        v->valid = v->valid && v->parts[i]->valid;
-    }
+    ex->made_function = true;
+    if (ex->strategy.escaping && !ex->silent && symex_is_reachable(ex))
+        call_with_any_arguments(ex, v, e->span);
     return v;
+}
+
+/* The result of a host function is validated when it enters the program. */
+static const SVal *call_host(SymExec *ex, HExpr *e)
+{
+    const HHost *host = e->host.host;
+    const char *name = arena_printf(ex->syms.arena, "host %s()", host->name);
+    for (uint32_t i = 0; i < e->host.args.len; i++)
+        symex_expr(ex, e->host.args.data[i]);
+    symex_approximate(ex, (Approximation){name, APPROX_HOST, e->span, host->name});
+    return symex_learn(ex, sym_fresh(&ex->syms, e->type, name), KNOWN_ALL);
 }
 
 /* ---- aggregates ------------------------------------------------------------------------------ */
@@ -280,8 +334,7 @@ static const SVal *element(SymExec *ex, HExpr *e)
     if (!e->elem.unchecked)
         symex_trap(ex, HTRAP_INDEX, e->span, f_le(formulas(ex), sym_length(&ex->syms, list), at));
     const SVal *v = sym_element(&ex->syms, list, at);
-    if (v->valid && v->type->validated)
-        symex_assume(ex, symex_assumptions(ex, v));
+    symex_recall(ex, v);
     return v;
 }
 
@@ -289,8 +342,7 @@ static const SVal *entry(SymExec *ex, HExpr *e)
 {
     const SVal *map = symex_expr(ex, e->slot.base);
     const SVal *v = sym_entry(&ex->syms, map, symex_key(ex, map, symex_expr(ex, e->slot.index)));
-    if (v->valid && v->type->validated)
-        symex_assume(ex, symex_assumptions(ex, v));
+    symex_recall(ex, v);
     return v;
 }
 
@@ -299,7 +351,8 @@ static const SVal *map_literal(SymExec *ex, HExpr *e, const SVal *const *parts, 
 {
     SVals *s = &ex->syms;
     SVal *empty = ARENA_NEW(s->arena, SVal);
-    *empty = *sym_new(s, e->type, arena_printf(s->arena, "no %s", e->type->name), NULL, 0, true);
+    *empty =
+        *sym_new(s, e->type, arena_printf(s->arena, "no %s", e->type->name), NULL, 0, KNOWN_ALL);
     empty->length = f_number(formulas(ex), 0);
     const SVal *map = empty;
     const Formula *twice = f_bool(formulas(ex), false);
@@ -326,13 +379,12 @@ static const SVal *aggregate(SymExec *ex, HExpr *e)
     return map_literal(ex, e, parts, n);
 }
 
+/* A constant was validated when it was evaluated. */
 static const SVal *global(SymExec *ex, HExpr *e)
 {
     const HConst *c = e->global;
-    if (c->value)
-        return symex_expr(ex, c->value);
-    const SVal *v = c->init ? symex_call(ex, c->init, NULL, e->span) : NULL;
-    return v ? v : sym_fresh(&ex->syms, e->type, c->name);
+    const SVal *v = c->value ? symex_expr(ex, c->value) : sym_fresh(&ex->syms, e->type, c->name);
+    return sym_marked(&ex->syms, v, KNOWN_ALL);
 }
 
 const Formula *symex_bool(SymExec *ex, HExpr *e)
@@ -368,10 +420,7 @@ const SVal *symex_expr(SymExec *ex, HExpr *e)
     case HX_SELECT: return select(ex, e);
     case HX_CALL: return call(ex, e);
     case HX_CALL_VALUE: return call_value(ex, e);
-    case HX_CALL_HOST:
-        for (uint32_t i = 0; i < e->host.args.len; i++)
-            symex_expr(ex, e->host.args.data[i]);
-        return sym_marked_valid(s, sym_fresh(s, e->type, "host"));
+    case HX_CALL_HOST: return call_host(ex, e);
     case HX_PRIM: return symex_prim(ex, e);
     case HX_RECORD:
     case HX_VARIANT:

@@ -126,6 +126,13 @@ static void note_constant(SymExec *ex, const Formula *a)
         vec_push(ex->syms.arena, &ex->floats, v);
 }
 
+static const SVal *approximated(SymExec *ex, const HExpr *e, const char *name,
+                                const SVal *const *args, uint32_t n)
+{
+    symex_approximate(ex, (Approximation){name, APPROX_FLOAT, e->span, NULL});
+    return symex_uninterpreted(ex, e->type, name, args, n);
+}
+
 const SVal *symex_float_binary(SymExec *ex, const HExpr *e, const SVal *const *ab)
 {
     static const char *const names[] = {"float +", "float -", "float *", "float /", "float %"};
@@ -137,7 +144,7 @@ const SVal *symex_float_binary(SymExec *ex, const HExpr *e, const SVal *const *a
     }
     note_constant(ex, a);
     note_constant(ex, b);
-    const SVal *r = symex_uninterpreted(ex, e->type, names[e->binary.op], ab, 2);
+    const SVal *r = approximated(ex, e, names[e->binary.op], ab, 2);
     Floats x = floats_of(ex);
     arithmetic_lemmas(&x, e->binary.op, r, a, b);
     return r;
@@ -175,8 +182,9 @@ static void conversion_lemmas(SymExec *ex, const SVal *r, const Formula *n)
         vec_push(ex->syms.arena, &ex->conversions, ((Conversion){n, r}));
 }
 
-const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v)
+const SVal *symex_to_float(SymExec *ex, const HExpr *e, const SVal *v)
 {
+    HType *to = e->type;
     bool from_float = v->type->kind == HT_F32 || v->type->kind == HT_F64;
     if (f_is_constant(v->value)) {
         double d = from_float ? double_of(v->value) : (double)v->value->constant;
@@ -184,9 +192,7 @@ const SVal *symex_to_float(SymExec *ex, HType *to, const SVal *v)
             d = from_float ? (double)(float)d : (double)(float)v->value->constant;
         return sym_constant(&ex->syms, to, word_of_double(d));
     }
-    /* Floats are encoded as integers, so a float source needs different function names. */
-    static const char *const names[2][2] = {{"as f64", "as f32"}, {"float as f64", "float as f32"}};
-    const SVal *r = symex_uninterpreted(ex, to, names[from_float][to->kind == HT_F32], &v, 1);
+    const SVal *r = approximated(ex, e, "converted", &v, 1);
     if (!from_float && f_is_number(v->value))
         conversion_lemmas(ex, r, v->value);
     return r;
@@ -204,7 +210,7 @@ const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v)
                               : less(&x, number(x.f, (double)(low - 1)), v->value);
     fits = both(&x, fits, less(&x, v->value, number(x.f, (double)(high + 1))));
     symex_trap(ex, HTRAP_CAST, e->span, f_not(x.f, fits));
-    const SVal *r = symex_uninterpreted(ex, e->type, "truncated", &v, 1);
+    const SVal *r = approximated(ex, e, "truncated", &v, 1);
     for (uint32_t i = 0; i < ex->floats.len; i++)
         add_lemma(&x, r, at_most(&x, v->value, number(x.f, ex->floats.data[i])),
                   f_le(x.f, r->value, f_number(x.f, (Wide)ex->floats.data[i])));
@@ -237,7 +243,9 @@ static void rounding_lemmas(const Floats *x, HPrim op, const SVal *r, const Form
         add_lemma(x, r, is_not_nan(x, a), is_not_nan(x, r->value));
     for (uint32_t i = 0; i < x->symex->floats.len; i++) {
         const Formula *threshold = number(x->f, x->symex->floats.data[i]);
-        add_lemma(x, r, at_most(x, a, threshold), at_most(x, r->value, threshold));
+        const Formula *below = at_most(x, a, threshold);
+        add_lemma(x, r, op == HP_SQRT ? both(x, positive, below) : below,
+                  at_most(x, r->value, threshold));
     }
     if (op == HP_FLOOR)
         add_lemma(x, r, is_not_nan(x, a), at_most(x, r->value, a));

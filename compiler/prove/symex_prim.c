@@ -22,17 +22,22 @@ static const Formula *number(const Prim *p, Wide v)
     return f_number(p->f, v);
 }
 
+/* Returns an uninterpreted result. It consists of parts of the operands, or of a parsed value that
+   was validated, so it satisfies what all operands satisfy. */
 static const SVal *unknown(const Prim *p)
 {
-    FormulaVec parts = {0};
+    SymExec *ex = p->symex;
+    const char *op = hir_prim(p->e->prim.op)->name;
+    bool is_float = p->args[0]->type->kind == HT_F32 || p->args[0]->type->kind == HT_F64;
+    const Approximation a = {arena_printf(ex->syms.arena, "%s()", op),
+                             is_float ? APPROX_FLOAT : APPROX_OPERATION, p->e->span, op};
+    Known known = KNOWN_ALL;
     for (uint32_t i = 0; i < p->e->prim.args.len; i++)
-        sym_flatten(&p->symex->syms, p->args[i], &parts);
-    const char *name = arena_printf(p->symex->syms.arena, "%s %s", hir_prim(p->e->prim.op)->name,
-                                    p->e->type->name);
-    bool valid = true;
-    for (uint32_t i = 0; i < p->e->prim.args.len; i++)
-        valid = valid && p->args[i]->valid;
-    return sym_new(&p->symex->syms, p->e->type, name, parts.data, parts.len, valid);
+        known &= p->args[i]->known;
+    return symex_learn(
+        ex,
+        symex_uninterpreted(ex, p->e->type, symex_approximate(ex, a), p->args, p->e->prim.args.len),
+        known);
 }
 
 static const Formula *fits(const Prim *p, const HType *t, const Formula *v)
@@ -100,10 +105,14 @@ static const SVal *checked(const Prim *p, const Formula *v)
     return option(p, good, sym_scalar(&p->symex->syms, p->args[0]->type, v));
 }
 
-/* Adds the lemma that v = a * b / c is at most `a` if b <= c. All operands are unsigned. */
+/* Adds the lemma that v = a * b / c is at most `a` if b <= c. A lemma must hold on all paths,
+   and an unsigned operand can be a negative term on the paths that do not compute it. */
 static void add_fraction_lemma(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
 {
-    f_add_lemma(p->f, v, f_or(p->f, f_less(p->f, p->c, b), f_le(p->f, v, a)));
+    const Formula *zero = number(p, 0);
+    const Formula *given = f_and(p->f, f_and(p->f, f_le(p->f, zero, a), f_le(p->f, zero, b)),
+                                 f_and(p->f, f_le(p->f, b, p->c), f_less(p->f, zero, p->c)));
+    f_add_lemma(p->f, v, f_or(p->f, f_not(p->f, given), f_le(p->f, v, a)));
 }
 
 static const SVal *mul_div(const Prim *p)
@@ -201,13 +210,22 @@ static const Formula *length(const Prim *p)
 }
 
 /* Havocs the modified collection, and sets its length to `new_length` (NULL if unknown). */
-static void change(const Prim *p, const Formula *new_length, bool valid)
+static void change(const Prim *p, const Formula *new_length, Known known)
 {
     SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
-    *v = *sym_fresh(&p->symex->syms, p->args[0]->type, "changed");
+    const char *op = hir_prim(p->e->prim.op)->name;
+    const Approximation a = {arena_printf(p->symex->syms.arena, "%s()", op), APPROX_OPERATION,
+                             p->e->span, op};
+    *v = *sym_fresh(&p->symex->syms, p->args[0]->type, symex_approximate(p->symex, a));
     v->length = new_length;
-    v->valid = v->valid || (valid && p->args[0]->valid);
+    v->known |= known;
     place_write(p->symex, &p->place, v);
+}
+
+static const SVal *recalled(const Prim *p, const SVal *v)
+{
+    symex_recall(p->symex, v);
+    return v;
 }
 
 /* Inserts or removes a key. Returns the previous value as an Option for a map, and whether the set
@@ -221,22 +239,21 @@ static const SVal *change_key(const Prim *p, bool present)
     place_write(p->symex, &p->place,
                 sym_with_key(s, map, key, f_bool(p->f, present), present ? value : old));
     if (old)
-        return option(p, had, old);
+        return recalled(p, option(p, had, old));
     return sym_bool(s, present ? f_not(p->f, had) : had);
 }
 
 static const SVal *popped(const Prim *p)
 {
-    const SVal *v = sym_fresh(&p->symex->syms, p->args[0]->type->elem, "popped");
-    return p->args[0]->valid ? sym_marked_valid(&p->symex->syms, v) : v;
+    return sym_element(&p->symex->syms, p->args[0], f_sub(p->f, length(p), number(p, 1)));
 }
 
 static const SVal *changing(const Prim *p)
 {
     const Formula *n = length(p), *one = number(p, 1), *zero = number(p, 0);
-    bool valid = true;
-    for (uint32_t i = 1; i < p->e->prim.args.len; i++)
-        valid = valid && p->args[i]->valid;
+    Known known = KNOWN_ALL;
+    for (uint32_t i = 0; i < p->e->prim.args.len; i++)
+        known &= p->args[i]->known;
     switch (p->e->prim.op) {
     case HP_LIST_RESERVE: break;
     case HP_LIST_PUSH:
@@ -244,23 +261,23 @@ static const SVal *changing(const Prim *p)
         break;
     case HP_LIST_INSERT:
         symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_less(p->f, n, p->b));
-        change(p, f_add(p->f, n, one), valid);
+        change(p, f_add(p->f, n, one), known);
         break;
     case HP_LIST_REMOVE:
         symex_trap(p->symex, HTRAP_INDEX, p->e->span, f_le(p->f, n, p->b));
-        change(p, f_sub(p->f, n, one), valid);
+        change(p, f_sub(p->f, n, one), known);
         break;
     case HP_LIST_POP:
-        change(p, f_ite(p->f, f_equal(p->f, n, zero), zero, f_sub(p->f, n, one)), valid);
-        return option(p, f_less(p->f, zero, n), popped(p));
+        change(p, f_ite(p->f, f_equal(p->f, n, zero), zero, f_sub(p->f, n, one)), known);
+        return recalled(p, option(p, f_less(p->f, zero, n), popped(p)));
     case HP_LIST_CLEAR:
     case HP_MAP_CLEAR:
-    case HP_SET_CLEAR: change(p, zero, true); break;
+    case HP_SET_CLEAR: change(p, zero, KNOWN_ALL); break;
     case HP_MAP_INSERT:
     case HP_SET_INSERT: return change_key(p, true);
     case HP_MAP_REMOVE:
     case HP_SET_REMOVE: return change_key(p, false);
-    default: change(p, NULL, valid); break;
+    default: change(p, NULL, known); break;
     }
     return sym_fresh(&p->symex->syms, p->e->type, "old");
 }
@@ -284,18 +301,16 @@ static const SVal *found(const Prim *p)
 static const SVal *key_at(const Prim *p)
 {
     const SVal *key = sym_key_at(&p->symex->syms, p->args[0], p->b);
-    symex_assume(p->symex, sym_has(&p->symex->syms, p->args[0], key));
-    if (key->valid && key->type->validated)
-        symex_assume(p->symex, symex_assumptions(p->symex, key));
-    return key;
+    symex_fact(p->symex, sym_has(&p->symex->syms, p->args[0], key));
+    return recalled(p, key);
 }
 
 /* Models `index_of`: the result is less than the length, and -1 means not found. */
 static const SVal *position(const Prim *p)
 {
     const SVal *v = unknown(p);
-    symex_assume(p->symex, f_and(p->f, f_le(p->f, number(p, -1), v->value),
-                                 f_less(p->f, v->value, length(p))));
+    symex_fact(p->symex,
+               f_and(p->f, f_le(p->f, number(p, -1), v->value), f_less(p->f, v->value, length(p))));
     return v;
 }
 
@@ -305,7 +320,7 @@ static const SVal *validated(const Prim *p)
     SVal *list = ARENA_NEW(s->arena, SVal);
     *list = *sym_fresh(s, p->e->type, "violations");
     const Formula *some = f_fresh_int(p->f, "violations", 1, MAX_LENGTH);
-    const Formula *good = symex_valid(p->symex, p->args[0]);
+    const Formula *good = symex_satisfies(p->symex, p->args[0], KNOWN_VALID);
     list->length = f_ite(p->f, good, number(p, 0), some);
     return list;
 }
@@ -355,7 +370,7 @@ static const SVal *of_others(const Prim *p)
     }
     const HType *t = p->args[0]->type;
     if (hir_prim(p->e->prim.op)->traps && t->kind != HT_F32 && t->kind != HT_F64)
-        symex_trap(p->symex, HTRAP_USER, p->e->span, f_fresh_bool(p->f, "trap"));
+        symex_trap_at(p->symex, (Site){.kind = SITE_FUNCTION}, f_fresh_bool(p->f, "trap"));
     const SVal *v = unknown(p);
     return t->kind == HT_F32 || t->kind == HT_F64 ? symex_float_prim(p->symex, p->e, v, p->a, p->b)
                                                   : v;
@@ -365,12 +380,12 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
 {
     Prim p = {.symex = ex, .f = ex->syms.f, .e = e};
     bool mutates = hir_prim(e->prim.op)->mutates;
-    if (mutates) {
+    if (mutates)
         p.place = symex_place(ex, e->prim.args.data[0]);
-        p.args[0] = place_read(ex, &p.place);
-    }
     for (uint32_t i = mutates; i < e->prim.args.len; i++)
         p.args[i] = symex_expr(ex, e->prim.args.data[i]);
+    if (mutates) /* after the other operands, which may modify it */
+        p.args[0] = place_read(ex, &p.place);
     p.a = p.args[0]->value;
     p.b = p.args[1] ? p.args[1]->value : NULL;
     p.c = p.args[2] ? p.args[2]->value : NULL;

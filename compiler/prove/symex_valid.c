@@ -1,10 +1,8 @@
-/* Constraints of symbolic values: the assumptions that a valid value provides, and the obligations
-   that a CHECK statement creates. */
+/* Constraints and laws of symbolic values: the facts that a valid value provides, and the
+   obligations that a CHECK statement creates. */
 #include "prove/symex.h"
 
-#include "solver/solve.h"
-
-#include <assert.h>
+#include "hir/order.h"
 
 /* Assuming one constraint can read an element whose own constraints are then assumed. Beyond this
    nesting depth, nothing is assumed. */
@@ -13,41 +11,6 @@ enum { MAX_ASSUME_DEPTH = 3 };
 static Formulas *formulas(SymExec *ex)
 {
     return ex->syms.f;
-}
-
-/* Returns the condition under which `f` returns `wanted` without trapping. */
-static const Formula *returns(SymExec *ex, HFunc *f, const SVal *const *args, bool wanted)
-{
-    const Formula *before = ex->state.path_cond;
-    SymState saved = state_copy(ex, &ex->state);
-    Arg *given = ARENA_ARRAY(ex->syms.arena, Arg, f->nparams);
-    for (uint32_t i = 0; i < f->nparams; i++) {
-        if (f->locals.data[i]->kind == HL_REF)
-            given[i].place = symex_slot(ex, args[i]);
-        else
-            given[i].value = args[i];
-    }
-    ex->state.path_cond = f_bool(formulas(ex), true);
-    ex->silent++;
-    const SVal *v = symex_call(ex, f, given, f->span);
-    ex->silent--;
-    const Formula *all = f_bool(formulas(ex), false);
-    if (v)
-        all = f_and(formulas(ex), ex->state.path_cond,
-                    wanted ? v->value : f_not(formulas(ex), v->value));
-    ex->state = saved;
-    ex->state.path_cond = before;
-    return all;
-}
-
-const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args)
-{
-    return returns(ex, f, args, true);
-}
-
-const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args)
-{
-    return returns(ex, f, args, false);
 }
 
 /* Guards the condition `of` on a payload, so that it applies only if `v` has the payload's case. */
@@ -68,36 +31,44 @@ static bool is_opaque(const SVal *v)
 
 typedef void ItemFn(void *user, const SVal *item, const Formula *guard);
 
-/* Calls `f` on each known item of a collection that may be invalid, passing the condition under
-   which the item exists. Returns the condition under which the collection also has unknown
-   items. */
-static const Formula *each_item(SymExec *ex, const SVal *v, const Formula *guard, ItemFn *f,
-                                void *user)
+/* Calls `f` on each known item of a collection that may violate `what`, passing the condition under
+   which the item exists. Returns the condition under which the collection also has unknown items.
+ */
+static const Formula *each_item(SymExec *ex, const SVal *v, Known what, const Formula *guard,
+                                ItemFn *f, void *user)
 {
     Formulas *fs = formulas(ex);
-    if (v->valid || f_is_false(guard))
+    if (!(what & ~v->known) || f_is_false(guard))
         return f_bool(fs, false);
     if (v->is_explicit || (!v->at && !v->cond && !v->key)) {
         for (uint32_t i = 0; v->is_explicit && i < v->n; i++)
             f(user, v->parts[i], guard);
-        return f_bool(fs, !v->is_explicit);
+        return v->is_explicit ? f_bool(fs, false) : guard;
     }
     const Formula *in_first = f_and(fs, guard, v->cond ? v->cond : v->key ? v->present : guard);
     const Formula *in_second = v->cond ? f_and(fs, guard, f_not(fs, v->cond)) : guard;
     const Formula *more = f_bool(fs, false);
     if (v->cond)
-        more = each_item(ex, v->first, in_first, f, user);
+        more = each_item(ex, v->first, what, in_first, f, user);
     else if (v->first)
         f(user, v->first, in_first);
     if (v->key)
         f(user, v->key, in_first);
-    return f_or(fs, more, each_item(ex, v->second, in_second, f, user));
+    return f_or(fs, more, each_item(ex, v->second, what, in_second, f, user));
 }
 
-static const Formula *conditions(SymExec *ex, const SVal *v, bool given, uint32_t count);
+/* What the conditions of a value are needed for. */
+typedef enum Purpose {
+    TO_CHECK, /* parts with the flags are skipped, and unknown items may violate the conditions */
+    TO_LEARN, /* parts with the flags are skipped, and so are the items of collections */
+    TO_RECALL /* like TO_LEARN, but the flags are what the conditions follow from */
+} Purpose;
+
+static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose);
 
 typedef struct Items {
     SymExec *symex;
+    Known what;
     const Formula *all;
 } Items;
 
@@ -105,67 +76,128 @@ static void add_item(void *user, const SVal *item, const Formula *guard)
 {
     Items *i = user;
     Formulas *f = formulas(i->symex);
-    const Formula *good = conditions(i->symex, item, false, UINT32_MAX);
+    const Formula *good = conditions(i->symex, item, i->what, TO_CHECK);
     i->all = f_and(f, i->all, f_or(f, f_not(f, guard), good));
 }
 
-static const Formula *valid_items(SymExec *ex, const SVal *v)
+static const Formula *conditions_of_items(SymExec *ex, const SVal *v, Known what)
 {
     Formulas *f = formulas(ex);
-    Items items = {ex, f_bool(f, true)};
-    const Formula *more = each_item(ex, v, f_bool(f, true), add_item, &items);
+    Items items = {ex, what, f_bool(f, true)};
+    const Formula *more = each_item(ex, v, what, f_bool(f, true), add_item, &items);
     return f_and(f, items.all, f_or(f, f_not(f, more), f_fresh_bool(f, "valid")));
 }
 
-/* Returns the conjunction of the first `count` constraints of `v` and all constraints of its parts.
-   If `given`, the result will be assumed; otherwise it will be checked, so values already known to
-   be valid are skipped, and unknown items may be invalid. */
-static const Formula *conditions(SymExec *ex, const SVal *v, bool given, uint32_t count)
+static const Formula *conditions_of_laws(SymExec *ex, const HSystem *s, const SVal *v,
+                                         Purpose purpose)
+{
+    const Formula *all = f_bool(formulas(ex), true);
+    if (purpose != TO_CHECK)
+        return symex_laws_given(ex, s, v);
+    for (uint32_t i = 0; i < s->laws.len; i++)
+        if (hir_law_is_checked(&s->laws.data[i]) && !s->laws.data[i].two_state)
+            all = f_and(formulas(ex), all, symex_law_holds(ex, s, &s->laws.data[i], NULL, v));
+    return all;
+}
+
+static HType *type_of_part(const SVal *v, uint32_t i)
 {
     const HType *t = v->type;
-    const Formula *all = f_bool(formulas(ex), true);
-    if (!t->validated || (!given && v->valid))
-        return all;
-    if (is_opaque(v))
-        return given ? all : valid_items(ex, v);
+    return v->is_explicit         ? t->elem
+           : t->kind == HT_RECORD ? t->fields.data[i].type
+                                  : payload_type(t, i);
+}
+
+/* Returns the conjunction of the constraints and laws, as selected by `what`, of `v` and its parts.
+   A payload is examined on the path where it exists, because its flags hold only there. */
+static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose)
+{
+    Formulas *f = formulas(ex);
+    const HType *t = v->type;
+    const Formula *all = f_bool(f, true);
+    what &= (Known) ~(purpose == TO_RECALL ? sym_known_by_type(&ex->syms, t) : v->known);
+    if (!what || is_opaque(v))
+        return what && purpose == TO_CHECK ? conditions_of_items(ex, v, what) : all;
     for (uint32_t i = 0; i < v->n; i++) {
-        const HType *part = v->is_explicit         ? t->elem
-                            : t->kind == HT_RECORD ? t->fields.data[i].type
-                                                   : payload_type(t, i);
-        if (!part->validated)
+        const Formula *exists = f_not(f, in_case(ex, v, i, f_bool(f, false)));
+        if (!(what & ~sym_known_by_type(&ex->syms, type_of_part(v, i))) || f_is_false(exists))
             continue;
-        const SVal *of = v->is_explicit ? v->parts[i] : sym_part(&ex->syms, v, i);
-        all = f_and(formulas(ex), all, in_case(ex, v, i, conditions(ex, of, given, UINT32_MAX)));
+        const Suspended outer = symex_begin_predicate(ex);
+        const Formula *part = conditions(ex, sym_part(&ex->syms, v, i), what, purpose);
+        symex_fact(ex, in_case(ex, v, i, symex_end_predicate(ex, &outer)));
+        all = f_and(f, all, in_case(ex, v, i, part));
     }
-    for (uint32_t i = 0; i < t->constraints.len && i < count; i++)
-        all = f_and(formulas(ex), all, symex_holds(ex, t->constraints.data[i].holds, &v));
-    return all;
+    for (uint32_t i = 0; what & KNOWN_VALID && i < t->constraints.len; i++)
+        all = f_and(f, all, symex_holds(ex, t->constraints.data[i].holds, &v));
+    const HSystem *s = what & KNOWN_LAWFUL ? hir_lawful_state(ex->program, t) : NULL;
+    return s ? f_and(f, all, conditions_of_laws(ex, s, v, purpose)) : all;
 }
 
-const Formula *symex_valid(SymExec *ex, const SVal *v)
+static void state_conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose)
 {
-    return conditions(ex, v, false, UINT32_MAX);
-}
-
-const Formula *symex_assumptions(SymExec *ex, const SVal *v)
-{
-    return symex_assumptions_before(ex, v, UINT32_MAX);
-}
-
-const Formula *symex_assumptions_before(SymExec *ex, const SVal *v, uint32_t count)
-{
-    if (ex->assume_depth >= MAX_ASSUME_DEPTH)
-        return f_bool(formulas(ex), true);
+    if (ex->assume_depth >= MAX_ASSUME_DEPTH || !symex_is_reachable(ex))
+        return;
     ex->assume_depth++;
-    const Formula *all = conditions(ex, v, true, count);
+    symex_fact(ex, conditions(ex, v, what, purpose));
     ex->assume_depth--;
-    return all;
+}
+
+void symex_recall(SymExec *ex, const SVal *v)
+{
+    state_conditions(ex, v, v->known, TO_RECALL);
+}
+
+const SVal *symex_learn(SymExec *ex, const SVal *v, Known known)
+{
+    const SVal *marked = sym_marked(&ex->syms, v, known);
+    if (marked != v &&
+        v->name) /* a new symbol: constraints that read its elements need the flags */
+        state_conditions(ex, marked, known & ~v->known, TO_RECALL);
+    else if (marked != v)
+        state_conditions(ex, v, known, TO_LEARN);
+    return marked;
+}
+
+const Formula *symex_satisfies(SymExec *ex, const SVal *v, Known known)
+{
+    return conditions(ex, v, known, TO_CHECK);
+}
+
+const SVal *symex_establish(SymExec *ex, const SVal *v, Known wanted)
+{
+    for (Known flag = KNOWN_VALID; flag <= KNOWN_LAWFUL; flag *= 2) {
+        if (!(wanted & flag & ~v->known) || ex->predicates || !ex->queries_left)
+            continue;
+        ex->queries_left--;
+        const Formula *good = symex_satisfies(ex, v, flag);
+        if (symex_implies(ex, ex->state.path_cond, good))
+            v = sym_marked(&ex->syms, v, flag);
+    }
+    return v;
+}
+
+/* The value itself must not be marked: the methods that its constraints call are proved only for
+   values that satisfy all constraints. */
+const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t count)
+{
+    SVal *v = ARENA_NEW(ex->syms.arena, SVal);
+    *v = *sym_new(&ex->syms, t, name, NULL, 0, KNOWN_ALL);
+    for (uint32_t i = 0; i < v->n; i++) {
+        const Suspended outer = symex_begin_predicate(ex);
+        symex_recall(ex, sym_part(&ex->syms, v, i));
+        symex_fact(ex, in_case(ex, v, i, symex_end_predicate(ex, &outer)));
+    }
+    v->known = hir_lawful_state(ex->program, t) ? 0 : KNOWN_LAWFUL;
+    const SVal *value = v;
+    for (uint32_t i = 0; i < count; i++)
+        symex_assume(ex, symex_holds(ex, t->constraints.data[i].holds, &value));
+    return v;
 }
 
 /* ---- CHECK --------------------------------------------------------------------------------- */
 
-/* Records an obligation for each constraint of `v` and its parts. `guard` is the condition under
-   which `v` exists. */
+/* Reports a trap for each constraint of `v` and its parts. `guard` is the condition under which `v`
+   exists. */
 static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *guard);
 
 typedef struct Asserting {
@@ -183,26 +215,33 @@ static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *gu
 {
     const HType *t = v->type;
     Formulas *f = formulas(ex);
-    Obligation g = {.trap = HTRAP_VIOLATION, .span = s->span, .owner = t};
-    if (v->valid || !t->validated)
+    if (v->known & KNOWN_VALID || f_is_false(guard))
         return;
     if (is_opaque(v)) {
-        Asserting c = {ex, s};
-        const Formula *more = each_item(ex, v, guard, assert_item, &c);
-        g.owner = t->elem->validated ? t->elem : t->key;
+        const Formula *more =
+            each_item(ex, v, KNOWN_VALID, guard, assert_item, &(Asserting){ex, s});
         if (!f_is_false(more)) /* the unknown elements may be invalid */
-            symex_trap_with(ex, g, f_and(f, more, f_fresh_bool(f, "violation")));
+            symex_trap_at(ex, (Site){.kind = SITE_PARTS, .span = s->span},
+                          f_and(f, more, f_fresh_bool(f, "violation")));
         return;
     }
-    for (uint32_t i = 0; i < v->n; i++) {
-        const SVal *part = v->is_explicit ? v->parts[i] : sym_part(&ex->syms, v, i);
-        assert_valid(ex, s, part, f_and(f, guard, f_not(f, in_case(ex, v, i, f_bool(f, false)))));
-    }
+    for (uint32_t i = 0; i < v->n; i++)
+        if (type_of_part(v, i)->validated)
+            assert_valid(ex, s, sym_part(&ex->syms, v, i),
+                         f_and(f, guard, f_not(f, in_case(ex, v, i, f_bool(f, false)))));
     for (uint32_t i = 0; i < t->constraints.len; i++) {
-        g.constraint = &t->constraints.data[i];
-        const Formula *good = symex_holds(ex, g.constraint->holds, &v);
-        symex_trap_with(ex, g, f_and(f, guard, f_not(f, good)));
+        const HConstraint *c = &t->constraints.data[i];
+        const Suspended outer = symex_begin_predicate(ex);
+        const Formula *good = symex_holds(ex, c->holds, &v);
+        symex_fact(ex, f_or(f, f_not(f, guard), symex_end_predicate(ex, &outer)));
+        symex_trap_at(ex, (Site){.kind = SITE_CONSTRAINT, .span = s->span, .detail = c, .owner = t},
+                      f_and(f, guard, f_not(f, good)));
     }
+}
+
+static bool is_plain_place(const HExpr *e)
+{
+    return e->kind == HX_LOCAL || (e->kind == HX_FIELD && is_plain_place(e->field.base));
 }
 
 /* After a modification, lowered code tests the affected constraints and runs CHECK only if one
@@ -210,29 +249,22 @@ static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *gu
    it. */
 void symex_try_mark_valid(SymExec *ex, HStmt *check)
 {
-    enum { FEW_STEPS = 5000 };
-    Formulas *f = formulas(ex);
-    HExpr *e = check->check.value;
-    if (!symex_is_reachable(ex) || (e->kind != HX_LOCAL && e->kind != HX_FIELD))
+    if (!symex_is_reachable(ex) || !is_plain_place(check->check.value))
         return;
-    Place p = symex_place(ex, e);
-    const SVal *v = place_read(ex, &p);
-    if (v->valid)
-        return;
-    const Formula *bad = f_and(f, ex->state.path_cond, f_not(f, symex_valid(ex, v)));
-    Model m = {.arena = ex->syms.arena};
-    if (f_is_false(bad) || solve(f, bad, FEW_STEPS, &m) == RESULT_UNSAT)
-        place_write(ex, &p, sym_marked_valid(&ex->syms, v));
+    const Place p = symex_place(ex, check->check.value);
+    const SVal *v = place_read(ex, &p), *marked = symex_establish(ex, v, KNOWN_VALID);
+    if (marked != v)
+        place_write(ex, &p, marked);
 }
 
 void symex_check(SymExec *ex, HStmt *s)
 {
     const SVal *v = symex_expr(ex, s->check.value);
     assert_valid(ex, s, v, f_bool(formulas(ex), true));
-    if (s->check.value->kind != HX_LOCAL && s->check.value->kind != HX_FIELD)
+    if (v->known & KNOWN_VALID || !is_plain_place(s->check.value))
         return;
-    Place p = symex_place(ex, s->check.value);
-    place_write(ex, &p, sym_marked_valid(&ex->syms, v));
+    const Place p = symex_place(ex, s->check.value);
+    place_write(ex, &p, sym_marked(&ex->syms, v, KNOWN_VALID));
 }
 
 /* ---- inputs -------------------------------------------------------------------------------- */
@@ -247,15 +279,16 @@ static void bound_parts(SymExec *ex, const SVal *v, const Formula *exists, uint3
     }
     if (t->kind == HT_LIST) {
         const Formula *n = sym_length(&ex->syms, v);
-        uint32_t max_len = depth > 2 ? 0 : ex->unroll;
+        uint32_t max_len = depth > 2 ? 0 : ex->strategy.unroll;
         symex_assume(ex, f_le(f, n, f_number(f, max_len)));
         ex->truncated = true;
         for (uint32_t i = 0; i < max_len; i++) {
             const Formula *there = f_and(f, exists, f_less(f, f_number(f, i), n));
             const SVal *item = sym_element(&ex->syms, v, f_number(f, i));
             bound_parts(ex, item, there, depth + 1);
-            if (item->type->validated)
-                symex_assume(ex, f_or(f, f_not(f, there), symex_assumptions(ex, item)));
+            const Suspended outer = symex_begin_predicate(ex);
+            symex_recall(ex, item);
+            symex_fact(ex, f_or(f, f_not(f, there), symex_end_predicate(ex, &outer)));
         }
     }
     for (uint32_t i = 0; i < v->n && t->has_heap; i++)

@@ -196,32 +196,46 @@ uint32_t f_fresh_count(const Formulas *f)
     return f->fresh_count;
 }
 
-/* Whether the name mentions a fresh variable numbered `fresh_count` or higher. A derived name such
-   as "x?12.amount" contains the number of each fresh variable that it was derived from. */
-static bool is_newer_name(const char *name, uint32_t fresh_count)
+void f_visit(Arena *arena, Map *seen, const Formula *a, FormulaFn *visit, void *user)
 {
-    for (const char *at = strchr(name, '?'); at; at = strchr(at + 1, '?'))
-        if (strtoul(at + 1, NULL, 10) >= fresh_count)
-            return true;
-    return false;
+    if (map_put(arena, seen, a->id + 1, (void *)(uintptr_t)a))
+        return;
+    visit(user, a);
+    for (uint32_t i = a->n; i-- > 0;)
+        f_visit(arena, seen, a->operands[i], visit, user);
 }
 
-static bool predates(Arena *a, Map *seen, const Formula *x, uint32_t fresh_count)
+/* Raises *user above the number of each fresh variable that the name of `a` mentions. A derived
+   name such as "x?12.amount" contains the number of each fresh variable that it was derived from.
+ */
+static void count_fresh(void *user, const Formula *a)
 {
-    if (map_put(a, seen, x->id + 1, (void *)(uintptr_t)x))
-        return true;
-    if (x->name && is_newer_name(x->name, fresh_count))
-        return false;
-    for (uint32_t i = 0; i < x->n; i++)
-        if (!predates(a, seen, x->operands[i], fresh_count))
-            return false;
-    return true;
+    uint32_t *count = user;
+    for (const char *at = a->name ? strchr(a->name, '?') : NULL; at; at = strchr(at + 1, '?')) {
+        uint32_t number = (uint32_t)strtoul(at + 1, NULL, 10);
+        *count = number < *count ? *count : number + 1;
+    }
+}
+
+/* Returns the value that f_fresh_count had after the newest fresh variable in `a` was created. */
+static uint32_t fresh_count_of(const Formulas *f, const Formula *a)
+{
+    Map seen = {0};
+    uint32_t count = 0;
+    f_visit(f->arena, &seen, a, count_fresh, &count);
+    return count;
 }
 
 bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count)
 {
-    Map seen = {0};
-    return predates(f->arena, &seen, a, fresh_count);
+    return fresh_count_of(f, a) <= fresh_count;
+}
+
+const char *f_name_after(Formulas *f, const char *prefix, const Formula *a)
+{
+    uint32_t count = fresh_count_of(f, a);
+    const char *name = arena_printf(f->arena, "%s %u", prefix, (unsigned)a->id);
+    return count ? arena_printf(f->arena, "%s ?%u", name, (unsigned)count - 1) : name;
 }
 
 /* A sum under construction. Its operands are sorted by id. */

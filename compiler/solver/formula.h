@@ -69,6 +69,9 @@ const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high);
    f_predates returns whether `a` mentions no fresh variable that was created since then. */
 uint32_t f_fresh_count(const Formulas *f);
 bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count);
+/* Returns a name for a symbol that stands for a function of `a`. Equal formulas get equal names,
+   and the symbol predates a fresh variable only if `a` does. */
+const char *f_name_after(Formulas *f, const char *prefix, const Formula *a);
 const Formula *f_add(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_sub(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_scale(Formulas *f, const Formula *a, Wide coeff);
@@ -118,6 +121,11 @@ const Formula *f_lemmas(const Formulas *f, const Formula *of); /* their conjunct
    `solve` reuses them in every query that contains the term. *is_new is set if the vector was just
    created, and the caller must fill it. */
 FormulaVec *f_definition(Formulas *f, const Formula *of, bool *is_new);
+
+/* Calls `visit` for `a` and each of its subformulas that is not yet in the set `seen`, and adds
+   them to the set. Later conjuncts are visited before earlier ones. */
+typedef void FormulaFn(void *user, const Formula *a);
+void f_visit(Arena *arena, Map *seen, const Formula *a, FormulaFn *visit, void *user);
 
 /* An assignment of values to variables. An unassigned integer variable has the value closest to 0
    within its bounds, and an unassigned Boolean variable is false. */

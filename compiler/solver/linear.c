@@ -257,11 +257,15 @@ static SatResult run(Simplex *s, uint64_t *steps)
     }
 }
 
-SatResult linear_relaxation_feasible(const Linear *l)
+SatResult linear_relaxation_feasible(const Linear *l, Wide *values)
 {
     Simplex s;
     simplex_new(&s, l);
     SatResult a = run(&s, l->steps);
+    for (uint32_t c = 0; a == RESULT_SAT && c < l->ncolumns; c++)
+        values[c] = start_value(l->low[c], l->high[c]);
+    for (uint32_t v = 0; a == RESULT_SAT && v < s.noriginal; v++)
+        values[s.column[v]] = wide_floor_div(s.value[v].num, s.value[v].den);
     simplex_free(&s);
     return a;
 }

@@ -29,8 +29,9 @@ typedef struct Linear {
     uint64_t *steps;        /* remaining step budget; the solver decrements it */
 } Linear;
 
-/* Decides whether the rows have a rational solution. Rows of kind ROW_NE_ZERO are ignored. */
-SatResult linear_relaxation_feasible(const Linear *l);
+/* Decides whether the rows have a rational solution. Rows of kind ROW_NE_ZERO are ignored. On
+   RESULT_SAT the solution is rounded down and stored in `values`. */
+SatResult linear_relaxation_feasible(const Linear *l, Wide *values);
 /* Searches for an integer solution of all rows. On RESULT_SAT it is stored in `values`, which must
    have `ncolumns` elements. */
 SatResult linear_solve(const Linear *l, Wide *values);

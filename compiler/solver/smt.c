@@ -1,6 +1,6 @@
 #include "solver/smt.h"
 
-#include "util/process.h"
+#include "solver/smtlib.h"
 
 #include <string.h>
 
@@ -15,64 +15,6 @@ typedef struct Script {
 enum { MAX_FORMULAS = 20000 }; /* larger queries are rarely decided */
 
 /* ---- writing the script ---------------------------------------------------------------------- */
-
-static void put_number(Out *o, Wide v)
-{
-    if (v < 0)
-        out_str(o, "(- ");
-    wide_print(o, v < 0 ? -v : v);
-    if (v < 0)
-        out_char(o, ')');
-}
-
-static void put_name(Out *o, const Formula *a)
-{
-    if (f_is_constant(a))
-        put_number(o, a->constant);
-    else if (f_is_true(a) || f_is_false(a))
-        out_str(o, f_is_true(a) ? "true" : "false");
-    else
-        out_printf(o, "n%u", (unsigned)a->id);
-}
-
-static void put_operation(Out *o, const char *name, const Formula *a)
-{
-    out_printf(o, "(%s", name);
-    for (uint32_t i = 0; i < a->n; i++) {
-        out_char(o, ' ');
-        put_name(o, a->operands[i]);
-    }
-    out_char(o, ')');
-}
-
-static void put_sum(Out *o, const Formula *a)
-{
-    out_str(o, "(+ ");
-    put_number(o, a->constant);
-    for (uint32_t i = 0; i < a->n; i++) {
-        out_str(o, " (* ");
-        put_number(o, a->coeffs[i]);
-        out_char(o, ' ');
-        put_name(o, a->operands[i]);
-        out_char(o, ')');
-    }
-    out_str(o, " 0)");
-}
-
-/* Writes truncating division or remainder. SMT-LIB's `div` and `mod` are Euclidean, which agrees
-   with truncation only for a non-negative dividend, so a negative dividend is negated first. */
-static void put_division(Out *o, const Formula *a)
-{
-    Out x = {0}, y = {0};
-    bool quotient = a->kind == F_DIV;
-    const char *op = quotient ? "div" : "mod";
-    put_name(&x, a->operands[0]);
-    put_name(&y, a->operands[1]);
-    out_printf(o, "(ite (= %s 0) 0 (ite (>= %s 0) (%s %s %s) (- (%s (- %s) %s))))", y.data, x.data,
-               op, x.data, y.data, op, x.data, y.data);
-    out_free(&x);
-    out_free(&y);
-}
 
 /* Symbols with the same kind, name and arity are applications of one uninterpreted function. */
 static bool is_same_function(const Formula *a, const Formula *b)
@@ -108,40 +50,20 @@ static void put_symbol(Script *s, const Formula *a)
     vec_push(s->arena, &s->symbols, a);
     if (f) {
         begin_definition(&s->text, a, sort);
-        put_operation(&s->text, arena_printf(s->arena, "f%u", (unsigned)f->id), a);
+        smtlib_operation(&s->text, arena_printf(s->arena, "f%u", (unsigned)f->id), a);
         out_str(&s->text, "))\n");
     } else {
         out_printf(&s->text, "(declare-const n%u %s)\n", id, sort);
     }
     if (a->kind == F_SYMBOL && a->low != WIDE_MIN) {
         out_printf(&s->text, "(assert (>= n%u ", id);
-        put_number(&s->text, a->low);
+        smtlib_number(&s->text, a->low);
         out_str(&s->text, "))\n");
     }
     if (a->kind == F_SYMBOL && a->high != WIDE_MAX) {
         out_printf(&s->text, "(assert (<= n%u ", id);
-        put_number(&s->text, a->high);
+        smtlib_number(&s->text, a->high);
         out_str(&s->text, "))\n");
-    }
-}
-
-static void put_body(Out *o, const Formula *a)
-{
-    switch (a->kind) {
-    case F_SUM: put_sum(o, a); return;
-    case F_MUL: put_operation(o, "*", a); return;
-    case F_DIV:
-    case F_REM: put_division(o, a); return;
-    case F_ITE: put_operation(o, "ite", a); return;
-    case F_AND: put_operation(o, "and", a); return;
-    case F_OR: put_operation(o, "or", a); return;
-    case F_NOT: put_operation(o, "not", a); return;
-    case F_LE_ZERO: put_operation(o, ">= 0", a); return;
-    case F_EQ_ZERO: put_operation(o, "= 0", a); return;
-    case F_SYMBOL:
-    case F_BOOL_VAR:
-    case F_TRUE:
-    case F_FALSE: return;
     }
 }
 
@@ -154,7 +76,7 @@ static void put_lemmas(Script *s, const Formula *of)
         return;
     put(s, lemma);
     out_str(&s->text, "(assert ");
-    put_name(&s->text, lemma);
+    smtlib_name(&s->text, lemma);
     out_str(&s->text, ")\n");
 }
 
@@ -175,7 +97,7 @@ static void put(Script *s, const Formula *a)
         return;
     }
     begin_definition(&s->text, a, f_is_number(a) ? "Int" : "Bool");
-    put_body(&s->text, a);
+    smtlib_body(&s->text, a);
     out_str(&s->text, "))\n");
     put_lemmas(s, a);
 }
@@ -185,7 +107,7 @@ static void put_script(Script *s, const Formula *query, uint64_t steps)
     out_printf(&s->text, "(set-option :rlimit %llu)\n", (unsigned long long)steps);
     put(s, query);
     out_str(&s->text, "(assert ");
-    put_name(&s->text, query);
+    smtlib_name(&s->text, query);
     out_str(&s->text, ")\n(check-sat)\n(echo \"values\")\n");
     for (uint32_t i = 0; i < s->symbols.len; i++)
         out_printf(&s->text, "(eval n%u)\n", (unsigned)s->symbols.data[i]->id);
@@ -241,16 +163,6 @@ static bool read_model(const Script *s, const char *at, Model *m)
     return true;
 }
 
-/* Whether the solver ran the whole script. Its exit code cannot be used for this, because z3
-   reports an error when the script requests values after `unsat`. */
-static bool is_complete(const Out *response)
-{
-    static const char end[] = "\ndone\n";
-    size_t n = sizeof end - 1;
-    return response->len > n && memcmp(response->data + response->len - n, end, n) == 0 &&
-           strlen(response->data) == response->len;
-}
-
 static SatResult read_response(const Script *s, const Formula *query, const char *text, Model *m,
                                const char **why)
 {
@@ -278,24 +190,8 @@ SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Mode
 {
     Script s = {.arena = formulas_arena(f), .formulas = f};
     s.text.arena = s.arena;
-    Out response = {.arena = s.arena};
-    char *program = arena_printf(s.arena, "%s", o->program);
-    static char input[] = "-in", language[] = "-smt2";
-    char *const argv[] = {program, language, input, NULL};
     put_script(&s, query, o->steps);
     *why = "the query is too large for the solver";
-    if (s.written.len > MAX_FORMULAS)
-        return RESULT_UNKNOWN;
-    ProcessEnd end = process_run(argv, &s.text, &response, o->timeout_ms);
-    if (end == PROCESS_MISSING)
-        *why =
-            arena_printf(s.arena, "this needs an SMT solver, and `%s` cannot be started", program);
-    else if (end == PROCESS_SILENT)
-        *why = "the solver timed out";
-    else if (!is_complete(&response))
-        *why = "the solver failed";
-    else
-        return read_response(&s, query, response.data, m, why);
-    *o->failed = true;
-    return RESULT_UNKNOWN;
+    const char *response = s.written.len > MAX_FORMULAS ? NULL : smtlib_run(&s.text, o, why);
+    return response ? read_response(&s, query, response, m, why) : RESULT_UNKNOWN;
 }

@@ -19,4 +19,26 @@ typedef struct SmtOptions {
 SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Model *m,
                     const char **why);
 
+/* An application of an unknown loop invariant. */
+typedef struct HornAtom {
+    uint32_t predicate;
+    const Formula *cond;
+    FormulaVec args; /* integer terms */
+} HornAtom;
+
+/* Constrained Horn clauses (Bjørner et al., "Horn Clause Solvers for Program Verification", 2015).
+ */
+typedef struct HornSystem {
+    /* For each predicate, the f_fresh_count before its loop. A term that predates it is constant
+       during the loop, so the invariant may depend on it. */
+    VEC(uint32_t) marks;
+    VEC(HornAtom) heads; /* the clauses: `cond` implies the atom */
+    VEC(HornAtom)
+        uses; /* `cond` is a Boolean variable that stands for the atom in other formulas */
+} HornSystem;
+
+/* Whether the external solver finds invariants that satisfy the clauses and make `query` false. */
+bool smt_refutes_by_invariants(Formulas *f, const HornSystem *h, const Formula *query,
+                               const SmtOptions *o);
+
 #endif

@@ -19,6 +19,7 @@ typedef struct Problem {
     Map rows;      /* Formula.id + 1 of a comparison -> its Row */
     Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
     uint64_t steps;
+    Wide *guess; /* per column: scratch space for a solution of the rational relaxation */
     Model *model;
     const Formula *query;
 } Problem;
@@ -29,7 +30,6 @@ typedef struct Node {
     bool *active;     /* per column: its lemmas and definition have been assumed */
     VEC(const Row *) rows;
     FormulaVec open; /* disjunctions that are still undecided */
-    bool checked;    /* the rational relaxation has been checked since the last row was added */
     bool conflict;
 } Node;
 
@@ -280,7 +280,6 @@ static void assume(Problem *p, Node *n, const Formula *a)
     } else {
         const Row *r = row_of(p, a);
         vec_push(p->arena, &n->rows, r);
-        n->checked = false;
         for (uint32_t i = 0; i < r->n && !n->conflict; i++)
             activate(p, n, r->columns[i]);
     }
@@ -474,8 +473,18 @@ static Node copy_node(Problem *p, const Node *n)
     return c;
 }
 
-/* Solves a node that has no open disjunctions, and checks the solution against the query. The check
-   can fail because nonlinear terms are only approximated; the result is then unknown. */
+static bool is_model(const Problem *p, const Model *m)
+{
+    Wide holds;
+    for (uint32_t c = 0; c < p->columns.len; c++)
+        if (!model_value(m, p->columns.data[c].lemmas, &holds) || !holds)
+            return false;
+    return model_value(m, p->query, &holds) && holds;
+}
+
+/* Solves the rows of a node, and checks the solution against the query. The check can fail because
+   of an open disjunction, or because nonlinear terms are only approximated; the result is then
+   unknown. */
 static SatResult finish(Problem *p, const Node *n)
 {
     Linear l = linear_of(p, n);
@@ -490,25 +499,25 @@ static SatResult finish(Problem *p, const Node *n)
             model_set(&found, of, values[c]);
     }
     Wide holds;
-    if (!model_value(&found, p->query, &holds) || !holds)
+    if (n->open.len ? !is_model(p, &found) : !model_value(&found, p->query, &holds) || !holds)
         return RESULT_UNKNOWN;
     *p->model = found;
     return RESULT_SAT;
 }
 
-/* Returns the index of the disjunction to split on, preferring one whose sides are both
-   literals. */
-static uint32_t choose_split(const Node *n)
+/* Returns the index of the newest disjunction that p->guess does not satisfy, or UINT32_MAX.
+   Splitting any other disjunction would probably not change the solution, and so not lead to a
+   conflict. */
+static uint32_t find_violated(Problem *p, const Node *n)
 {
-    uint32_t best = 0;
-    for (uint32_t i = 1; i < n->open.len; i++) {
-        const Formula *a = n->open.data[i], *b = n->open.data[best];
-        bool a_small = a->operands[0]->kind > F_OR && a->operands[1]->kind > F_OR;
-        bool b_small = b->operands[0]->kind > F_OR && b->operands[1]->kind > F_OR;
-        if (a_small && !b_small)
-            best = i;
+    enum { MAX_EVALUATED = 1000 };
+    const Node point = {.low = p->guess, .high = p->guess};
+    for (uint32_t i = n->open.len; i-- > 0;) {
+        uint32_t left = MAX_EVALUATED;
+        if (evaluate(p, &point, n->open.data[i], &left) != TERNARY_TRUE)
+            return i;
     }
-    return best;
+    return UINT32_MAX;
 }
 
 static SatResult search(Problem *p, Node *n)
@@ -522,15 +531,18 @@ static SatResult search(Problem *p, Node *n)
         return RESULT_UNSAT;
     if (n->open.len == 0)
         return finish(p, n);
-    if (!n->checked) {
-        Linear l = linear_of(p, n);
-        if (linear_relaxation_feasible(&l) == RESULT_UNSAT)
-            return RESULT_UNSAT;
-        n->checked = true;
-    }
-    uint32_t at = choose_split(n);
+    const Linear l = linear_of(p, n);
+    SatResult relaxed = linear_relaxation_feasible(&l, p->guess);
+    if (relaxed == RESULT_UNSAT)
+        return relaxed;
+    uint32_t at = relaxed == RESULT_SAT ? find_violated(p, n) : 0;
+    SatResult direct = at == UINT32_MAX ? finish(p, n) : RESULT_UNKNOWN;
+    if (direct != RESULT_UNKNOWN)
+        return direct;
+    at = at == UINT32_MAX ? 0 : at;
     const Formula *split = n->open.data[at];
-    n->open.data[at] = n->open.data[--n->open.len];
+    n->open.len--;
+    memmove(n->open.data + at, n->open.data + at + 1, (n->open.len - at) * sizeof *n->open.data);
     Node one = copy_node(p, n);
     assume(p, &one, split->operands[0]);
     SatResult first = one.conflict ? RESULT_UNSAT : search(p, &one);
@@ -598,6 +610,7 @@ static SatResult solve_once(Formulas *f, const Formula *query, uint64_t *steps, 
         root.low[c] = of->kind == F_BOOL_VAR ? 0 : of->low;
         root.high[c] = of->kind == F_BOOL_VAR ? 1 : of->high;
     }
+    p.guess = ARENA_ARRAY(p.arena, Wide, n);
     assume(&p, &root, query);
     SatResult a = root.conflict ? RESULT_UNSAT : search(&p, &root);
     *lemma = a == RESULT_SAT ? congruence_lemmas(&p) : NULL;

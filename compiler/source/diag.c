@@ -195,12 +195,13 @@ static bool is_echo(DiagBag *b, DiagCode c, Span at)
            diag_near_syntax_error(b, (Span){at.lo, at.lo});
 }
 
-/* Whether the same diagnostic was already reported. For diagnostics without a location or in data
-   files, the message must match too. */
+/* Whether the same diagnostic was already reported. For diagnostics without a location, in data
+   files or from the prover, the message must match too. */
 static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
 {
     const Diag *before = map_get(&b->seen, place_key(c, at));
-    bool by_text = !at.lo || strncmp(infos[c].code, "E09", 3) == 0;
+    bool by_text =
+        !at.lo || strncmp(infos[c].code, "E09", 3) == 0 || strncmp(infos[c].code, "W115", 4) == 0;
     return before && (!by_text || strcmp(before->message, message) == 0);
 }
 

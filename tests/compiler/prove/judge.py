@@ -109,7 +109,9 @@ def compare(path, answers):
         for line in file:
             parts = line.split(": ")
             if len(parts) >= 4:
-                verdicts.setdefault(parts[2].split(".")[-1], set()).add(parts[1])
+                # A claim with contradictory preconditions holds vacuously.
+                verdict = "proved" if "satisfy the preconditions" in line else parts[1]
+                verdicts.setdefault(parts[2].split(".")[-1], set()).add(verdict)
     all_claims, wrong, open_ = claims(path), 0, []
     for given, name, *_ in all_claims:
         said = verdicts.get(name, {"proved"})

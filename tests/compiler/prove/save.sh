@@ -41,22 +41,20 @@ fun grams(purse: Purse) -> UInt64 {
 }
 END
 dolc prove --save till.dol >/dev/null 2>&1
-[ $? -eq 3 ] && [ "$(grep -c '^test "' till.dol)" -eq 5 ] && echo "ok each refuted rule leaves a test" ||
+[ $? -eq 3 ] && [ "$(grep -c '^test "' till.dol)" -eq 4 ] && echo "ok each refuted rule leaves a test" ||
     echo "not ok saved: $(cat till.dol)"
 dolc fmt --check till.dol && echo "ok they are formatted" || echo "not ok format"
 dolc test --written till.dol >out 2>err
-[ "$(cat out)" = "0 passed, 5 failed, 0 not run" ] && echo "ok they fail" || echo "not ok: $(cat out err)"
+[ "$(cat out)" = "0 passed, 4 failed, 0 not run" ] && echo "ok they fail" || echo "not ok: $(cat out err)"
 cp till.dol once.dol
 dolc prove --save till.dol >/dev/null 2>err
 cmp till.dol once.dol && grep -q 'these tests are already saved' err && echo "ok none is saved twice" ||
     echo "not ok saved twice: $(cat err till.dol)"
 
-# The fixed constraint rejects the oversized value instead of trapping.
-sed -i 's/this.coins \* 2 < 1_000/this.coins < 500/
-    s/this.coins -= price/this.coins = this.coins.saturating_sub(price)/
+sed -i 's/this.coins -= price/this.coins = this.coins.saturating_sub(price)/
     s/this.coins += more/this.coins = min(this.coins + more, 99)/
     s|coins / people|coins / max(people, 1)|
     s/purse.weight as UInt64/purse.weight.clamp(0.0, 1e9) as UInt64/' till.dol
 dolc test --written till.dol >out 2>err
-[ "$(cat out)" = "5 passed, 0 failed, 0 not run" ] && echo "ok and pass when the fault is mended" ||
+[ "$(cat out)" = "4 passed, 0 failed, 0 not run" ] && echo "ok and pass when the fault is mended" ||
     echo "not ok mended: $(cat out err)"

@@ -9,6 +9,7 @@
 #include "util/intern.h"
 #include "util/map.h"
 #include "util/out.h"
+#include "util/sha256.h"
 #include "util/utf8.h"
 #include "util/vec.h"
 
@@ -304,6 +305,35 @@ static void find_is_sorted_and_skips_hidden_folders(void **state)
     arena_free(a);
 }
 
+/* The digests are those that sha256sum prints for runs of 'a' around the padding boundary. */
+static void sha256_matches_sha256sum(void **state)
+{
+    static const struct {
+        size_t length;
+        const char *hex;
+    } known[] = {
+        {0, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"},
+        {55, "9f4390f8d30c2dd92ec9f095b65e2b9ae9b0a925a5258e241c9f1e910f734318"},
+        {56, "b35439a4ac6f0948b6d6f9e3c6af0f5f590ce20f1bde7090ef7970686ec6738a"},
+        {64, "ffe054fe7ae0cb6dc65c3af9b61d5209f439851db43d0ba5997337df154668eb"},
+        {1000000, "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0"},
+    };
+    char piece[150], hex[2 * SHA256_BYTES + 1];
+    (void)state;
+    memset(piece, 'a', sizeof piece);
+    for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
+        Sha256 h = sha256_start();
+        for (size_t left = known[i].length, n; left; left -= n) {
+            n = left < sizeof piece ? left : sizeof piece;
+            sha256_add(&h, piece, n);
+        }
+        const Digest digest = sha256_finish(&h);
+        for (size_t k = 0; k < SHA256_BYTES; k++)
+            snprintf(hex + 2 * k, 3, "%02x", digest.bytes[k]);
+        assert_string_equal(hex, known[i].hex);
+    }
+}
+
 static int make_scratch(void **state)
 {
     (void)state;
@@ -332,6 +362,7 @@ int main(void)
         cmocka_unit_test(utf8_refuses_what_is_not_well_formed),
         cmocka_unit_test(files_are_written_whole_or_not_at_all),
         cmocka_unit_test(outputs_are_rewritten_only_when_they_differ),
+        cmocka_unit_test(sha256_matches_sha256sum),
         cmocka_unit_test(links_are_written_through),
         cmocka_unit_test(find_is_sorted_and_skips_hidden_folders),
     };

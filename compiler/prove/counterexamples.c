@@ -1,0 +1,250 @@
+/* Runs the subject on concrete arguments. A goal is refuted only by a call that traps at its site,
+   and random calls cross-check the goals that were proved. */
+#include "prove/subject.h"
+
+#include "eval/json.h"
+#include "hir/order.h"
+#include "testing/shrink.h"
+#include "testing/text.h"
+
+/* ---- valid arguments ------------------------------------------------------------------------- */
+
+/* Whether `v` satisfies the constraints that the subject assumes of an argument. */
+static bool is_valid(const Subject *s, EvalValue v)
+{
+    EvalViolations found = {.each = true};
+    if (!eval_validate(s->prover->eval, v, NULL, &found))
+        return false;
+    for (uint32_t i = 0; i < found.items.len; i++) {
+        bool later = false;
+        for (uint32_t k = s->constraint; k < v.type->constraints.len; k++)
+            later = later || found.items.data[i].of == &v.type->constraints.data[k];
+        if (!later)
+            return false;
+    }
+    return true;
+}
+
+/* Whether every state of a system in `v`, including `v` itself, satisfies its laws. */
+static bool is_lawful(Prover *p, const Sample *v)
+{
+    if (!p->outlines->has_laws[v->type->id])
+        return true;
+    for (uint32_t i = 0; i < v->n; i++)
+        if (!is_lawful(p, v->parts[i]))
+            return false;
+    return !hir_lawful_state(p->program, v->type) || eval_lawful(p->eval, sample_value(p->eval, v));
+}
+
+static bool are_valid(const Subject *s, Sample *const *args)
+{
+    for (uint32_t i = 0; i < s->fn->nparams; i++)
+        if (!is_valid(s, sample_value(s->prover->eval, args[i])) || !is_lawful(s->prover, args[i]))
+            return false;
+    return true;
+}
+
+/* ---- recording a counterexample -------------------------------------------------------------- */
+
+/* Whether the trap reveals a bug, as opposed to a refusal or a limit of the evaluator. */
+static bool is_failure(const Subject *s, const EvalTrap *t)
+{
+    bool is_limit = t->kind == HTRAP_STEPS || t->kind == HTRAP_DEPTH || t->kind == HTRAP_MEMORY ||
+                    t->kind == HTRAP_HOST;
+    bool rejects_value =
+        s->constraint != UINT32_MAX && (t->kind == HTRAP_OVERFLOW || t->kind == HTRAP_CAST);
+    return !is_limit && !rejects_value && t->kind != HTRAP_USER &&
+           (t->kind != HTRAP_REQUIRES || t->calls > 1);
+}
+
+enum { MAX_SHRINK_STEPS = 5000000 };
+
+typedef struct Replay {
+    Subject *subject;
+    const Site *site;
+    Sample **args;
+    uint64_t steps; /* used by all calls so far */
+} Replay;
+
+static bool still_traps(void *user)
+{
+    Replay *r = user;
+    Eval *ev = r->subject->prover->eval;
+    if (r->steps > MAX_SHRINK_STEPS || !are_valid(r->subject, r->args))
+        return false;
+    bool traps = inputs_trap(ev, r->subject->fn, r->args);
+    r->steps += eval_steps(ev);
+    return traps && is_failure(r->subject, eval_trap(ev)) &&
+           site_depth_in(r->site, eval_trap(ev)) < EVAL_TRACE;
+}
+
+/* Returns the body of a DOL test that fails until the bug is fixed, or NULL if the call cannot be
+   written as a test. For a constraint, the test constructs the value, under `try` where possible:
+   the fixed constraint may reject the value, but must not trap. */
+static const char *test_of(const Subject *s, Sample *const *args)
+{
+    const HFunc *f = s->fn;
+    Out o = {.arena = s->prover->arena};
+    if (f->effects & HEFF_HOST || f->kind == HF_MIGRATE)
+        return NULL;
+    for (uint32_t i = 0; i < f->nparams; i++)
+        if (f->locals.data[i]->type->has_fun)
+            return NULL;
+    if (s->constraint == UINT32_MAX) {
+        text_test(&o, f, args);
+    } else {
+        bool has_fields = args[0]->type->kind == HT_RECORD && args[0]->type->origin != HR_NAMED;
+        out_str(&o, has_fields ? "    when try " : "    when ");
+        text_value(&o, args[0]);
+        out_char(&o, '\n');
+    }
+    return o.data;
+}
+
+/* Stores the call in c->call: as JSON, if the arguments can be serialised, and as a test. */
+static void record_call(const Subject *s, Sample *const *args, Property *c)
+{
+    Eval *ev = s->prover->eval;
+    Arena *a = s->prover->arena;
+    const HFunc *f = s->fn;
+    Out state = {0}, rest = {0};
+    uint32_t first = f->kind == HF_SYSTEM;
+    bool good = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM;
+    if (first)
+        good = eval_json(&state, ev, sample_value(ev, args[0]));
+    out_char(&rest, '[');
+    for (uint32_t i = first; i < f->nparams && good; i++) {
+        out_str(&rest, i > first ? ", " : "");
+        good = eval_json(&rest, ev, sample_value(ev, args[i]));
+    }
+    out_char(&rest, ']');
+    if (good && inputs_trap(ev, s->fn, args))
+        c->call = (Counterexample){f->name,
+                                   first ? arena_strndup(a, state.data, state.len) : NULL,
+                                   arena_strndup(a, rest.data, rest.len),
+                                   hir_trap(eval_trap(ev)->kind)->name,
+                                   NULL,
+                                   false};
+    c->call.test = test_of(s, args);
+    out_free(&state);
+    out_free(&rest);
+}
+
+/* Shrinks arguments that trap at the goal's site, and attaches them as its counterexample. The
+   callers of a private function decide its goals again, so its own counterexamples are not shown.
+ */
+static void refute(Subject *s, Goal *g, Sample **args)
+{
+    enum { MAX_ATTEMPTS = 2000 };
+    Property *c = &g->property;
+    uint32_t n = s->fn->nparams, tries = MAX_ATTEMPTS;
+    c->verdict = VERDICT_REFUTED;
+    c->reason = NULL;
+    g->is_trivial = false;
+    if (!is_entry_point(s->fn))
+        return;
+    shrink_values(s->arena, args, n, still_traps, &(Replay){s, g->site, args, 0}, &tries);
+    for (uint32_t i = 0; i < n; i++) {
+        Out o = {.arena = s->prover->arena};
+        out_printf(&o, "%s = ", s->fn->locals.data[i]->name);
+        text_value(&o, args[i]);
+        vec_push(s->prover->arena, &c->inputs, o.data);
+    }
+    record_call(s, args, c);
+}
+
+bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m)
+{
+    uint32_t n = s->fn->nparams;
+    eval_settle(s->prover->eval, NULL, 0);
+    Replay again = {s, g->site, ARENA_ARRAY(s->arena, Sample *, n), 0};
+    for (uint32_t i = 0; i < n; i++)
+        if (!(again.args[i] = input_from_model(r->symex, m, r->inputs[i])))
+            return false;
+    if (!still_traps(&again))
+        return false;
+    refute(s, g, again.args);
+    return true;
+}
+
+/* ---- tests ----------------------------------------------------------------------------------- */
+
+typedef struct Tests {
+    Subject *subject;
+    bool is_inconclusive; /* a call trapped so deep that its goal cannot be identified */
+} Tests;
+
+/* Returns the goal with the innermost and most specific site that the trap passed through, or NULL.
+   If `only_unproved` is set, proved goals are skipped. */
+static Goal *goal_of(Subject *s, const EvalTrap *t, bool only_unproved)
+{
+    Goal *best = NULL;
+    uint32_t best_rank = UINT32_MAX;
+    for (uint32_t i = 0; i < s->goals.len; i++) {
+        Goal *g = &s->goals.data[i];
+        uint32_t rank = site_rank_in(g->site, t);
+        if (rank < best_rank && !(only_unproved && g->property.verdict == VERDICT_PROVED)) {
+            best = g;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+/* Whether the proof of a callee reports the trap, or may still do so. */
+static bool is_reported_by_callee(const Subject *s, const EvalTrap *t)
+{
+    Prover *p = s->prover;
+    for (uint32_t i = 0; i < t->calls && i < EVAL_TRACE; i++) {
+        HFunc *f = p->program->funcs.data[t->trace[i].fn->id];
+        const Outline *of = outline_of(p->outlines, f);
+        for (uint32_t k = 0; f != s->fn && k < of->sites.all.len; k++)
+            if (map_get(&p->open_sites, map_key(of->sites.all.data[k])) &&
+                site_depth_in(of->sites.all.data[k], t) == i)
+                return true;
+    }
+    return false;
+}
+
+static void note_trap(void *user, Sample **args)
+{
+    Tests *tests = user;
+    Subject *s = tests->subject;
+    Eval *ev = s->prover->eval;
+    if (!is_failure(s, eval_trap(ev)) || !are_valid(s, args))
+        return;
+    inputs_trap(ev, s->fn, args); /* again, because are_valid overwrote eval_trap */
+    const EvalTrap *t = eval_trap(ev);
+    Goal *g = goal_of(s, t, true);
+    if ((!g || site_is_collective(g->site)) && is_reported_by_callee(s, t))
+        return;
+    if (g && goal_is_open(g))
+        refute(s, g, args);
+    tests->is_inconclusive = tests->is_inconclusive || t->calls > EVAL_TRACE;
+    if (g || t->calls > EVAL_TRACE)
+        return;
+    g = goal_of(s, t, false);
+    g = g ? g : &s->goals.data[0];
+    refute(s, g, args);
+    g->property.reason = "the proof is wrong, because a test refutes it: please report this bug";
+}
+
+void subject_test_randomly(Subject *s, uint32_t calls)
+{
+    concrete_run(s->prover, s->fn, s->constraint, s->fn->nparams ? calls : 1, note_trap,
+                 &(Tests){s, false});
+}
+
+void subject_test_exhaustively(Subject *s)
+{
+    Tests tests = {s, false};
+    if (!concrete_all(s->prover, s->fn, note_trap, &tests) || tests.is_inconclusive)
+        return;
+    for (uint32_t i = 0; i < s->goals.len; i++) {
+        Goal *g = &s->goals.data[i];
+        if (goal_is_open(g)) {
+            g->property.verdict = VERDICT_PROVED;
+            g->property.reason = NULL;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+/* Outlines: what the prover knows about a function without executing it. An outline has facts that
+   are read from the HIR, and the part of the function's proof that its callers rely on. */
+#ifndef DOLC_PROVE_OUTLINE_H
+#define DOLC_PROVE_OUTLINE_H
+
+#include "prove/sites.h"
+
+enum { MAX_WRITE_FIELDS = 4 };
+
+/* A variable, or a field of a variable, that code may modify. A change inside a collection or an
+   enumeration counts as a change of the whole collection or enumeration. */
+typedef struct Write {
+    const HLocal *root;
+    uint32_t n;
+    uint32_t fields[MAX_WRITE_FIELDS];
+} Write;
+typedef VEC(Write) Writes;
+
+typedef enum ProofProgress { PROOF_NOT_STARTED, PROOF_RUNNING, PROOF_FINISHED } ProofProgress;
+
+typedef struct Outline {
+    HFunc *fn;
+    Sites sites;
+    VEC(HFunc *) callees; /* the functions that it calls or turns into function values */
+    HExpr **alias_of;     /* see hir_aliases */
+    /* The body in three consecutive parts. `entry` checks the preconditions and saves the values of
+       `old`, and `exit` checks the postconditions; each is empty if there are none. Replacing
+       `core` by its possible effects leaves the function's contract. */
+    HBlock entry, core, exit;
+    bool has_loop, has_precondition;
+    bool has_trap_statement, has_host_call;
+    uint32_t weight; /* see outline_weight; 0 until it is computed */
+
+    ProofProgress progress;
+    /* The sites that a private function leaves to its callers, because they are not safe for all
+       arguments. They can belong to the private functions that it calls. */
+    VEC(const Site *) deferred;
+    bool has_open_obligation; /* a site was neither proved nor deferred */
+} Outline;
+
+typedef struct Outlines {
+    HProgram *program;
+    Arena *arena;
+    Outline **of;   /* by HFunc.id; computed on first use */
+    bool *has_laws; /* by HType.id: the type is or contains the state of a system with laws */
+    uint32_t types; /* length of `has_laws` */
+    Map writes;     /* HBlock -> Writes */
+} Outlines;
+
+Outlines *outlines_new(HProgram *p, Arena *a);
+Outline *outline_of(Outlines *o, HFunc *f);
+
+/* Whether `f` is verified on its own, as opposed to only where it is called. */
+bool is_subject(const HProgram *p, const HFunc *f);
+/* Whether code outside the program can call the subject `f`, with any valid arguments. */
+bool is_entry_point(const HFunc *f);
+bool outline_defers(const Outline *of, const Site *site);
+
+/* Returns the number of statements and calls in `f` after inlining all its callees. */
+uint32_t outline_weight(Outlines *o, HFunc *f);
+/* Whether `f` always has the same result for the same arguments, and modifies nothing. */
+bool outline_is_pure(Outlines *o, HFunc *f);
+/* Whether `f` is proved never to trap on valid arguments that satisfy its preconditions. */
+bool outline_is_total(Outlines *o, HFunc *f);
+/* Adds `f` and every function that it can reach to the set `reached` (HFunc -> Outline). */
+void outline_reach(Outlines *o, HFunc *f, Arena *a, Map *reached);
+
+/* writes.c: returns what the block `b` of `f` may modify, apart from variables that it declares. No
+   write contains another. `b` must outlive `o`. */
+const Writes *outline_writes(Outlines *o, HFunc *f, HBlock *b);
+
+#endif

@@ -1,0 +1,118 @@
+/* Proves that a large method preserves a law, one function at a time. The lemma for a function is:
+   if a `mut` parameter is a given part of the state and the law holds before the call, then the law
+   holds when the call returns. A caller uses the lemma in place of the body, and a loop uses the
+   law as its invariant. Functions such as a debit, for which the lemma is false, are inlined. */
+#include "prove/inner.h"
+
+#include "hir/order.h"
+
+enum { MAX_INLINED = 600 }; /* outline_weight */
+
+typedef struct Lemma {
+    struct Lemma *next; /* of the same function */
+    const HLaw *law;
+    uint32_t param, n;
+    uint32_t *fields; /* the `n` steps from the state to the parameter */
+    bool holds;
+} Lemma;
+
+typedef struct Attempt {
+    Prover *prover;
+    const HSystem *system;
+    const HLaw *law;
+    /* A lemma says nothing if the law is broken during the call, so the second attempt at a
+       function inlines its smaller callees. */
+    bool inlines;
+} Attempt;
+
+static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place);
+
+/* Makes the parameter of the lemma a part of `state`, and all other arguments arbitrary. */
+static Arg *new_arguments(SymExec *ex, HFunc *f, const Lemma *l, const Place *state)
+{
+    Arena *arena = ex->syms.arena;
+    Arg *args = ARENA_ARRAY(arena, Arg, f->nparams);
+    Place *part = ARENA_NEW(arena, Place);
+    part->slot = state->slot;
+    for (uint32_t i = 0; i < l->n; i++)
+        vec_push(arena, &part->steps, ((StepTo){.kind = TO_PART, .index = l->fields[i]}));
+    for (uint32_t i = 0; i < f->nparams; i++) {
+        const HLocal *param = f->locals.data[i];
+        if (i != l->param)
+            args[i].value =
+                symex_learn(ex, sym_fresh(&ex->syms, param->type, param->name), KNOWN_VALID);
+        if (param->kind == HL_REF)
+            args[i].place = i == l->param ? part : symex_slot(ex, args[i].value);
+    }
+    return args;
+}
+
+static bool prove_lemma(Attempt *a, HFunc *f, const Lemma *l)
+{
+    Arena *arena = arena_new(0, NULL, NULL);
+    LawFocus focus = {a->system, a->law, NULL, a, preserves};
+    SymExec *ex =
+        symex_new(a->prover->outlines, arena,
+                  (Strategy){.focus = &focus, .is_unsat = solve_on_path, .prover = a->prover});
+    a->prover->solver_failures = 0;
+    ex->silent++; /* a call that traps does not return, so traps do not matter */
+    const SVal *before =
+        symex_learn(ex, sym_fresh(&ex->syms, a->system->state, "state"), KNOWN_VALID);
+    focus.state = symex_slot(ex, before);
+    symex_assume(ex, symex_law_holds(ex, a->system, a->law, NULL, before));
+    bool holds = true;
+    if (symex_call(ex, f, new_arguments(ex, f, l, focus.state), f->span)) {
+        const Formula *after =
+            symex_law_holds(ex, a->system, a->law, NULL, place_read(ex, focus.state));
+        holds = !ex->exhausted && solve_on_path(a->prover, ex, f_not(ex->syms.f, after));
+    }
+    holds = holds && !ex->exhausted;
+    arena_free(arena);
+    return holds;
+}
+
+static bool is_lemma_for(const Lemma *l, const HLaw *law, uint32_t param, const Place *place)
+{
+    bool same = l->law == law && l->param == param && l->n == place->steps.len;
+    for (uint32_t i = 0; same && i < l->n; i++)
+        same = l->fields[i] == place->steps.data[i].index;
+    return same;
+}
+
+/* A lemma does not hold while it is being proved, so recursion cannot justify itself. */
+static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
+{
+    const Attempt *caller = user;
+    Prover *p = caller->prover;
+    if (caller->inlines && outline_weight(p->outlines, f) <= MAX_INLINED)
+        return false;
+    Lemma *first = map_get(&p->preservations, map_key(f));
+    for (const Lemma *l = first; l; l = l->next)
+        if (is_lemma_for(l, caller->law, param, place))
+            return l->holds;
+    Lemma *l = ARENA_NEW(p->own, Lemma);
+    *l = (Lemma){first,
+                 caller->law,
+                 param,
+                 place->steps.len,
+                 ARENA_ARRAY(p->own, uint32_t, place->steps.len),
+                 false};
+    for (uint32_t i = 0; i < l->n; i++)
+        l->fields[i] = place->steps.data[i].index;
+    map_put(p->own, &p->preservations, map_key(f), l);
+    l->holds = prove_lemma(&(Attempt){p, caller->system, caller->law, false}, f, l) ||
+               prove_lemma(&(Attempt){p, caller->system, caller->law, true}, f, l);
+    return l->holds;
+}
+
+/* Each use of a law with parameters is about other values, so no such law can be carried along. */
+bool prove_preservation(Prover *p, HFunc *f, const HLaw *law)
+{
+    if (law->two_state || hir_law_quantified(f->system, law))
+        return false;
+    uint32_t failures = p->solver_failures;
+    p->preservations = (Map){0}; /* so that the verdict does not depend on earlier proofs */
+    bool holds = preserves(&(Attempt){p, f->system, law, false}, f, 0, &(Place){0});
+    p->solver_failures = failures;
+    return holds;
+}

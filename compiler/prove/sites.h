@@ -1,0 +1,55 @@
+/* Sites: the places where a function can trap. They are listed from the HIR before symbolic
+   execution begins, and each becomes a proof obligation that starts as unknown. Giving up on a
+   function can therefore leave an obligation undecided, but cannot drop it. */
+#ifndef DOLC_PROVE_SITES_H
+#define DOLC_PROVE_SITES_H
+
+#include "eval/eval.h"
+
+typedef enum SiteKind {
+    SITE_FUNCTION,   /* any trap in the function that matches no other site */
+    SITE_OPERATION,  /* checked arithmetic, an index, an assertion, a postcondition, and so on */
+    SITE_REQUIRES,   /* one precondition of a callee, at one call */
+    SITE_CALL,       /* any trap in a callee that the callee's own proof does not cover */
+    SITE_CONSTRAINT, /* one constraint of the type of a checked value */
+    SITE_PARTS,      /* the constraints of the fields and elements of a checked value */
+    SITE_LAW         /* one law, checked when the function returns */
+} SiteKind;
+
+typedef struct Site {
+    /* These four fields identify a site within its function. */
+    SiteKind kind;
+    Span span;
+    HTrap trap;         /* only for SITE_OPERATION; otherwise 0 */
+    const void *detail; /* the precondition's HStmt, the HConstraint, the HLaw, or NULL */
+
+    HFunc *fn;
+    uint32_t index;     /* position among the function's sites */
+    const HType *owner; /* SITE_CONSTRAINT and SITE_PARTS: the type of the checked value */
+    const char *source; /* the source text of a contract or an invariant, or NULL */
+} Site;
+
+typedef struct Sites {
+    VEC(Site *) all; /* the first is the SITE_FUNCTION */
+    Map by_key;
+} Sites;
+
+/* Lists the sites of `f`, in `a`. A `trap` statement is intentional, and is not a site. */
+Sites sites_of(Arena *a, const HProgram *p, HFunc *f);
+/* Returns the site whose identifying fields equal those of `key`, or NULL. */
+const Site *sites_find(const Sites *s, const Site *key);
+
+/* Whether the site merely collects traps from elsewhere. Most such sites are trivially safe, so one
+   is reported only if symbolic execution finds a trap for it, or gives up. */
+bool site_is_collective(const Site *s);
+/* Returns the claim that the site does not trap, such as "the index is in range". */
+const char *site_claim(Arena *a, const Site *s);
+/* Returns the position in t->trace of the call in which the trap passed through the site, or
+   EVAL_TRACE if it did not. */
+uint32_t site_depth_in(const Site *s, const EvalTrap *t);
+
+/* Orders the sites that a trap passed through: the innermost and most specific has the lowest rank.
+   Returns UINT32_MAX if the trap did not pass through the site. */
+uint32_t site_rank_in(const Site *s, const EvalTrap *t);
+
+#endif

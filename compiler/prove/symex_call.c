@@ -1,0 +1,478 @@
+/* Symbolic execution of calls. A callee is either inlined or replaced by its contract: its
+   preconditions are checked, what it may modify is havocked, and its postconditions are assumed. */
+#include "prove/symex.h"
+
+#include "hir/order.h"
+#include "hir/walk.h"
+
+enum { MAX_CALL_DEPTH = 40 };
+/* The largest outline_weight that is inlined. A callee is worth more if its traps are not covered
+   by its own proof, because they can be decided only by inlining it. */
+enum { SMALL_CALLEE = 60, MEDIUM_CALLEE = 600, LARGE_CALLEE = 6000 };
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+static bool is_ref(const HFunc *f, uint32_t param)
+{
+    return f->locals.data[param]->kind == HL_REF;
+}
+
+static bool takes_places(const HFunc *f)
+{
+    for (uint32_t i = 0; i < f->nparams; i++)
+        if (is_ref(f, i))
+            return true;
+    return false;
+}
+
+static const Activation *outermost(const Activation *fr)
+{
+    while (fr && fr->outer)
+        fr = fr->outer;
+    return fr;
+}
+
+static const Place *place_of_param(const SymExec *ex, uint32_t param)
+{
+    return ex->state.data[ex->frame->first + param].place;
+}
+
+/* Returns the flags that all arguments of the frame had on entry. */
+static Known known_of_arguments(const Activation *fr)
+{
+    Known known = KNOWN_ALL;
+    for (uint32_t i = 0; i < fr->fn->nparams; i++)
+        known &= fr->before[i]->known;
+    return known;
+}
+
+/* A public function that is still being proved counts too, by induction on the depth of calls. For
+   a private function, that holds only within its own proof: what it defers is not known yet. */
+static bool has_own_proof(const SymExec *ex, const Outline *of)
+{
+    bool is_outermost = ex->frame && outermost(ex->frame)->fn == of->fn;
+    return is_subject(ex->program, of->fn) &&
+           (of->progress == PROOF_FINISHED ||
+            (of->progress == PROOF_RUNNING && (is_entry_point(of->fn) || is_outermost)));
+}
+
+/* Pushes a frame and binds the parameters. */
+static Activation *enter(SymExec *ex, HFunc *f, const Arg *args, Span at)
+{
+    Activation *fr = ARENA_NEW(ex->syms.arena, Activation);
+    *fr = (Activation){.outer = ex->frame,
+                       .fn = f,
+                       .outline = outline_of(ex->syms.outlines, f),
+                       .called_at = at,
+                       .before = ARENA_ARRAY(ex->syms.arena, const SVal *, f->nparams)};
+    bool has_proof = has_own_proof(ex, fr->outline);
+    Known wanted = !has_proof || !(f->effects & HEFF_TRAPS) ? 0
+                   : ex->strategy.focus                     ? KNOWN_VALID
+                                                            : KNOWN_ALL;
+    for (uint32_t i = 0; i < f->nparams; i++) {
+        const SVal *v = is_ref(f, i) ? place_read(ex, args[i].place) : args[i].value;
+        fr->before[i] = symex_establish(ex, v, wanted);
+        if (is_ref(f, i) && fr->before[i] != v)
+            place_write(ex, args[i].place, fr->before[i]);
+    }
+    fr->is_covered = has_proof && known_of_arguments(fr) == KNOWN_ALL;
+    fr->first = ex->state.len;
+    for (uint32_t i = 0; i < f->locals.len; i++) {
+        Slot slot = {NULL, NULL};
+        if (i < f->nparams)
+            slot = is_ref(f, i) ? (Slot){NULL, args[i].place} : (Slot){fr->before[i], NULL};
+        vec_push(ex->syms.arena, &ex->state, slot);
+    }
+    return ex->frame = fr;
+}
+
+void symex_return(SymExec *ex, const SVal *result)
+{
+    Activation *fr = ex->frame;
+    bool fallible = result->type->kind == HT_VARIANT && result->type->variant_origin == HV_RESULT;
+    if (!symex_is_reachable(ex))
+        return;
+    for (uint32_t i = 0; fallible && fr->fn->is_atomic && i < fr->fn->nparams; i++) {
+        const Place *p = place_of_param(ex, i);
+        if (p)
+            place_write(ex, p,
+                        sym_ite(&ex->syms, sym_is_case(&ex->syms, result, 1), fr->before[i],
+                                place_read(ex, p)));
+    }
+    vec_push(ex->syms.arena, &fr->returns, state_copy(ex, &ex->state));
+    vec_push(ex->syms.arena, &fr->results, result);
+    symex_stop(ex);
+}
+
+/* Makes the state that of all returning paths. Returns their result, or NULL if there are none. */
+static const SVal *merge_returns(SymExec *ex)
+{
+    const Activation *fr = ex->frame;
+    const SVal *result = NULL;
+    SymState all = {.path_cond = f_bool(ex->syms.f, false)};
+    if (symex_is_reachable(ex)) /* a function without a result may end without `return` */
+        symex_return(ex, sym_fresh(&ex->syms, fr->fn->result, "nothing"));
+    for (uint32_t i = 0; i < fr->returns.len; i++) {
+        const SymState *one = &fr->returns.data[i];
+        const SVal *value = fr->results.data[i];
+        if (result)
+            value = sym_ite(&ex->syms, f_without_prefix(ex->syms.f, all.path_cond, one->path_cond),
+                            result, value);
+        all = result ? state_merge(ex, &all, one) : *one;
+        result = value;
+    }
+    if (result)
+        ex->state = state_copy(ex, &all);
+    return result;
+}
+
+/* ---- abstraction ----------------------------------------------------------------------------- */
+
+/* Collects the parameters, or the fields of parameters, that a function reads. They become the
+   arguments of the uninterpreted function that abstracts the call. */
+typedef struct Reads {
+    SymExec *symex;
+    FormulaVec terms;
+} Reads;
+
+static const SVal *field_of_param(SymExec *ex, const HExpr *e)
+{
+    if (e->kind == HX_LOCAL)
+        return e->local->index < ex->frame->fn->nparams ? ex->frame->before[e->local->index] : NULL;
+    const SVal *base = e->kind == HX_FIELD ? field_of_param(ex, e->field.base) : NULL;
+    return base ? sym_part(&ex->syms, base, e->field.index) : NULL;
+}
+
+static void add_read(void *user, HExpr **at)
+{
+    Reads *r = user;
+    const SVal *v = field_of_param(r->symex, *at);
+    if (v)
+        sym_flatten(&r->symex->syms, v, &r->terms);
+    else
+        hir_operands(*at, add_read, r);
+}
+
+static void add_reads(void *user, HBlock *b)
+{
+    for (uint32_t i = 0; i < b->stmts.len; i++) {
+        hir_stmt_exprs(b->stmts.data[i], add_read, user);
+        hir_stmt_blocks(b->stmts.data[i], add_reads, user);
+    }
+}
+
+/* Whether the callee can trap in a way that its own proof leaves to the caller. */
+static bool has_uncovered_traps(const Activation *fr)
+{
+    return (fr->fn->effects & HEFF_TRAPS) && (!fr->is_covered || fr->outline->deferred.len);
+}
+
+/* A predicate must model all traps, even those that are reported elsewhere: they make it false. */
+static bool must_model_traps(SymExec *ex, const Activation *fr)
+{
+    return has_uncovered_traps(fr) || (ex->predicates && (fr->fn->effects & HEFF_TRAPS) &&
+                                       !outline_is_total(ex->syms.outlines, fr->fn));
+}
+
+/* Replaces the statements `replaced` of the current function by their possible effects, and returns
+   the function's result. That of a pure function is an uninterpreted function of what it reads. */
+static const SVal *abstract_body(SymExec *ex, HBlock *replaced)
+{
+    const Activation *fr = ex->frame;
+    HFunc *f = fr->fn;
+    SVals *s = &ex->syms;
+    const char *name =
+        symex_approximate(ex, (Approximation){arena_printf(s->arena, "%s%s()", s->version, f->name),
+                                              APPROX_CALL, f->span, f->name});
+    bool pure = outline_is_pure(s->outlines, f);
+    Reads reads = {.symex = ex};
+    if (pure)
+        add_reads(&reads, &f->body);
+    if (must_model_traps(ex, fr)) {
+        const char *traps = arena_printf(s->arena, "%s traps", name);
+        symex_trap_anywhere(ex, pure ? f_bool_var(s->f, traps, reads.terms.data, reads.terms.len)
+                                     : f_fresh_bool(s->f, traps));
+    }
+    for (uint32_t i = 0; i < f->nparams; i++)
+        ex->lost_function = ex->lost_function || fr->before[i]->type->has_fun;
+    ex->truncated = ex->truncated || ex->strategy.unroll;
+    symex_havoc(ex, replaced, name);
+    return pure ? sym_new(s, f->result, name, reads.terms.data, reads.terms.len, 0)
+                : sym_fresh(s, f->result, name);
+}
+
+/* Adds `known` to the result and to the `mut` arguments of the current function. */
+static const SVal *learn_outputs(SymExec *ex, const SVal *result, Known known)
+{
+    for (uint32_t i = 0; i < ex->frame->fn->nparams; i++) {
+        const Place *p = place_of_param(ex, i);
+        if (p)
+            place_write(ex, p, symex_learn(ex, place_read(ex, p), known));
+    }
+    return symex_learn(ex, result, known);
+}
+
+/* Replaces the core of the current function, and executes its postconditions. */
+static void apply_contract(SymExec *ex)
+{
+    Activation *fr = ex->frame;
+    Outline *of = fr->outline;
+    const SVal *result = abstract_body(ex, &of->core);
+    result = learn_outputs(ex, result, known_of_arguments(fr) & KNOWN_VALID);
+    const HStmt *last = of->exit.stmts.len ? of->exit.stmts.data[of->exit.stmts.len - 1] : NULL;
+    const HExpr *returned = last && last->kind == HS_RETURN ? last->value : NULL;
+    if (!last) {
+        symex_return(ex, result);
+        return;
+    }
+    if (returned && returned->kind == HX_LOCAL)
+        symex_set_local(ex, returned->local, result);
+    symex_block(ex, &of->exit);
+}
+
+/* ---- following one law ----------------------------------------------------------------------- */
+
+/* Returns the only `mut` parameter of the current function that is part of the focused state, or
+   UINT32_MAX. The place must consist of fields. */
+static uint32_t focused_param(const SymExec *ex)
+{
+    uint32_t found = UINT32_MAX;
+    for (uint32_t i = 0; i < ex->frame->fn->nparams; i++) {
+        const Place *p = place_of_param(ex, i);
+        if (!p || p->slot != ex->strategy.focus->state->slot)
+            continue;
+        for (uint32_t k = 0; k < p->steps.len; k++)
+            if (p->steps.data[k].kind != TO_PART)
+                return UINT32_MAX;
+        if (found != UINT32_MAX)
+            return UINT32_MAX;
+        found = i;
+    }
+    return found;
+}
+
+/* Replaces the current function by the lemma that it preserves the focused law, if that can be
+   proved. Otherwise returns false. */
+static bool apply_preservation(SymExec *ex)
+{
+    const LawFocus *focus = ex->strategy.focus;
+    Formulas *f = ex->syms.f;
+    uint32_t param = focused_param(ex);
+    if (param == UINT32_MAX || !(known_of_arguments(ex->frame) & KNOWN_VALID) ||
+        !focus->preserves(focus->user, ex->frame->fn, param, place_of_param(ex, param)))
+        return false;
+    const Formula *before =
+        symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
+    const SVal *result =
+        learn_outputs(ex, abstract_body(ex, &ex->frame->outline->core), KNOWN_VALID);
+    const Formula *after =
+        symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
+    symex_fact(ex, f_or(f, f_not(f, before), after));
+    symex_return(ex, result);
+    return true;
+}
+
+/* ---- choosing how to execute a callee -------------------------------------------------------- */
+
+static void inline_core(SymExec *ex)
+{
+    Outline *of = ex->frame->outline;
+    symex_block(ex, &of->core);
+    symex_block(ex, &of->exit);
+}
+
+/* Inlines the current function if all its loops have closed forms. Otherwise leaves the state
+   unchanged and returns false. */
+static bool inline_exactly(SymExec *ex)
+{
+    Activation *fr = ex->frame;
+    const SymState before = state_copy(ex, &ex->state);
+    const Formula *facts = ex->facts;
+    uint32_t jumps = ex->jumps.len;
+    bool outer = ex->inexact;
+    if (map_get(&ex->not_summarizable, map_key(fr->fn)))
+        return false;
+    ex->inexact = false;
+    ex->exact++;
+    symex_block(ex, &fr->outline->core);
+    ex->exact--;
+    bool is_exact = !ex->inexact;
+    ex->inexact = outer;
+    if (is_exact) {
+        symex_block(ex, &fr->outline->exit);
+        return true;
+    }
+    map_put(ex->syms.arena, &ex->not_summarizable, map_key(fr->fn), fr->fn);
+    ex->state = before;
+    ex->facts = facts;
+    ex->jumps.len = jumps;
+    fr->returns.len = fr->results.len = 0;
+    return false;
+}
+
+static bool receives_known_function(const Activation *fr)
+{
+    for (uint32_t i = 0; i < fr->fn->nparams; i++)
+        if (fr->before[i]->fn)
+            return true;
+    return false;
+}
+
+/* Executes the current function from the end of its preconditions. */
+static void execute_callee(SymExec *ex)
+{
+    const Activation *fr = ex->frame;
+    const Strategy *s = &ex->strategy;
+    uint32_t weight = outline_weight(ex->syms.outlines, fr->fn);
+    bool is_modular = s->modular || (s->focus && focused_param(ex) == UINT32_MAX);
+    bool must_report = !ex->silent && (has_uncovered_traps(fr) || receives_known_function(fr));
+    if (s->focus && !ex->predicates && apply_preservation(ex))
+        return;
+    if (s->unroll || (must_report && weight <= (is_modular ? MEDIUM_CALLEE : LARGE_CALLEE)))
+        inline_core(ex);
+    else if (must_report || weight > (is_modular && !ex->predicates ? SMALL_CALLEE
+                                      : s->focus                    ? LARGE_CALLEE
+                                                                    : MEDIUM_CALLEE))
+        apply_contract(ex);
+    else if (!fr->outline->has_loop ||
+             (takes_places(fr->fn) && (s->focus || !fr->outline->exit.stmts.len)))
+        inline_core(ex);
+    else if (takes_places(fr->fn) || !inline_exactly(ex))
+        apply_contract(ex);
+}
+
+/* Executes the current function. A recursive call is replaced by its contract, and a recursive call
+   within that contract by nothing at all. */
+static void execute(SymExec *ex)
+{
+    Activation *fr = ex->frame;
+    uint32_t depth = 0, again = 0;
+    for (const Activation *at = fr->outer; at; at = at->outer, depth++)
+        again += at->fn == fr->fn;
+    if (again > ex->strategy.unroll + 1 || depth > MAX_CALL_DEPTH) {
+        fr->is_covered = fr->is_covered && !fr->outline->has_precondition;
+        symex_return(ex, abstract_body(ex, &fr->fn->body));
+        return;
+    }
+    symex_block(ex, &fr->outline->entry);
+    if (!fr->outer && !ex->predicates) {
+        ex->precondition = ex->state.path_cond;
+        inline_core(ex);
+    } else if (symex_is_reachable(ex) && (again > ex->strategy.unroll || depth == MAX_CALL_DEPTH)) {
+        apply_contract(ex);
+    } else if (symex_is_reachable(ex)) {
+        execute_callee(ex);
+    }
+}
+
+/* ---- returning ------------------------------------------------------------------------------- */
+
+/* Whether a mutating method of `s`, or of any system if `s` is NULL, is running outside `fr`. The
+   laws of that system may be broken, and are not checked until the method returns. */
+static bool is_inside_system(const SymExec *ex, const Activation *fr, const HSystem *s)
+{
+    for (fr = fr->outer; fr; fr = fr->outer) {
+        const HSystem *running = fr->fn->kind == HF_SYSTEM ? hir_lawful(ex->program, fr->fn) : NULL;
+        if (running && (!s || running == s))
+            return true;
+    }
+    return false;
+}
+
+/* Checks the laws after a method or a constructor, as the generated code does. */
+static void check_laws(SymExec *ex, const HSystem *s, const SVal *result)
+{
+    const Activation *fr = ex->frame;
+    const Place *receiver = fr->fn->kind == HF_SYSTEM ? place_of_param(ex, 0) : NULL;
+    const SVal *state = receiver ? place_read(ex, receiver) : result;
+    for (uint32_t i = 0; i < s->laws.len; i++) {
+        const HLaw *l = &s->laws.data[i];
+        if (!hir_law_is_checked(l) || (l->two_state && !receiver))
+            continue;
+        const Formula *holds = symex_law_holds(ex, s, l, receiver ? fr->before[0] : NULL, state);
+        bool reported =
+            symex_report(ex, (Site){.kind = SITE_LAW, .span = fr->fn->span, .detail = l},
+                         f_not(ex->syms.f, holds));
+        /* A private function may be called from inside the system, where the check does not run. */
+        if (!reported || is_entry_point(outermost(fr)->fn))
+            symex_assume(ex, holds);
+    }
+}
+
+/* Returns what the outputs of the current function satisfy. A function checks the constraints of
+   what it modifies or returns, so valid arguments yield valid outputs. Laws are checked only
+   outside their system; inside, the function's proof must show that they hold. */
+static Known known_of_outputs(SymExec *ex)
+{
+    const Activation *fr = ex->frame;
+    bool is_proved = fr->is_covered && outline_is_total(ex->syms.outlines, fr->fn);
+    bool is_checked =
+        !is_inside_system(ex, fr, NULL) &&
+        (is_entry_point(outermost(fr)->fn) || (fr->is_covered && !fr->outline->deferred.len));
+    return known_of_arguments(fr) & (is_proved || is_checked ? KNOWN_ALL : KNOWN_VALID);
+}
+
+static bool may_output_unlawful(SymExec *ex, const SVal *result)
+{
+    Known known = result->known;
+    for (uint32_t i = 0; i < ex->frame->fn->nparams; i++)
+        known &= place_of_param(ex, i) ? place_read(ex, place_of_param(ex, i))->known : KNOWN_ALL;
+    return !(known & KNOWN_LAWFUL);
+}
+
+static const SVal *call(SymExec *ex, HFunc *f, const Arg *args, Span at, bool by_value)
+{
+    Activation *fr = enter(ex, f, args, at);
+    const HSystem *lawful = ex->strategy.focus ? NULL : hir_lawful(ex->program, f);
+    fr->by_value = by_value;
+    execute(ex);
+    const SVal *result = merge_returns(ex);
+    if (result && lawful && !is_inside_system(ex, fr, lawful))
+        check_laws(ex, lawful, result);
+    if (result && fr->outer) {
+        bool needs_laws = !ex->strategy.focus && may_output_unlawful(ex, result);
+        result = learn_outputs(
+            ex, result, needs_laws ? known_of_outputs(ex) : known_of_arguments(fr) & KNOWN_VALID);
+    }
+    ex->frame = fr->outer;
+    ex->state.len = fr->first;
+    return result;
+}
+
+const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
+{
+    return call(ex, f, args, at, false);
+}
+
+const SVal *symex_call_value(SymExec *ex, HFunc *f, const Arg *args, Span at)
+{
+    return call(ex, f, args, at, true);
+}
+
+/* ---- predicates ------------------------------------------------------------------------------ */
+
+/* Returns the condition under which `f` returns `wanted` without trapping. */
+static const Formula *returns(SymExec *ex, HFunc *f, const SVal *const *args, bool wanted)
+{
+    Formulas *fs = ex->syms.f;
+    const Suspended outer = symex_begin_predicate(ex);
+    Arg *given = ARENA_ARRAY(ex->syms.arena, Arg, f->nparams);
+    for (uint32_t i = 0; i < f->nparams; i++)
+        given[i] = is_ref(f, i) ? (Arg){.place = symex_slot(ex, args[i])} : (Arg){.value = args[i]};
+    const SVal *v = symex_call(ex, f, given, f->span);
+    const Formula *all =
+        !v ? f_bool(fs, false)
+           : f_and(fs, ex->state.path_cond, wanted ? v->value : f_not(fs, v->value));
+    symex_fact(ex, symex_end_predicate(ex, &outer));
+    return all;
+}
+
+const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args)
+{
+    return returns(ex, f, args, true);
+}
+
+const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args)
+{
+    return returns(ex, f, args, false);
+}

@@ -1,0 +1,143 @@
+/* Charges each trap to an obligation. A trap is ignored only if the proof of a callee accounts for
+   it; otherwise it moves outwards, from call to call, until it reaches a site with an obligation.
+ */
+#include "prove/symex.h"
+
+#include <assert.h>
+
+void symex_add_obligation(SymExec *ex, const Site *site)
+{
+    if (map_get(&ex->obligation_of, map_key(site)))
+        return;
+    vec_push(ex->syms.arena, &ex->obligations, ((Obligation){.site = site}));
+    map_put(ex->syms.arena, &ex->obligation_of, map_key(site),
+            (void *)(uintptr_t)ex->obligations.len);
+}
+
+static Obligation *obligation_of(SymExec *ex, const Site *site)
+{
+    uintptr_t number = (uintptr_t)map_get(&ex->obligation_of, map_key(site));
+    return number ? &ex->obligations.data[number - 1] : NULL;
+}
+
+/* Returns the site of the function that matches `key`, or else the site for all other traps. */
+static const Site *site_in(const Activation *frame, const Site *key)
+{
+    const Site *site = sites_find(&frame->outline->sites, key);
+    return site ? site : frame->outline->sites.all.data[0];
+}
+
+static const Site *call_site_of(const Activation *frame)
+{
+    return site_in(frame->outer, &(Site){.kind = SITE_CALL, .span = frame->called_at});
+}
+
+/* A trap on its way to an obligation. */
+typedef struct Charge {
+    const Site *site;   /* where it is charged at the moment */
+    const Site *origin; /* what traps, or NULL if that is unknown */
+    const Formula *bad;
+    bool by_value; /* it came from a call through a function value */
+} Charge;
+
+static bool is_same_kind(const Site *a, const Site *b)
+{
+    return a && b && a->kind == b->kind && a->trap == b->trap && a->detail == b->detail &&
+           a->source == b->source;
+}
+
+static void extend(SymExec *ex, Obligation *g, const Charge *c)
+{
+    Formulas *f = ex->syms.f;
+    const Formula *path_cond = f_and(f, ex->state.path_cond, c->bad);
+    if (!g->path_cond || f_is_false(g->path_cond)) {
+        *g = (Obligation){g->site, path_cond, c->bad, c->origin};
+    } else if (!f_is_false(path_cond)) {
+        g->path_cond = f_or(f, g->path_cond, path_cond);
+        g->goal = f_or(f, g->goal, c->bad);
+        g->origin = is_same_kind(g->origin, c->origin) ? g->origin : NULL;
+    }
+}
+
+static bool takes_functions(const HFunc *f)
+{
+    for (uint32_t i = 0; i < f->nparams; i++)
+        if (f->locals.data[i]->type->has_fun)
+            return true;
+    return false;
+}
+
+/* Charges a trap at c.site, which is in the function of `frame` or deferred by it. */
+static bool charge(SymExec *ex, const Activation *frame, Charge c)
+{
+    Obligation *g;
+    while (!(g = obligation_of(ex, c.site))) {
+        assert(frame->outer); /* every site of the outermost function has an obligation */
+        /* The proof of a function assumes that the function values it receives do not trap. */
+        bool covered = frame->is_covered && !(c.by_value && takes_functions(frame->fn));
+        if (covered && !outline_defers(frame->outline, c.site))
+            return false;
+        /* A site stays deferred only if the caller has an obligation for it in its own proof. */
+        if (!covered || !frame->outer->outer || !frame->outer->is_covered)
+            c.site = call_site_of(frame);
+        c.by_value = c.by_value || frame->by_value;
+        frame = frame->outer;
+    }
+    extend(ex, g, &c);
+    return true;
+}
+
+static bool rejects_value(const SymExec *ex, const Site *site)
+{
+    return ex->strategy.constraint && site->kind == SITE_OPERATION &&
+           (site->trap == HTRAP_OVERFLOW || site->trap == HTRAP_CAST);
+}
+
+bool symex_report(SymExec *ex, Site site, const Formula *bad)
+{
+    const Activation *frame = ex->frame;
+    if (ex->silent || !symex_is_reachable(ex) || rejects_value(ex, &site))
+        return false;
+    Charge c = {.bad = bad};
+    if (site.kind == SITE_REQUIRES) { /* the caller is responsible; the outermost call is assumed */
+        if (!frame->outer)
+            return false;
+        site.span = frame->called_at;
+        c.by_value = frame->by_value;
+        frame = frame->outer;
+    }
+    c.site = c.origin = sites_find(&frame->outline->sites, &site);
+    if (!c.site) { /* the constraint of a part, or the precondition of a function value */
+        Site *origin = ARENA_NEW(ex->syms.arena, Site);
+        *origin = site;
+        c.origin = origin;
+        c.site = site_in(frame, &(Site){.kind = site.kind == SITE_REQUIRES ? SITE_CALL : SITE_PARTS,
+                                        .span = site.span});
+    }
+    return charge(ex, frame, c);
+}
+
+void symex_trap_at(SymExec *ex, Site site, const Formula *bad)
+{
+    symex_report(ex, site, bad);
+    symex_assume(ex, f_not(ex->syms.f, bad));
+}
+
+void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad)
+{
+    symex_trap_at(ex, (Site){.kind = SITE_OPERATION, .span = at, .trap = trap}, bad);
+}
+
+void symex_trap_anywhere(SymExec *ex, const Formula *bad)
+{
+    const Activation *frame = ex->frame;
+    const Outline *of = frame->outline;
+    if (!ex->silent && symex_is_reachable(ex)) {
+        if (!frame->is_covered)
+            charge(ex, frame->outer,
+                   (Charge){.site = call_site_of(frame), .bad = bad, .by_value = frame->by_value});
+        for (uint32_t i = 0; frame->is_covered && i < of->deferred.len; i++)
+            charge(ex, frame, (Charge){.site = of->deferred.data[i], .bad = bad});
+    }
+    symex_assume(ex, f_not(ex->syms.f, bad));
+}

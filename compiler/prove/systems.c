@@ -1,0 +1,197 @@
+/* Decides what the proofs of single methods leave open. Those proofs start from any state that
+   satisfies the laws, so their counterexamples may be unreachable. A property of a method is
+   refuted only by a sequence of calls that begins with a constructor, and is proved if the model
+   checker visits all reachable states without violating it. */
+#include "prove/inner.h"
+
+#include "explore/explore.h"
+#include "testing/trace.h"
+
+typedef struct Search {
+    Prover *prover;
+    HSystem *system;
+    Findings findings; /* a copy of those that are not proved; it is updated in place */
+    bool *is_settled;  /* by finding: the search has proved or refuted it */
+} Search;
+
+/* ---- traces ---------------------------------------------------------------------------------- */
+
+/* Returns the index of the finding that the failure refutes, or UINT32_MAX. */
+static uint32_t find_refuted(const Search *s, const StatefulFailure *failure)
+{
+    uint32_t best = UINT32_MAX;
+    uint64_t best_rank = UINT64_MAX;
+    for (uint32_t i = 0; i < s->findings.len; i++) {
+        const Finding *f = &s->findings.data[i];
+        uint32_t rank = site_rank_in(f->site, &failure->trap);
+        uint64_t total = 2 * (uint64_t)rank + (f->subject != failure->fn);
+        if (rank != UINT32_MAX && total < best_rank) {
+            best = i;
+            best_rank = total;
+        }
+    }
+    return best;
+}
+
+static void refute(Search *s, const StatefulFailure *failure)
+{
+    uint32_t i = find_refuted(s, failure);
+    if (i == UINT32_MAX || s->is_settled[i])
+        return;
+    Property *c = &s->findings.data[i].property;
+    s->is_settled[i] = true;
+    *c = (Property){VERDICT_REFUTED, .span = c->span, .about = c->about, .text = c->text,
+                    .call.test = failure->test};
+    for (uint32_t k = 0; k < failure->steps.len; k++)
+        vec_push(s->prover->arena, &c->inputs, failure->steps.data[k]);
+}
+
+/* Runs the model checker's trace again, to describe it as `dolc test` would. */
+static void refute_by_trace(Search *s, const ExploreFailure *failure)
+{
+    Prover *p = s->prover;
+    Instance in = {.arena = arena_new(0, NULL, NULL), .ev = p->eval};
+    Trace t = {ARENA_ARRAY(in.arena, Step, failure->steps.len), failure->steps.len};
+    CallOutcome outcome = CALL_SUCCEEDED;
+    eval_settle(p->eval, NULL, 0);
+    for (uint32_t i = 0; i < t.n; i++) {
+        const ExploreStep *from = &failure->steps.data[i];
+        t.steps[i] =
+            (Step){.fn = from->fn, .args = from->args, .nargs = from->fn->nparams - (i > 0)};
+        outcome = step_run(&in, &t.steps[i], true);
+    }
+    if (outcome != CALL_SUCCEEDED && outcome != CALL_RETURNED_ERR) {
+        const StatefulFailure described = trace_failure(&in, &t, p->arena);
+        refute(s, &described);
+    }
+    arena_free(in.arena);
+}
+
+/* ---- searching ------------------------------------------------------------------------------- */
+
+static void show_progress(void *user, const ExploreProgress *now)
+{
+    Prover *p = user;
+    p->progress.states = now->is_last ? 0 : now->states;
+    p->progress.depth = now->depth;
+    prove_show_progress(p);
+}
+
+static bool is_verified(const Exploration *e, const HFunc *f)
+{
+    for (uint32_t i = 0; i < e->verified.len; i++)
+        if (e->verified.data[i] == f)
+            return true;
+    return false;
+}
+
+static void check_model(Search *s, Exploration *e)
+{
+    Prover *p = s->prover;
+    const ExploreOptions options = {.source = p->options->source,
+                                    .max_states = p->options->max_states,
+                                    .progress = show_progress,
+                                    .progress_user = p};
+    explore_system(p->program, s->system, &options, e);
+    for (uint32_t i = 0; i < e->failures.len; i++)
+        refute_by_trace(s, &e->failures.data[i]);
+    for (uint32_t i = 0; i < s->findings.len; i++) {
+        Property *c = &s->findings.data[i].property;
+        if (s->is_settled[i] || !is_verified(e, s->findings.data[i].subject))
+            continue;
+        s->is_settled[i] = true;
+        *c = (Property){VERDICT_PROVED, .span = c->span, .about = c->about, .text = c->text};
+        c->reason = arena_printf(p->arena, "in all %u reachable states", (unsigned)e->states);
+    }
+}
+
+static bool is_all_settled(const Search *s)
+{
+    for (uint32_t i = 0; i < s->findings.len; i++)
+        if (!s->is_settled[i] && s->findings.data[i].subject->kind == HF_SYSTEM)
+            return false;
+    return true;
+}
+
+/* Small numbers reach deep states, and large numbers reach overflows. */
+static void test_randomly(Search *s)
+{
+    static const double reaches[] = {1e6, 0x1p100};
+    for (size_t i = 0; i < sizeof reaches / sizeof *reaches && !is_all_settled(s); i++) {
+        const StatefulOptions options = {
+            .seed = i, .calls = STATEFUL_DEFAULT_CALLS, .reach = reaches[i]};
+        const StatefulResult *r =
+            stateful_search(s->prover->arena, s->prover->program, s->system, &options);
+        for (uint32_t k = 0; k < r->failures.len; k++)
+            refute(s, &r->failures.data[k]);
+    }
+}
+
+/* ---- what remains ---------------------------------------------------------------------------- */
+
+static const char *describe_search(Arena *a, const Exploration *e)
+{
+    if (!e->incomplete)
+        return "";
+    if (!e->states)
+        return arena_printf(a, "; the reachable states were not explored, because %s",
+                            e->incomplete);
+    return arena_printf(
+        a,
+        "; it holds in the %u state%s visited, up to depth %u, but the search was not exhaustive, because %s",
+        (unsigned)e->states, e->states == 1 ? "" : "s", (unsigned)e->depth, e->incomplete);
+}
+
+static void explain_unsettled(Search *s, const Exploration *e)
+{
+    Arena *a = s->prover->arena;
+    for (uint32_t i = 0; i < s->findings.len; i++) {
+        Property *c = &s->findings.data[i].property;
+        if (s->is_settled[i] || s->findings.data[i].subject->kind != HF_SYSTEM)
+            continue;
+        if (c->verdict == VERDICT_REFUTED) {
+            c->verdict = VERDICT_NOT_INDUCTIVE;
+            c->call = (Counterexample){0};
+            c->reason =
+                "this state satisfies the laws, but no sequence of calls that reaches it was found: if it is unreachable, add a law that excludes it, and otherwise add a `requires`";
+        }
+        c->reason = arena_printf(a, "%s%s", c->reason, describe_search(a, e));
+    }
+}
+
+/* Without a constructor, states come from the host, and any lawful state is possible. */
+static bool has_constructor(const HSystem *s)
+{
+    for (uint32_t i = 0; i < s->methods.len; i++)
+        if (is_constructor(s->methods.data[i], s))
+            return true;
+    return false;
+}
+
+/* A counterexample of a constructor is real, and so is one that shows a bug in the prover. */
+static bool needs_search(const Finding *f)
+{
+    const Property *c = &f->property;
+    return c->verdict != VERDICT_PROVED &&
+           (c->verdict != VERDICT_REFUTED || (f->subject->kind == HF_SYSTEM && !c->reason));
+}
+
+void prove_system(Prover *p, HSystem *system, const Findings *known, Findings *out)
+{
+    Search s = {.prover = p, .system = system};
+    Exploration e = {.incomplete = "only `dolc prove` explores them"};
+    for (uint32_t i = 0; i < known->len; i++)
+        if (needs_search(&known->data[i]))
+            vec_push(p->own, &s.findings, known->data[i]);
+    if (!s.findings.len || !has_constructor(system))
+        return;
+    s.is_settled = ARENA_ARRAY(p->own, bool, s.findings.len);
+    if (p->options->skip_search) {
+        p->is_incomplete = true;
+    } else {
+        check_model(&s, &e);
+        test_randomly(&s);
+    }
+    explain_unsettled(&s, &e);
+    *out = s.findings;
+}
