@@ -324,11 +324,11 @@ static void prove_subject(Subject *s, Findings *out)
     Run first = attempt(s, (Strategy){0});
     if (!first.symex) /* cancelled */
         return;
-    if (has_contradictory_preconditions(s, first.symex)) {
+    bool is_vacuous = has_contradictory_preconditions(s, first.symex);
+    if (is_vacuous) {
         Finding *f = finding_add(p, out, VERDICT_REFUTED, s->fn->span, s->fn->name,
                                  "some valid arguments satisfy the preconditions");
-        f->property.reason = "every call traps, so nothing else about the function was examined";
-        return;
+        f->property.reason = "every call traps, so the body of the function was not examined";
     }
     note_trivial_goals(s, first.symex);
     if (has_open_goal(s))
@@ -337,8 +337,9 @@ static void prove_subject(Subject *s, Findings *out)
                              : p->by_solver     ? EXTERNAL_CROSS_CHECK_CALLS
                                                 : CROSS_CHECK_CALLS);
     for (uint32_t i = 0; i < s->goals.len; i++)
-        add_finding(s, &s->goals.data[i], &first.symex->obligations.data[i], out);
-    if (s->constraint == UINT32_MAX)
+        if (!is_vacuous || s->goals.data[i].property.verdict != VERDICT_PROVED)
+            add_finding(s, &s->goals.data[i], &first.symex->obligations.data[i], out);
+    if (s->constraint == UINT32_MAX && !is_vacuous)
         find_dead_branches(s, first.symex, out);
 }
 

@@ -55,10 +55,10 @@ static void find_generic_functions(Prover *p, Findings *out)
             continue;
         const char *text = arena_printf(p->arena, "the generic function `%s`%s", d->name->text,
                                         is_used ? ", for other type arguments" : "");
-        omit(
-            p, out, d->span, arena_printf(p->arena, "%s.%s", d->module->name->text, d->name->text),
-            text,
-            "a generic function is verified only for the type arguments with which the program calls it");
+        omit(p, out, d->span, arena_printf(p->arena, "%s.%s", d->module->name->text, d->name->text),
+             text,
+             "a generic function is verified only for the type arguments with which the "
+             "program calls it");
     }
 }
 
@@ -89,12 +89,12 @@ static void find_uncalled_functions(Prover *p, Findings *out)
         HFunc *f = hir->funcs.data[i];
         if (is_subject(hir, f) && !map_get(&reached, map_key(f)) &&
             defers_own_site(outline_of(p->outlines, f)))
-            omit(
-                p, out, f->span, f->name,
-                f->kind == HF_CLOSURE
-                    ? "this closure"
-                    : arena_printf(p->arena, "the private function `%s`", f->name),
-                "it is not proved for all arguments, so it must be verified where it is called, but no public function calls it");
+            omit(p, out, f->span, f->name,
+                 f->kind == HF_CLOSURE
+                     ? "this closure"
+                     : arena_printf(p->arena, "the private function `%s`", f->name),
+                 "it is not proved for all arguments, so it must be verified where it is "
+                 "called, but no public function calls it");
     }
 }
 

@@ -136,10 +136,11 @@ static const char *describe_search(Arena *a, const Exploration *e)
     if (!e->states)
         return arena_printf(a, "; the reachable states were not explored, because %s",
                             e->incomplete);
-    return arena_printf(
-        a,
-        "; it holds in the %u state%s visited, up to depth %u, but the search was not exhaustive, because %s",
-        (unsigned)e->states, e->states == 1 ? "" : "s", (unsigned)e->depth, e->incomplete);
+    return arena_printf(a,
+                        "; it holds in the %u state%s visited, up to depth %u, but the search was "
+                        "not exhaustive, because %s",
+                        (unsigned)e->states, e->states == 1 ? "" : "s", (unsigned)e->depth,
+                        e->incomplete);
 }
 
 static void explain_unsettled(Search *s, const Exploration *e)
@@ -152,8 +153,9 @@ static void explain_unsettled(Search *s, const Exploration *e)
         if (c->verdict == VERDICT_REFUTED) {
             c->verdict = VERDICT_NOT_INDUCTIVE;
             c->call = (Counterexample){0};
-            c->reason =
-                "this state satisfies the laws, but no sequence of calls that reaches it was found: if it is unreachable, add a law that excludes it, and otherwise add a `requires`";
+            c->reason = "this state satisfies the laws, but no sequence of calls that reaches it "
+                        "was found: if it is unreachable, add a law that excludes it, and otherwise"
+                        " add a `requires`";
         }
         c->reason = arena_printf(a, "%s%s", c->reason, describe_search(a, e));
     }

@@ -158,13 +158,8 @@ def draw(seed, count):
 
 
 def compare(path, answers):
-    """Ignores unreachable branches, which conditions such as `x == x or …` produce."""
-    with open(answers, encoding="utf-8") as file:
-        lines = [line for line in file if "this branch is reachable" not in line]
-    with open(answers + ".told", "w", encoding="utf-8") as file:
-        file.writelines(lines)
     judge.claims = claims
-    return judge.compare(path, answers + ".told")
+    return judge.compare(path, answers)
 
 
 def main():
