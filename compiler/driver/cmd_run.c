@@ -51,15 +51,13 @@ static const JsonValue *argument(const JsonValue *json, const HFunc *f, uint32_t
     return json_get(json, f->locals.data[i]->name);
 }
 
-/* Checks the constraints of an argument. Violations are reported before anything runs. */
+/* Checks the constraints and laws of an argument. Violations are reported before anything runs. */
 static bool check_argument(Evaluation *e, EvalValue v)
 {
     EvalViolations violations = {0};
     Out *out = &e->driver->out;
-    if (!v.type->validated)
-        return true;
-    bool good = eval_validate(e->eval, v, NULL, &violations);
-    if (!good)
+    bool good = !v.type->validated || eval_validate(e->eval, v, NULL, &violations);
+    if (!good || (!violations.items.len && !eval_lawful(e->eval, v)))
         eval_trap_json(out, eval_trap(e->eval));
     else if (violations.items.len)
         eval_violations_json(out, &violations);

@@ -21,6 +21,8 @@ static const RuntimeCall calls[HP_COUNT] = {
     [HP_SET_INSERT] = {CALL_TYPED, "dol_set_insert", CALL_CONTEXT},
     [HP_SET_REMOVE] = {CALL_TYPED, "dol_set_remove", CALL_CONTEXT},
     [HP_SET_SUBSET] = {CALL_TYPED, "dol_set_subset", 0},
+    [HP_CHECK_LAWS] = {CALL_TYPED, "dol_check_laws", CALL_CONTEXT},
+    [HP_SWAP_FLAG] = {CALL_VALUES, "dol_swap_flag", CALL_CONTEXT},
 };
 
 RuntimeCall runtime_call(HPrim op)

@@ -197,7 +197,7 @@ uint32_t layout_desc_kind(const Layouts *all, const HType *t)
 uint32_t layout_desc_flags(const Layouts *all, const HType *t)
 {
     return (layout_of(all, t)->points ? DESC_POINTS : 0) | (t->has_fun ? DESC_ALIEN : 0) |
-           (t->validated ? DESC_VALIDATED : 0);
+           (t->validated ? DESC_VALIDATED : 0) | (t->has_laws ? DESC_HAS_LAWS : 0);
 }
 
 const char *layout_own_desc(const HProgram *p, const HType *t)

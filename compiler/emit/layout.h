@@ -50,7 +50,7 @@ uint32_t layout_tag_value(const HType *t, uint32_t case_); /* the tag that is st
 
 /* Copies of the flags and kinds of dol_Type (runtime/dol/dol.h). The kinds below DESC_STRING have
    the same values as in HTypeKind. */
-enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4 };
+enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4, DESC_HAS_LAWS = 8 };
 enum {
     DESC_STRING = 13,
     DESC_LIST,

@@ -42,7 +42,9 @@ static void forget_call(Eval *ev)
     ev->frame = NULL;
     ev->compared = (Compared){0};
     memset(&ev->effects, 0, sizeof ev->effects);
-    memset(&ev->active, 0, sizeof ev->active);
+    memset(ev->flags, 0, sizeof ev->flags);
+    ev->law_frames = NULL;
+    ev->in_constraint = false;
     ev->texts_open = 0;
     ev->in_laws = false;
     ev->asked_host = false;
@@ -70,7 +72,16 @@ bool ev_protect(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
 
 bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
 {
-    const Eval before = *ev;
+    const struct {
+        jmp_buf *escape;
+        uint32_t nesting, calls, depth, texts_open;
+        const Frame *frame;
+        const LawFrame *law_frames;
+        Span span;
+    } before = {ev->escape,     ev->nesting, ev->calls,      ev->walker.depth,
+                ev->texts_open, ev->frame,   ev->law_frames, ev->span};
+    uint8_t flags[HFLAG_COUNT];
+    memcpy(flags, ev->flags, sizeof flags);
     StackMark mark = ev_mark(ev);
     jmp_buf escape;
     ev->escape = &escape;
@@ -84,9 +95,11 @@ bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
         ev_trap_throw(ev); /* rethrow: once steps or memory are exhausted, nothing else can run */
     ev->nesting = before.nesting;
     ev->calls = before.calls;
-    ev->walker.depth = before.walker.depth;
+    ev->walker.depth = before.depth;
     ev->texts_open = before.texts_open;
     ev->frame = before.frame;
+    ev->law_frames = before.law_frames;
+    memcpy(ev->flags, flags, sizeof flags);
     ev->span = before.span;
     ev_release(ev, mark);
     return false;
@@ -333,17 +346,12 @@ bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *
 static void run_laws(Eval *ev, void *arg)
 {
     const EvalValue *v = arg;
-    for (uint32_t i = 0; i < ev->program->systems.len; i++) {
-        HSystem *s = ev->program->systems.data[i];
-        if (s->state == v->type)
-            ev_laws(ev, s, NULL, v->words, s->state->span);
-    }
+    ev_check_laws(ev, v->type, v->words, v->type->span);
 }
 
 bool eval_lawful(Eval *ev, EvalValue v)
 {
-    bool is_state = v.type->kind == HT_RECORD && v.type->origin == HR_SYSTEM;
-    return !is_state || ev_leaf(ev, run_laws, &v);
+    return !v.type->has_laws || ev_leaf(ev, run_laws, &v);
 }
 
 typedef struct Hashing {

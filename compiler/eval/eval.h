@@ -157,8 +157,8 @@ typedef struct EvalLost {
    memory. Returns false if a constraint trapped. Constraints that read a part listed in `lost` (may
    be NULL) are skipped. */
 bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *out);
-/* Checks the single-state laws of the system whose state is `v`. Returns false if a law does not
-   hold (see eval_trap), and true if `v` is not a system state. `v` must satisfy its constraints. */
+/* Checks the single-state laws of every system in `v`, at any depth. Returns false if a law does
+   not hold (see eval_trap). `v` must satisfy its constraints. */
 bool eval_lawful(Eval *ev, EvalValue v);
 uint64_t eval_hash(Eval *ev, EvalValue v);
 /* Garbage-collects: moves `roots` to a new heap and frees everything else, invalidating all other

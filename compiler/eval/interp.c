@@ -671,39 +671,79 @@ static void invoke(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *
         run(ev, f, info, words, result, at);
 }
 
-/* Calls a mutating method of a system. Unless the call is nested in another method of that system,
-   the system's laws are checked afterwards. */
+/* Calls a mutating method of a system. Unless the call is nested in another method on the same
+   state, the system's laws are checked afterwards. */
 static void invoke_method(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *result,
                           Span at)
 {
     HSystem *s = f->system;
-    uintptr_t running = (uintptr_t)map_get(&ev->active, map_key(s));
     const Word *state = (const Word *)(uintptr_t)words[info->offsets[0]];
-    Word *before = NULL;
-    if (running == 0) {
-        before = ev_push(ev, ev_words(ev, s->state));
-        ev_copy_words(before, state, ev_words(ev, s->state));
-        ev_snapshot(ev, s->state, before, at);
+    if (ev_laws_active(ev, s, state)) {
+        invoke(ev, f, info, words, result, at);
+        return;
     }
-    map_put(ev->tables, &ev->active, map_key(s), (void *)(running + 1));
+    Word *before = ev_push(ev, ev_words(ev, s->state));
+    ev_copy_words(before, state, ev_words(ev, s->state));
+    ev_snapshot(ev, s->state, before, at);
+    LawFrame frame = {s, state, ev->law_frames};
+    ev->law_frames = &frame;
     invoke(ev, f, info, words, result, at);
-    if (running == 0)
-        check_laws(ev, s, f, before, state, at);
-    map_put(ev->tables, &ev->active, map_key(s), (void *)running);
+    check_laws(ev, s, f, before, state, at);
+    ev->law_frames = frame.outer;
+}
+
+/* Calls a function after which laws are checked (hir_lawful). */
+static void invoke_lawful(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *result,
+                          Span at)
+{
+    bool in_constraint = ev->in_constraint;
+    ev->in_constraint = false;
+    if (f->kind == HF_SYSTEM && !ev->options.no_laws) {
+        invoke_method(ev, f, info, words, result, at);
+    } else {
+        invoke(ev, f, info, words, result, at);
+        if (!ev->options.no_laws && !ev_laws_active(ev, info->lawful, NULL))
+            check_laws(ev, info->lawful, f, NULL, result, at);
+    }
+    ev->in_constraint = in_constraint;
+}
+
+typedef struct Condition {
+    HFunc *f;
+    Word *words, *result;
+    Span at;
+} Condition;
+
+static void run_condition(Eval *ev, void *arg)
+{
+    const Condition *c = arg;
+    run(ev, c->f, ev_func(ev, c->f), c->words, c->result, c->at);
+}
+
+/* Calls a constraint function that returns Bool. An overflow makes the result false. */
+static void invoke_condition(Eval *ev, Condition c)
+{
+    bool in_constraint = ev->in_constraint;
+    ev->in_constraint = true;
+    if (!ev_attempt(ev, run_condition, &c)) {
+        if (!ev->in_constraint || (ev->trap.kind != HTRAP_OVERFLOW && ev->trap.kind != HTRAP_CAST))
+            ev_trap_throw(ev);
+        *c.result = false;
+    }
+    ev->in_constraint = in_constraint;
 }
 
 void ev_invoke(Eval *ev, HFunc *f, Word *words, Word *result, Span at)
 {
     const FuncInfo *info = ev_func(ev, f);
-    HSystem *s = ev->options.no_laws ? NULL : info->lawful;
     StackMark m = ev_mark(ev);
-    if (s && f->kind == HF_SYSTEM) {
-        invoke_method(ev, f, info, words, result, at);
-    } else {
+    bool may_trap = !f->is_leaf || f->effects & HEFF_TRAPS;
+    if (info->lawful)
+        invoke_lawful(ev, f, info, words, result, at);
+    else if (f->kind == HF_CONSTRAINT && f->result->kind == HT_BOOL && may_trap)
+        invoke_condition(ev, (Condition){f, words, result, at});
+    else
         invoke(ev, f, info, words, result, at);
-        if (s && !map_get(&ev->active, map_key(s)))
-            check_laws(ev, s, f, NULL, result, at);
-    }
     ev_release(ev, m);
 }
 

@@ -55,6 +55,13 @@ typedef struct StackMark {
     Word *at;
 } StackMark;
 
+/* A running method that may modify a system, or a running check of a system's laws. */
+typedef struct LawFrame {
+    const HSystem *system;
+    const Word *state; /* the receiver of the method; NULL for a check */
+    const struct LawFrame *outer;
+} LawFrame;
+
 struct Eval {
     HProgram *program;
     Session *session;
@@ -84,12 +91,14 @@ struct Eval {
     uint32_t nesting; /* depth of C calls, which is limited to protect the C stack */
     uint32_t nesting_limit;
     VEC(Effect) effects;
-    Map active;       /* HSystem → number of its active method calls */
-    bool in_laws;     /* laws are being checked */
-    bool asked_host;  /* the outermost call has called a host function */
-    Map law_reads;    /* HLaw → HLawReads, computed on first use */
-    Lawful *lawful;   /* cache of states known to satisfy their laws (laws.c) */
-    VEC(Out *) texts; /* string buffers; the first `texts_open` are in use */
+    const LawFrame *law_frames; /* the innermost first */
+    uint8_t flags[HFLAG_COUNT]; /* see HP_SWAP_FLAG */
+    bool in_constraint; /* an overflow makes the running constraint false (see HF_CONSTRAINT) */
+    bool in_laws;       /* laws are being checked */
+    bool asked_host;    /* the outermost call has called a host function */
+    Map law_reads;      /* HLaw → HLawReads, computed on first use */
+    Lawful *lawful;     /* cache of states known to satisfy their laws (laws.c) */
+    VEC(Out *) texts;   /* string buffers; the first `texts_open` are in use */
     uint32_t texts_open;
     EvalTrap trap;
     jmp_buf *escape; /* where a trap jumps to; NULL if no call is running */
@@ -286,6 +295,11 @@ Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *law
 /* Evaluates the aggregate function `f` (a sum, minimum, quantifier …) over a list, reusing cached
  * results for unchanged segments of the list (parts.c). `given` points to the argument of `f`. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
+/* Whether a check of `state` is unnecessary, because a method is running on the same state or the
+   laws of `s` are being checked. `state` is NULL for a new value. */
+bool ev_laws_active(const Eval *ev, const HSystem *s, const Word *state);
+/* Implements HP_CHECK_LAWS. */
+void ev_check_laws(Eval *ev, const HType *t, const Word *v, Span at);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
 void ev_law(Eval *ev, const HLaw *l); /* checks a law declared outside any system */
 

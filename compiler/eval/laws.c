@@ -138,15 +138,58 @@ static void check_law(Eval *ev, const HSystem *s, const HLaw *l, const Word *bef
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at)
 {
     bool from_lawful = !ev->options.by_handle && is_lawful(ev, s, before);
+    bool in_laws = ev->in_laws, in_constraint = ev->in_constraint;
+    LawFrame frame = {s, NULL, ev->law_frames};
+    ev->law_frames = &frame;
     ev->in_laws = true;
+    ev->in_constraint = false;
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         if (hir_law_is_checked(l) && (before || !l->two_state))
             check_law(ev, s, l, before, after, from_lawful, at);
     }
-    ev->in_laws = false;
+    ev->in_laws = in_laws;
+    ev->in_constraint = in_constraint;
+    ev->law_frames = frame.outer;
     if (!ev->options.by_handle)
         remember(ev, s, after);
+}
+
+bool ev_laws_active(const Eval *ev, const HSystem *s, const Word *state)
+{
+    const LawFrame *f = ev->law_frames;
+    while (f && (f->system != s || (f->state && f->state != state)))
+        f = f->outer;
+    return f != NULL;
+}
+
+static void check_items(Eval *ev, const HType *t, const Seq *s, Span at)
+{
+    const Layout *y = layout_of(&ev->layouts, t);
+    SeqRun run = {0};
+    ev_charge(ev, s->len, at);
+    for (uint64_t i = 0; i < s->len; i++) {
+        const Word *item = seq_walk(&run, s, i, y->stride);
+        if (t->key)
+            ev_check_laws(ev, t->key, item, at);
+        ev_check_laws(ev, t->elem, item + y->key, at);
+    }
+}
+
+void ev_check_laws(Eval *ev, const HType *t, const Word *v, Span at)
+{
+    if (!t->has_laws)
+        return;
+    ev_enter(ev, at);
+    if (is_seq(t))
+        check_items(ev, t, seq_of(*v), at);
+    Parts p = value_parts(&ev->layouts, t, v);
+    for (uint32_t i = 0; i < p.count; i++)
+        ev_check_laws(ev, p.fields[i].type, v + p.offsets[i], at);
+    HSystem *s = hir_lawful_state(ev->program, t);
+    if (s && !ev_laws_active(ev, s, NULL))
+        ev_laws(ev, s, NULL, v, at);
+    ev_leave(ev);
 }
 
 void ev_law(Eval *ev, const HLaw *l)

@@ -44,6 +44,23 @@ static void validate(PrimCall *c)
     *c->dst = ev_violation_list(ev, &all);
 }
 
+static void check_laws(PrimCall *c)
+{
+    if (!c->ev->options.no_laws)
+        ev_check_laws(c->ev, c->e->prim.args.data[0]->type, c->args[0], c->e->span);
+    *c->dst = 0;
+}
+
+/* HFLAG_GUARD stays 0, because the evaluator catches overflows itself (invoke_condition). */
+static void swap_flag(PrimCall *c)
+{
+    uint8_t *flag = &c->ev->flags[*c->args[0] % HFLAG_COUNT];
+    uint8_t previous = *flag;
+    if (*c->args[0] != HFLAG_GUARD)
+        *flag = (uint8_t)*c->args[1];
+    *c->dst = previous;
+}
+
 void ev_prim(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
 {
     PrimCall c = {.ev = ev, .fr = fr, .e = e, .dst = dst};
@@ -57,6 +74,10 @@ void ev_prim(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
         ev_prim_list(&c);
     else if (e->prim.op <= HP_SET_SUBSET)
         ev_prim_keyed(&c);
+    else if (e->prim.op == HP_CHECK_LAWS)
+        check_laws(&c);
+    else if (e->prim.op == HP_SWAP_FLAG)
+        swap_flag(&c);
     else
         validate(&c);
     ev_release(ev, m);

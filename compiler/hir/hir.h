@@ -109,6 +109,7 @@ struct HType {
     /* RECORD, VARIANT: the constraints that the gene declares or inherits */
     SLICE(HConstraint) constraints;
     bool validated; /* the type or a nested type (except inside FUN) has constraints */
+    bool has_laws;  /* the type or a nested type (except inside FUN) is a system with laws */
     bool has_heap;  /* contains a LIST, MAP, SET or FUN at any depth */
     bool has_float;
     bool has_fun; /* contains a FUN at any depth, so it cannot be deserialized */
@@ -148,6 +149,12 @@ typedef enum HPrim {
 #undef PRIM
     HP_COUNT
 } HPrim;
+/* The flags of HP_SWAP_FLAG. Each is 0 when an outermost call begins. */
+typedef enum HFlag {
+    HFLAG_GUARD,      /* passes overflows through calls of function values (pass_guard.c) */
+    HFLAG_CONSTRAINT, /* a constraint that must not be re-entered is running (lower_reentry.c) */
+    HFLAG_COUNT
+} HFlag;
 typedef struct HPrimInfo {
     const char *name;
     uint8_t nargs;
@@ -353,8 +360,14 @@ typedef enum HFuncKind {
     /* method of a system; parameter 0 is the state (HL_PARAM if read-only, else HL_REF) */
     HF_SYSTEM,
     HF_CLOSURE, /* called only through a function value; its leading parameters are the captures */
-    HF_CONSTRAINT, /* the functions of an HConstraint and its HConjuncts */
-    HF_LAW,        /* (params…, [old state,] state) -> Bool */
+    /* The functions of an HConstraint and its HConjuncts. One that returns Bool returns false if an
+       operation in it or in a function that it calls traps with HTRAP_OVERFLOW or HTRAP_CAST,
+       except inside a law or a function after which laws are checked (hir_lawful). The pass `guard`
+       makes that explicit for the back ends. */
+    HF_CONSTRAINT,
+    /* (params…, [old state,] state) -> Bool. The functions that supply the parameters for a law of
+       a gene have this kind too. */
+    HF_LAW,
     /* The kinds from HF_SUM to HF_ANY aggregate over a collection and can be computed incrementally
        (pass_parts.c). Their parameter is a list, set or map, or a tuple whose first element is such
        a collection. */
@@ -537,7 +550,7 @@ const char *hir_type_keyword(HTypeKind kind);               /* "u64", "record" *
 /* Returns the type's name in DOL syntax, for messages: "shop.Box<UInt8>" for "shop.Box<u8>". */
 const char *hir_type_spelled(Arena *a, const HType *t);
 /* Orders the types so that definitions precede their by-value uses, renumbers them, and computes
-   `validated`, `has_heap` and `has_fun`. Call it once the named types are filled in, and again
+   `validated` and the `has_` fields. Call it once the named types are filled in, and again
    after adding more. (hir/layout.c) */
 void hir_finish_types(HProgram *p);
 /* Like hir_finish_types for the types from index `first` onwards, but does not reorder them. */

@@ -1,5 +1,5 @@
 /* Transitive properties of types: their definition order and what they contain. */
-#include "hir/hir.h"
+#include "hir/order.h"
 
 #include <string.h>
 
@@ -74,6 +74,7 @@ static bool gather(HType *t)
         changed |= take(&t->has_float, part->has_float);
         changed |= take(&t->has_fun, part->has_fun);
         changed |= take(&t->validated, part->validated);
+        changed |= take(&t->has_laws, part->has_laws);
     }
     const HType *held[2] = {t->elem, t->key};
     for (int i = 0; i < 2; i++) {
@@ -82,12 +83,15 @@ static bool gather(HType *t)
         changed |= take(&t->has_float, held[i]->has_float);
         changed |= take(&t->has_fun, held[i]->has_fun);
         changed |= take(&t->validated, held[i]->validated);
+        changed |= take(&t->has_laws, held[i]->has_laws);
     }
     return changed;
 }
 
 void hir_finish_new_types(HProgram *p, uint32_t first)
 {
+    for (uint32_t i = 0; i < p->systems.len; i++)
+        p->systems.data[i]->state->has_laws |= hir_checked_laws(p->systems.data[i]) > 0;
     /* Types may be recursive through lists, so iterate to a fixpoint. */
     for (bool changed = first < p->types.len; changed;) {
         changed = false;

@@ -3,6 +3,7 @@ libdolc_sources += \
     compiler/hir/build.c \
     compiler/hir/dump.c compiler/hir/dump.h compiler/hir/dump_code.c \
     compiler/hir/fuse.h compiler/hir/fuse_access.c \
+    compiler/hir/guard.h compiler/hir/guard_arith.c compiler/hir/pass_guard.c \
     compiler/hir/hir.def compiler/hir/hir.h compiler/hir/json_type.h \
     compiler/hir/prim.def compiler/hir/trap.def \
     compiler/hir/law_cost.c compiler/hir/law_reads.c compiler/hir/laws.c compiler/hir/layout.c \
@@ -11,6 +12,8 @@ libdolc_sources += \
     compiler/hir/lower_checks.c compiler/hir/lower_checks.h compiler/hir/lower_constraint.c \
     compiler/hir/lower_derive.c \
     compiler/hir/lower_expr.c compiler/hir/lower_fun.c compiler/hir/lower_iter.c \
+    compiler/hir/lower_gene_law.c compiler/hir/lower_law.c compiler/hir/lower_law_checks.c \
+    compiler/hir/lower_reentry.c \
     compiler/hir/lower_match.c compiler/hir/lower_op.c compiler/hir/lower_option.c \
     compiler/hir/lower_place.c compiler/hir/lower_sink.c compiler/hir/lower_stmt.c \
     compiler/hir/lower_stored.c \

@@ -305,10 +305,15 @@ static void drop_defaults(HProgram *hp)
 
 static void close_run(Lower *lw)
 {
-    run_jobs(lw);
-    for (uint32_t i = lw->first_func; i < lw->hp->funcs.len; i++)
+    do
+        run_jobs(lw);
+    while (lower_new_systems(lw));
+    for (uint32_t i = lw->first_func; i < lw->hp->funcs.len; i++) {
         lower_change_checks(lw, lw->hp->funcs.data[i]);
+        lower_law_checks(lw, lw->hp->funcs.data[i]);
+    }
     hir_finish_types(lw->hp);
+    lower_reentry(lw);
     drop_defaults(lw->hp);
     hir_order_consts(lw->hp);
 }
@@ -383,6 +388,7 @@ HProgram *lower_constants(Program *p, Lower **later)
     if (!hp->consts.len && !hp->laws.len)
         return NULL;
     if (later) {
+        lower_new_systems(lw);
         hir_finish_types(hp);
         drop_defaults(hp);
         *later = lw;
@@ -402,7 +408,10 @@ void lower_body(Lower *later, HFunc *f)
     j->run = NULL;
     later->job = j;
     run(later, j);
+    lower_new_systems(later);
     lower_change_checks(later, f);
+    lower_law_checks(later, f);
+    lower_reentry(later);
     later->job = NULL;
     hir_finish_new_types(later->hp, types);
 }

@@ -213,6 +213,13 @@ HExpr *hx_none(Fn *fn, HType *option, Span at)
     return hx_case(fn, option, 0, NULL, 0, at);
 }
 
+HExpr *hx_swap_flag(Fn *fn, HFlag flag, uint8_t value, Span at)
+{
+    HType *u8 = hir_type(fn->hp, HT_U8);
+    return hx_prim2(fn, HP_SWAP_FLAG, u8, hx_const(fn, u8, flag, at), hx_const(fn, u8, value, at),
+                    at);
+}
+
 HExpr *hx_is(Fn *fn, HExpr *operand, uint32_t case_, Span at)
 {
     HExpr *e = hir_expr(fn->hp, HX_IS_CASE, hir_type(fn->hp, HT_BOOL), at);

@@ -101,23 +101,35 @@ static HExpr *call_function(Fn *fn, Expr *e, bool with_receiver)
     return call;
 }
 
+/* Checks the laws of the systems among the `n` values, which are evaluated in order. */
+static void check_systems(Fn *fn, HExpr **values, uint32_t n, Span at)
+{
+    while (n && !has_system(fn->lw, values[n - 1]->type))
+        n--;
+    for (uint32_t i = 0; i < n; i++) {
+        bool is_system = has_system(fn->lw, values[i]->type);
+        values[i] = hx_own(fn, is_system ? lw_lawful(fn, values[i], at) : fn_temp(fn, values[i]));
+    }
+}
+
 /* Calls a host function and checks its result. An effect is performed only after the outermost call
    returns, so it receives copies of its arguments' current values. */
 static HExpr *host_result(Fn *fn, HHost *h, HExpr **args, uint32_t n, Span at)
 {
     HExpr *call = hir_expr(fn->hp, HX_CALL_HOST, h->result, at);
+    check_systems(fn, args, n, at);
     for (uint32_t i = 0; h->is_effect && i < n; i++)
         args[i] = hx_own(fn, args[i]);
     call->host.host = h;
     call->host.args.data = args;
     call->host.args.len = n;
-    if (!has_checks(fn->lw, h->result))
-        return call;
-    HExpr *t = hx_local(fn, fn_let(fn, NULL, call->type, call, at), at);
-    HStmt *s = hir_stmt(fn->hp, HS_CHECK, at);
-    s->check.value = hx_clone(fn, t);
-    fn_emit(fn, s);
-    return t;
+    if (has_checks(fn->lw, h->result)) {
+        call = hx_local(fn, fn_let(fn, NULL, call->type, call, at), at);
+        HStmt *s = hir_stmt(fn->hp, HS_CHECK, at);
+        s->check.value = hx_clone(fn, call);
+        fn_emit(fn, s);
+    }
+    return has_system(fn->lw, h->result) ? lw_lawful(fn, call, at) : call;
 }
 
 static HExpr *call_host(Fn *fn, Expr *e)
@@ -259,6 +271,8 @@ HExpr *lw_closure(Fn *fn, Expr *e)
         fn_param(&inner, d, d->name->text, v->type, false, d->span);
     }
     f->ncaptures = n;
+    if (may_export_closure(fn->lw, fn->f))
+        check_systems(fn, captures, n, e->span);
     closure_params(&inner, e, t);
     lw_into(&inner, e->closure.body, (Dest){DEST_RETURN, NULL});
     fn_close(&inner);

@@ -1,5 +1,5 @@
-/* Lowering of constraints and laws: one fast function for the whole constraint, and one function
-   per conjunct for violation reports. */
+/* Lowering of constraints: one fast function for the whole constraint, and one function per
+   conjunct for violation reports. The laws of a gene are constraints too, unless they use `old`. */
 #include "hir/lower_impl.h"
 
 #include "sema/flow.h"
@@ -14,7 +14,8 @@ typedef struct Part {
     FunInfo *info;
     /* for a `where` clause, its field, which the clause can refer to by name; otherwise NULL */
     FieldInfo *field;
-    Expr *body; /* the subexpression to lower, or NULL for all of info->body */
+    Expr *body;   /* the subexpression to lower, or NULL for all of info->body */
+    LawInfo *law; /* the law that the constraint was derived from, or NULL */
 } Part;
 
 static Expr *inner(Expr *e)
@@ -44,8 +45,14 @@ static void run_part(Lower *lw, Job *job)
     HLocal *self = job->fn->locals.data[0];
     fn.this_ = value_of(&fn, as_base(&fn, hx_local(&fn, self, self->span), p->base));
     Expr *e = p->body ? p->body : p->info->body;
-    lw_into(&fn, e, (Dest){DEST_RETURN, NULL});
+    if (p->law && p->law->params.len)
+        lw_gene_law(&fn, (AppliedLaw){p->law, job->subst}, NULL, fn.this_->e);
+    else
+        lw_into(&fn, e, (Dest){DEST_RETURN, NULL});
     fn_close(&fn);
+    if (!job->fn->is_getter && (p->law || p->type->kind == HT_VARIANT) &&
+        job->fn->result->kind == HT_BOOL)
+        vec_push(lw->a, &lw->reentrant, job->fn);
 }
 
 /* Creates a function whose only parameter is `this`. Its body is lowered later. */
@@ -201,6 +208,7 @@ typedef struct Conjuncts {
     ConstraintInfo *info;
     Subst subst;
     const char *name; /* "enr.core.Credits.non_negative" */
+    LawInfo *law;     /* as in Part */
 } Conjuncts;
 
 /* Adds the operands that a violation report shows for the conjunct `e`, at most 8. `shown` has the
@@ -222,7 +230,7 @@ static void add_values(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t ind
     for (uint32_t i = 0; i < n; i++) {
         Expr *v = shown.list.data[i];
         const char *name = arena_printf(lw->a, "%s.%u.value%u", c->name, index + 1, i + 1);
-        Part p = {c->type, c->base, c->info->fun, c->info->field, v};
+        Part p = {c->type, c->base, c->info->fun, c->info->field, v, NULL};
         HType *t = lower_type(lw, type_here(lw, &c->subst, v));
         out->values.data[i] = part_fun(lw, name, p, t, c->subst, v->span);
         out->labels.data[i] = span_text(lw, v->span);
@@ -286,10 +294,11 @@ static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t
     collect_shown(&all, e);
     out->path = blamed(c, e);
     const char *name = arena_printf(lw->a, "%s.%u", c->name, index + 1);
-    Part p = {c->type, c->base, c->info->fun, c->info->field, e};
+    Part p = {c->type, c->base, c->info->fun, c->info->field, e, c->law};
     out->holds =
         whole ? whole : part_fun(lw, name, p, hir_type(lw->hp, HT_BOOL), c->subst, e->span);
-    add_values(c, out, e, index, all);
+    if (!c->law || !c->law->params.len) /* otherwise the operands may depend on a parameter */
+        add_values(c, out, e, index, all);
 }
 
 static const char *first_sentence(Lower *lw, const Doc *d)
@@ -304,7 +313,7 @@ static const char *first_sentence(Lower *lw, const Doc *d)
 }
 
 static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
-                             ConstraintInfo *info, Subst s)
+                             ConstraintInfo *info, LawInfo *law, Subst s)
 {
     const char *own = info->name    ? info->name->text
                       : info->field ? info->field->name->text
@@ -313,15 +322,20 @@ static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
     out->doc = first_sentence(lw, &info->doc);
     out->span = info->span;
     const char *from = t == base ? "" : arena_printf(lw->a, "%s_", info->owner->name->text);
-    const char *name =
-        arena_printf(lw->a, "%s.%s%s%s", t->name, from, info->field ? "where_" : "", own);
-    Part whole = {t, base, info->fun, info->field, NULL};
+    const char *kind = law           ? arena_printf(lw->a, "law_%s_", law->owner->name->text)
+                       : info->field ? "where_"
+                                     : "";
+    const char *name = arena_printf(lw->a, "%s.%s%s%s", t->name, from, kind, own);
+    Part whole = {t, base, info->fun, info->field, NULL, law};
     out->holds = part_fun(lw, name, whole, hir_type(lw->hp, HT_BOOL), s, info->span);
     if (lw->later)
         return;
-    Conjuncts c = {lw, t, base, info, s, name};
+    Conjuncts c = {lw, t, base, info, s, name, law};
     Exprs parts = {0};
-    split(lw, info->body, &parts);
+    if (law && law->params.len)
+        vec_push(lw->a, &parts, inner(info->body));
+    else
+        split(lw, info->body, &parts);
     out->conjuncts.data = ARENA_ARRAY(lw->a, HConjunct, parts.len);
     out->conjuncts.len = parts.len;
     for (uint32_t i = 0; i < parts.len; i++)
@@ -331,198 +345,51 @@ static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
 
 typedef VEC(HConstraint) Constraints;
 
-/* Adds the constraints of a type, starting with those of the type that it extends. */
-static void add_constraints(Lower *lw, Constraints *all, HType *t, HType *base, TypeInfo *info,
-                            Subst subst)
+/* Adds a constraint for each law of the gene `closed` that describes a single value. */
+static void add_laws(Lower *lw, Constraints *all, HType *t, Type *closed)
 {
-    if (info->extends) {
-        Type *from = type_subst(lw->p->types, info->extends, subst.params, subst.args, subst.n);
-        TypeInfo *more = from->def->info;
-        add_constraints(lw, all, t, lower_type(lw, from), more, subst_of(lw, more, from));
+    AppliedLaws laws = laws_of(lw, closed);
+    for (uint32_t i = 0; i < laws.len; i++) {
+        LawInfo *law = laws.data[i].law;
+        if (!law->body || !law->fun || law->temporal || law->two_state)
+            continue;
+        ConstraintInfo *c = ARENA_NEW(lw->a, ConstraintInfo);
+        *c = (ConstraintInfo){.name = intern_z(lw->s->names, law_name(law)),
+                              .owner = closed->def,
+                              .body = law->body,
+                              .span = law->decl->span,
+                              .fun = law->fun};
+        HConstraint out = {0};
+        lower_constraint(lw, &out, t, lower_type(lw, closed), c, law, laws.data[i].subst);
+        vec_push(lw->a, all, out);
     }
+}
+
+/* Adds the constraints of `closed` to its descendant `t`, starting with those of the type that
+   `closed` extends. */
+static void add_constraints(Lower *lw, Constraints *all, HType *t, Type *closed)
+{
+    TypeInfo *info = closed->def->info;
+    Subst subst = subst_of(lw, info, closed);
+    if (info->extends)
+        add_constraints(lw, all, t,
+                        type_subst(lw->p->types, info->extends, subst.params, subst.args, subst.n));
     for (uint32_t i = 0; i < info->constraints.len; i++) {
         ConstraintInfo *c = info->constraints.data[i];
         HConstraint out = {0};
         if (!c->body || !c->fun)
             continue;
-        lower_constraint(lw, &out, t, base, c, subst);
+        lower_constraint(lw, &out, t, lower_type(lw, closed), c, NULL, subst);
         vec_push(lw->a, all, out);
     }
+    if (!info->is_system)
+        add_laws(lw, all, t, closed);
 }
 
-void lower_constraints(Lower *lw, HType *t, TypeInfo *info, Subst subst)
+void lower_constraints(Lower *lw, HType *t, Type *closed)
 {
     Constraints all = {0};
-    add_constraints(lw, &all, t, t, info, subst);
+    add_constraints(lw, &all, t, closed);
     t->constraints.data = all.data;
     t->constraints.len = all.len;
-}
-
-/* ---- laws ------------------------------------------------------------------------------------ */
-
-typedef struct LawJob {
-    LawInfo *law;
-    HSystem *system;
-    Span at;
-} LawJob;
-
-/* Lowers the body of a law. Its parameters are the quantified variables, the old state if the law
-   refers to it, and the state. */
-static void run_law(Lower *lw, Job *job)
-{
-    LawJob *l = job->data;
-    Fn fn;
-    fn_open(&fn, lw, job->fn, job->info, job->subst);
-    for (uint32_t i = 0; i < l->law->params.len; i++) {
-        const Def *d = l->law->params.data[i];
-        fn_param(&fn, d, d->name->text, fn_type(&fn, d->type), false, d->span);
-    }
-    if (!l->system) {
-        lw_into(&fn, l->law->body, (Dest){DEST_RETURN, NULL});
-        fn_close(&fn);
-        return;
-    }
-    Span at = l->at;
-    if (l->law->two_state) {
-        HLocal *before = fn_param(&fn, NULL, "before", l->system->state, false, at);
-        fn.old_this = value_of(&fn, hx_local(&fn, before, at));
-    }
-    HLocal *self = fn_param(&fn, NULL, "this", l->system->state, false, at);
-    fn.this_ = value_of(&fn, hx_local(&fn, self, at));
-    lw_into(&fn, l->law->body, (Dest){DEST_RETURN, NULL});
-    fn_close(&fn);
-}
-
-/* Lowers a law into *out. `sys` and `self` are NULL if the law does not belong to a system. */
-static void lower_law(Lower *lw, HSystem *sys, Type *self, LawInfo *law, HLaw *out)
-{
-    const Def *rule = law->owner && law->owner->kind == DEF_CONSTRAINT ? law->owner : NULL;
-    out->name = law->name ? law->name->text : "law";
-    if (rule)
-        out->name =
-            arena_printf(lw->a, "%s.%s", sys ? rule->name->text : def_path(lw, rule), out->name);
-    out->two_state = law->two_state;
-    out->temporal = law->temporal;
-    out->decl = law->decl;
-    out->span = law->decl ? law->decl->span : (Span){0, 0};
-    out->text = law->body ? span_text(lw, law->body->span) : "";
-    if (law->temporal || !law->body || !law->fun)
-        return;
-    const char *owner = sys ? sys->name : def_path(lw, rule);
-    const char *own = law->name ? law->name->text : "law";
-    const char *name = sys && rule
-                           ? arena_printf(lw->a, "%s.law_%s_%s", owner, rule->name->text, own)
-                           : arena_printf(lw->a, "%s.law_%s", owner, own);
-    HFunc *f = hir_func(lw->hp, HF_LAW, name, sys ? sys->module : law->owner->module->name->text);
-    f->result = hir_type(lw->hp, HT_BOOL);
-    f->span = out->span;
-    f->system = sys;
-    out->holds = f;
-    LawJob *job = ARENA_NEW(lw->a, LawJob);
-    *job = (LawJob){law, sys, out->span};
-    Subst s = {0};
-    if (law->owner && law->owner->kind == DEF_TRAIT) {
-        Def **param = ARENA_NEW(lw->a, Def *);
-        Type **arg = ARENA_NEW(lw->a, Type *);
-        *param = law->owner->trait->self_param;
-        *arg = self;
-        s = (Subst){param, arg, 1};
-    }
-    lower_job(lw, f, law->fun, s, run_law, job);
-}
-
-/* Lowers the laws of the system and those of the traits that it implements. */
-void lower_laws(Lower *lw, HSystem *sys, TypeInfo *info)
-{
-    VEC(LawInfo *) all = {0};
-    for (uint32_t i = 0; i < info->laws.len; i++)
-        vec_push(lw->a, &all, info->laws.data[i]);
-    for (uint32_t i = 0; i < info->traits.len; i++) {
-        const Def *t = info->traits.data[i]->def;
-        for (uint32_t j = 0; t->kind == DEF_TRAIT && j < t->trait->laws.len; j++)
-            vec_push(lw->a, &all, t->trait->laws.data[j]);
-    }
-    sys->laws.data = ARENA_ARRAY(lw->a, HLaw, all.len);
-    sys->laws.len = all.len;
-    for (uint32_t i = 0; i < all.len; i++)
-        lower_law(lw, sys, info->type, all.data[i], &sys->laws.data[i]);
-}
-
-/* ---- laws of a top-level constraint ---------------------------------------------------------- */
-
-static bool has_few_values(const HType *t)
-{
-    if (t->kind != HT_VARIANT)
-        return t->kind == HT_BOOL;
-    for (uint32_t i = 0; i < t->cases.len; i++)
-        if (t->cases.data[i].fields.len)
-            return false;
-    return true;
-}
-
-/* Whether a value of type `part` can occur in one of type t. */
-static bool occurs(Lower *lw, Map *seen, const HType *part, const HType *t)
-{
-    if (!t || t == part)
-        return t != NULL;
-    if (map_get(seen, map_key(t)))
-        return false;
-    map_put(lw->a, seen, map_key(t), seen);
-    bool found = occurs(lw, seen, part, t->key) || occurs(lw, seen, part, t->elem);
-    for (uint32_t i = 0; !found && i < t->fields.len; i++)
-        found = occurs(lw, seen, part, t->fields.data[i].type);
-    for (uint32_t i = 0; !found && i < t->cases.len; i++)
-        for (uint32_t j = 0; !found && j < t->cases.data[i].fields.len; j++)
-            found = occurs(lw, seen, part, t->cases.data[i].fields.data[j].type);
-    return found;
-}
-
-/* Whether the system's state can contain values of every type that the law quantifies over. */
-static bool speaks_of(Lower *lw, const LawInfo *law, const HSystem *sys)
-{
-    bool all = true;
-    for (uint32_t i = 0; all && i < law->params.len; i++) {
-        const HType *t = lower_type(lw, law->params.data[i]->type);
-        Map seen = {0};
-        all = has_few_values(t) || occurs(lw, &seen, t, sys->state);
-    }
-    return all;
-}
-
-static void add_law(Lower *lw, HSystem *sys, LawInfo *law)
-{
-    HLaw *all = ARENA_ARRAY(lw->a, HLaw, sys->laws.len + 1);
-    if (sys->laws.len)
-        memcpy(all, sys->laws.data, sys->laws.len * sizeof *all);
-    sys->laws.data = all;
-    lower_law(lw, sys, NULL, law, &all[sys->laws.len++]);
-}
-
-/* Lowers a law that belongs to no type. If its parameters can be enumerated, the law is checked on
-   its own. Otherwise it applies to every system whose state can contain the values that it
-   quantifies over. */
-static void lower_loose_law(Lower *lw, LawInfo *law)
-{
-    bool alone = true;
-    for (uint32_t i = 0; i < law->params.len; i++)
-        alone &= has_few_values(lower_type(lw, law->params.data[i]->type));
-    if (alone || law->temporal || !law->body) {
-        HLaw out = {0};
-        lower_law(lw, NULL, NULL, law, &out);
-        vec_push(lw->a, &lw->hp->laws, out);
-        return;
-    }
-    for (uint32_t i = 0; i < lw->hp->systems.len; i++)
-        if (speaks_of(lw, law, lw->hp->systems.data[i]))
-            add_law(lw, lw->hp->systems.data[i], law);
-}
-
-void lower_loose_laws(Lower *lw, const Def *constraint)
-{
-    const ConstraintDecl *cd = constraint->constraint->decl;
-    for (uint32_t i = 0; cd && i < cd->members.len; i++) {
-        const Member *m = cd->members.data[i];
-        if (m->kind == MEM_LAW && m->law->def && m->law->def->law->fun)
-            lower_loose_law(lw, m->law->def->law);
-    }
 }

@@ -271,7 +271,7 @@ HExpr *lw_literal(Fn *fn, Expr *e)
 
 /* ---- records, lists, maps -------------------------------------------------------------------- */
 
-HExpr *lw_checked(Fn *fn, HExpr *made, Span at)
+static HExpr *check_constraints(Fn *fn, HExpr *made, Span at)
 {
     if (!made->type->constraints.len)
         return made;
@@ -280,6 +280,20 @@ HExpr *lw_checked(Fn *fn, HExpr *made, Span at)
     s->check.value = hx_clone(fn, t);
     fn_emit(fn, s);
     return t;
+}
+
+/* Whether `t` is a system whose laws must be checked as soon as `fn` constructs it. A `provides`
+   function may still complete or discard the value, so its results are checked instead
+   (lower_law_checks.c). */
+static bool checks_laws_at_once(const Fn *fn, const HType *t)
+{
+    return t->kind == HT_RECORD && t->origin == HR_SYSTEM && fn->f->owner != t;
+}
+
+HExpr *lw_checked(Fn *fn, HExpr *made, Span at)
+{
+    made = check_constraints(fn, made, at);
+    return checks_laws_at_once(fn, made->type) ? lw_lawful(fn, made, at) : made;
 }
 
 /* Lowers the default of a field in the scope of the field's declaration. */
@@ -350,6 +364,11 @@ static HExpr *lw_try_record(Fn *fn, Expr *e, HExpr *made)
     HExpr *ok = hx_clone(fn, value), *err = hx_clone(fn, list);
     HExpr *len = hx_prim1(fn, HP_LIST_LEN, hir_type(fn->hp, HT_U64), hx_clone(fn, list), at);
     HExpr *good = hx_binary(fn, HB_EQ, len, hx_u64(fn, 0, at), at);
+    if (checks_laws_at_once(fn, made->type)) {
+        Scope outer = fn_enter(fn, &fn_if(fn, hx_clone(fn, good), at)->if_.then);
+        lw_lawful(fn, value, at);
+        fn_leave(fn, outer);
+    }
     return hx_select(fn, good, hx_case(fn, result, 0, &ok, 1, at),
                      hx_case(fn, result, 1, &err, 1, at), at);
 }
@@ -408,7 +427,15 @@ static HExpr *lw_variant_name(Fn *fn, const Def *d, Expr *e)
     if (t->kind == HT_FUN) /* `Some` used as a function value */
         return lw_callable_value(fn, &(Callable){.variant = t->result, .case_ = d->variant->index},
                                  t, e->span);
-    return hx_case(fn, t, d->variant->index, NULL, 0, e->span);
+    HExpr *made = hx_case(fn, t, d->variant->index, NULL, 0, e->span);
+    bool in_own_constraint = fn->f->kind == HF_CONSTRAINT && fn->f->owner == t;
+    return in_own_constraint || fn->compared == e ? made : lw_checked(fn, made, e->span);
+}
+
+HExpr *lw_compared(Fn *fn, Expr *e)
+{
+    fn->compared = e;
+    return lw_value(fn, e);
 }
 
 static HExpr *lw_def(Fn *fn, Def *d, Type *const *targs, uint32_t n, Expr *e)

@@ -47,15 +47,16 @@ void fn_close(Fn *fn)
 
 /* ---- signatures ------------------------------------------------------------------------------ */
 
-static HType *self_type(Lower *lw, FunInfo *info, const Subst *s)
+/* Returns the closed type that the function belongs to, or NULL for a free function. */
+static Type *self_type(Lower *lw, FunInfo *info, const Subst *s)
 {
     Def *owner = info->owner;
     if (!owner)
         return NULL;
     if (owner->kind == DEF_TRAIT)
-        return s->n ? lower_type(lw, s->args[0]) : NULL;
+        return s->n ? s->args[0] : NULL;
     Type *t = owner->kind == DEF_ENUM ? owner->type : owner->info->type;
-    return lower_type(lw, type_subst(lw->p->types, t, s->params, s->args, s->n));
+    return type_subst(lw->p->types, t, s->params, s->args, s->n);
 }
 
 static HFuncKind kind_of(const FunInfo *info)
@@ -79,7 +80,8 @@ static void make_signature(Lower *lw, HFunc *f, FunInfo *info, const Subst *s)
     Fn fn;
     f->result = subst_type(lw, s, info->result);
     fn_open(&fn, lw, f, info, *s);
-    f->owner = self_type(lw, info, s);
+    Type *self = self_type(lw, info, s);
+    f->owner = self ? lower_type(lw, self) : NULL;
     if (info->self != SELF_NONE && f->owner)
         fn_param(&fn, NULL, "this", f->owner, info->self == SELF_MUT, info->def->span);
     for (uint32_t i = 0; i < info->params.len; i++) {
@@ -87,7 +89,7 @@ static void make_signature(Lower *lw, HFunc *f, FunInfo *info, const Subst *s)
         fn_param(&fn, d, d->name->text, subst_type(lw, s, d->type), d->local->is_mut, d->span);
     }
     if (info->self != SELF_NONE && info->owner && info->owner->kind == DEF_SYSTEM)
-        f->system = lower_system(lw, info->owner);
+        f->system = lower_system(lw, self);
 }
 
 static bool is_operator(const FunInfo *info)
@@ -228,8 +230,9 @@ static bool returns_unit(const Fn *fn)
     return fn->f->result->kind == HT_UNIT;
 }
 
-/* Wraps the body in a block that every `return` breaks out of, followed by the `ensures` checks. */
-static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
+/* Wraps the body in a block that every `return` breaks out of, followed by the checks of
+   `ensures`. If `before` (see lw_save_for_laws) is not NULL, the laws that use `old` follow. */
+static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d, const HExpr *before)
 {
     for (uint32_t i = 0; i < d->ensures.len; i++)
         keep_old(fn, d->ensures.data[i]);
@@ -248,6 +251,8 @@ static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d)
         fn->result = hx_local(fn, fn->frame->result, fn->f->span);
     for (uint32_t i = 0; i < d->ensures.len; i++)
         lw_condition(fn, d->ensures.data[i], HTRAP_ENSURES);
+    if (before)
+        lw_two_state_laws(fn, self_type(fn->lw, fn->info, &fn->subst), before);
     fn_return(fn, fn->result ? hx_clone(fn, fn->result) : NULL, fn->f->span);
 }
 
@@ -264,10 +269,12 @@ void lower_fun_body(Lower *lw, Job *job)
         keep_old(&fn, info->body);
     for (uint32_t i = 0; i < info->params.len; i++)
         fn_own_param(&fn, info->params.data[i]);
+    bool mutates_gene = d && job->fn->kind == HF_METHOD && info->self == SELF_MUT;
+    HExpr *before = mutates_gene ? lw_save_for_laws(&fn, self_type(lw, info, &job->subst)) : NULL;
     if (!info->body)
         fn_trap(&fn, HTRAP_UNFINISHED, NULL, info->def->span);
-    else if (d && d->ensures.len)
-        body_with_ensures(&fn, info->body, d);
+    else if (d && (d->ensures.len || before))
+        body_with_ensures(&fn, info->body, d, before);
     else {
         lw_into(&fn, info->body, (Dest){DEST_RETURN, NULL});
         if (!fn.dead && !returns_unit(&fn))

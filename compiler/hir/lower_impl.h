@@ -43,8 +43,10 @@ struct Lower {
     Map waiting;     /* maps an HFunc to the Job that will lower its body on demand */
     VEC(Job *) jobs; /* the worklist, in order of discovery */
     uint32_t next_job;
-    uint32_t first_func; /* index of the first function created by this run */
-    Job *job;            /* the running job, or NULL */
+    uint32_t first_func;    /* index of the first function created by this run */
+    Job *job;               /* the running job, or NULL */
+    VEC(Type *) new_states; /* the system types that lower_new_systems has not processed yet */
+    VEC(HFunc *) reentrant; /* the predicates that lower_reentry has not processed yet */
     /* number of generic instances whose Job.growth exceeds MUCH_GROWTH (lower_fun.c) */
     uint32_t grown;
     bool endless; /* unbounded instantiation was reported; no more jobs run */
@@ -128,6 +130,7 @@ typedef struct Fn {
     uint32_t closures; /* number of closures so far, used to name them */
     uint32_t temps;
     bool old_state;        /* lowering the operand of old(…) in a law */
+    const Expr *compared;  /* the operand that lw_compared is lowering */
     const char *base_name; /* prefix for closure names: "module.fun" */
 } Fn;
 
@@ -156,9 +159,12 @@ Subst subst_of(Lower *lw, const TypeInfo *info, const Type *closed); /* type arg
                                                                         `closed` */
 Type *fn_type_of(Fn *fn, Type *t); /* substitutes type parameters */
 HType *fn_type(Fn *fn, Type *t);
-bool is_plain(const HType *t);        /* number, Bool, Char, String, unit */
-bool holds_heap(const HType *t);      /* valid even before hir_finish_types */
-bool has_checks(Lower *lw, HType *t); /* `t` or a nested type has constraints */
+bool is_plain(const HType *t);          /* number, Bool, Char, String, unit */
+bool holds_heap(const HType *t);        /* valid even before hir_finish_types */
+bool has_checks(Lower *lw, HType *t);   /* `t` or a nested type has constraints */
+bool has_system(Lower *lw, HType *t);   /* `t` or a nested type is the state of a system */
+bool has_function(Lower *lw, HType *t); /* `t` or a nested type is a function type */
+bool has_part(Lower *lw, HType *t, const HType *part); /* `t` or a nested type is `part` */
 
 /* ---- lower_build.c: expressions and statements ----------------------------------------------- */
 HExpr *hx_const(Fn *fn, HType *t, uint64_t bits, Span at);
@@ -187,6 +193,7 @@ HExpr *hx_make(Fn *fn, HType *t, HExpr *const *args, uint32_t n, Span at); /* RE
 HExpr *hx_case(Fn *fn, HType *t, uint32_t case_, HExpr *const *args, uint32_t n, Span at);
 HExpr *hx_some(Fn *fn, HType *option, HExpr *e, Span at);
 HExpr *hx_none(Fn *fn, HType *option, Span at);
+HExpr *hx_swap_flag(Fn *fn, HFlag flag, uint8_t value, Span at);
 HExpr *hx_is(Fn *fn, HExpr *e, uint32_t case_, Span at);
 HExpr *hx_clone(Fn *fn, const HExpr *e);
 HExpr *hx_and(Fn *fn, HExpr *l, HExpr *r); /* NULL means true */
@@ -285,8 +292,11 @@ void deliver(Fn *fn, HExpr *value, Dest d, Span at);
 /* Emits a return of `value` from the current function or inlined closure. */
 void lw_leave(Fn *fn, HExpr *value, Span at);
 HExpr *lw_literal(Fn *fn, Expr *e);
-/* Emits a check of the constraints of the newly built record or variant `made`, and returns the
-   checked value. */
+/* Like lw_value, for an operand of a comparison. A case of an enumeration without payload is not
+   checked, so that `x != Case` is valid even if a constraint forbids that case. */
+HExpr *lw_compared(Fn *fn, Expr *e);
+/* Emits checks of the constraints and laws of the newly built record or variant `made`, and returns
+   the checked value. */
 HExpr *lw_checked(Fn *fn, HExpr *made, Span at);
 
 /* ---- lower_stmt.c ---------------------------------------------------------------------------- */
@@ -409,13 +419,63 @@ HExpr *pat_test(Fn *fn, Pat *p, Value *v);
 void pat_bind(Fn *fn, Pat *p, Value *v);
 
 /* ---- lower_constraint.c ---------------------------------------------------------------------- */
-void lower_constraints(Lower *lw, HType *t, TypeInfo *info, Subst subst);
-void lower_laws(Lower *lw, HSystem *sys, TypeInfo *info);
-/* Lowers the laws of a top-level constraint. All systems must already have been lowered. */
+/* Lowers the constraints of `t`, which is the HIR type of `closed`. */
+void lower_constraints(Lower *lw, HType *t, Type *closed);
+
+/* ---- lower_law.c ----------------------------------------------------------------------------- */
+/* A law, with the type arguments under which it applies to one gene or system. */
+typedef struct AppliedLaw {
+    LawInfo *law;
+    Subst subst;
+} AppliedLaw;
+typedef VEC(AppliedLaw) AppliedLaws;
+/* Returns the laws that a gene or system declares, followed by those of its traits. */
+AppliedLaws laws_of(Lower *lw, Type *closed);
+const char *law_name(const LawInfo *law);
+/* Queues the body of `f` as the predicate of a law. Its parameters are the quantified variables,
+   the old value if the law uses `old`, and the value of type `state`. `state` is NULL for a law
+   that belongs to no type. */
+void lower_predicate(Lower *lw, HFunc *f, AppliedLaw law, HType *state);
+bool has_few_values(const HType *t); /* `t` is Bool or an enumeration without payloads */
+/* Lowers the laws of the system `closed` and of its traits. */
+void lower_laws(Lower *lw, HSystem *sys, Type *closed);
+/* Adds the laws of top-level constraints whose parameter types occur in the state of `sys`. All
+   types in that state must be complete. */
+void lower_loose_laws_of(Lower *lw, HSystem *sys);
+/* Lowers those laws of a top-level constraint that are checked without a system. */
 void lower_loose_laws(Lower *lw, const Def *constraint);
 
+/* ---- lower_gene_law.c ------------------------------------------------------------------------ */
+/* Emits the body of a function that returns whether a law of a gene is true for all values of its
+   parameters. `before` is NULL unless the law uses `old`. */
+void lw_gene_law(Fn *fn, AppliedLaw law, HExpr *before, HExpr *self);
+/* If `fn` is a mutating method of the gene `closed` and a law of the gene uses `old`, saves `this`
+   and returns the copy. Otherwise returns NULL. */
+HExpr *lw_save_for_laws(Fn *fn, Type *closed);
+/* Emits checks of the laws that use `old`, at the end of a method of the gene `closed`. */
+void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before);
+
+/* ---- lower_law_checks.c ---------------------------------------------------------------------- */
+/* Emits a check of the laws of all systems in `value`, and returns the checked value. */
+HExpr *lw_lawful(Fn *fn, HExpr *value, Span at);
+/* Whether a closure that `f` creates may outlive the call, in the result or a `mut` parameter. */
+bool may_export_closure(Lower *lw, const HFunc *f);
+/* Enters a block that does not run if the function is atomic and its `result` is an Err, because
+   the changes to its `mut` parameters are then rolled back. `result` may be NULL. */
+Scope enter_unless_rolled_back(Fn *fn, const HExpr *result);
+/* Adds a check of laws wherever a system that `f` builds or modifies may leave `f`. */
+void lower_law_checks(Lower *lw, HFunc *f);
+
+/* ---- lower_reentry.c ------------------------------------------------------------------------- */
+/* Prevents unbounded recursion in the functions of lw->reentrant, and empties that list. Unless
+   lowering is lazy, all bodies and types must be finished. */
+void lower_reentry(Lower *lw);
+
 /* ---- lower_system.c -------------------------------------------------------------------------- */
-HSystem *lower_system(Lower *lw, Def *d);
+/* Each instance of a generic system is a separate HSystem. */
+HSystem *lower_system(Lower *lw, Type *closed);
+/* Completes the systems of lw->new_states, and empties that list. Returns false if it was empty. */
+bool lower_new_systems(Lower *lw);
 void lower_module(Lower *lw, Module *m);
 
 /* ---- lower_derive.c -------------------------------------------------------------------------- */

@@ -268,7 +268,9 @@ HExpr *lw_binary(Fn *fn, Expr *e)
         return called_operator(fn, e);
     Expr *sides[2] = {e->binary.left, e->binary.right};
     HExpr *out[2];
-    lw_operands(fn, sides, 2, out);
+    OperandFn *const compared[2] = {lw_compared, lw_compared};
+    bool compares = e->binary.op == OP_EQ || e->binary.op == OP_NE;
+    lw_operands_by(fn, sides, 2, out, compares ? compared : NULL);
     return lw_arith(fn, e->binary.op, out[0], out[1], at);
 }
 

@@ -214,7 +214,7 @@ static HExpr *not_found(Fn *fn, HType *error, Expr *operand)
         if (strcmp(c->name, "NotFound") != 0 || c->fields.len != 1)
             continue;
         HExpr *message = hx_str(fn, text, (uint32_t)strlen(text), operand->span);
-        return hx_case(fn, error, i, &message, 1, operand->span);
+        return lw_checked(fn, hx_case(fn, error, i, &message, 1, operand->span), operand->span);
     }
     lower_unsupported(fn->lw, operand->span, "'?' on an Option where the error type is not Error");
     return hx_unit(fn, operand->span);

@@ -182,9 +182,12 @@ static void store_in_expr(void *user, HExpr **slot)
         for (uint32_t i = 0; i < e->host.args.len; i++)
             store(s->st, s->out, &e->host.args.data[i], GIVEN, s->at);
     /* check captured values now, because they are inaccessible once they are in the closure */
-    if (e->kind == HX_CLOSURE)
+    if (e->kind == HX_CLOSURE) {
+        const Fn *fn = s->st->c->fn;
+        Trust least = may_export_closure(fn->lw, fn->f) ? GIVEN : CHANGED;
         for (uint32_t i = 0; i < e->closure.captures.len; i++)
-            store(s->st, s->out, &e->closure.captures.data[i], CHANGED, s->at);
+            store(s->st, s->out, &e->closure.captures.data[i], least, s->at);
+    }
     hir_operands(e, store_in_expr, s);
 }
 

@@ -15,28 +15,29 @@ static bool is_extern(const FunInfo *f)
 
 /* ---- systems --------------------------------------------------------------------------------- */
 
-HSystem *lower_system(Lower *lw, Def *d)
+HSystem *lower_system(Lower *lw, Type *closed)
 {
-    const char *path = def_path(lw, d);
-    uint64_t key = map_key(intern_z(lw->s->names, path));
+    Def *d = closed->def;
+    HType *state = lower_type(lw, closed);
+    uint64_t key = map_key(intern_z(lw->s->names, state->name));
     HSystem *sys = map_get(&lw->systems, key);
     if (sys)
         return sys;
     sys = ARENA_NEW(lw->a, HSystem);
     map_put(lw->a, &lw->systems, key, sys);
     sys->id = lw->hp->systems.len;
-    sys->name = path;
+    sys->name = state->name;
     sys->module = d->module->name->text;
     sys->doc = doc_text(lw, d->doc);
     vec_push(lw->a, &lw->hp->systems, sys);
     TypeInfo *info = d->info;
-    sys->state = lower_type(lw, info->type);
+    sys->state = state;
     const char **traits = ARENA_ARRAY(lw->a, const char *, info->traits.len);
     for (uint32_t i = 0; i < info->traits.len; i++)
         traits[i] = def_path(lw, info->traits.data[i]->def);
     sys->traits.data = traits;
     sys->traits.len = info->traits.len;
-    lower_laws(lw, sys, info);
+    lower_laws(lw, sys, closed);
     HFunc **methods = ARENA_ARRAY(lw->a, HFunc *, info->methods.len);
     for (uint32_t i = 0; i < info->methods.len; i++) {
         Def *m = info->methods.data[i];
@@ -45,6 +46,15 @@ HSystem *lower_system(Lower *lw, Def *d)
     }
     sys->methods.data = methods;
     return sys;
+}
+
+bool lower_new_systems(Lower *lw)
+{
+    bool any = lw->new_states.len > 0;
+    for (uint32_t i = 0; i < lw->new_states.len; i++)
+        lower_loose_laws_of(lw, lower_system(lw, lw->new_states.data[i]));
+    lw->new_states.len = 0;
+    return any;
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */
@@ -149,7 +159,10 @@ static void lower_def(Lower *lw, Def *d)
                 lower_const(lw, d->info->consts.data[i]);
         }
         break;
-    case DEF_SYSTEM: lower_system(lw, d); break;
+    case DEF_SYSTEM:
+        if (!d->info->type->args.len)
+            lower_system(lw, d->info->type);
+        break;
     case DEF_TRAIT: lower_trait(lw, d); break;
     case DEF_FUN:
         if (is_extern(d->fun))

@@ -28,26 +28,73 @@ bool holds_heap(const HType *t)
     return false;
 }
 
-static bool checks_in(Lower *lw, HType *t, Map *seen)
+/* A search for a type among `t` and its nested types. Function types are not entered. */
+typedef struct Search {
+    Arena *arena;
+    bool (*matches)(const HType *t, const HType *wanted);
+    const HType *wanted;
+    Map seen;
+} Search;
+
+static bool search(Search *s, HType *t)
 {
-    if (!t || is_plain(t) || t->kind == HT_FUN || map_put(lw->a, seen, map_key(t), t))
+    if (!t || s->matches(t, s->wanted))
+        return t != NULL;
+    if (is_plain(t) || t->kind == HT_FUN || map_put(s->arena, &s->seen, map_key(t), t))
         return false;
-    if (t->constraints.len || checks_in(lw, t->elem, seen) || checks_in(lw, t->key, seen))
+    if (search(s, t->elem) || search(s, t->key))
         return true;
     for (uint32_t i = 0; i < t->fields.len; i++)
-        if (checks_in(lw, t->fields.data[i].type, seen))
+        if (search(s, t->fields.data[i].type))
             return true;
     for (uint32_t i = 0; i < t->cases.len; i++)
         for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
-            if (checks_in(lw, t->cases.data[i].fields.data[j].type, seen))
+            if (search(s, t->cases.data[i].fields.data[j].type))
                 return true;
     return false;
 }
 
+static bool is_constrained(const HType *t, const HType *unused)
+{
+    (void)unused;
+    return t->constraints.len > 0;
+}
+
+static bool is_system(const HType *t, const HType *unused)
+{
+    (void)unused;
+    return t->kind == HT_RECORD && t->origin == HR_SYSTEM;
+}
+
+static bool is_function(const HType *t, const HType *unused)
+{
+    (void)unused;
+    return t->kind == HT_FUN;
+}
+
+static bool is_wanted(const HType *t, const HType *wanted)
+{
+    return t == wanted;
+}
+
 bool has_checks(Lower *lw, HType *t)
 {
-    Map seen = {0};
-    return checks_in(lw, t, &seen);
+    return search(&(Search){.arena = lw->a, .matches = is_constrained}, t);
+}
+
+bool has_system(Lower *lw, HType *t)
+{
+    return search(&(Search){.arena = lw->a, .matches = is_system}, t);
+}
+
+bool has_function(Lower *lw, HType *t)
+{
+    return search(&(Search){.arena = lw->a, .matches = is_function}, t);
+}
+
+bool has_part(Lower *lw, HType *t, const HType *part)
+{
+    return search(&(Search){.arena = lw->a, .matches = is_wanted, .wanted = part}, t);
 }
 
 static HType *lower_args(Lower *lw, Type *t, HType *(*make)(HProgram *, HType *const *, uint32_t))
@@ -162,7 +209,9 @@ static HType *lower_gene(Lower *lw, Type *closed)
     t->origin = info->is_system ? HR_SYSTEM : info->kind == GENE_NAMED ? HR_NAMED : HR_GENE;
     describe(lw, t, d);
     fill_fields(lw, t, info, closed);
-    lower_constraints(lw, t, info, subst_of(lw, info, closed));
+    lower_constraints(lw, t, closed);
+    if (info->is_system)
+        vec_push(lw->a, &lw->new_states, closed);
     return t;
 }
 
@@ -200,7 +249,7 @@ static HType *lower_enum(Lower *lw, Type *closed)
     Subst s = subst_of(lw, info, closed);
     fill_cases(lw, t, sema_enum(lw->p, closed), &s);
     if (d->kind == DEF_GENE)
-        lower_constraints(lw, t, info, s);
+        lower_constraints(lw, t, closed);
     return t;
 }
 

@@ -47,8 +47,8 @@ typedef struct HLawCost {
 } HLawCost;
 HLawCost hir_law_cost(HProgram *p, const HSystem *s, const HLaw *l); /* requires the pass `parts` */
 /* Returns the system whose laws are checked when `f` returns, or NULL. Laws are checked after
-   methods that may mutate the state, and after `provides` functions that create a state
-   (HF_FUN). */
+   methods that may mutate the state, and after `provides` functions (HF_FUN) whose result type is
+   the state itself. All other checks of laws are explicit: see HP_CHECK_LAWS. */
 HSystem *hir_lawful(const HProgram *p, const HFunc *f);
 
 #endif

@@ -1,5 +1,6 @@
 /* Dead code elimination: removes functions, types, constants, host functions and systems that are
    unreachable from the public declarations of the requested modules. */
+#include "hir/order.h"
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -106,6 +107,9 @@ static void read_constraint(Reach *r, const HConstraint *c)
 
 static void read_type(Reach *r, HType *t)
 {
+    HSystem *lawful = hir_lawful_state(r->p, t);
+    if (lawful)
+        reach_system(r, lawful);
     if (t->elem)
         reach_type(r, t->elem);
     if (t->key)

@@ -6,7 +6,7 @@
 typedef struct Gather {
     uint32_t found;
     bool calls; /* the function contains a direct call, so its effects depend on its callees */
-    /* the function may run other functions indirectly, through closures or constraint checks */
+    /* the function may run other functions indirectly, through closures, constraints or laws */
     bool runs_others;
     HExpr *const *alias_of;
 } Gather;
@@ -62,7 +62,7 @@ static void gather_expr(void *user, HExpr **slot)
         g->found |= HEFF_ALLOCS;
         break;
     case HX_PRIM:
-        g->runs_others |= e->prim.op == HP_VALIDATE;
+        g->runs_others |= e->prim.op == HP_VALIDATE || e->prim.op == HP_CHECK_LAWS;
         if (hir_prim(e->prim.op)->allocates || hir_prim(e->prim.op)->mutates)
             /* a mutation may allocate too, because it saves the old value for rollback */
             g->found |= HEFF_ALLOCS;

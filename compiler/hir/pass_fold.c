@@ -337,6 +337,18 @@ static void fold_block(void *user, HBlock *b)
     *b = out;
 }
 
+/* Whether the statement is a check of constraints or laws that cannot fail. */
+static bool is_needless_check(const HStmt *s)
+{
+    if (s->kind == HS_CHECK)
+        return cannot_fail(s->check.value->type, 16) &&
+               !(hir_effects_of(s->check.value) & ~(uint32_t)HE_READ);
+    if (s->kind != HS_EXPR || s->expr->kind != HX_PRIM || s->expr->prim.op != HP_CHECK_LAWS)
+        return false;
+    HExpr *value = s->expr->prim.args.data[0];
+    return !value->type->has_laws && !(hir_effects_of(value) & ~(uint32_t)HE_READ);
+}
+
 static void drop_checks(void *user, HBlock *b)
 {
     HProgram *p = user;
@@ -344,8 +356,7 @@ static void drop_checks(void *user, HBlock *b)
     for (uint32_t i = 0; i < b->stmts.len; i++) {
         HStmt *s = b->stmts.data[i];
         hir_stmt_blocks(s, drop_checks, p);
-        if (s->kind != HS_CHECK || !cannot_fail(s->check.value->type, 16) ||
-            hir_effects_of(s->check.value) & ~(uint32_t)HE_READ)
+        if (!is_needless_check(s))
             hir_append(p, &out, s);
     }
     *b = out;

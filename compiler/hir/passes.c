@@ -12,6 +12,7 @@ const HPass hir_passes[] = {
     {"parts", pass_parts},
     {"fuse", pass_fuse},
     {"sequence", pass_sequence},
+    {"guard", pass_guard}, /* adds functions, so it must precede `dce` and `layout` */
     {"dce", pass_dce},
     {"layout", pass_layout},
     {"share", pass_share},

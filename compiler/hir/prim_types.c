@@ -89,6 +89,8 @@ static const char *const signatures[HP_COUNT] = {
     [HP_SET_DIFF] = "{E{E>{E",
     [HP_SET_SUBSET] = "{E{E>b",
     [HP_VALIDATE] = "E>X",
+    [HP_CHECK_LAWS] = "E>v",
+    [HP_SWAP_FLAG] = "yy>y",
 };
 
 typedef struct Bindings {

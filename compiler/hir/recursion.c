@@ -2,7 +2,7 @@
    an iterative version of Tarjan's algorithm.
 
    A node is either a function or a summary node for a type: all closures of a function type, or all
-   constraints that run when a value of the type is checked. */
+   constraints and laws that run when a value of the type is checked. */
 #include "hir/order.h"
 #include "hir/walk.h"
 
@@ -47,7 +47,7 @@ static void edge(Graph *gr, uint32_t from, uint32_t to)
 
 static void edge_to_checks(Graph *gr, uint32_t from, const HType *t)
 {
-    if (t->validated)
+    if (t->validated || t->has_laws)
         edge(gr, from, checks_of(gr, t));
 }
 
@@ -62,7 +62,7 @@ static void note_expr(void *user, HExpr **slot)
         edge(gr, closures_of(gr, e->type), e->closure.fn->id);
     } else if (e->kind == HX_CALL_VALUE) {
         edge(gr, gr->current, closures_of(gr, e->apply.fn->type));
-    } else if (e->kind == HX_PRIM && e->prim.op == HP_VALIDATE) {
+    } else if (e->kind == HX_PRIM && (e->prim.op == HP_VALIDATE || e->prim.op == HP_CHECK_LAWS)) {
         edge_to_checks(gr, gr->current, e->prim.args.data[0]->type);
     }
 }
@@ -78,6 +78,14 @@ static void note_checks(void *user, HBlock *b)
     }
 }
 
+/* `s` may be NULL. */
+static void note_laws(Graph *gr, uint32_t from, const HSystem *s)
+{
+    for (uint32_t i = 0; s && i < s->laws.len; i++)
+        if (hir_law_is_checked(&s->laws.data[i]))
+            edge(gr, from, s->laws.data[i].holds->id);
+}
+
 static void note_function(Graph *gr, HFunc *f)
 {
     if (f->is_leaf)
@@ -85,10 +93,7 @@ static void note_function(Graph *gr, HFunc *f)
     gr->current = f->id;
     hir_block_exprs(&f->body, note_expr, gr);
     note_checks(gr, &f->body);
-    const HSystem *s = hir_lawful(gr->p, f);
-    for (uint32_t i = 0; s && i < s->laws.len; i++)
-        if (hir_law_is_checked(&s->laws.data[i]))
-            edge(gr, f->id, s->laws.data[i].holds->id);
+    note_laws(gr, f->id, hir_lawful(gr->p, f));
 }
 
 static void note_constraint(Graph *gr, uint32_t from, const HConstraint *c)
@@ -105,8 +110,9 @@ static void note_constraint(Graph *gr, uint32_t from, const HConstraint *c)
 static void note_type(Graph *gr, const HType *t)
 {
     uint32_t from = checks_of(gr, t);
-    if (!t->validated)
+    if (!t->validated && !t->has_laws)
         return;
+    note_laws(gr, from, hir_lawful_state(gr->p, t));
     for (uint32_t i = 0; i < t->fields.len; i++)
         edge_to_checks(gr, from, t->fields.data[i].type);
     for (uint32_t i = 0; i < t->cases.len; i++)

@@ -30,8 +30,8 @@ static void run_check(dol_Context *ctx, void *data)
     void *value = dol_alloc(ctx, type->size);
     dol_json_read(ctx, type, q->text, value);
     q->valid = q->code->valid(ctx, value);
-    if (q->valid && type->laws)
-        dol_laws_made(ctx, type->laws, value);
+    if (q->valid)
+        dol_check_laws(ctx, type, value);
 }
 
 bool jit_accepts(JitChecker *c, const char *text, size_t len)

@@ -282,7 +282,9 @@ static Def *constructor(Sema *sm, Pat *p, Type *t, Type **own)
             add_ref(sm, last.span, d);
             return d;
         }
-        if (!d && !is_error(t))
+        if (d && d->kind == DEF_SYSTEM)
+            diag_add(sm->d, DIAG_NOT_A_PATTERN, p->span, d->name->text);
+        else if (!is_error(t))
             unknown_variant(sm, p, last, t);
         return NULL;
     }

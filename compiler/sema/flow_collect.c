@@ -98,14 +98,28 @@ void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Sp
 
 /* ---- calls ------------------------------------------------------------------------------ */
 
-/* Whether constructing the value checks constraints, and can therefore trap. */
-static bool has_constraints(const Expr *made)
+bool flow_has_laws(const TypeInfo *info)
 {
-    const Type *t = made->type ? type_resolve(made->type) : NULL;
-    while (t && t->kind == TY_GENE && !t->def->info->constraints.len) {
-        t = t->def->info->extends;
+    bool found = info->laws.len > 0;
+    for (uint32_t i = 0; i < info->traits.len; i++) {
+        const Def *trait = info->traits.data[i]->def;
+        found = found || (trait->kind == DEF_TRAIT && trait->trait->laws.len);
     }
-    return t && t->kind == TY_GENE;
+    return found;
+}
+
+/* Whether constructing or modifying the value checks constraints or laws, and can therefore
+   trap. */
+static bool has_constraints(const Expr *value)
+{
+    const Type *t = value->type ? type_resolve(value->type) : NULL;
+    for (; t && t->def && (t->def->kind == DEF_GENE || t->def->kind == DEF_SYSTEM);
+         t = t->def->info->extends) {
+        if (t->def->info->constraints.len || flow_has_laws(t->def->info)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool traps(uint16_t b)
@@ -234,7 +248,8 @@ static bool walk_call(Collect *c, Expr *e)
     } else if (fun) {
         call_mut_args(c, e);
         call_function(c, fun, e->call.receiver, e->span);
-    } else if ((t->kind == CALL_NEWTYPE || t->kind == CALL_DERIVED) && has_constraints(e)) {
+    } else if ((t->kind == CALL_NEWTYPE || t->kind == CALL_VARIANT || t->kind == CALL_DERIVED) &&
+               has_constraints(e)) {
         collect_effect(c, EFF_TRAPS, e->span);
     } else if (t->kind == CALL_VALUE) {
         call_mut_args(c, e);
@@ -272,10 +287,7 @@ static bool is_guarded(const Expr *place)
 {
     while (place->kind == EX_FIELD) {
         place = place->field.base;
-        const Type *t = place->type ? type_resolve(place->type) : NULL;
-        const TypeInfo *info =
-            t && (t->kind == TY_GENE || t->kind == TY_SYSTEM) ? t->def->info : NULL;
-        if (info && (info->constraints.len || info->laws.len)) {
+        if (has_constraints(place)) {
             return true;
         }
     }
@@ -578,6 +590,14 @@ static bool may_repeat_keys(const Expr *map)
     return false;
 }
 
+/* Naming a case constructs a value, which may violate a constraint. `named` may be NULL. */
+static void note_variant(Collect *c, const Def *named, const Expr *e)
+{
+    if (named && named->kind == DEF_VARIANT && has_constraints(e)) {
+        collect_effect(c, EFF_TRAPS, e->span);
+    }
+}
+
 static bool walk_rest(Collect *c, Expr *e)
 {
     bool open = walk_children(c, e);
@@ -616,13 +636,16 @@ static bool walk(Collect *c, Expr *e)
     case EX_BOOL:
     case EX_STRING:
     case EX_CHAR: return true;
-    case EX_NAME: walk_name(c, e); return true;
+    case EX_NAME:
+        note_variant(c, e->name.def, e);
+        walk_name(c, e);
+        return true;
     case EX_THIS:
         if (in_system(c)) {
             collect_effect(c, EFF_READS, e->span);
         }
         return true;
-    case EX_FIELD: return walk(c, e->field.base);
+    case EX_FIELD: note_variant(c, e->field.def, e); return walk(c, e->field.base);
     case EX_CALL: return walk_call(c, e);
     case EX_BINARY: return walk_binary(c, e);
     case EX_UNARY: return walk_unary(c, e);

@@ -39,6 +39,8 @@ typedef struct Collect {
  * places_root must check it. A result of false with c->methods set means that this is not known
  * yet: it depends on whether a called method mutates its receiver. */
 bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root);
+/* Whether a gene or system declares a law, or implements a trait that does. */
+bool flow_has_laws(const TypeInfo *info);
 FlowFun *collect_node(Collect *c, FunInfo *fun);
 void collect_edge(Collect *c, FlowFun *callee, EdgeKind kind, uint32_t field, Span at);
 /* Adds `effects` to `f`. For each new effect, records its cause: the location `at` and the callee

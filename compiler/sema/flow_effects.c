@@ -26,17 +26,6 @@ static void enqueue(Pass *p, FlowFun *f)
     }
 }
 
-static bool has_laws(const Def *system)
-{
-    const TypeInfo *info = system->info;
-    bool found = info->laws.len > 0;
-    for (uint32_t i = 0; i < info->traits.len; i++) {
-        const Def *trait = info->traits.data[i]->def;
-        found = found || (trait->kind == DEF_TRAIT && trait->trait->laws.len);
-    }
-    return found;
-}
-
 /* Returns the effects of a function, including those of the laws that are checked when it
    returns. */
 static uint32_t with_laws(const FlowFun *f)
@@ -45,7 +34,7 @@ static uint32_t with_laws(const FlowFun *f)
     bool of_system = fun && fun->decl && fun->owner && fun->owner->kind == DEF_SYSTEM;
     bool makes_state =
         of_system && ((f->effects & EFF_WRITES) || (fun->decl->flags & FUN_PROVIDES));
-    return f->effects | (makes_state && has_laws(fun->owner) ? EFF_TRAPS : 0);
+    return f->effects | (makes_state && flow_has_laws(fun->owner->info) ? EFF_TRAPS : 0);
 }
 
 /* Returns the effects that propagate from `callee` to the caller along the edge `e`. */

@@ -114,13 +114,13 @@ const Expr *place_base(const Expr *e)
     return e;
 }
 
-const Def *place_foreign_system(const Expr *e)
+const Def *place_foreign_system(const Expr *e, const Def *own)
 {
     uint32_t step;
     for (const Expr *base = link_of(e, &step); base; base = link_of(e, &step)) {
         const Type *t = base->type ? type_resolve(base->type) : NULL;
         if (e->kind == EX_FIELD && base->kind != EX_THIS && t && t->def &&
-            t->def->kind == DEF_SYSTEM) {
+            t->def->kind == DEF_SYSTEM && t->def != own) {
             return t->def;
         }
         e = base;

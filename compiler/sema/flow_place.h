@@ -45,8 +45,9 @@ bool wraps_place(const Expr *e);
 /* Returns the root of an access chain such as a.b[0]: an EX_NAME, an EX_THIS or a temporary
    value. */
 const Expr *place_base(const Expr *e);
-/* If `e` is a part of the state of a system other than `this`, returns that system, else NULL. */
-const Def *place_foreign_system(const Expr *e);
+/* If `e` is a part of the state of a system other than `this`, returns that system, else NULL.
+   Values of the system `own`, which may be NULL, are ignored. */
+const Def *place_foreign_system(const Expr *e, const Def *own);
 /* Returns the local at the root of an access chain, or NULL if the root is not a local. */
 Def *place_base_local(const Expr *e);
 /* Returns the place that `pat` binds to the name `target` when it matches `subject`. */

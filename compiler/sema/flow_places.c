@@ -179,8 +179,9 @@ static void report_const(Places *p, Span at, const Def *constant)
    while they build the state. */
 static void check_state(Places *p, const Expr *place)
 {
-    const Def *system = place_foreign_system(place);
-    if (!system || (p->fun && p->fun->owner == system && p->fun->self == SELF_NONE)) {
+    const Def *own = p->fun && p->fun->self == SELF_NONE ? p->fun->owner : NULL;
+    const Def *system = place_foreign_system(place, own);
+    if (!system) {
         return;
     }
     Diag *d = diag_add(p->diags, DIAG_FOREIGN_STATE, place->span, system->name->text);

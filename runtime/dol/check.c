@@ -2,6 +2,8 @@
    constraints hold; the full check lists every violation. */
 #include "dol_inner.h"
 
+#include <assert.h>
+
 /* ---- whether all constraints hold ------------------------------------------------------------ */
 
 static bool are_valid(dol_Context *ctx, const dol_Field *f, uint32_t count, const char *value);
@@ -41,6 +43,21 @@ static bool are_valid(dol_Context *ctx, const dol_Field *f, uint32_t count, cons
 bool dol_valid(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     return !(type->flags & DOL_VALIDATED) || is_valid(ctx, type, value);
+}
+
+void dol_check_input(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    if (!dol_valid(ctx, type, value))
+        dol_trap_input(ctx, type, value);
+    dol_check_laws(ctx, type, value);
+}
+
+uint8_t dol_swap_flag(dol_Context *ctx, uint8_t flag, uint8_t value)
+{
+    assert(flag < sizeof ctx->inner->flags);
+    uint8_t previous = ctx->inner->flags[flag];
+    ctx->inner->flags[flag] = value;
+    return previous;
 }
 
 /* ---- which constraints are violated ---------------------------------------------------------- */

@@ -275,6 +275,7 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     inner->last_change = inner->last_edit = SIZE_MAX;
     inner->law_frames = NULL;
     inner->copied = 0;
+    memset(inner->flags, 0, sizeof inner->flags);
     inner->effects_end = NULL;
     inner->in_laws = inner->may_shorten = false;
     inner->instead = NULL;

@@ -200,7 +200,8 @@ typedef enum dol_Kind {
 enum {
     DOL_POINTS = 1,    /* contains a string, list, map, set or function */
     DOL_VALIDATED = 2, /* the type or one of its members has constraints */
-    DOL_ALIEN = 4      /* contains a function, so it has no JSON form and no order */
+    DOL_ALIEN = 4,     /* contains a function, so it has no JSON form and no order */
+    DOL_HAS_LAWS = 8   /* the type or one of its members is a system with laws */
 };
 
 typedef struct dol_Field {
@@ -277,7 +278,7 @@ struct dol_Type {
     const char *name; /* "enr.core.Credits", "List<u64>" */
     dol_Kind kind;
     uint32_t size;  /* bytes in C */
-    uint32_t flags; /* a combination of DOL_POINTS, DOL_VALIDATED and DOL_ALIEN */
+    uint32_t flags; /* any of DOL_POINTS, DOL_VALIDATED, DOL_ALIEN and DOL_HAS_LAWS */
     uint32_t entry; /* MAP: size of an entry in bytes */
     /* offset of the value within a MAP entry, or of the payload within an OPTION or RESULT */
     uint32_t offset;
@@ -431,7 +432,7 @@ DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv, const dol_Mod
 /* ---- systems ------------------------------------------------------------------------------- */
 
 /* Creates a system that owns a deep copy of `state`. Returns NULL if allocation fails or the state
-   violates a law; see dol_error. */
+   violates a constraint or a law; see dol_error. */
 DOL_API dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *state);
 DOL_API void dol_system_free(dol_System *system); /* accepts NULL */
 /* Returns the state, which is read-only. Pointers to strings and lists in the state are valid until
@@ -607,6 +608,10 @@ DOL_API dol_Mark dol_mark(dol_Context *ctx);
 DOL_API void dol_keep(dol_Context *ctx, dol_Mark mark);     /* the function returned Ok */
 DOL_API void dol_rollback(dol_Context *ctx, dol_Mark mark); /* it returned Err */
 
+/* Stores `value` in one of the flags that generated constraint functions use, and returns the
+   previous value. `flag` is 0 or 1 (HFlag in compiler/hir/hir.h). A call begins with both at 0. */
+DOL_API uint8_t dol_swap_flag(dol_Context *ctx, uint8_t flag, uint8_t value);
+
 /* A law of a system. The `args` of `holds` are pointers to the law's parameters, then to the state
    before the call (only if `two_state` is set), and then to the current state. */
 typedef struct dol_Law {
@@ -635,16 +640,19 @@ typedef struct dol_Laws {
 typedef struct dol_LawFrame { /* a running method */
     const dol_Laws *laws;     /* NULL if no laws are checked when the method returns */
     struct dol_LawFrame *outer;
-    const void *state;
+    const void *state; /* NULL while the laws are being checked */
     void *before;
 } dol_LawFrame;
 /* Generated code calls dol_laws_begin before and dol_laws_end after a method that may change the
-   state. If such methods of one system are nested, only the outermost one checks the laws. */
+   state. If such methods are nested on the same `state`, only the outermost one checks the laws. */
 DOL_API void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
                             const void *state);
 DOL_API void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state);
 /* Checks the laws of a newly constructed state. */
 DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state);
+/* Traps unless every system in `value` satisfies its laws. Nested systems are checked first, and
+   laws that use `old` are skipped. The value must satisfy its constraints. */
+DOL_API void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value);
 
 /* Callbacks for the incremental aggregates below (dol_sum to dol_any), which combine the result for
    a collection from cached results for its slices. A callback computes the aggregate of one slice.

@@ -289,6 +289,7 @@ typedef struct dol_Inner {
     dol_System *system;            /* the system being called or created, or NULL */
     dol_LawFrame *law_frames;      /* systems whose methods are running, the latest first */
     dol_Region law_memory;         /* the current region while laws are checked */
+    uint8_t flags[2];              /* see dol_swap_flag */
     bool no_laws, in_laws;         /* whether law checks are disabled; whether one is running */
     uint64_t looked_at;            /* only blocks with a lower serial may have cached law results */
     /* the plain loop to run if an incrementally computed aggregate traps; see Instead */
@@ -441,8 +442,6 @@ Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
  * `after` differs from `lawful`, and the keys of the changed map entries. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
-/* Checks the laws of every system nested in a value that the host has supplied. */
-void dol_laws_of_parts(dol_Context *ctx, const dol_Type *type, const void *value);
 /* Removes the entries of system->known that were added after `until`. */
 void dol_forget_known(dol_System *system, const Known *until);
 
@@ -552,7 +551,9 @@ DOL_NORETURN void dol_unwind(dol_Context *ctx);
 DOL_NORETURN void dol_trap_uint3(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_t a,
                                  uint64_t b, uint64_t c);
 DOL_NORETURN void dol_trap_law(dol_Context *ctx, const dol_Law *law, const void *const *args);
-/* Traps unless the host's arguments satisfy their constraints. */
+/* Traps unless a value from the host satisfies its constraints and the laws of its systems. */
+void dol_check_input(dol_Context *ctx, const dol_Type *type, const void *value);
+/* Calls dol_check_input for each argument, except the state of the running system. */
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args);
 DOL_NORETURN void dol_trap_violations(dol_Context *ctx, dol_TrapKind kind, const char *at,
                                       const dol_List_Violation *found);

@@ -46,8 +46,8 @@ static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **arg
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args)
 {
     for (uint32_t i = dol_running(ctx) != NULL; i < f->count; i++) /* skip the state */
-        if (f->params[i].type->flags & DOL_VALIDATED && !dol_valid(ctx, f->params[i].type, args[i]))
-            dol_trap_input(ctx, f->params[i].type, args[i]);
+        if (f->params[i].type->flags & (DOL_VALIDATED | DOL_HAS_LAWS))
+            dol_check_input(ctx, f->params[i].type, args[i]);
 }
 
 static DOL_FLAT void invoke(dol_Context *ctx, void *data)

@@ -1,5 +1,6 @@
 /* Checks the laws of a system when a method that may change it returns to code outside of the
-   system, and when a function that constructs a system returns. A parameter ranges over the values
+   system, when a function that constructs a system returns, and when a system arrives from the
+   host. A parameter ranges over the values
    of its type that occur in the state before and after the call (domain.c). If the previous state
    is known to satisfy the law, only the values that the call changed are checked. The memory for a
    check (the state before, the values, what a law computes) is in a separate region, which is freed
@@ -11,10 +12,13 @@ void dol_context_set_laws(dol_Context *ctx, bool checked)
     ctx->inner->no_laws = !checked;
 }
 
-static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws)
+/* Returns the frame that makes a check of `state` unnecessary, or NULL. That is the frame of a
+   method that is running on the same state, or of a running check of the same laws. A law may
+   build and modify values of its own system, and checking those would recurse without end. */
+static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws, const void *state)
 {
     const dol_LawFrame *f = inner->law_frames;
-    while (f && f->laws != laws)
+    while (f && (f->laws != laws || (f->state && f->state != state)))
         f = f->outer;
     return f;
 }
@@ -111,10 +115,10 @@ static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const v
 void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws, const void *state)
 {
     dol_Inner *inner = ctx->inner;
-    const dol_LawFrame *running = active(inner, laws);
+    const dol_LawFrame *running = active(inner, laws, state);
     frame->laws = NULL;
     if (inner->no_laws || running) {
-        if (inner->call && (!running || running->state != state))
+        if (inner->call && !running)
             inner->call->unchecked = true;
         return;
     }
@@ -306,7 +310,7 @@ static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const d
     const char *stored = in_place ? (const char *)system->state + offset : NULL;
     Trial trial = {ctx, state, law, before, after, NULL};
     Domain changed;
-    if (in_place && is_known(system, law, offset) &&
+    if (in_place && before && is_known(system, law, offset) &&
         !has_changed(ctx, state, law->reads, stored, after)) {
         changed = dol_difference(ctx, law->params[0], state, stored, before, after);
         trial.changed = &changed;
@@ -350,33 +354,43 @@ void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state)
 {
     if (!frame->laws)
         return;
+    frame->state = NULL;
     check_laws(ctx, frame->laws, frame->before, state);
     ctx->inner->law_frames = frame->outer;
     free_checks(ctx->inner);
 }
 
-void dol_laws_of_parts(dol_Context *ctx, const dol_Type *type, const void *value)
+static void check_fields(dol_Context *ctx, const dol_Field *f, uint32_t count, const char *value)
 {
-    if (type->kind == DOL_KIND_LIST || type->kind == DOL_KIND_MAP) {
+    for (uint32_t i = 0; i < count; i++)
+        dol_check_laws(ctx, f[i].type, value + f[i].offset);
+}
+
+void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    if (!(type->flags & DOL_HAS_LAWS) || ctx->inner->no_laws)
+        return;
+    dol_Parts p;
+    if (dol_has_items(type)) {
+        const dol_Field *f = dol_item_parts(type, &p);
         dol_List l = dol_list_load(value);
         dol_Run run = {NULL, 0, 0};
-        uint32_t offset = type->kind == DOL_KIND_MAP ? type->offset : 0;
         for (uint32_t i = 0; i < l.len; i++)
-            dol_laws_of_parts(ctx, type->elem, dol_walk(&run, l, i, dol_step(type)) + offset);
+            check_fields(ctx, f, p.count, dol_walk(&run, l, i, dol_step(type)));
         return;
     }
-    dol_Parts p;
     const dol_Field *f = dol_parts(type, value, &p);
-    for (uint32_t i = 0; i < p.count; i++)
-        dol_laws_of_parts(ctx, f[i].type, (const char *)value + f[i].offset);
+    check_fields(ctx, f, p.count, value);
     if (type->laws)
         dol_laws_made(ctx, type->laws, value);
 }
 
 void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state)
 {
-    if (ctx->inner->no_laws || active(ctx->inner, laws))
+    dol_Inner *inner = ctx->inner;
+    if (inner->no_laws || active(inner, laws, NULL))
         return;
-    check_laws(ctx, laws, NULL, state);
-    free_checks(ctx->inner);
+    dol_LawFrame frame = {.laws = laws, .outer = inner->law_frames};
+    inner->law_frames = &frame;
+    dol_laws_end(ctx, &frame, state);
 }

@@ -6,12 +6,12 @@ static void take_state(dol_Context *ctx, void *given)
     memcpy(dol_state(ctx), given, ctx->inner->call->system->type->size);
 }
 
-/* Checks the laws of a new system. This runs as a separate call, after the state has been stored,
- * because only stored nodes keep their cached law results. The first method call can then reuse
- * those results. */
-static void ask_laws(dol_Context *ctx, void *type)
+/* Checks a new system's constraints and laws. This runs as a separate call, after the state has
+ * been stored, because only stored nodes keep their cached law results. The first method call can
+ * then reuse those results. */
+static void check_state(dol_Context *ctx, void *type)
 {
-    dol_laws_of_parts(ctx, type, dol_state(ctx));
+    dol_check_input(ctx, type, dol_state(ctx));
 }
 
 /* Creates a system during a call, which may be a call on another system. If this traps, dol_unwind
@@ -59,6 +59,8 @@ static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
 
 dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *state)
 {
+    if (ctx->inner->call) /* before the allocation, because a trap would not return here */
+        dol_check_input(ctx, type, state);
     dol_System *s = empty(&ctx->inner->memory, type);
     if (!s)
         return NULL;
@@ -67,7 +69,7 @@ dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *s
         return s;
     }
     if (dol_protect(ctx, s, take_state, (void *)(uintptr_t)state) &&
-        dol_protect(ctx, s, ask_laws, (void *)(uintptr_t)type))
+        dol_protect(ctx, s, check_state, (void *)(uintptr_t)type))
         return s;
     dol_system_free(s);
     return NULL;

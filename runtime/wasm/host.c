@@ -222,8 +222,6 @@ static void read_state(dol_Context *ctx, void *data)
     Keeping *k = data;
     k->restored = dol_alloc(ctx, k->type->size);
     dol_json_read(ctx, k->type, k->json, k->restored);
-    if (!dol_valid(ctx, k->type, k->restored))
-        dol_trap_input(ctx, k->type, k->restored);
 }
 
 dol_System *dol_wasm_restore(const dol_Type *type, const char *json, size_t len)

@@ -60,7 +60,7 @@ AT(dol_Law, reads, 16);
 AT(dol_Law, two_state, 24);
 AT(dol_Law, no_old_lists, 25);
 _Static_assert(DOL_KIND_STRING == 13 && DOL_KIND_FUN == 24 && DOL_POINTS == 1 &&
-                   DOL_VALIDATED == 2 && DOL_ALIEN == 4,
+                   DOL_VALIDATED == 2 && DOL_ALIEN == 4 && DOL_HAS_LAWS == 8,
                "kinds and flags");
 #undef AT
 #undef SIZE

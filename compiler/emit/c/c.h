@@ -405,6 +405,7 @@ void c_contract(Cg *g, CText *o, const HFunc *f, const char *const *locals);
 /* Returns the name of the table of a system's laws, and records that the unit needs it. */
 const char *c_laws(Cg *g, CUnit *u, const HSystem *s);
 void c_declare_laws(Cg *g, CUnit *u, CText *o);
+void c_emit_law_table(Cg *g, CUnit *u, CText *o, const HSystem *s);
 void c_emit_laws(Cg *g, CUnit *u, CText *o);
 
 /* ---- traits.c ---- */

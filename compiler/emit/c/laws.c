@@ -8,7 +8,9 @@
 const char *c_laws(Cg *g, CUnit *u, const HSystem *s)
 {
     const CType *c = c_info(g, s->state);
-    if (c->unit != u->id)
+    if (c->unit == NO_UNIT)
+        c_desc(g, u, s->state); /* the table of a generic instance is written with its descriptor */
+    else if (c->unit != u->id)
         u->includes[c->unit] = true;
     return c_derived(g, c->name, "laws");
 }
@@ -73,26 +75,29 @@ static void emit_row(Cg *g, CUnit *u, CText *o, CText *tables, const HSystem *s,
              l->two_state ? "true" : "false", hir_law_needs_old_lists(s, l) ? "false" : "true");
 }
 
+void c_emit_law_table(Cg *g, CUnit *u, CText *o, const HSystem *s)
+{
+    CText rows = {0};
+    for (uint32_t i = 0; i < s->laws.len; i++) {
+        if (!hir_law_is_checked(&s->laws.data[i]))
+            continue;
+        emit_holds(g, u, o, s, &s->laws.data[i]);
+        emit_row(g, u, &rows, o, s, &s->laws.data[i]);
+    }
+    const char *name = c_laws(g, u, s), *table = c_derived(g, name, "rows");
+    c_printf(o, "static const dol_Law %s[] = {\n", table);
+    c_add(o, &rows);
+    c_printf(o, "};\n%sconst dol_Laws %s = {&%s, %s, %u};\n",
+             c_info(g, s->state)->unit == NO_UNIT ? "static " : "", name, c_desc(g, u, s->state),
+             table, hir_checked_laws(s));
+    c_free(&rows);
+}
+
 void c_emit_laws(Cg *g, CUnit *u, CText *o)
 {
     for (uint32_t i = 0; i < g->hp->systems.len; i++) {
         const HSystem *s = g->hp->systems.data[i];
-        if (!hir_checked_laws(s) || c_info(g, s->state)->unit != u->id)
-            continue;
-        CText rows = {0};
-        uint32_t n = 0;
-        for (uint32_t j = 0; j < s->laws.len; j++) {
-            if (!hir_law_is_checked(&s->laws.data[j]))
-                continue;
-            emit_holds(g, u, o, s, &s->laws.data[j]);
-            emit_row(g, u, &rows, o, s, &s->laws.data[j]);
-            n++;
-        }
-        const char *name = c_laws(g, u, s), *table = c_derived(g, name, "rows");
-        c_printf(o, "static const dol_Law %s[] = {\n", table);
-        c_add(o, &rows);
-        c_printf(o, "};\nconst dol_Laws %s = {&%s, %s, %u};\n", name, c_desc(g, u, s->state), table,
-                 n);
-        c_free(&rows);
+        if (hir_checked_laws(s) && c_info(g, s->state)->unit == u->id)
+            c_emit_law_table(g, u, o, s);
     }
 }

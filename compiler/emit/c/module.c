@@ -2,6 +2,8 @@
    reveals which types, helpers and headers the file needs. */
 #include "emit/c/c.h"
 
+#include "hir/order.h"
+
 #include <string.h>
 
 static void section(CText *o, const char *title)
@@ -159,6 +161,13 @@ static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
         add_slice(g, p, S_DECLARED);
         c_emit_descriptor(g, u, &p->text, t);
         add_slice(g, p, S_INSTANCES);
+        const HSystem *lawful = hir_lawful_state(g->hp, t);
+        if (!lawful)
+            continue;
+        c_printf(&p->text, "static const dol_Laws %s;\n", c_laws(g, u, lawful));
+        add_slice(g, p, S_DECLARED);
+        c_emit_law_table(g, u, &p->text, lawful);
+        add_slice(g, p, S_LAWS);
     }
 }
 

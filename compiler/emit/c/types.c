@@ -204,9 +204,13 @@ static void flags(const Cg *g, CText *o, const HType *t)
         c_printf(o, "%sDOL_VALIDATED", sep);
         sep = " | ";
     }
+    if (t->has_laws) {
+        c_printf(o, "%sDOL_HAS_LAWS", sep);
+        sep = " | ";
+    }
     if (t->has_fun)
         c_printf(o, "%sDOL_ALIEN", sep);
-    if (!c->points && !t->validated && !t->has_fun)
+    else if (!*sep)
         c_code(o, "0");
 }
 
@@ -350,7 +354,9 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t)
     if (t->constraints.len)
         c_emit_constraint_tables(g, u, o, t);
     const char *storage = c->unit == NO_UNIT ? "static " : "";
-    if (fields && t->origin != HR_TUPLE && strcmp(kind_name(g, t), "RECORD") == 0) {
+    /* no macro describes a system that has both constraints and laws */
+    bool has_macro = !t->constraints.len || !hir_lawful_state(g->hp, t);
+    if (fields && has_macro && t->origin != HR_TUPLE && strcmp(kind_name(g, t), "RECORD") == 0) {
         record_descriptor(g, u, o, t, storage);
         return;
     }

@@ -313,8 +313,10 @@ static WExpr generic(WFunc *f, HExpr *e, const char *name, int how, HType *type)
     add(f, &args, container(f, e));
     for (uint32_t i = 1; i < e->prim.args.len; i++)
         add(f, &args, mutates ? wasm_own_address(f, arg(e, i)) : wasm_address(f, arg(e, i), false));
-    bool wide = e->type->kind == HT_I64;
-    return g->b->Call(g->module, name, args.data, args.len, wide ? g->b->TypeInt64() : i32(f));
+    BinaryenType result = e->type->kind == HT_UNIT  ? none(f)
+                          : e->type->kind == HT_I64 ? g->b->TypeInt64()
+                                                    : i32(f);
+    return g->b->Call(g->module, name, args.data, args.len, result);
 }
 
 /* Calls dol_map_insert or dol_map_remove, and stores the key's previous value at `to` as an

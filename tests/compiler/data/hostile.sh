@@ -87,7 +87,7 @@ printf 'fun f( -> UInt64 { 1 }\n' >broken.dol
 (dolc check broken.dol --data good.json --as Order) >out 2>&1
 [ $? -eq 1 ] && grep -q "^broken.dol:1:[0-9]*: error\[E02" out && echo "ok errors of the specification come first" ||
     echo "not ok errors of the specification come first"
-printf 'module t\n\ngene T {\n    has a: UInt8\n    has b: UInt8\n\n    constraint sum {\n        this.a + this.b < 100\n    }\n}\n' >trap.dol
+printf 'module t\n\ngene T {\n    has a: UInt8\n    has b: UInt8\n\n    constraint sum {\n        this.a / (this.b - 100) < 100\n    }\n}\n' >trap.dol
 printf '{"a": 200, "b": 100}' >trap.json
 (dolc check trap.dol --data trap.json --as T) >out 2>&1
 [ $? -eq 1 ] && grep -q 'trap.json:1:1: error\[E0908\]' out && echo "ok a constraint that traps" ||

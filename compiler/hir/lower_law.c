@@ -1,0 +1,183 @@
+/* Lowering of the laws of systems, and of the laws that belong to no type. */
+#include "hir/lower_impl.h"
+
+#include <string.h>
+
+/* Returns the type arguments for a law of `trait` as implemented by `self`: Self, followed by the
+   type parameters of the trait. */
+static Subst subst_of_trait(Lower *lw, const Type *trait, Type *self)
+{
+    const TraitInfo *info = trait->def->trait;
+    Subst of_self = subst_of(lw, self->def->info, self);
+    Def **params = ARENA_ARRAY(lw->a, Def *, trait->args.len + 1);
+    Type **args = ARENA_ARRAY(lw->a, Type *, trait->args.len + 1);
+    params[0] = info->self_param;
+    args[0] = self;
+    for (uint32_t i = 0; i < trait->args.len; i++) {
+        params[i + 1] = info->type->args.data[i]->def;
+        args[i + 1] =
+            type_subst(lw->p->types, trait->args.data[i], of_self.params, of_self.args, of_self.n);
+    }
+    return (Subst){params, args, trait->args.len + 1};
+}
+
+AppliedLaws laws_of(Lower *lw, Type *closed)
+{
+    const TypeInfo *info = closed->def->info;
+    AppliedLaws all = {0};
+    for (uint32_t i = 0; i < info->laws.len; i++) {
+        AppliedLaw one = {info->laws.data[i], subst_of(lw, info, closed)};
+        vec_push(lw->a, &all, one);
+    }
+    for (uint32_t i = 0; i < info->traits.len; i++) {
+        const Type *t = info->traits.data[i];
+        for (uint32_t j = 0; t->def->kind == DEF_TRAIT && j < t->def->trait->laws.len; j++) {
+            AppliedLaw one = {t->def->trait->laws.data[j], subst_of_trait(lw, t, closed)};
+            vec_push(lw->a, &all, one);
+        }
+    }
+    return all;
+}
+
+const char *law_name(const LawInfo *law)
+{
+    return law->name ? law->name->text : "law";
+}
+
+bool has_few_values(const HType *t)
+{
+    if (t->kind != HT_VARIANT)
+        return t->kind == HT_BOOL;
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        if (t->cases.data[i].fields.len)
+            return false;
+    return true;
+}
+
+/* ---- predicates ------------------------------------------------------------------------------ */
+
+static void run_predicate(Lower *lw, Job *job)
+{
+    const LawInfo *law = job->data;
+    HLocal *const *params = job->fn->locals.data;
+    uint32_t n = 0;
+    Fn fn;
+    fn_open(&fn, lw, job->fn, job->info, job->subst);
+    for (; n < law->params.len; n++)
+        bind(&fn, law->params.data[n], value_of(&fn, hx_local(&fn, params[n], params[n]->span)));
+    if (n + 1 < job->fn->nparams)
+        fn.old_this = value_of(&fn, hx_local(&fn, params[n++], job->fn->span));
+    if (n < job->fn->nparams)
+        fn.this_ = value_of(&fn, hx_local(&fn, params[n], job->fn->span));
+    lw_into(&fn, law->body, (Dest){DEST_RETURN, NULL});
+    fn_close(&fn);
+}
+
+void lower_predicate(Lower *lw, HFunc *f, AppliedLaw applied, HType *state)
+{
+    LawInfo *law = applied.law;
+    Fn fn;
+    f->result = hir_type(lw->hp, HT_BOOL);
+    f->span = law->decl->span;
+    fn_open(&fn, lw, f, law->fun, applied.subst);
+    for (uint32_t i = 0; i < law->params.len; i++) {
+        const Def *d = law->params.data[i];
+        fn_param(&fn, NULL, d->name->text, fn_type(&fn, d->type), false, d->span);
+    }
+    if (state && law->two_state)
+        fn_param(&fn, NULL, "before", state, false, f->span);
+    if (state)
+        fn_param(&fn, NULL, "this", state, false, f->span);
+    lower_job(lw, f, law->fun, applied.subst, run_predicate, law);
+}
+
+/* `sys` is NULL for a law that belongs to no system. */
+static HLaw lower_law(Lower *lw, HSystem *sys, AppliedLaw applied)
+{
+    const LawInfo *law = applied.law;
+    const Def *rule = law->owner->kind == DEF_CONSTRAINT ? law->owner : NULL;
+    const char *own = law_name(law);
+    HLaw out = {.name = own,
+                .two_state = law->two_state,
+                .temporal = law->temporal,
+                .text = law->body ? span_text(lw, law->body->span) : "",
+                .span = law->decl->span,
+                .decl = law->decl};
+    if (rule)
+        out.name = arena_printf(lw->a, "%s.%s", sys ? rule->name->text : def_path(lw, rule), own);
+    if (law->temporal || !law->body || !law->fun)
+        return out;
+    const char *owner = sys ? sys->name : def_path(lw, rule);
+    const char *name = sys && rule
+                           ? arena_printf(lw->a, "%s.law_%s_%s", owner, rule->name->text, own)
+                           : arena_printf(lw->a, "%s.law_%s", owner, own);
+    out.holds = hir_func(lw->hp, HF_LAW, name, sys ? sys->module : rule->module->name->text);
+    out.holds->system = sys;
+    lower_predicate(lw, out.holds, applied, sys ? sys->state : NULL);
+    return out;
+}
+
+static void add_law(Lower *lw, HSystem *sys, AppliedLaw law)
+{
+    HLaw *all = ARENA_ARRAY(lw->a, HLaw, sys->laws.len + 1);
+    if (sys->laws.len)
+        memcpy(all, sys->laws.data, sys->laws.len * sizeof *all);
+    all[sys->laws.len++] = lower_law(lw, sys, law);
+    sys->laws.data = all;
+}
+
+void lower_laws(Lower *lw, HSystem *sys, Type *closed)
+{
+    AppliedLaws all = laws_of(lw, closed);
+    for (uint32_t i = 0; i < all.len; i++)
+        add_law(lw, sys, all.data[i]);
+}
+
+/* ---- laws of a top-level constraint ---------------------------------------------------------- */
+
+/* Whether each parameter of the law can be enumerated, or else has a type that occurs in `state`.
+   `state` may be NULL. */
+static bool has_values(Lower *lw, const LawInfo *law, HType *state)
+{
+    bool all = true;
+    for (uint32_t i = 0; all && i < law->params.len; i++) {
+        const HType *t = lower_type(lw, law->params.data[i]->type);
+        all = has_few_values(t) || has_part(lw, state, t);
+    }
+    return all;
+}
+
+/* Lowers the laws of a top-level constraint that apply to `sys`, or those that need no system if
+   `sys` is NULL. */
+static void lower_rule(Lower *lw, const Def *constraint, HSystem *sys)
+{
+    const ConstraintDecl *cd = constraint->constraint->decl;
+    for (uint32_t i = 0; cd && i < cd->members.len; i++) {
+        const Member *m = cd->members.data[i];
+        LawInfo *law = m->kind == MEM_LAW && m->law->def ? m->law->def->law : NULL;
+        if (!law || !law->fun)
+            continue;
+        bool alone = law->temporal || !law->body || has_values(lw, law, NULL);
+        if (alone && !sys) {
+            HLaw out = lower_law(lw, NULL, (AppliedLaw){.law = law});
+            vec_push(lw->a, &lw->hp->laws, out);
+        } else if (!alone && sys && has_values(lw, law, sys->state)) {
+            add_law(lw, sys, (AppliedLaw){.law = law});
+        }
+    }
+}
+
+void lower_loose_laws(Lower *lw, const Def *constraint)
+{
+    lower_rule(lw, constraint, NULL);
+}
+
+void lower_loose_laws_of(Lower *lw, HSystem *sys)
+{
+    for (uint32_t i = 0; i < lw->p->modules.len; i++) {
+        const Module *m = lw->p->modules.data[i];
+        for (uint32_t j = 0; j < m->defs.len; j++)
+            if (m->defs.data[j]->kind == DEF_CONSTRAINT)
+                lower_rule(lw, m->defs.data[j], sys);
+    }
+}
