@@ -13,7 +13,7 @@ EXTRA_DIST += tests
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
     $(SLOWEST:%=--slowest %)
 test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
-    $(smith_programs) tests/compiler/explore/explore
+    tests/bench/counted $(smith_programs) tests/compiler/explore/explore
 
 test-programs: $(test_programs)
 
@@ -26,13 +26,15 @@ check-all: $(test_programs)
 	@$(SHELL) $(top_srcdir)/tests/harness/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
-bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/evaluated
+bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/counted \
+    tests/bench/evaluated
 EXTRA_PROGRAMS += $(bench_programs)
 tests_bench_ageing_SOURCES = tests/bench/ageing.c
 tests_bench_ageing_CPPFLAGS = $(enr_cppflags)
 tests_bench_ageing_LDADD = $(sim_libs)
 $(tests_bench_ageing_OBJECTS): enr.gen/node/node.h
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
+tests_bench_counted_SOURCES = tests/bench/local/counted.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
 bench: dolc enr $(bench_programs)

@@ -7,6 +7,7 @@
 #include "driver/test_examples.h"
 
 #include "util/fs.h"
+#include "hir/passes.h"
 #include "testing/coverage.h"
 
 #include <errno.h>
@@ -67,6 +68,9 @@ static int run_tests(Driver *d)
     b.want_tests = true;
     timing_start(d);
     if (!driver_prepare(d) || !build_hir(&b, "lower"))
+        return driver_report(d);
+    /* Make the laws incremental, except for mutants, which must be mutations of the source. */
+    if (!opt_given(&d->options, OPT_MUTATE) && !(pass_effects(b.hir) && pass_parts(b.hir)))
         return driver_report(d);
     if (!evaluation_start(&e, d, b.hir))
         return EXIT_USAGE;

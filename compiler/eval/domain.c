@@ -217,10 +217,12 @@ Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before,
 }
 
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
-                     const Word *after, Span at)
+                     const Word *before, const Word *after, Span at)
 {
     Gathering g = gathering(ev, t, at);
-    if (!g.values->len)
+    if (!g.values->len) {
         differ(&g, s->state, lawful, after);
+        differ(&g, s->state, lawful, before);
+    }
     return in_order(&g);
 }

@@ -481,7 +481,7 @@ void eval_settle(Eval *ev, EvalValue *roots, uint32_t n)
     for (uint32_t i = 0; i < n; i++)
         roots[i] = s.moved[i];
     memset(&ev->consts, 0, sizeof ev->consts);
-    ev->lawful = NULL;
+    ev->lawful = (Map){0};
     ev->below = 0;
     for (uint32_t i = 0; i < heaps; i++)
         arena_free(ev->heaps.data[i]);

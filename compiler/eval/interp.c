@@ -609,11 +609,11 @@ static void run(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *res
 
 /* Checks the laws of `s` after `f` has returned. A dummy frame for `f` makes it appear in the stack
    trace if a law is violated. */
-static void check_laws(Eval *ev, HSystem *s, HFunc *f, const Word *before, const Word *after,
-                       Span at)
+static void check_laws(Eval *ev, HSystem *s, HFunc *f, const Word *before, Word *after, Span at)
 {
     Frame fr = {.fn = f, .caller = ev->frame, .from = at};
     ev->frame = &fr;
+    ev_make_trees(ev, s->state, after);
     ev_laws(ev, s, before, after, at);
     ev->frame = fr.caller;
 }
@@ -677,7 +677,7 @@ static void invoke_method(Eval *ev, HFunc *f, const FuncInfo *info, Word *words,
                           Span at)
 {
     HSystem *s = f->system;
-    const Word *state = (const Word *)(uintptr_t)words[info->offsets[0]];
+    Word *state = (Word *)(uintptr_t)words[info->offsets[0]];
     if (ev_laws_active(ev, s, state)) {
         invoke(ev, f, info, words, result, at);
         return;

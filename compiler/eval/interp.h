@@ -37,7 +37,12 @@ typedef struct Effect {
     EvalValue *args;
 } Effect;
 
-typedef struct Lawful Lawful;
+/* A state that satisfies the laws of its system. Its lists, sets and maps are marked as shared, so
+   they never change. */
+typedef struct Lawful {
+    const HSystem *system;
+    Word words[];
+} Lawful;
 
 typedef struct StackChunk {
     struct StackChunk *prev, *next;
@@ -97,8 +102,8 @@ struct Eval {
     bool in_laws;       /* laws are being checked */
     bool asked_host;    /* the outermost call has called a host function */
     Map law_reads;      /* HLaw → HLawReads, computed on first use */
-    Lawful *lawful;     /* cache of states known to satisfy their laws (laws.c) */
-    VEC(Out *) texts;   /* string buffers; the first `texts_open` are in use */
+    Map lawful; /* hash of the addresses of a state's lists → Lawful; allocated in the heaps */
+    VEC(Out *) texts; /* string buffers; the first `texts_open` are in use */
     uint32_t texts_open;
     EvalTrap trap;
     jmp_buf *escape; /* where a trap jumps to; NULL if no call is running */
@@ -180,6 +185,9 @@ Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at);
 /* Copy on write: clones the sequence at `place` if it is shared, and returns the unshared
    sequence. */
 Seq *ev_own(Eval *ev, const HType *t, Word *place);
+/* Replaces the long sequences in `v` with trees, on which laws are checked incrementally. Sequences
+   inside items are left alone; they become trees when they are first cloned. */
+void ev_make_trees(Eval *ev, const HType *t, Word *v);
 size_t ev_branch_size(const Eval *ev); /* size in bytes of a tree node's array of children */
 /* Returns a writable pointer to an item. The sequence itself must not be shared. */
 Word *ev_own_item(Eval *ev, const HType *t, Seq *s, uint64_t index);
@@ -287,11 +295,11 @@ typedef struct Domain {
    may be NULL. */
 Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before, const Word *after,
                  Span at);
-/* Like ev_domain, but returns only the values that may newly violate a law. `lawful` is an earlier
- * state that satisfied the laws. The result has the values in the parts of `after` that differ from
- * it, including the keys of changed map entries. */
+/* Like ev_domain, but returns only the values that may newly violate a law. `lawful` is a state
+   that satisfies the laws. The result has the values in the parts of `before` and `after` that
+   differ from it, including the keys of changed map entries. */
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
-                     const Word *after, Span at);
+                     const Word *before, const Word *after, Span at);
 /* Evaluates the aggregate function `f` (a sum, minimum, quantifier …) over a list, reusing cached
  * results for unchanged segments of the list (parts.c). `given` points to the argument of `f`. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
@@ -301,6 +309,8 @@ bool ev_laws_active(const Eval *ev, const HSystem *s, const Word *state);
 /* Implements HP_CHECK_LAWS. */
 void ev_check_laws(Eval *ev, const HType *t, const Word *v, Span at);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
+/* Adds a shallow copy of `state` to ev->lawful. */
+void ev_remember_lawful(Eval *ev, const HSystem *s, const Word *state);
 void ev_law(Eval *ev, const HLaw *l); /* checks a law declared outside any system */
 
 #endif

@@ -53,39 +53,40 @@ static void try_law(Eval *ev, const HSystem *s, const HLaw *l, const Domain *dom
 
 /* ---- states that are known to be lawful ---- */
 
-/* Number of entries in the cache of states that are known to satisfy their laws. The cache is
- * direct-mapped, by a hash of the state's words. The lists, sets and maps of a cached state are
- * marked as shared, so that mutations copy them and leave the cached state unchanged. */
-enum { STATES = 256 };
-struct Lawful {
-    const HSystem *system;
-    Word *words;
-};
-
-static Lawful *place_of(Eval *ev, const HSystem *s, const Word *state)
+/* Adds the addresses of the lists, sets and maps in a value to `hash`. */
+static uint64_t hash_lists(Eval *ev, const HType *t, const Word *v, uint64_t hash)
 {
-    uint64_t hash = s->id;
-    for (uint32_t i = 0; i < ev_words(ev, s->state); i++)
-        hash = (hash ^ state[i]) * UINT64_C(0x9E3779B97F4A7C15);
-    if (!ev->lawful)
-        ev->lawful = ev_alloc(ev, STATES * sizeof *ev->lawful);
-    return &ev->lawful[hash >> 56];
+    if (is_seq(t))
+        return (hash ^ *v) * UINT64_C(0x9E3779B97F4A7C15);
+    Parts p = value_parts(&ev->layouts, t, v);
+    for (uint32_t i = 0; i < p.count; i++)
+        if (p.fields[i].type->has_heap)
+            hash = hash_lists(ev, p.fields[i].type, v + p.offsets[i], hash);
+    return hash;
 }
 
-static bool is_lawful(Eval *ev, const HSystem *s, const Word *state)
+static uint64_t key_of(Eval *ev, const HSystem *s, const Word *state)
 {
-    const Lawful *l = state ? place_of(ev, s, state) : NULL;
-    return l && l->system == s &&
-           memcmp(l->words, state, ev_words(ev, s->state) * sizeof *state) == 0;
+    return hash_lists(ev, s->state, state, map_key(s));
 }
 
-static void remember(Eval *ev, const HSystem *s, const Word *state)
+/* Returns a state that satisfies the laws of `s`, or NULL. It normally has the same lists, sets and
+   maps as `state`, so the two differ little. */
+static const Word *similar_lawful(Eval *ev, const HSystem *s, const Word *state)
+{
+    const Lawful *l = map_get(&ev->lawful, key_of(ev, s, state));
+    return l && l->system == s ? l->words : NULL;
+}
+
+void ev_remember_lawful(Eval *ev, const HSystem *s, const Word *state)
 {
     uint32_t n = ev_words(ev, s->state);
-    Word *words = ev_alloc(ev, n * sizeof *words);
-    ev_copy_words(words, state, n);
-    value_share(&ev->layouts, s->state, words);
-    *place_of(ev, s, state) = (Lawful){s, words};
+    Lawful *l = ev_alloc(ev, sizeof *l + n * sizeof *l->words);
+    l->system = s;
+    ev_copy_words(l->words, state, n);
+    Map all = ev->lawful; /* a copy, so that running out of memory leaves ev->lawful intact */
+    map_put(ev->heap, &all, key_of(ev, s, state), l);
+    ev->lawful = all;
 }
 
 /* ---- one law ---- */
@@ -119,25 +120,40 @@ static bool has_changed(Eval *ev, const HSystem *s, const HLawReads *reads, cons
     return false;
 }
 
+/* `lawful` is a state that is known to satisfy the law, or NULL. */
 static void check_law(Eval *ev, const HSystem *s, const HLaw *l, const Word *before,
-                      const Word *after, bool from_lawful, Span at)
+                      const Word *after, const Word *lawful, Span at)
 {
     ev_func(ev, l->holds); /* lowers the law if necessary, which creates its parameters */
     uint32_t n = hir_law_quantified(s, l);
     Domain *domains = ev_alloc(ev, n * sizeof *domains);
-    const HLawReads *reads = n == 1 && from_lawful ? reads_of(ev, s, l) : NULL;
-    bool partly = reads && !has_changed(ev, s, reads, before, after);
+    const HLawReads *reads = n == 1 && lawful ? reads_of(ev, s, l) : NULL;
+    bool partly = reads && !has_changed(ev, s, reads, lawful, after);
     for (uint32_t i = 0; i < n; i++) {
         const HType *t = l->holds->locals.data[i]->type;
-        domains[i] = partly ? ev_difference(ev, t, s, before, after, at)
+        domains[i] = partly ? ev_difference(ev, t, s, lawful, before, after, at)
                             : ev_domain(ev, t, s, before, after, at);
     }
     try_law(ev, s, l, domains, n, before, after);
 }
 
+static bool has_parameters(Eval *ev, const HSystem *s)
+{
+    for (uint32_t i = 0; i < s->laws.len; i++) {
+        const HLaw *l = &s->laws.data[i];
+        if (!hir_law_is_checked(l))
+            continue;
+        ev_func(ev, l->holds); /* lowers the law if necessary, which creates its parameters */
+        if (hir_law_quantified(s, l))
+            return true;
+    }
+    return false;
+}
+
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at)
 {
-    bool from_lawful = !ev->options.by_handle && is_lawful(ev, s, before);
+    bool cached = !ev->options.by_handle && has_parameters(ev, s);
+    const Word *lawful = cached && before ? similar_lawful(ev, s, before) : NULL;
     bool in_laws = ev->in_laws, in_constraint = ev->in_constraint;
     LawFrame frame = {s, NULL, ev->law_frames};
     ev->law_frames = &frame;
@@ -146,13 +162,14 @@ void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span a
     for (uint32_t i = 0; i < s->laws.len; i++) {
         const HLaw *l = &s->laws.data[i];
         if (hir_law_is_checked(l) && (before || !l->two_state))
-            check_law(ev, s, l, before, after, from_lawful, at);
+            check_law(ev, s, l, before, after, lawful, at);
     }
     ev->in_laws = in_laws;
     ev->in_constraint = in_constraint;
     ev->law_frames = frame.outer;
-    if (!ev->options.by_handle)
-        remember(ev, s, after);
+    ev_share(ev, s->state, after); /* so that copies of the state keep the cached results */
+    if (cached)
+        ev_remember_lawful(ev, s, after);
 }
 
 bool ev_laws_active(const Eval *ev, const HSystem *s, const Word *state)
@@ -194,5 +211,5 @@ void ev_check_laws(Eval *ev, const HType *t, const Word *v, Span at)
 
 void ev_law(Eval *ev, const HLaw *l)
 {
-    check_law(ev, NULL, l, NULL, NULL, false, l->span);
+    check_law(ev, NULL, l, NULL, NULL, NULL, l->span);
 }

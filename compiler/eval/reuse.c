@@ -168,6 +168,42 @@ static void move_all(Moving *m)
     }
 }
 
+/* Updates the pointers in `v` to the addresses after the collection. Returns false if `v` refers to
+   an object that the collection has not reached, which may be garbage. */
+static bool forward(Moving *m, const HType *t, Word *v)
+{
+    if (t->kind == HT_RECORD || t->kind == HT_VARIANT) {
+        Parts p = value_parts(&m->ev->layouts, t, v);
+        for (uint32_t i = 0; i < p.count; i++)
+            if (!forward(m, p.fields[i].type, v + p.offsets[i]))
+                return false;
+        return true;
+    }
+    if (!hir_points(t) || (!is_seq(t) && !will_be_freed(m, (const void *)(uintptr_t)*v)))
+        return true;
+    *v = word_of(map_get(&m->moved, *v));
+    return *v != 0;
+}
+
+typedef VEC(Lawful *) Lawfuls;
+
+/* Empties ev->lawful, and returns copies of its states whose values have survived the collection.
+   The cache does not keep any value alive. */
+static Lawfuls surviving_states(Moving *m)
+{
+    const Map *all = &m->ev->lawful;
+    Lawfuls survivors = {0};
+    for (uint32_t i = 0; i < all->len; i++) {
+        const Lawful *was = all->entries[i].value;
+        size_t size = sizeof *was + ev_words(m->ev, was->system->state) * sizeof(Word);
+        Lawful *is = memcpy(arena_alloc(m->notes, size), was, size);
+        if (forward(m, is->system->state, is->words))
+            vec_push(m->notes, &survivors, is);
+    }
+    m->ev->lawful = (Map){0};
+    return survivors;
+}
+
 static void begin_heap(Eval *ev, LoopMemory *l)
 {
     vec_push(ev->tables, &ev->heaps, ev->heap);
@@ -202,11 +238,13 @@ static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t
         move_value(&m, l->type, at);
     }
     move_all(&m);
+    Lawfuls lawful = surviving_states(&m);
     ev_free_heaps(ev, first);
     ev->heap = ev->to;
     ev->to = NULL;
-    ev->lawful = NULL; /* drop the caches, which may point into the freed heaps */
-    ev->compared = (Compared){0};
+    ev->compared = (Compared){0}; /* it may point into the freed heaps */
+    for (uint32_t i = 0; i < lawful.len; i++)
+        ev_remember_lawful(ev, lawful.data[i]->system, lawful.data[i]->words);
     return arena_used(ev->heap);
 }
 

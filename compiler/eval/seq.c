@@ -137,7 +137,9 @@ static void add_child(Seq *branch, Seq *node)
    `shared` if another sequence also uses that array. */
 static void make_tree(Eval *ev, Seq *s, uint32_t stride, bool shared)
 {
-    uint64_t room = leaf_room(ev, stride), n = (s->len + room - 1) / room;
+    /* Nodes keep an eighth of their capacity free, so that the first insertions split none. */
+    uint64_t room = leaf_room(ev, stride) - leaf_room(ev, stride) / 8,
+             n = (s->len + room - 1) / room;
     Seq **row = ev_alloc(ev, (size_t)n * sizeof *row);
     assert(!s->height && s->len > room);
     for (uint64_t i = 0; i < n; i++) {
@@ -150,7 +152,7 @@ static void make_tree(Eval *ev, Seq *s, uint32_t stride, bool shared)
         uint64_t above = 0;
         for (uint64_t i = 0; i < n; above++) {
             Seq *b = new_branch(ev, height);
-            while (i < n && b->count < fan(ev))
+            while (i < n && b->count < fan(ev) - fan(ev) / 8)
                 add_child(b, row[i++]);
             row[above] = b;
         }
@@ -189,6 +191,16 @@ Seq *ev_seq_clone(Eval *ev, const HType *t, const Seq *s)
         ev_share(ev, t->elem, c->items + i * y->stride + y->key);
     /* Keys are never mutated in place, so sequences in them need not be marked as shared. */
     return c;
+}
+
+void ev_make_trees(Eval *ev, const HType *t, Word *v)
+{
+    if (is_seq(t) && may_be_tree(ev, seq_of(*v), layout_of(&ev->layouts, t)->stride))
+        *v = word_of(ev_seq_clone(ev, t, seq_of(*v)));
+    Parts p = value_parts(&ev->layouts, t, v);
+    for (uint32_t i = 0; i < p.count; i++)
+        if (p.fields[i].type->has_heap)
+            ev_make_trees(ev, p.fields[i].type, v + p.offsets[i]);
 }
 
 Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at)

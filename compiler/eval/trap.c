@@ -44,6 +44,8 @@ static void keep_trace(Eval *ev)
     EvalTrap *t = &ev->trap;
     Span at = t->span;
     for (const Frame *f = ev->frame; f; f = f->caller) {
+        if (hir_works_in_parts(f->fn)) /* in the source, this is a loop of the calling function */
+            continue;
         if (t->calls < EVAL_TRACE)
             t->trace[t->calls] = (EvalCall){f->fn, at};
         t->calls++;

@@ -511,6 +511,7 @@ static void reach_calls(void *user, HExpr **e)
 bool pass_parts(HProgram *p)
 {
     Parts m = {.p = p};
+    uint32_t types = p->types.len;
     for (uint32_t i = 0; i < p->systems.len; i++)
         for (uint32_t j = 0; j < p->systems.data[i]->laws.len; j++)
             if (hir_law_is_checked(&p->systems.data[i]->laws.data[j]))
@@ -521,5 +522,6 @@ bool pass_parts(HProgram *p)
         m.count = 0;
         replace_loops(&m, &m.f->body);
     }
+    hir_finish_new_types(p, types);
     return true;
 }

@@ -2,6 +2,7 @@
    need. The runtime collects this garbage while the loop runs. The roots of the collection are the
    outer variables that the loop mutates, since only they can point to new values. Loops that only
    append to lists retain what they allocate, so they are left alone. */
+#include "hir/order.h"
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -268,6 +269,12 @@ bool pass_reuse(HProgram *p)
         most = p->funcs.data[i]->locals.len > most ? p->funcs.data[i]->locals.len : most;
     Search s = search_new(p, most);
     s.leaves = leave;
+    /* A law check converts the long lists of a state to trees, whose nodes become garbage when they
+       are merged or emptied. */
+    for (uint32_t i = 0; i < p->funcs.len; i++) {
+        const HSystem *lawful = hir_lawful(p, p->funcs.data[i]);
+        leave[i] = lawful && lawful->state->has_heap;
+    }
     find_functions(&s, leave);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         Loops l = {&s, p->funcs.data[i]};

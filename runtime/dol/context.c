@@ -1,5 +1,5 @@
 /* Contexts: memory, outermost calls, and undoing the changes of calls that trap. */
-#include "dol_inner.h"
+#include "dol_law.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,7 +43,8 @@ dol_Context *dol_context_new(const dol_Allocator *allocator)
     inner->region = &inner->temporary;
     dol_forget_all_finds(inner);
     ctx->inner = inner;
-    ctx->serial = ctx->floor = DOL_FIRST_SERIAL;
+    inner->cache.memory = memory;
+    ctx->serial = ctx->floor = inner->undo_floor = DOL_FIRST_SERIAL;
     ctx->depth_limit = DOL_CALLS_DEEP;
     ctx->max_growth = DOL_REUSE_AFTER - (size_t)1;
     return ctx;
@@ -197,7 +198,9 @@ void dol_undo(dol_Context *ctx, size_t to)
             memmove(c.at, c.at + c.size, c.tail);
         else if (c.kind == CHANGE_REMOVED)
             memmove(c.at + c.size, c.at, c.tail);
-        if (c.kind == CHANGE_BYTES || c.kind == CHANGE_REMOVED)
+        else if (c.kind == CHANGE_NODE)
+            dol_drop_kept(ctx, (Head *)(void *)(c.at - offsetof(Head, count)));
+        if (c.kind != CHANGE_ITEMS && c.kind != CHANGE_INSERTED)
             memcpy(c.at, place + sizeof c, c.size);
         inner->log.len = inner->last_change;
         inner->last_change = c.previous;
@@ -215,19 +218,19 @@ static void begin_epoch(const dol_Context *ctx)
 dol_Mark dol_mark(dol_Context *ctx)
 {
     begin_epoch(ctx);
-    dol_Mark m = {ctx->floor, ctx->inner->log.len, ctx->inner->effects.len, ctx->logging};
+    dol_Inner *inner = ctx->inner;
+    dol_Mark m = {inner->undo_floor, inner->log.len, inner->effects.len, ctx->logging};
     ctx->logging = true;
-    ctx->floor = ctx->serial += 2;
+    ctx->floor = inner->undo_floor = ctx->serial += 2;
     return m;
 }
 
-/* Restores ctx->floor to its value at the savepoint, but not below the serial of the last law
- * check. Writes to blocks below the floor take the slow path, which discards a block's cached law
- * results. Blocks older than the last check may have such results, so they must stay below the
- * floor. */
+/* Lowers ctx->floor to the serial of the enclosing savepoint, but not below the serial of the last
+   dol_watch_blocks. Writes to blocks older than that must still take the slow path. */
 static void lower_floor(dol_Context *ctx, dol_Mark mark)
 {
     uint64_t least = ctx->inner->looked_at;
+    ctx->inner->undo_floor = mark.floor;
     ctx->floor = mark.floor > least ? mark.floor : least;
 }
 
@@ -274,15 +277,16 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     inner->log.len = inner->effects.len = 0;
     inner->last_change = inner->last_edit = SIZE_MAX;
     inner->law_frames = NULL;
+    inner->old_states = NULL;
     inner->copied = 0;
     memset(inner->flags, 0, sizeof inner->flags);
     inner->effects_end = NULL;
-    inner->in_laws = inner->may_shorten = false;
+    inner->in_laws = inner->no_caching = inner->may_shorten = false;
     inner->instead = NULL;
     inner->unsent = SIZE_MAX;
     dol_forget_all_finds(inner);
     dol_region_empty(&inner->memory, &inner->law_memory);
-    ctx->floor = call->first = ctx->serial += 2;
+    ctx->floor = inner->undo_floor = call->first = ctx->serial += 2;
     ctx->depth = 0;
     ctx->max_growth = DOL_REUSE_AFTER - (size_t)1;
     if (system) {
@@ -319,6 +323,8 @@ static void close_call(dol_Context *ctx, const Call *call)
     inner->system = NULL;
     inner->failing = false;
     ctx->logging = false;
+    if (inner->cache.slabs)
+        dol_empty_cache(inner);
     dol_region_enter(ctx, call->outer);
 }
 

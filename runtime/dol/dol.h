@@ -647,9 +647,10 @@ typedef struct dol_LawFrame { /* a running method */
    state. If such methods are nested on the same `state`, only the outermost one checks the laws. */
 DOL_API void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
                             const void *state);
-DOL_API void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state);
-/* Checks the laws of a newly constructed state. */
-DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state);
+DOL_API void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, void *state);
+/* Checks the laws of a newly constructed state, which must own its lists. Like dol_laws_end, it may
+   convert long lists, maps and sets of the state to trees. */
+DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, void *state);
 /* Traps unless every system in `value` satisfies its laws. Nested systems are checked first, and
    laws that use `old` are skipped. The value must satisfy its constraints. */
 DOL_API void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value);

@@ -93,10 +93,13 @@ static inline unsigned dol_size_class(size_t size, size_t *room)
    it is unreferenced but not yet freed. */
 typedef struct Head {
     union {
-        struct Head *next;  /* next block in the system's list of fresh or dead blocks */
-        dol_System *system; /* for a stored block, the system whose state contains it */
+        struct Head *next;             /* next block in the system's list of fresh or dead blocks */
+        dol_System *system;            /* for a stored block, the system whose state contains it */
+        const struct dol_Inner *cache; /* in a region: the context that allocated `kept` */
     };
-    struct Head *origin; /* fresh: the stored block that this block was copied from, or NULL */
+    /* In a fresh block, the stored block that it was copied from, or NULL. In a node in a region,
+       its saved version (old_state.c). */
+    struct Head *origin;
     /* the type of the list; NULL if the block is dead and has no references left to release */
     const dol_Type *type;
     struct Kept *kept; /* cached aggregates (such as sums) of the items, used by laws */
@@ -118,7 +121,10 @@ typedef struct Head {
      * node for rollback. */
     uint32_t room, count;
     uint32_t leaf_from; /* in a root, the list index of the first item of `leaf` */
-    uint64_t edited;    /* for a stored block, the number of the last call that edited it */
+    union {
+        uint64_t edited;     /* for a stored block, the number of the last call that edited it */
+        uint64_t generation; /* in a region: dol_Inner.generation when `kept` was set */
+    };
     /* For a leaf that was edited in place: the log offset of its latest ItemsChange, or SIZE_MAX.
      * For an edited root: the number of edits to the tree. */
     size_t edits;
@@ -149,12 +155,17 @@ static inline bool dol_is_in_heap(const Head *h)
 {
     return h->serial == 0 || h->serial & DOL_IN_HEAP;
 }
+static inline bool dol_list_is_in_heap(dol_List l)
+{
+    return l.cap && (dol_serial(l.data) == 0 || dol_serial(l.data) & DOL_IN_HEAP);
+}
 
 /* The undo record of one change to memory that is older than the call. The saved bytes follow it.
    Changes are undone in reverse order. */
 typedef enum ChangeKind {
     CHANGE_ITEMS,    /* the record is an ItemsChange */
     CHANGE_BYTES,    /* bytes at `at` were overwritten; the record saves the old ones */
+    CHANGE_NODE,     /* like CHANGE_BYTES; `at` is the address of `count` in a tree node */
     CHANGE_INSERTED, /* an element was inserted at `at`; `tail` bytes follow it */
     CHANGE_REMOVED   /* an element was removed at `at`; `tail` bytes followed it */
 } ChangeKind;
@@ -294,6 +305,12 @@ typedef struct dol_Inner {
     uint64_t looked_at;            /* only blocks with a lower serial may have cached law results */
     /* the plain loop to run if an incrementally computed aggregate traps; see Instead */
     const struct Instead *instead;
+    uint64_t undo_floor;         /* a rollback must restore the blocks below this serial */
+    struct OldState *old_states; /* saved for running methods, the latest first */
+    dol_Heap cache;              /* the cached results of laws for nodes in regions (parts.c) */
+    uint64_t generation;         /* incremented whenever `cache` is emptied */
+    uint64_t versions;           /* the latest version number of a tree (lawful.c) */
+    bool no_caching; /* the running law check must not cache results in nodes that may change */
     Finds finds;
     size_t copied; /* bytes of stored state that the running call copied */
     Buffer log;
@@ -368,7 +385,8 @@ struct dol_System {
     uint64_t calls; /* call counter, incremented at the start and end of each call */
     /* the value of `calls` when stored blocks were last shared with a value; see dol_has_lent */
     uint64_t lent;
-    uint64_t epoch; /* incremented at each savepoint, after which edits must be logged again */
+    uint64_t epoch;    /* incremented at each savepoint, after which edits must be logged again */
+    uint64_t versions; /* the latest version number of a tree (lawful.c) */
 };
 static inline dol_System *dol_running(const dol_Context *ctx)
 {
@@ -415,44 +433,11 @@ void dol_verify_trap(const Call *call);
 #define dol_verify_trap(call) ((void)0)
 #endif
 
-/* ---- domains of the parameters of laws (domain.c, law.c) ---- */
+/* ---- laws (law.c); dol_law.h has the rest ---- */
 
-/* The values for which a law's parameter is checked. When the functions below are given the stored
- * state of the running system, they see its lists as they were at the start of the call, even if
- * the call has since edited them in place. */
-
-typedef struct Domain {
-    dol_Context *ctx;
-    const dol_Type *type;
-    dol_List values;
-} Domain;
-/* Sorts the values and removes duplicates. */
-void dol_sort_domain(Domain *d);
-/* Visits the values of type `wanted` inside a value of type t. Stops and returns false as soon as
-   `visit` returns false. */
-typedef bool dol_Visit(void *user, const void *value);
-bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const char *value,
-              dol_Visit *visit, void *user);
-/* Returns the sorted values of type `type` that occur in the state `after` or, unless it is NULL,
-   in the state `before`. `state` is the type of both states. */
-Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
-                  const void *after);
-/* Like dol_domain, but returns only the values that may newly violate the law, unsorted. `lawful`
- * is a state known to satisfy the law. The result has the values that occur where `before` or
- * `after` differs from `lawful`, and the keys of the changed map entries. */
-Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
-                      const void *lawful, const void *before, const void *after);
 /* Removes the entries of system->known that were added after `until`. */
 void dol_forget_known(dol_System *system, const Known *until);
 
-/* ---- results of laws (parts.c) ---- */
-
-void dol_forget_kept(dol_System *system, Head *h);
-/* Discards the cached law results of a root that is about to be edited, except those that can be
-   updated incrementally. */
-void dol_forget_most(dol_System *system, Head *root);
-/* At commit, discards the law results that were cached in `root` before its last edit. */
-void dol_settle_kept(dol_System *system, Head *root);
 /* Makes a trap in an incremental aggregate report the same values as a plain loop. The aggregate
  * may visit the slices of a list in a different order from the program, and so hit a different trap
  * first. When a slice traps, `run` therefore repeats the whole loop in program order. */

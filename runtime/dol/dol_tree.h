@@ -161,6 +161,8 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 /* Replaces the tree `list`, of type `type`, with an independent copy. Unedited nodes of the running
    system's stored state are shared rather than copied. */
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list);
+/* Like dol_tree_copy, for the subtree `h`. Returns the root of the copy. */
+Head *dol_copy_subtree(dol_Context *ctx, Head *h, const dol_Type *type);
 
 /* ---- keys (search.c) ---- */
 

@@ -5,7 +5,7 @@
    If the previous state is known to satisfy the law, only the values in which the two states differ
    are needed. The states share all nodes that the call did not change (tree.c), so finding those
    values costs time proportional to the change. */
-#include "dol_tree.h"
+#include "dol_law.h"
 
 #include <assert.h>
 
@@ -173,6 +173,12 @@ static void differ_in_items(Domain *d, const dol_Type *t, Part was, Part is)
 
 static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is);
 
+/* Whether `is` is the node `was`, or both are versions of one node. */
+static bool is_related(const Head *was, const Head *is)
+{
+    return was == is || (is->origin && (is->origin == was || is->origin == was->origin));
+}
+
 /* Adds to the domain the values that differ between the `m` old nodes `a` and the `n` new nodes
    `b`. Each new node is compared with the old node from which it was copied. */
 static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, uint32_t m,
@@ -191,7 +197,7 @@ static void differ_in_nodes(Domain *d, const dol_Type *t, const Head *const *a, 
     for (uint32_t i = 0; i < n; i++) {
         const Head *is = b[i];
         uint32_t k = 0;
-        while (k < m && ((met >> k & 1) || (a[k] != is && a[k] != is->origin)))
+        while (k < m && ((met >> k & 1) || !is_related(a[k], is)))
             k++;
         if (k < m) {
             met |= UINT64_C(1) << k;

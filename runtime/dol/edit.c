@@ -6,7 +6,7 @@
 
    Nodes are never split or merged in place. If a split or merge is needed, or if the node is
    shared, the change is left to tree.c, which works on copies of the nodes. */
-#include "dol_tree.h"
+#include "dol_law.h"
 
 enum {
     MAX_LOG = 1 << 16, /* bytes; beyond this, a call copies nodes to keep the log small */

@@ -5,7 +5,7 @@
    is known to satisfy the law, only the values that the call changed are checked. The memory for a
    check (the state before, the values, what a law computes) is in a separate region, which is freed
    after the check. */
-#include "dol_tree.h"
+#include "dol_law.h"
 
 void dol_context_set_laws(dol_Context *ctx, bool checked)
 {
@@ -23,9 +23,13 @@ static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws, 
     return f;
 }
 
-/* How much of the state before the call the laws need: none of it, everything except the items of
-   collections, or all of it. Laws that have no parameters and do not use `old` need none. */
-typedef enum Need { NOTHING, ALL_BUT_ITEMS, EVERYTHING } Need;
+/* How much of the state before the call the laws need. */
+typedef enum Need {
+    NOTHING,   /* no law has parameters or uses `old` */
+    SHALLOW,   /* of its lists, maps and sets, only the lengths */
+    DOMAINS,   /* also their items, but only as values for parameters (domain.c) */
+    EVERYTHING /* also their items, for `old` */
+} Need;
 
 static Need need_of(const dol_Laws *laws)
 {
@@ -35,9 +39,18 @@ static Need need_of(const dol_Laws *laws)
             continue;
         if (!l->no_old_lists)
             return EVERYTHING;
-        need = ALL_BUT_ITEMS;
+        need = l->count || need == DOMAINS ? DOMAINS : SHALLOW;
     }
     return need;
+}
+
+/* Whether some law can be checked for only the changed values of its parameter. */
+static bool has_reads(const dol_Laws *laws)
+{
+    uint32_t i = 0;
+    while (i < laws->count && !laws->laws[i].reads)
+        i++;
+    return i < laws->count;
 }
 
 static dol_Region *enter(dol_Context *ctx)
@@ -47,13 +60,25 @@ static dol_Region *enter(dol_Context *ctx)
     return before;
 }
 
-/* Frees the memory used by law checks, unless an enclosing method or check still needs it. Checks
-   nest because a law may itself create or modify a system, and nested checks share one region. */
-static inline void free_checks(dol_Inner *inner)
+/* Returns the allocation position in the law memory, for free_checks. */
+static Position position(const dol_Inner *inner)
 {
-    if (inner->law_frames || inner->region == &inner->law_memory)
+    dol_Chunk *c = inner->law_memory.chunks;
+    return (Position){c, c ? c->next : NULL};
+}
+
+/* Frees the law memory from position `start` on. Does nothing if a law is running: a law may itself
+   create or modify a system, whose state is then in the law memory too. */
+static inline void free_checks(dol_Inner *inner, Position start)
+{
+    if (inner->region == &inner->law_memory)
         return;
-    dol_region_empty(&inner->memory, &inner->law_memory);
+    if (start.chunk && inner->law_frames) {
+        dol_region_cut(&inner->memory, &inner->law_memory, start.chunk);
+        start.chunk->next = start.next;
+    } else {
+        dol_region_empty(&inner->memory, &inner->law_memory);
+    }
     dol_forget_all_finds(inner); /* cached key lookups may point into the freed memory */
 }
 
@@ -112,6 +137,34 @@ static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const v
     return !edited && memcmp(stored, state, laws->state->size) == 0 ? stored : NULL;
 }
 
+/* Whether `state` is the whole state of the running system. */
+static bool is_running(const dol_Inner *inner, const dol_Laws *laws, const void *state)
+{
+    return inner->call && inner->call->state == state && inner->system->type == laws->state;
+}
+
+/* Copies as much of the state as the laws need to frame->before. */
+static DOL_APART void save_before(dol_Context *ctx, dol_LawFrame *frame, Need need)
+{
+    dol_Inner *inner = ctx->inner;
+    const dol_Laws *laws = frame->laws;
+    Position start = position(inner);
+    dol_Region *region = enter(ctx);
+    OldState *old = dol_alloc(ctx, sizeof *old);
+    *old = (OldState){.outer = inner->old_states, .frame = frame, .start = start};
+    frame->before = memcpy(dol_alloc(ctx, laws->state->size), frame->state, laws->state->size);
+    if (need != SHALLOW) {
+        old->lawful = has_reads(laws) && !is_running(inner, laws, frame->state) &&
+                      dol_is_lawful(ctx, laws, frame->state);
+        dol_share_old(ctx, old, laws->state, frame->before);
+#ifdef DOL_VERIFY
+        old->hash = dol_hash(laws->state, frame->state);
+#endif
+    }
+    inner->old_states = old;
+    dol_region_enter(ctx, region);
+}
+
 void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws, const void *state)
 {
     dol_Inner *inner = ctx->inner;
@@ -128,14 +181,10 @@ void dol_laws_begin(dol_Context *ctx, dol_LawFrame *frame, const dol_Laws *laws,
     frame->outer = inner->law_frames;
     inner->law_frames = frame;
     Need need = need_of(laws);
-    if (need == ALL_BUT_ITEMS)
+    if (need == SHALLOW || need == DOMAINS)
         frame->before = stored_before(ctx, laws, state);
-    if (need == NOTHING || frame->before)
-        return;
-    dol_Region *region = enter(ctx);
-    frame->before = dol_alloc(ctx, laws->state->size);
-    dol_copy(ctx, laws->state, state, frame->before);
-    dol_region_enter(ctx, region);
+    if (need != NOTHING && !frame->before)
+        save_before(ctx, frame, need);
 }
 
 /* ---- laws that are known to hold for the stored state ---- */
@@ -173,6 +222,41 @@ void dol_forget_known(dol_System *system, const Known *until)
     }
 }
 
+static bool is_unchanged(const dol_Context *ctx, const dol_Type *t, const char *was,
+                         const char *is);
+
+static bool are_unchanged(const dol_Context *ctx, const dol_Field *f, uint32_t count,
+                          const char *was, const char *is)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (!is_unchanged(ctx, f[i].type, was + f[i].offset, is + f[i].offset))
+            return false;
+    return true;
+}
+
+/* Whether a value is certainly the same as before. Flat lists are compared item by item, because
+   the old state has its own copies of them. Trees and strings are compared by address. */
+static bool is_unchanged(const dol_Context *ctx, const dol_Type *t, const char *was, const char *is)
+{
+    if (dol_same_bytes(was, is, t->size))
+        return !has_edits(ctx, t, is);
+    if (t->kind <= DOL_KIND_STRING || t->kind == DOL_KIND_FUN)
+        return false;
+    dol_Parts p;
+    if (!dol_has_items(t)) {
+        const dol_Field *f = dol_parts(t, is, &p);
+        return (dol_is_record(t) || dol_tag_of(t, was) == dol_tag_of(t, is)) &&
+               are_unchanged(ctx, f, p.count, was, is);
+    }
+    dol_List a = dol_list_load(was), b = dol_list_load(is);
+    const dol_Field *f = dol_item_parts(t, &p);
+    bool same = a.len == b.len && a.cap != DOL_TREE && b.cap != DOL_TREE;
+    for (uint32_t i = 0; i < a.len && same; i++)
+        same = are_unchanged(ctx, f, p.count, dol_at(a.data, i, dol_step(t)),
+                             dol_at(b.data, i, dol_step(t)));
+    return same;
+}
+
 /* Whether the states `was` and `is` differ in any field listed in `reads` (see dol_Law.reads). */
 static bool has_changed(const dol_Context *ctx, const dol_Type *state, const uint32_t *reads,
                         const char *was, const char *is)
@@ -185,7 +269,7 @@ static bool has_changed(const dol_Context *ctx, const dol_Type *state, const uin
             at += f->offset;
             t = f->type;
         }
-        if (memcmp(was + at, is + at, t->size) != 0 || has_edits(ctx, t, is + at))
+        if (!is_unchanged(ctx, t, was + at, is + at))
             return true;
     }
     return false;
@@ -301,18 +385,20 @@ static const void **try_law(Trial *t)
     return good ? NULL : in_order(t);
 }
 
+/* `from_lawful` is set if `before` is known to satisfy the law. */
 static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *law,
-                                const void *before, const void *after)
+                                const void *before, const void *after, bool from_lawful)
 {
     size_t offset = 0;
     bool in_place = law->reads && offset_of(ctx->inner, state, after, &offset);
     const dol_System *system = dol_running(ctx);
-    const char *stored = in_place ? (const char *)system->state + offset : NULL;
+    const char *lawful = law->reads && from_lawful ? before : NULL;
+    if (!lawful && in_place && before && is_known(system, law, offset))
+        lawful = (const char *)system->state + offset;
     Trial trial = {ctx, state, law, before, after, NULL};
     Domain changed;
-    if (in_place && before && is_known(system, law, offset) &&
-        !has_changed(ctx, state, law->reads, stored, after)) {
-        changed = dol_difference(ctx, law->params[0], state, stored, before, after);
+    if (lawful && !has_changed(ctx, state, law->reads, lawful, after)) {
+        changed = dol_difference(ctx, law->params[0], state, lawful, before, after);
         trial.changed = &changed;
     }
     const void **breach = try_law(&trial);
@@ -325,39 +411,87 @@ static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const d
         learn(ctx, law, offset);
 }
 
+/* Empties the cache for nodes in regions once it is much larger than the call's region. Nothing
+   else frees the entries of nodes that have become garbage. */
+static inline void limit_cache(dol_Inner *inner)
+{
+    enum { MAX_RATIO = 4 };
+    if (inner->cache.used && inner->cache.used / MAX_RATIO > inner->call->region->used + DOL_CHUNK)
+        dol_empty_cache(inner);
+}
+
+/* Checks the laws of the state `after`. `before` is NULL for a new state. `old` describes `before`
+   if that is a copy, and is NULL otherwise. */
 static inline void check_laws(dol_Context *ctx, const dol_Laws *laws, const void *before,
-                              const void *after)
+                              const OldState *old, const void *after)
 {
     const void *const states[] = {before, after};
     dol_Region *region = enter(ctx);
     bool within = ctx->inner->in_laws;
+    if (!within)
+        limit_cache(ctx->inner);
+    dol_watch_blocks(ctx);
     ctx->inner->in_laws = true;
     for (uint32_t i = 0; i < laws->count; i++) {
         const dol_Law *law = &laws->laws[i];
         if (!before && law->two_state)
             continue;
         if (law->count)
-            check_law(ctx, laws->state, law, before, after);
+            check_law(ctx, laws->state, law, before, after, old && old->lawful);
         else if (!law->holds(ctx, law->two_state ? states : states + 1))
             dol_trap_law(ctx, law, states);
     }
+    if ((old || !before) && has_reads(laws) && !is_running(ctx->inner, laws, after))
+        dol_note_lawful(ctx, laws, after);
     ctx->inner->in_laws = within;
     ctx->inner->finds.changed.root = NULL;
-    /* The check may have cached law results in any existing block. Raise ctx->floor above all their
-     * serials, so that the next write to such a block takes the slow path, which discards the
-     * cached results. */
-    ctx->inner->looked_at = ctx->floor = ctx->serial += 2;
     dol_region_enter(ctx, region);
 }
 
-void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, const void *state)
+void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, void *state)
 {
-    if (!frame->laws)
+    dol_Inner *inner = ctx->inner;
+    const dol_Laws *laws = frame->laws;
+    if (!laws)
         return;
     frame->state = NULL;
-    check_laws(ctx, frame->laws, frame->before, state);
-    ctx->inner->law_frames = frame->outer;
-    free_checks(ctx->inner);
+    OldState *old =
+        inner->old_states && inner->old_states->frame == frame ? inner->old_states : NULL;
+    uint64_t since = old ? old->serial : 0;
+    if (!is_running(inner, laws, state)) /* dol_store converts the lists of that state */
+        dol_make_trees(ctx, laws->state, state, since != 0, since);
+    Position start = old && !old->pinned ? old->start : position(inner);
+    if (old)
+        dol_finish_old(old, laws->state, frame->before);
+    dol_verify(!since || old->hash == dol_hash(laws->state, frame->before),
+               "the saved state differs from the state before the method");
+    check_laws(ctx, laws, frame->before, old, state);
+    if (old)
+        dol_drop_old(inner);
+    inner->law_frames = frame->outer;
+    free_checks(inner, start);
+}
+
+static bool is_checked(const dol_Inner *inner, const dol_Laws *laws)
+{
+    return !inner->no_laws && !active(inner, laws, NULL);
+}
+
+static void check_new(dol_Context *ctx, const dol_Laws *laws, const void *state)
+{
+    dol_Inner *inner = ctx->inner;
+    Position start = position(inner);
+    dol_LawFrame frame = {.laws = laws, .outer = inner->law_frames};
+    bool no_caching = inner->no_caching;
+    /* A running method may write through a pointer into this state, which would leave cached
+     * results stale. */
+    for (const dol_LawFrame *f = frame.outer; f; f = f->outer)
+        inner->no_caching |= f->state == state;
+    inner->law_frames = &frame;
+    check_laws(ctx, laws, NULL, NULL, state);
+    inner->law_frames = frame.outer;
+    inner->no_caching = no_caching;
+    free_checks(inner, start);
 }
 
 static void check_fields(dol_Context *ctx, const dol_Field *f, uint32_t count, const char *value)
@@ -381,16 +515,14 @@ void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value)
     }
     const dol_Field *f = dol_parts(type, value, &p);
     check_fields(ctx, f, p.count, value);
-    if (type->laws)
-        dol_laws_made(ctx, type->laws, value);
+    if (type->laws && is_checked(ctx->inner, type->laws))
+        check_new(ctx, type->laws, value);
 }
 
-void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, const void *state)
+void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, void *state)
 {
-    dol_Inner *inner = ctx->inner;
-    if (inner->no_laws || active(inner, laws, NULL))
+    if (!is_checked(ctx->inner, laws))
         return;
-    dol_LawFrame frame = {.laws = laws, .outer = inner->law_frames};
-    inner->law_frames = &frame;
-    dol_laws_end(ctx, &frame, state);
+    dol_make_trees(ctx, laws->state, state, need_of(laws) >= DOMAINS, 0);
+    check_new(ctx, laws, state);
 }

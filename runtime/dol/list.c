@@ -32,18 +32,13 @@ static bool is_stored(const dol_List *l)
     return l->cap && dol_serial(l->data) == 0;
 }
 
-static bool is_in_heap(const dol_List *l)
-{
-    return l->cap && (dol_serial(l->data) == 0 || dol_serial(l->data) & DOL_IN_HEAP);
-}
-
 /* Moves the list to a new block with room for `cap` elements. If the list began as part of the
    running system's state, the block is allocated in the system's memory, so that it can be stored
    without another copy. */
 static void move_to_new_block(dol_Context *ctx, dol_List *l, uint64_t cap, size_t size)
 {
     void *data;
-    if (is_in_heap(l) && dol_running(ctx)) {
+    if (dol_list_is_in_heap(*l) && dol_running(ctx)) {
         Head *from = dol_head(l->data), *h = dol_block_in_heap(ctx, (uint32_t)cap, size);
         if (!dol_is_stored(from))
             h->origin = from->origin;
@@ -108,7 +103,7 @@ static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size
 {
     if (!l->len)
         return false;
-    return is_in_heap(l) ? len > dol_leaf_room(LEAF_BYTES, size) : tail > MOVED_AT_MOST;
+    return dol_list_is_in_heap(*l) ? len > dol_leaf_room(LEAF_BYTES, size) : tail > MOVED_AT_MOST;
 }
 
 /* Converts a list to a tree. The nodes get spare capacity, like those of a map, because the list is
@@ -116,7 +111,7 @@ static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size
 static void make_tree(dol_Context *ctx, void *list, size_t size)
 {
     dol_List l = dol_list_load(list);
-    dol_tree_build(ctx, is_in_heap(&l) && dol_running(ctx), BY_KEY, l, size, list);
+    dol_tree_build(ctx, dol_list_is_in_heap(l) && dol_running(ctx), BY_KEY, l, size, list);
 }
 
 void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size)
@@ -184,7 +179,7 @@ void dol_list_reserve(dol_Context *ctx, void *list, uint64_t more, size_t size)
     dol_List l = dol_list_load(list);
     uint64_t most = size ? MOST / size : MOST;
     /* ignore the hint for a list in a system's state, which grows one block at a time */
-    if (is_in_heap(&l))
+    if (dol_list_is_in_heap(l))
         return;
     grow(ctx, &l, more < most ? more : most, size);
     dol_list_store(list, l);
@@ -258,7 +253,7 @@ void dol_list_extend(dol_Context *ctx, void *list, const void *more, size_t size
     dol_List m = dol_list_load(more), l = dol_list_load(list);
     if (m.len == 0)
         return;
-    if (l.cap == DOL_TREE || is_in_heap(&l)) {
+    if (l.cap == DOL_TREE || dol_list_is_in_heap(l)) {
         m.data = (void *)(uintptr_t)dol_flat(ctx, m, size); /* `more` may be the same list */
         for (uint32_t i = 0; i < m.len; i++)
             memcpy(dol_list_add(ctx, list, size), dol_at(m.data, i, size), size);

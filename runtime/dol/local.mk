@@ -12,14 +12,16 @@ libdol_la_LDFLAGS += -Wl,--version-script=$(top_srcdir)/runtime/dol/libdol.map
 endif
 libdol_core_la_SOURCES = \
     runtime/dol/check.c runtime/dol/context.c runtime/dol/decimal.c runtime/dol/decimal.h \
-    runtime/dol/decimal_quick.c runtime/dol/dol_inner.h runtime/dol/dol_tree.h \
+    runtime/dol/decimal_quick.c runtime/dol/dol_inner.h runtime/dol/dol_law.h \
+    runtime/dol/dol_tree.h \
     runtime/dol/domain.c runtime/dol/edit.c runtime/dol/heap.c runtime/dol/invoke.c \
-    runtime/dol/law.c runtime/dol/list.c runtime/dol/map.c runtime/dol/num.c runtime/dol/pack.c \
+    runtime/dol/law.c runtime/dol/lawful.c runtime/dol/list.c runtime/dol/map.c runtime/dol/num.c \
+    runtime/dol/old_state.c runtime/dol/pack.c \
     runtime/dol/parts.c runtime/dol/program.c runtime/dol/read.c runtime/dol/read_number.c \
     runtime/dol/read_time.c runtime/dol/read_time.h runtime/dol/reuse.c runtime/dol/run.c \
     runtime/dol/search.c runtime/dol/store.c runtime/dol/string.c runtime/dol/system.c \
-    runtime/dol/text.c runtime/dol/trap.c runtime/dol/tree.c runtime/dol/types.c \
-    runtime/dol/value.c runtime/dol/verify.c
+    runtime/dol/text.c runtime/dol/to_trees.c runtime/dol/trap.c runtime/dol/tree.c \
+    runtime/dol/types.c runtime/dol/value.c runtime/dol/verify.c
 doldir = $(includedir)/dol
 dol_HEADERS = runtime/dol/dol.h runtime/dol/dol_num.h runtime/dol/dol_traps.h
 EXTRA_DIST += runtime/dol/libdol.map

@@ -1,12 +1,15 @@
 /* Computes sums, minima, maxima and quantifiers for laws incrementally. The result for a list can
- * be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
- * the result for the items under it.
- *
- * The cached results of a stored node remain valid until the node is edited in place (edit.c). An
- * edit discards them, except that the root keeps the results that can be updated from the changed
- * items, such as sums. A node that the running call allocated may still change, so its results are
- * cached only during law checks, and the next modification discards them (tree.c). */
-#include "dol_tree.h"
+   be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
+   the result for the items under it.
+
+   The cached results of a stored node remain valid until the node is edited in place (edit.c). Of
+   the edited nodes, only the root keeps cached results, and only those that can be updated from the
+   changed items. Any other node may still change, so its results are cached only during law checks,
+   and the next modification discards them (tree.c).
+
+   The results for a node in the memory of a system are allocated in that memory. The results for a
+   node in a region are allocated in dol_Inner.cache, which is emptied at the end of the call. */
+#include "dol_law.h"
 
 #include <assert.h>
 
@@ -33,7 +36,7 @@ typedef union Result {
 
 struct Kept {
     struct Kept *next;
-    const void *part; /* the cache key: the callback that computed the result */
+    const void *part; /* the cache key: the aggregate's callback, or the key of dol_remember */
     bool known;       /* `result` is valid for the node as it was before the call */
     bool updated;     /* the aggregate is invertible; see can_subtract */
     Result result;
@@ -103,12 +106,55 @@ static inline bool find_tree(Parts *p)
 
 /* ---- the cache ---- */
 
-static struct Kept *find(const Parts *p, const Head *h)
+/* Whether h->kept is valid. For a node in a region, it dangles once the cache has been emptied. */
+static inline bool is_current(const dol_Inner *inner, const Head *h)
 {
-    struct Kept *k = h->kept;
-    while (k && k->part != p->key)
+    return dol_is_in_heap(h) || (h->cache == inner && h->generation == inner->generation);
+}
+
+static inline struct Kept *find_key(const dol_Inner *inner, const Head *h, const void *key)
+{
+    struct Kept *k = is_current(inner, h) ? h->kept : NULL;
+    while (k && k->part != key)
         k = k->next;
     return k;
+}
+
+static struct Kept *find(const Parts *p, const Head *h)
+{
+    return find_key(p->ctx->inner, h, p->key);
+}
+
+/* Returns the memory for the cached results of `h`, or NULL if the running call cannot add any. */
+static dol_Heap *heap_of(const dol_Context *ctx, const Head *h)
+{
+    dol_System *system = dol_running(ctx);
+    if (!dol_is_in_heap(h))
+        return ctx->inner->call ? &ctx->inner->cache : NULL;
+    return system && (!dol_is_stored(h) || h->system == system) ? &system->heap : NULL;
+}
+
+/* Whether the next modification of `h` will discard results that are cached now. */
+static bool is_watched(const dol_Inner *inner, const Head *h)
+{
+    return dol_is_stored(h) ||
+           (inner->in_laws && !inner->no_caching && h->serial < inner->looked_at);
+}
+
+/* Adds an entry with room for `n` numbers to the cache of `h`. Returns NULL if there is no
+   memory. */
+static struct Kept *add_entry(const dol_Context *ctx, Head *h, const void *key, size_t n)
+{
+    struct Kept *k = dol_heap_take(heap_of(ctx, h), sizeof *k + n * sizeof *k->numbers);
+    if (!k)
+        return NULL;
+    if (!is_current(ctx->inner, h)) {
+        h->kept = NULL;
+        h->cache = ctx->inner;
+        h->generation = ctx->inner->generation;
+    }
+    *k = (struct Kept){.next = h->kept, .part = key, .n = n};
+    return h->kept = k;
 }
 
 /* Whether the aggregate is invertible, as sums and counts are. The result for a modified node can
@@ -124,7 +170,7 @@ static bool has_numbers(const Parts *p, const struct Kept *k)
     return p->n == 0 || memcmp(k->numbers, p->numbers, p->n * sizeof *k->numbers) == 0;
 }
 
-static bool is_known(const Parts *p, const struct Kept *k)
+static inline bool is_known(const Parts *p, const struct Kept *k)
 {
     return k && k->known && has_numbers(p, k);
 }
@@ -132,14 +178,13 @@ static bool is_known(const Parts *p, const struct Kept *k)
 /* Returns the cache entry of node `h` for this aggregate, or NULL if there is no memory. `k` is the
  * existing entry, as returned by `find`; if it is NULL, a new entry is allocated. An existing entry
  * for different numeric arguments is reused, and its result is marked as unknown. */
-static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct Kept *k)
+static struct Kept *entry_of(const Parts *p, Head *h, struct Kept *k)
 {
     if (!k) {
-        k = dol_heap_take(&system->heap, sizeof *k + p->n * sizeof *k->numbers);
+        k = add_entry(p->ctx, h, p->key, (size_t)p->n);
         if (!k)
             return NULL;
-        *k = (struct Kept){.next = h->kept, .part = p->key, .updated = can_subtract(p), .n = p->n};
-        h->kept = k;
+        k->updated = can_subtract(p);
     }
     if (p->n) {
         k->known = is_known(p, k);
@@ -150,11 +195,9 @@ static struct Kept *entry_of(const Parts *p, dol_System *system, Head *h, struct
 
 static void keep(const Parts *p, Head *h, Result result)
 {
-    dol_System *system = dol_running(p->ctx);
-    if (!system || !dol_is_in_heap(h) ||
-        !(dol_is_stored(h) ? h->system == system : p->ctx->inner->in_laws))
+    if (!heap_of(p->ctx, h) || !is_watched(p->ctx->inner, h))
         return;
-    struct Kept *k = entry_of(p, system, h, find(p, h));
+    struct Kept *k = entry_of(p, h, find(p, h));
     if (!k)
         return;
     k->result = result;
@@ -168,7 +211,7 @@ static inline void keep_newer(const Parts *p, struct Kept *k, Total result)
     if (!p->ctx->inner->in_laws)
         return;
     if (!k || p->n)
-        k = entry_of(p, p->root->system, p->root, k);
+        k = entry_of(p, p->root, k);
     if (!k)
         return;
     k->newer = result;
@@ -181,17 +224,59 @@ static bool is_newest(const struct Kept *k, const Head *root)
     return k->call == root->system->calls && k->edits == root->edits;
 }
 
-static void forget(dol_System *system, struct Kept **place)
+static void forget(dol_Heap *heap, struct Kept **place)
 {
     struct Kept *k = *place;
     *place = k->next;
-    dol_heap_give(&system->heap, k, sizeof *k + k->n * sizeof *k->numbers);
+    dol_heap_give(heap, k, sizeof *k + k->n * sizeof *k->numbers);
 }
 
 void dol_forget_kept(dol_System *system, Head *h)
 {
     while (h->kept)
-        forget(system, &h->kept);
+        forget(&system->heap, &h->kept);
+}
+
+void dol_drop_kept(dol_Context *ctx, Head *h)
+{
+    dol_Heap *heap = is_current(ctx->inner, h) ? heap_of(ctx, h) : NULL;
+    while (heap && h->kept)
+        forget(heap, &h->kept);
+    h->kept = NULL;
+}
+
+void dol_empty_cache(dol_Inner *inner)
+{
+    dol_heap_free(&inner->cache);
+    inner->cache = (dol_Heap){.memory = inner->memory};
+    inner->generation++;
+}
+
+/* The first number of the entry is the length of the bytes, which fill the other numbers. */
+bool dol_remember(dol_Context *ctx, Head *root, const void *key, dol_String bytes)
+{
+    dol_Heap *heap = heap_of(ctx, root);
+    if (!heap || !is_watched(ctx->inner, root) || dol_is_edited(ctx, root))
+        return false;
+    struct Kept *k = find_key(ctx->inner, root, key), **place = &root->kept;
+    if (k) {
+        while (*place != k)
+            place = &(*place)->next;
+        forget(heap, place);
+    }
+    k = add_entry(ctx, root, key, 1 + (bytes.len + sizeof *k->numbers - 1) / sizeof *k->numbers);
+    if (!k)
+        return false;
+    k->numbers[0] = bytes.len;
+    memcpy(k->numbers + 1, bytes.data, bytes.len);
+    return true;
+}
+
+dol_String dol_recall(dol_Context *ctx, const Head *root, const void *key)
+{
+    const struct Kept *k = heap_of(ctx, root) ? find_key(ctx->inner, root, key) : NULL;
+    return k ? (dol_String){(const char *)(k->numbers + 1), (size_t)k->numbers[0]}
+             : (dol_String){NULL, 0};
 }
 
 void dol_forget_most(dol_System *system, Head *root)
@@ -200,7 +285,7 @@ void dol_forget_most(dol_System *system, Head *root)
         if ((*k)->updated)
             k = &(*k)->next;
         else
-            forget(system, k);
+            forget(&system->heap, k);
     }
 }
 
@@ -212,7 +297,7 @@ void dol_settle_kept(dol_System *system, Head *root)
             (*k)->known = true;
             k = &(*k)->next;
         } else {
-            forget(system, k);
+            forget(&system->heap, k);
         }
     }
 }
@@ -236,7 +321,7 @@ static void add(Result *a, Result b)
 
 /* Combines the signed sum `a` with the signed sum `b` of the items that follow, and sets p->failed
    on overflow. In both operands, least <= 0 <= most and least <= sum <= most. */
-static void go_on(Parts *p, Result *a, Result b)
+static inline void go_on(Parts *p, Result *a, Result b)
 {
     int64_t sum = a->span.sum;
     p->failed |= sum < INT64_MIN - b.span.least || sum > INT64_MAX - b.span.most;
@@ -253,7 +338,7 @@ static const void *value_of(const Parts *p, const Result *r)
     return (const char *)r + p->option->offset;
 }
 
-static void join(Parts *p, Result *a, Result b)
+static inline void join(Parts *p, Result *a, Result b)
 {
     if (p->how == SIGNED_SUM) {
         go_on(p, a, b);
@@ -317,8 +402,15 @@ static void compare_children(Parts *p, const Head *was, const Head *h, Result *g
 
 static void add_children(Parts *p, Result *r, const Head *h, uint32_t from, uint32_t to)
 {
-    for (uint32_t i = from; i < to && !is_decided(p, r); i++)
-        join(p, r, of_node(p, dol_children(h)[i]));
+    for (uint32_t i = from; i < to && !is_decided(p, r); i++) {
+        Head *child = dol_children(h)[i];
+        /* Nearly every child has a cached result, so look for it without calling of_node. */
+        const struct Kept *k = dol_is_edited(p->ctx, child) ? NULL : find(p, child);
+        if (is_known(p, k))
+            join(p, r, k->result);
+        else
+            join(p, r, of_node(p, child));
+    }
 }
 
 /* Returns the result for a node as it was at the start of the call. */
@@ -444,9 +536,9 @@ static Result of_node(Parts *p, Head *h)
         before = find(p, h->origin);
     Result r =
         is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
-    /* Cache a branch's result unless evaluation stopped early, which leaves it incomplete. Cache a
-     * leaf's result only if the aggregate is not invertible (see can_subtract). */
-    if (h->height ? !is_decided(p, &r) : !can_subtract(p))
+    /* Do not cache the incomplete result of a branch whose evaluation stopped early. A leaf in the
+       memory of a system need not cache an invertible aggregate, because its changes are known. */
+    if (h->height ? !is_decided(p, &r) : !can_subtract(p) || !dol_is_in_heap(h))
         keep(p, h, r);
     return r;
 }

@@ -127,6 +127,7 @@ static void search_node(Reuse *r, const dol_Type *type, void *slot, Head *h)
     if (age == MARKED || (age == OLDER && dol_is_stored(h)))
         return;
     h->leaf = NULL;
+    r->searched += sizeof *h;
     if (!h->height)
         search_later(r, type, dol_items(h), h->count, true);
     for (uint32_t i = 0; h->height && i < h->count; i++)

@@ -12,7 +12,7 @@
    reference count. If the original survives, because another part of the state refers to it, the
    counts must be incremented. Which case applies is known only after everything has been stored, so
    the two blocks are recorded as a Pair until then. */
-#include "dol_tree.h"
+#include "dol_law.h"
 
 #include <assert.h>
 

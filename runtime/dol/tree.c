@@ -5,15 +5,15 @@
    Copies of a tree share the nodes that belong to the stored state of a system. If edit.c cannot
    change a stored node in place, this file copies the node and its ancestors and changes the copy.
    The old and the new tree share all other nodes. */
-#include "dol_tree.h"
+#include "dol_law.h"
 
 #include <assert.h>
 
 /* Returns the capacity of new leaves in a tree of `len` items. A tree can mix leaves of both
-   sizes. */
-static uint32_t leaf_room(Access access, uint64_t len, size_t step)
+   sizes. Leaves in a region stay small, because a law rereads all items of a modified leaf. */
+static uint32_t leaf_room(bool in_heap, Access access, uint64_t len, size_t step)
 {
-    bool is_long = access == BY_INDEX && len * step >= LONG_LIST;
+    bool is_long = in_heap && access == BY_INDEX && len * step >= LONG_LIST;
     return dol_leaf_room(is_long ? WIDE_BYTES : LEAF_BYTES, step);
 }
 
@@ -195,7 +195,7 @@ static void set_child(Head *h, uint32_t k, Head *node)
 
 /* Returns a writable version of node `h`. If `h` belongs to the stored state, the result is a copy,
  * which the caller must link into the tree in place of `h`. Otherwise the result is `h` itself,
- * whose contents are first logged if a rollback may need them. */
+ * whose contents are first saved if a rollback or a law may need them. */
 static Head *changeable(dol_Context *ctx, Head *h, size_t step)
 {
     if (h->serial >= ctx->floor)
@@ -212,11 +212,13 @@ static Head *changeable(dol_Context *ctx, Head *h, size_t step)
         dol_leave_leaf(ctx, h);
         return copy;
     }
-    dol_log(ctx, CHANGE_BYTES, &h->count,
-            sizeof *h - offsetof(Head, count) + dol_node_size(h, step), 0);
-    h->serial = ctx->serial | (h->serial & DOL_IN_HEAP);
     if (h->kept)
-        dol_forget_kept(dol_running(ctx), h);
+        dol_drop_kept(ctx, h);
+    if (h->serial < ctx->inner->undo_floor)
+        dol_log(ctx, CHANGE_NODE, &h->count,
+                sizeof *h - offsetof(Head, count) + dol_node_size(h, step), 0);
+    dol_save_node(ctx, h);
+    h->serial = ctx->serial | (h->serial & DOL_IN_HEAP);
     return h;
 }
 
@@ -304,8 +306,10 @@ static void open_gap(Head *h, uint32_t index, size_t step)
    of the contents or, when an item is being appended, as little as possible. */
 static Head *split(Gap *g, Head *h)
 {
-    uint32_t room = g->last && !h->height ? leaf_room(g->access, g->len, g->step) : h->room;
-    Head *right = new_node(g->ctx, dol_is_in_heap(h), h->height, room, g->step);
+    bool in_heap = dol_is_in_heap(h);
+    uint32_t room =
+        g->last && !h->height ? leaf_room(in_heap, g->access, g->len, g->step) : h->room;
+    Head *right = new_node(g->ctx, in_heap, h->height, room, g->step);
     uint32_t keep = g->last ? h->count : h->count / 2;
     if (h->height && keep == h->count)
         keep--; /* the new branch must get at least one child */
@@ -405,6 +409,8 @@ static void merge_next(dol_Context *ctx, Head *h, uint32_t k, size_t step)
         return;
     Head *to = c[k] = changeable(ctx, c[k], step), *from = c[k + 1];
     uint32_t at = to->count, before = total_of(to);
+    if (!dol_is_in_heap(from)) /* save `from`, because its contents will be modified through `to` */
+        changeable(ctx, from, step);
     move_rest(to, at, from, 0, step);
     note_change(to, at, 0);
     note_shift(to, at);
@@ -455,6 +461,9 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
         /* A rollback would make this leaf part of a tree again, so mark the stored blocks as shared
          * to prevent in-place edits. */
         root->system->lent = root->system->calls;
+    /* The leaf becomes a flat list, and later writes to a flat list would not save it. */
+    if (!root->height && !dol_is_in_heap(root))
+        changeable(ctx, root, size);
     set_root(list, root, l.len - 1);
 }
 
@@ -475,7 +484,7 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from
     uint32_t nodes = 0;
     dol_Run run = {NULL, 0, 0};
     for (uint64_t i = 0; i < from.len;) {
-        Head *leaf = new_node(ctx, in_heap, 0, leaf_room(access, from.len, size), size);
+        Head *leaf = new_node(ctx, in_heap, 0, leaf_room(in_heap, access, from.len, size), size);
         uint32_t most = filled(leaf, from.len, access);
         while (leaf->count < most && i < from.len) {
             if (i >= run.end)
@@ -531,6 +540,11 @@ static Head *copy_below(dol_Context *ctx, Head *h, const dol_Type *type, size_t 
             dol_own_item(ctx, type, dol_at(dol_items(copy), i, step));
     }
     return copy;
+}
+
+Head *dol_copy_subtree(dol_Context *ctx, Head *h, const dol_Type *type)
+{
+    return copy_below(ctx, h, type, dol_step(type));
 }
 
 void dol_tree_copy(dol_Context *ctx, const dol_Type *type, size_t size, void *list)

@@ -47,8 +47,10 @@ static void give(void *user, void *block, size_t size)
 
 /* ---- the context */
 
-static dol_Inner inner = {
-    .memory = {take, give, NULL}, .region = &inner.temporary, .last_change = SIZE_MAX};
+static dol_Inner inner = {.memory = {take, give, NULL},
+                          .cache.memory = {take, give, NULL},
+                          .region = &inner.temporary,
+                          .last_change = SIZE_MAX};
 dol_Context dol_wasm_context = {.serial = DOL_FIRST_SERIAL,
                                 .floor = DOL_FIRST_SERIAL,
                                 .depth_limit = DOL_CALLS_DEEP,

@@ -43,7 +43,8 @@ GROUPS = {  # name: (share of the mutants, files…)
     # results.
     "state": (2, "runtime/dol/store.c", "runtime/dol/tree.c", "runtime/dol/edit.c",
               "runtime/dol/search.c", "runtime/dol/domain.c",
-              "runtime/dol/law.c", "runtime/dol/parts.c",
+              "runtime/dol/law.c", "runtime/dol/parts.c", "runtime/dol/lawful.c",
+              "runtime/dol/old_state.c", "runtime/dol/to_trees.c",
               "compiler/hir/law_reads.c", "compiler/hir/pass_parts.c",
               "compiler/hir/lower_checks.c",
               "compiler/hir/lower_stored.c", "compiler/eval/seq.c", "compiler/eval/parts.c",

@@ -95,8 +95,26 @@ class StateGenerator(Generator):
             Stmt(f"law {self.name('c')} ", Block([Expr(kinds.BOOL, f"{s.kept} == ", measure)])),
             *self.state_laws(s)])))
         self.systems.append(s)
-        self.calls.append([(f"{s.name}.{f.prefix}", f.params)
-                           for f in (s.maker, *s.methods, *s.methods, shown)])
+        self.calls.append([*((f"{s.name}.{f.prefix}", f.params)
+                             for f in (s.maker, *s.methods, *s.methods, shown)),
+                           self.local_caller(s, shown)])
+
+    def local_caller(self, s, shown):
+        """Declares a function that calls every method on a system in a local variable, whose laws
+        are checked differently from those of a stored system. Returns its name and parameters."""
+        name, system, params = self.name("f"), self.name("v"), []
+
+        def call(f):
+            given = [Variable(self.name("v"), t) for t in f.params]
+            params.extend(given)
+            return f"{f.prefix}({', '.join(v.name for v in given)})"
+
+        made = Stmt(f"let mut {system} = {s.name}::{call(s.maker)}")
+        calls = [Stmt(f"let _ = {system}.{call(f)}") for f in s.methods]
+        state = kinds.tuple_of(*[v.type for v in s.state])
+        self.declare(Stmt(f"fun {name}({self.named(params)}) -> {state} ", Block([
+            made, Stmt("for _ in 0..2 ", Block(calls)), Expr(state, f"{system}.{shown.prefix}()")])))
+        return name, [v.type for v in params]
 
     def measured(self, s):
         """A number that depends on the state. Both a method and a law compute it."""
