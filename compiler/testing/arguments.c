@@ -121,8 +121,10 @@ static Sample *known_value(KnownValues *k, const Sample *s)
         return near_clock(k, s);
     /* A key identifies something, so it is reused whatever its magnitude. */
     Sample *found = k->state && chance(k, 40) ? find(k, k->state, t, true) : NULL;
-    if (found && found->type == t)
+    if (found && found->type == t) {
+        k->used_large_id |= !is_in_reach(k, found);
         return found;
+    }
     for (int i = 0; i < 3 && nrecent && !found && (i || chance(k, 40)); i++)
         found = find(k, k->recent[below(k, nrecent)], t, false);
     if (!found && k->state)
@@ -225,6 +227,8 @@ bool arguments_solve(KnownValues *k, const Comparison *c, Sample **args, uint32_
     bool may_exceed = is_operand && !wrapped && is_demanded(k, c, is_left);
     if (!by || !(may_exceed || is_in_reach(k, by)))
         return false;
+    k->used_large_id |= !is_in_reach(k, by) && !is_constant(c->expr->binary.left) &&
+                        !is_constant(c->expr->binary.right);
     for (uint32_t i = 0; i < n; i++) {
         Sample *s = substitute(k->generator->arena, args[i], old, by);
         if (s == args[i])

@@ -15,6 +15,9 @@ typedef struct KnownValues {
     Sample *recent[RECENT_VALUES]; /* a ring buffer of earlier arguments and results */
     uint32_t nrecent;              /* total number added */
     uint64_t now_ms;               /* the time of the mock clock, or 0 if it is not in use */
+    /* Set when an argument gets a value beyond ValueGenerator.reach because it may be an
+       identifier. The caller resets it. */
+    bool used_large_id;
 } KnownValues;
 
 void known_values_add(KnownValues *k, Sample *s);

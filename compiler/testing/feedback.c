@@ -7,6 +7,7 @@
 enum { MAX_MAGNITUDE_BITS = 20 };
 
 typedef struct Site {
+    Target target; /* statements only */
     uint32_t hits; /* statements: executions in the current call */
     uint64_t seen; /* a bit set of the hit counts' magnitudes, or of the comparison's outcomes */
     /* comparisons: the minimum distance with left < right, and with left > right; 0 if none yet */
@@ -37,17 +38,31 @@ static void mark(Feedback *f, Site *s, uint32_t bit)
     s->seen |= UINT64_C(1) << bit;
 }
 
-void feedback_begin_call(Feedback *f)
+static void reach(Feedback *f, Target *t)
 {
-    f->in_call = true;
-    f->is_new = false;
-    f->logged = 0;
+    if (t->last == f->calls)
+        return;
+    t->last = f->calls;
+    if (!t->reached++)
+        vec_push(f->arena, &f->targets, t);
+    vec_push(f->arena, &f->reached, t);
 }
 
-void feedback_ran(Feedback *f, Span at)
+void feedback_begin_call(Feedback *f)
+{
+    f->calls++;
+    f->reached.len = 0;
+    f->in_call = true;
+    f->is_new = false;
+    f->in_laws = false;
+    f->logged = f->logged_by_method = 0;
+}
+
+void feedback_ran(Feedback *f, const HFunc *fn, Span at)
 {
     if (!f->in_call)
         return;
+    f->in_laws |= fn->kind == HF_LAW;
     Site *s = site_of(f, &f->statements, (uint64_t)at.lo << 32 | at.hi);
     if (!s->hits++)
         vec_push(f->arena, &f->executed, s);
@@ -61,10 +76,15 @@ void feedback_compared(Feedback *f, const HExpr *e, const Word *left, const Word
         return;
     Site *s = site_of(f, &f->comparisons, map_key(e));
     mark(f, s, holds);
+    while (t->kind == HT_RECORD && t->fields.len == 1) /* such as Timestamp: compare its field */
+        t = t->fields.data[0].type;
     if (!is_integer(t))
         return;
-    f->logged += f->logged < MAX_COMPARISONS;
-    f->log[f->logged - 1] = (Comparison){e, *left, *right};
+    if (f->logged < MAX_COMPARISONS || !f->in_laws) {
+        f->logged += f->logged < MAX_COMPARISONS;
+        f->log[f->logged - 1] = (Comparison){e, *left, *right};
+        f->logged_by_method = f->in_laws ? f->logged_by_method : f->logged;
+    }
     bool above = is_signed_integer(t) ? (int64_t)*left > (int64_t)*right : *left > *right;
     uint64_t distance = above ? *left - *right : *right - *left;
     if (!distance) {
@@ -80,6 +100,7 @@ bool feedback_end_call(Feedback *f)
     for (uint32_t i = 0; i < f->executed.len; i++) {
         Site *s = f->executed.data[i];
         mark(f, s, bit_length(s->hits));
+        reach(f, &s->target);
         s->hits = 0;
     }
     f->executed.len = 0;
@@ -95,10 +116,14 @@ static uint64_t combine(uint64_t hash, uint64_t v)
     return random_next(&state);
 }
 
+/* Values up to 8 are classes of their own. Values below 256, which are often counts or percentages,
+   have four classes per power of two, and larger values have one. */
 static uint64_t magnitude(uint64_t v)
 {
     uint32_t bits = bit_length(v);
-    return v <= 8 ? v : 8 + (bits < MAX_MAGNITUDE_BITS ? bits : MAX_MAGNITUDE_BITS);
+    if (bits <= 8)
+        return v <= 8 ? v : v >> (bits - 3) << (bits - 3);
+    return 256 + (bits < MAX_MAGNITUDE_BITS ? bits : MAX_MAGNITUDE_BITS);
 }
 
 /* Maps a value, without its parts, to one of a few classes. */
@@ -115,7 +140,13 @@ static uint64_t class_of(const Sample *s)
 
 static void add_feature(Feedback *f, uint64_t feature)
 {
-    f->is_new |= !map_put(f->arena, &f->features, feature, f);
+    Target *t = map_get(&f->features, feature);
+    if (!t) {
+        t = ARENA_NEW(f->arena, Target);
+        map_put(f->arena, &f->features, feature, t);
+        f->is_new = true;
+    }
+    reach(f, t);
 }
 
 /* `path` identifies the position of `s` in the state. All items of a collection have one path. */

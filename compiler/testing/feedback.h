@@ -4,7 +4,10 @@
    - a statement or branch ran for the first time, or a new number of times (in powers of two, as in
      AFL);
    - a comparison had a new result, or its integer operands were closer than ever before;
-   - a part of the state has a new case, magnitude or length. */
+   - a part of the state has a new case, magnitude or length.
+
+   It also counts how often each statement and each state feature is reached, so that the search can
+   return to the rare ones. */
 #ifndef DOLC_TESTING_FEEDBACK_H
 #define DOLC_TESTING_FEEDBACK_H
 
@@ -16,25 +19,38 @@ typedef struct Comparison {
     Word left, right;
 } Comparison;
 
+/* A statement or a state feature that has been reached. */
+typedef struct Target {
+    uint32_t reached;  /* the number of calls or states that reached it */
+    uint32_t last;     /* the value of Feedback.calls when it was last reached */
+    struct Node *node; /* a state in which it was reached; the search sets this */
+} Target;
+
 enum { MAX_COMPARISONS = 16 };
 
 /* To initialize it, set `arena` and zero the other fields. */
 typedef struct Feedback {
     Arena *arena;
-    Map statements;              /* span -> Site */
-    Map comparisons;             /* HExpr -> Site */
-    Map features;                /* the set of state features seen so far */
+    Map statements;  /* span -> Site */
+    Map comparisons; /* HExpr -> Site */
+    Map features;    /* state feature -> Target */
+    VEC(Target *) targets;
+    VEC(Target *) reached; /* by the latest call, and by the state that it produced */
+    uint32_t calls;
     VEC(struct Site *) executed; /* the statements that the current call has executed */
     bool in_call, is_new;
-    /* The first comparisons of the latest call. If there were more, the last entry is its last. */
+    /* The first comparisons of the latest call. If the method made more, the last entry is the
+       method's last comparison. */
     Comparison log[MAX_COMPARISONS];
     uint32_t logged;
+    uint32_t logged_by_method; /* how many of them precede the checks of the laws */
+    bool in_laws;
 } Feedback;
 
 void feedback_begin_call(Feedback *f);
 /* These two receive the events of EvalOptions.ran and EvalOptions.compared. They ignore events
    outside a call. */
-void feedback_ran(Feedback *f, Span at);
+void feedback_ran(Feedback *f, const HFunc *fn, Span at);
 void feedback_compared(Feedback *f, const HExpr *e, const Word *left, const Word *right,
                        bool holds);
 /* Returns whether the call did something new. */

@@ -10,6 +10,8 @@
 #include <string.h>
 
 enum { MAX_SLOW = 10 };
+/* Long collections are expensive, so cases with extreme values get a budget of evaluator steps. */
+#define EXTREME_STEPS_PER_CASE UINT64_C(500)
 
 typedef struct TestCase {
     ValueGenerator *generator;
@@ -162,6 +164,7 @@ void generated_function(Tests *t, Test *one)
     TestCase test_case = {.generator = &m, .fn = one->run, .host = &host};
     mock_host_init(&host, t->hir, &m, one->run->effects & HEFF_HOST);
     uint32_t accepted = 0, slow = 0, max_attempts = m.left;
+    uint64_t extreme_cost = 0;
     generator_add_reachable(&m, one->run);
     test_case.args = ARENA_ARRAY(m.arena, Sample *, one->run->nparams);
     for (uint32_t i = 0; accepted < t->cases && slow < MAX_SLOW && m.left && i < max_attempts &&
@@ -169,12 +172,15 @@ void generated_function(Tests *t, Test *one)
          i++) {
         m.size = 1 + i % 5;
         /* Extreme values come late, because an ordinary counterexample is easier to understand. */
-        m.extremes = i >= t->cases / 2 && i % 2;
+        m.extremes = i >= t->cases / 2 && i % 2 && extreme_cost < t->cases * EXTREME_STEPS_PER_CASE;
+        size_t used = arena_used(m.arena);
         const char *why = try_once(t, one, &test_case);
+        if (m.extremes)
+            extreme_cost += eval_steps(ev) + (arena_used(m.arena) - used) / BYTES_PER_STEP;
         accepted += !why;
         slow += test_case.was_slow;
         one->why = accepted ? NULL : why;
-        if (i % 64 == 63)
+        if (i % 64 == 63 || m.extremes || test_case.was_slow)
             eval_settle(ev, NULL, 0);
     }
     if (one->status == TEST_PENDING)

@@ -10,7 +10,9 @@ enum {
     SHRINK_TRIES = 3000,
     /* Some arguments make a function run for a long time. Such a call is cut off after this many
        evaluator steps, and is not a failure. */
-    GENERATED_STEPS = 1000000
+    GENERATED_STEPS = 1000000,
+    /* Generating or copying this many bytes of samples is charged as one evaluator step. */
+    BYTES_PER_STEP = 64
 };
 
 /* Combines the run's seed with the test's name, so that tests do not influence each other. */

@@ -10,6 +10,8 @@
 enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000, MAX_POOLED_FUNCTIONS = 16 };
 /* Upper bounds on the lengths that constraints can require. */
 enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 };
+/* Large items are slow to generate, so a long collection of them has at most MAX_LARGE_ITEMS. */
+enum { MAX_SMALL_ITEM_LEAVES = 4, MAX_LARGE_ITEMS = 12 };
 
 /* splitmix64, by Sebastiano Vigna: https://prng.di.unimi.it/splitmix64.c */
 uint64_t random_next(uint64_t *state)
@@ -139,13 +141,16 @@ static double long_length(ValueGenerator *m, Range r)
     }
 }
 
-/* Picks a length in the range, normally at most `extra` above its minimum. */
-static uint32_t pick_length(ValueGenerator *m, Range r, uint32_t extra)
+/* Picks a length in the range for the string or collection type `t`, normally at most `extra` above
+   the minimum. */
+static uint32_t pick_length(ValueGenerator *m, const HType *t, Range r, uint32_t extra)
 {
     if (m->extremes && !m->has_long && extra && r.hi > r.lo + extra &&
-        random_below(&m->random, 2)) {
+        random_below(&m->random, 3) == 0) {
+        bool has_large_items = t->elem && count_leaves(t->elem) > MAX_SMALL_ITEM_LEAVES;
+        double max = has_large_items ? fmin(r.hi, MAX_LARGE_ITEMS) : r.hi;
         m->has_long = true;
-        return (uint32_t)fmin(r.hi, fmax(r.lo, long_length(m, r)));
+        return (uint32_t)fmax(r.lo, fmin(max, long_length(m, r)));
     }
     double max = fmin(r.hi, r.lo + extra);
     return (uint32_t)r.lo + random_below(&m->random, (uint32_t)(max - r.lo) + 1);
@@ -166,7 +171,7 @@ static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
             return s;
         }
     }
-    uint32_t want = pick_length(m, length, m->size);
+    uint32_t want = pick_length(m, t, length, m->size);
     Out o = {.arena = m->arena};
     while (o.len < want) {
         const char *c = letters[random_below(&m->random, random_below(&m->random, 4) ? 3 : 8)];
@@ -304,7 +309,7 @@ static bool fix_number(Solver *s, uint32_t i)
             return true;
         r->lo = r->hi = pick(s->m, t, *r);
     } else if (r->lo > 0 || r->hi < s->m->size) { /* the length is constrained */
-        r->lo = r->hi = pick_length(s->m, *r, s->m->size);
+        r->lo = r->hi = pick_length(s->m, t, *r, s->m->size);
     }
     return narrow_around(s, i);
 }
@@ -371,8 +376,10 @@ static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth);
 static Sample *generate_items(ValueGenerator *m, HType *t, Range length, uint32_t depth)
 {
     uint32_t width = t->key ? 2 : 1;
-    uint32_t n = pick_length(m, length, depth < MAX_DEPTH ? m->size : 0);
+    uint32_t n = pick_length(m, t, length, depth < MAX_DEPTH ? m->size : 0);
     Sample *s = sample_new(m->arena, t, n * width);
+    if (n > MAX_LARGE_ITEMS && depth < MAX_DEPTH) /* keep the items of a long collection small */
+        depth = MAX_DEPTH - 1;
     for (uint32_t i = 0; i < s->n; i++) {
         s->parts[i] = attempt(m, t->key && i % 2 == 0 ? t->key : t->elem, depth + 1);
         if (!s->parts[i])

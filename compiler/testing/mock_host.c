@@ -34,8 +34,11 @@ static Sample *next_result(MockHost *h, const HHost *host)
                 return h->script->results[h->next - 1];
         return NULL;
     }
-    if (is_clock(host))
-        return timestamp(h->arena, host->result, h->elapsed_ms + random_duration_ms(&h->random));
+    if (is_clock(host)) {
+        uint64_t ms = h->target_ms ? h->target_ms : h->elapsed_ms + random_duration_ms(&h->random);
+        h->target_ms = 0;
+        return timestamp(h->arena, host->result, ms);
+    }
     return h->choices ? h->choices[host->id][random_below(&h->random, MOCK_RESULTS)] : NULL;
 }
 
@@ -50,7 +53,7 @@ static bool call(void *user, Eval *ev, const HHost *host, const EvalValue *args,
         *error = "no result of this type could be generated";
         return false;
     }
-    if (is_clock(host) && s->parts[0]->bits < h->elapsed_ms) /* shrinking lowered the time */
+    if (is_clock(host) && s->parts[0]->bits < h->elapsed_ms) /* the clock must be monotonic */
         s = timestamp(h->arena, host->result, h->elapsed_ms);
     *result = sample_value(ev, s);
     if (is_clock(host)) {
@@ -101,6 +104,17 @@ HostCalls mock_host_calls(const MockHost *h, Arena *a)
         calls.results[i] = h->results.data[i];
     }
     return calls;
+}
+
+bool mock_host_delay(MockHost *h, const HostCalls *calls, uint64_t delay_ms)
+{
+    for (uint32_t i = 0; i < calls->n; i++) {
+        if (is_clock(calls->hosts[i])) {
+            h->target_ms = calls->results[i]->parts[0]->bits + delay_ms;
+            return true;
+        }
+    }
+    return false;
 }
 
 bool host_calls_are_valid(Eval *ev, const HostCalls *calls)

@@ -26,6 +26,9 @@ typedef struct MockHost {
     Sample *(*choices)[MOCK_RESULTS]; /* the possible results, by HHost.id; entries may be NULL */
     uint64_t elapsed_ms;              /* the clock, relative to MOCK_EPOCH_MS; callers may set it */
     bool clock_was_read;              /* `now()` has been called at least once */
+    /* If not 0, the next `now()` without a script advances the clock to this value instead of a
+       random one. */
+    uint64_t target_ms;
     const HostCalls *script;
     uint32_t next; /* the first unused entry of `script` */
     VEC(const HHost *) hosts;
@@ -42,6 +45,10 @@ void mock_host_begin(MockHost *h, const HostCalls *script);
 HostCalls mock_host_calls(const MockHost *h, Arena *a);
 /* Returns a random duration, from zero to about two months; short durations are the most likely. */
 uint64_t random_duration_ms(uint64_t *random);
+
+/* Makes the next `now()` return the first time that it returned in `calls`, plus `delay_ms`.
+   Returns false if `calls` has no call of `now()`. */
+bool mock_host_delay(MockHost *h, const HostCalls *calls, uint64_t delay_ms);
 
 bool host_calls_are_valid(Eval *ev, const HostCalls *calls); /* checks the results' constraints */
 /* Prints ", where f() returns 1, g() returns 2", or nothing if there are no calls. */

@@ -8,10 +8,12 @@
 #include "testing/generated.h"
 #include "testing/trace.h"
 
+#include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
-    STEPS_PER_CALL = 150, /* converts the budget of calls into a budget of evaluator steps */
+    STEPS_PER_CALL = 200, /* converts the budget of calls into a budget of evaluator steps */
     /* One call is charged at most this many steps, and the rest is charged to its method, so that a
        slow method cannot use up the budget of the others. */
     MAX_CHARGED_STEPS = 5000,
@@ -24,6 +26,8 @@ enum {
     MAX_TREE_BYTES = 128 << 20,
     MAX_TREE_CALLS = 200000
 };
+
+#define MAX_DELAY_MS (UINT64_C(1) << 36) /* about two years */
 
 typedef struct Node {
     struct Node *parent; /* NULL if `step` creates the state */
@@ -57,7 +61,8 @@ typedef struct Tree {
     KnownValues known;
     Map by_hash; /* hash of a state -> Node */
     Nodes nodes, favoured;
-    Node *current; /* the state of `instance`, or NULL */
+    size_t charged_bytes; /* of the instance's arena */
+    Node *current;        /* the state of `instance`, or NULL */
 } Tree;
 
 typedef struct Search {
@@ -182,6 +187,34 @@ static Node *choose_node(Search *s, const Nodes *nodes, bool count_visits)
     return best;
 }
 
+/* Returns a node for a rarely reached statement or state feature, or NULL. */
+static Node *choose_rare(Search *s)
+{
+    const Feedback *f = &s->tree.feedback;
+    Target *best = NULL;
+    for (uint32_t i = 1u << (1 + below(s, 4)); i && f->targets.len; i--) {
+        Target *t = f->targets.data[below(s, f->targets.len)];
+        if (t->node && (!best || t->reached < best->reached))
+            best = t;
+    }
+    if (best)
+        best->reached++; /* so that a dead end is not chosen forever */
+    return best ? best->node : NULL;
+}
+
+/* Offers the current node to each target that the latest call reached. A target takes a node with
+   a shorter trace, and otherwise a random one, so that it does not stay with a dead end. */
+static void update_targets(Search *s)
+{
+    Tree *t = &s->tree;
+    for (uint32_t i = 0; t->current && i < t->feedback.reached.len; i++) {
+        Target *target = t->feedback.reached.data[i];
+        if (!target->node || t->current->length < target->node->length ||
+            below(s, target->reached) < 2)
+            target->node = t->current;
+    }
+}
+
 /* ---- calls ---- */
 
 static bool is_known_failure(const Search *s, const HFunc *fn, const EvalTrap *trap)
@@ -192,6 +225,22 @@ static bool is_known_failure(const Search *s, const HFunc *fn, const EvalTrap *t
             return true;
     }
     return false;
+}
+
+/* Whether the latest trap is an overflow of a large operand, in a trace that passed a large value
+   as a possible identifier. The method probably uses that value as a quantity instead, and
+   quantities beyond StatefulOptions.reach are not to be tested. */
+static bool is_beyond_reach(const Search *s, const Step *last)
+{
+    const EvalTrap *trap = eval_trap(s->tree.instance.ev);
+    bool has_large_id = last->has_large_id, has_large_operand = false;
+    for (const Node *node = s->tree.current; node; node = node->parent)
+        has_large_id |= node->step.has_large_id;
+    for (uint32_t i = 0; i < trap->values.len; i++) {
+        const char *json = trap->values.data[i];
+        has_large_operand |= fabs(strtod(json + (*json == '"'), NULL)) > UINT32_MAX;
+    }
+    return trap->kind == HTRAP_OVERFLOW && has_large_id && has_large_operand;
 }
 
 static void add_failure(Search *s, const Step *last)
@@ -206,13 +255,18 @@ static void add_failure(Search *s, const Step *last)
         StatefulFailure failure = trace_failure(&t->instance, &trace, s->result_arena);
         vec_push(s->result_arena, &s->result->failures, failure);
     }
+    t->charged_bytes = arena_used(t->instance.arena);
     t->instance.host.elapsed_ms = 0;
     if (t->current) /* shrinking has used the instance */
         restore(s, t->current);
 }
 
+/* Charges a call, and the samples that were allocated since the previous call. */
 static void charge(Search *s, Method *m, uint64_t steps)
 {
+    size_t used = arena_used(s->tree.instance.arena);
+    steps += (used - s->tree.charged_bytes) / BYTES_PER_STEP;
+    s->tree.charged_bytes = used;
     uint64_t charged = steps < MAX_CHARGED_STEPS ? steps : MAX_CHARGED_STEPS;
     s->calls++;
     s->steps += charged;
@@ -221,7 +275,7 @@ static void charge(Search *s, Method *m, uint64_t steps)
 
 static bool is_exhausted(const Search *s, const Method *m)
 {
-    return m->excess_steps > step_budget(s) ||
+    return m->excess_steps > step_budget(s) / 8 ||
            (!m->has_arguments && m->generator_failures >= MAX_GENERATOR_FAILURES);
 }
 
@@ -230,12 +284,16 @@ static CallOutcome call(Search *s, Method *m, Step *step)
 {
     Tree *t = &s->tree;
     Instance *in = &t->instance;
-    size_t used = arena_used(in->arena);
+    step->has_large_id |= t->known.used_large_id;
+    t->known.used_large_id = false;
     feedback_begin_call(&t->feedback);
     CallOutcome outcome = step_run(in, step, false);
     bool is_new = feedback_end_call(&t->feedback);
+    in->host.target_ms = 0;
     uint64_t steps = eval_steps(in->ev);
     step->host_calls = mock_host_calls(&in->host, in->arena);
+    if (outcome == CALL_FAILED && is_beyond_reach(s, step))
+        outcome = CALL_ABANDONED;
     m->counts->calls[outcome]++;
     if (outcome == CALL_FAILED) {
         add_failure(s, step);
@@ -246,10 +304,10 @@ static CallOutcome call(Search *s, Method *m, Step *step)
             remember_values(t, step, result);
         arrive(t, step, result);
         in->host.elapsed_ms = t->current->elapsed_ms;
-        steps += (arena_used(in->arena) - used) / 128; /* the cost of copying a large state */
     }
     if (is_new)
         favour(t, t->current);
+    update_targets(s);
     charge(s, m, steps);
     return outcome;
 }
@@ -282,15 +340,26 @@ static bool generate_step(Search *s, Method *m, Step *step)
     return true;
 }
 
-/* Changes the arguments of the step that has just run, to move one of its comparisons to the
-   boundary. The last comparison is the likely reason why a call did not succeed. */
+/* Guesses that one operand of `c` grows with the clock, and delays the next call until that operand
+   reaches the other. */
+static bool solve_clock(Search *s, const Step *step, const Comparison *c)
+{
+    uint64_t distance = c->left > c->right ? c->left - c->right : c->right - c->left;
+    return distance <= MAX_DELAY_MS &&
+           mock_host_delay(&s->tree.instance.host, &step->host_calls, distance + below(s, 2));
+}
+
+/* Changes the arguments or the time of the step that has just run, to move one of its comparisons
+   to the boundary. The last comparison is the likely reason why a call did not succeed. */
 static bool solve_step(Search *s, Step *step, CallOutcome outcome)
 {
     Tree *t = &s->tree;
-    uint32_t n = t->feedback.logged;
+    uint32_t n = outcome == CALL_SUCCEEDED ? t->feedback.logged : t->feedback.logged_by_method;
     if (!n)
         return false;
-    uint32_t chosen = outcome == CALL_REJECTED && below(s, 4) ? n - 1 : below(s, n);
+    uint32_t chosen = outcome != CALL_SUCCEEDED && below(s, 4) ? n - 1 : below(s, n);
+    if (step->host_calls.n && below(s, 4) && solve_clock(s, step, &t->feedback.log[chosen]))
+        return true;
     Sample **args = ARENA_ARRAY(t->instance.arena, Sample *, step->nargs + 1);
     memcpy(args, step->args, step->nargs * sizeof *args);
     step->args = args;
@@ -324,7 +393,8 @@ static void try_method(Search *s, Method *m)
     for (uint32_t retries = 0;; retries++) {
         Node *before = t->current;
         CallOutcome outcome = call(s, m, &step);
-        if (!step.nargs || retries == MAX_RETRIES || is_finished(s) || outcome >= CALL_ABANDONED ||
+        bool has_input = step.nargs || step.host_calls.n;
+        if (!has_input || retries == MAX_RETRIES || is_finished(s) || outcome >= CALL_ABANDONED ||
             (!before && t->current))
             return;
         bool solved =
@@ -362,11 +432,14 @@ static void start_run(Search *s)
     t->current = NULL;
     t->instance.host.elapsed_ms = 0;
     t->known.nrecent = 0;
-    t->known.reuse_percent = 30 + 25 * below(s, 3);
+    t->known.reuse_percent = 50 + 20 * below(s, 3);
     t->generator.size = 1 + below(s, 3);
-    if (start < 2)
+    Node *rare = start >= 4 ? choose_rare(s) : NULL;
+    if (rare)
+        restore(s, rare);
+    else if (start == 0)
         try_method(s, s->constructors.data[below(s, s->constructors.len)]);
-    else if (start < 6 && t->favoured.len)
+    else if (start < 3 && t->favoured.len)
         restore(s, choose_node(s, &t->favoured, false));
     else
         restore(s, choose_node(s, &t->nodes, true));
@@ -381,12 +454,12 @@ static void run(Search *s)
     if (!t->current)
         return;
     choose_methods(s);
-    uint32_t limit = below(s, 16) ? 4 + below(s, 24) : 300, idle = 0, unchanged = 0;
+    uint32_t limit = below(s, 128) ? 2 + below(s, 10) : 300, idle = 0, unchanged = 0;
     do {
         const Node *before = t->current;
         uint32_t favoured = t->favoured.len;
         try_method(s, s->enabled.data[below(s, s->enabled.len)]);
-        idle = t->favoured.len > favoured ? 0 : idle + 1;
+        idle = t->favoured.len > favoured ? idle / 2 : idle + 1;
         unchanged = t->current == before || t->current->visits > 1 ? unchanged + 1 : 0;
     } while (idle < limit && unchanged < 4 + s->enabled.len &&
              t->current->length < MAX_TRACE_LENGTH && !is_finished(s) &&
@@ -396,7 +469,7 @@ static void run(Search *s)
 static void on_ran(void *user, const HFunc *f, Span at)
 {
     Search *s = user;
-    feedback_ran(&s->tree.feedback, at);
+    feedback_ran(&s->tree.feedback, f, at);
     if (s->options->ran)
         s->options->ran(s->options->ran_user, f, at);
 }
@@ -422,10 +495,11 @@ static void grow_tree(Search *s, uint64_t seed)
                 .feedback = {.arena = a},
                 .known = {.generator = &t->generator}};
     mock_host_init(&t->instance.host, s->program, &t->generator, true);
+    t->charged_bytes = arena_used(a);
     uint64_t end = s->calls + MAX_TREE_CALLS, runs = 0;
     do {
         run(s);
-        if (++runs % 8 == 0)
+        if (++runs % 16 == 0)
             eval_settle(ev, NULL, 0);
     } while (!is_finished(s) && s->calls < end && arena_used(a) < MAX_TREE_BYTES);
     eval_free(ev);

@@ -6,7 +6,7 @@
 
 #include "eval/eval.h"
 
-enum { STATEFUL_DEFAULT_CALLS = 15000 }; /* the budget of `dolc test` */
+enum { STATEFUL_DEFAULT_CALLS = 30000 }; /* the budget of `dolc test` */
 
 typedef struct StatefulOptions {
     uint64_t seed;

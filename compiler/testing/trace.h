@@ -12,6 +12,7 @@ typedef struct Step {
     Sample **args; /* excluding the state */
     uint32_t nargs;
     HostCalls host_calls;
+    bool has_large_id; /* see KnownValues.used_large_id */
 } Step;
 
 /* The first step creates the state, and the others call methods. */
