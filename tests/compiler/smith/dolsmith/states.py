@@ -113,7 +113,8 @@ class StateGenerator(Generator):
         calls = [Stmt(f"let _ = {system}.{call(f)}") for f in s.methods]
         state = kinds.tuple_of(*[v.type for v in s.state])
         self.declare(Stmt(f"fun {name}({self.named(params)}) -> {state} ", Block([
-            made, Stmt("for _ in 0..2 ", Block(calls)), Expr(state, f"{system}.{shown.prefix}()")])))
+            made, Stmt("for _ in 0..2 ", Block(calls)),
+            Expr(state, f"{system}.{shown.prefix}()")])))
         return name, [v.type for v in params]
 
     def measured(self, s):
