@@ -37,9 +37,12 @@ table() {
 
 # PROGRAM (FUNCTION ARGUMENTS)...: writes the instructions of each call to the file `counts`.
 count_instructions() {
+    program=$1
+    shift
+    # The first profile includes the start of the process, so it is of an extra call.
     valgrind -q --tool=callgrind --dump-after=dol_program_call \
-        --callgrind-out-file="$work/profile" "$@" >"$work/results"
-    for run in $(seq $runs); do
+        --callgrind-out-file="$work/profile" "$program" "$1" "$2" "$@" >"$work/results"
+    for run in $(seq 2 $((runs + 1))); do
         sed -n 's/^totals: //p' "$work/profile.$run"
     done >"$work/counts"
 }
