@@ -164,6 +164,23 @@ Outcome executor_evaluate(Executor *x, uint32_t action, const Packed *args, Pack
 
 /* ---- compiled code ---- */
 
+static const Packed *select_arguments(void *args, uint32_t choice)
+{
+    return arguments_select(args, choice);
+}
+
+uint32_t executor_skip(Executor *x, uint32_t action, Arguments *args, uint32_t first)
+{
+    const Action *a = &x->model->actions.data[action];
+    JitChoices choices = {select_arguments, args, first, args->count};
+    uint64_t steps = 0;
+    if (!x->compiled || !a->has_guard || !is_compilable(a->fn) || first + 1 >= args->count)
+        return first;
+    jit_skip_rejected(x->compiled, action, &choices, &steps);
+    x->work += COMPILED_CALL_WORK + (choices.next - first) + steps / 4;
+    return choices.next;
+}
+
 Outcome executor_call(Executor *x, uint32_t action, const Packed *args, Packed *next)
 {
     uint64_t steps = 0;

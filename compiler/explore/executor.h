@@ -34,6 +34,9 @@ void executor_compile(Executor *x, Program *source);
 
 /* Sets the state from which the following calls of methods start. The bytes are borrowed. */
 void executor_load(Executor *x, Packed state);
+/* Returns the number of the next argument list, from `first` on, that is worth calling the action
+   with; its preconditions reject the lists before that one. May return args->count. */
+uint32_t executor_skip(Executor *x, uint32_t action, Arguments *args, uint32_t first);
 /* Calls an action. For OUTCOME_STATE, *next is the resulting state, valid until the next call. */
 Outcome executor_call(Executor *x, uint32_t action, const Packed *args, Packed *next);
 /* Like executor_call, but always uses the evaluator. */

@@ -1,6 +1,7 @@
 /* Finds the actions of a system, and checks that states come from nowhere else. */
 #include "explore/model.h"
 
+#include "hir/preconditions.h"
 #include "hir/walk.h"
 
 const char *model_name(const HFunc *f)
@@ -164,7 +165,7 @@ static bool is_callable(const Model *m, const HFunc *f)
 
 static void add_action(Model *m, HFunc *f, Eval *ev)
 {
-    Action a = {.fn = f};
+    Action a = {.fn = f, .has_guard = hir_precondition_statements(f) > 0};
     if (!is_callable(m, f)) {
         note_incomplete(m, f, "has a parameter that is `mut`, a function or a state");
         return;

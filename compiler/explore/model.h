@@ -19,6 +19,7 @@ typedef struct Domain {
 typedef struct Action {
     HFunc *fn;
     SLICE(Domain) domains; /* one for each parameter but `this` */
+    bool has_guard;        /* it has preconditions */
     bool guard_may_trap;   /* evaluating the preconditions may trap */
     /* Why the search has not seen the outcome of every possible call, or NULL if it has. */
     const char *incomplete;

@@ -11,7 +11,10 @@
 /* Amounts of work, in the units of Executor.work. */
 enum {
     DEFAULT_WORK = 150000000,
-    /* The budget if the search cannot be exhaustive, so that it can only find bugs. */
+    /* The budgets if the search cannot be exhaustive, so that it can only find bugs. It gets the
+       larger one if it reaches PROMISING_DEPTH within the smaller one. Otherwise each state has so
+       many successors that random testing finds more. */
+    SHALLOW_WORK = 1500000,
     INCOMPLETE_WORK = 8000000,
     /* After the first failure, the search continues for this long to find different ones. */
     AFTER_FAILURE_WORK = 500000,
@@ -20,6 +23,8 @@ enum {
     NEW_STATE_WORK = 24,
     PROGRESS_WORK = 10000000 /* between two reports of progress */
 };
+
+enum { PROMISING_DEPTH = 4 };
 
 typedef struct Search {
     const ExploreOptions *options;
@@ -215,11 +220,17 @@ static void expand(Search *s, uint32_t from)
         if (is_constructor(a->fn) != (from == NO_STATE))
             continue;
         arguments_prepare(&s->arguments, &s->model, a, state);
-        for (uint32_t k = 0; k < s->arguments.count && may_continue(s); k++)
-            call(s, (Edge){from, i, k});
+        for (uint32_t k = 0; k < s->arguments.count && may_continue(s); k++) {
+            k = executor_skip(&s->executor, i, &s->arguments, k);
+            if (k < s->arguments.count)
+                call(s, (Edge){from, i, k});
+        }
     }
     if (!s->options->max_states && s->stop_at > INCOMPLETE_WORK && find_incomplete(&s->model))
         s->stop_at = INCOMPLETE_WORK;
+    if (s->stop_at == INCOMPLETE_WORK && s->executor.work >= SHALLOW_WORK &&
+        s->out->depth < PROMISING_DEPTH)
+        s->stop_at = SHALLOW_WORK;
 }
 
 static void run(void *search)

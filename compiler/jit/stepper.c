@@ -7,10 +7,18 @@
 
 enum { MAX_IR_BYTES = 1 << 20 }; /* LLVM compiles this much IR in about a second */
 
+enum { CACHE_BITS = 7 }; /* a parameter caches up to 2^CACHE_BITS decoded arguments */
+
+typedef struct CachedArgument {
+    const char *packed; /* the address of the encoding */
+    uint64_t epoch;     /* the entry is valid if this equals JitStepper.epoch */
+    void *value;
+} CachedArgument;
+
 typedef struct Method {
-    const dol_Function *body;
-    const dol_Function *guard;
-    void **args; /* space for the state and for each argument */
+    const dol_Function *body, *guard;
+    CachedArgument *cache; /* a direct-mapped cache for each parameter but `this` */
+    void **args;           /* the state and the arguments of the current call */
     void *result;
 } Method;
 
@@ -23,15 +31,19 @@ struct JitStepper {
     Packed packed;        /* the state from which calls start */
     void *state;          /* its decoded form, valid if `is_decoded` is set */
     bool is_decoded;
+    void *next_state; /* a shallow copy of `state`, which a call modifies */
+    uint64_t epoch;   /* incremented whenever decoded arguments may have been freed */
 };
 
 /* ---- compiling ---- */
 
 static Method method_at(Arena *a, const dol_Function *f)
 {
-    Method m = {f, f + 1, ARENA_ARRAY(a, void *, f->count), arena_alloc(a, f->result->size)};
-    for (uint32_t i = 0; i < f->count; i++)
-        m.args[i] = arena_alloc(a, f->params[i].type->size);
+    uint32_t entries = (f->count - 1u) << CACHE_BITS;
+    Method m = {f, f + 1, ARENA_ARRAY(a, CachedArgument, entries + 1),
+                ARENA_ARRAY(a, void *, f->count), arena_alloc(a, f->result->size)};
+    for (uint32_t i = 0; i < entries; i++)
+        m.cache[i].value = arena_alloc(a, f->params[1 + (i >> CACHE_BITS)].type->size);
     return m;
 }
 
@@ -52,6 +64,7 @@ JitStepper *jit_stepper_new(HProgram *p, const JitMethod *methods, uint32_t n, i
     const dol_Function *f = jit_engine_code(engine)->functions;
     *s = (JitStepper){.arena = a, .engine = engine, .max_steps = max_steps, .type = f->system};
     s->state = arena_alloc(a, s->type->size);
+    s->next_state = arena_alloc(a, s->type->size);
     s->methods = ARENA_ARRAY(a, Method, n);
     for (uint32_t i = 0, compiled = 0; i < n; i++)
         if (methods[i].body)
@@ -107,6 +120,66 @@ void jit_stepper_load(JitStepper *s, Packed state)
 
 /* ---- calls ---- */
 
+/* Runs `body` with the state decoded, and adds its steps to *steps. Returns false if it traps. */
+static bool run(JitStepper *s, void (*body)(dol_Context *, void *), void *job, uint64_t *steps)
+{
+    if (jit_engine_release(s->engine)) {
+        s->is_decoded = false;
+        s->epoch++;
+    }
+    if (!s->is_decoded)
+        s->is_decoded = jit_engine_continue(s->engine, s->max_steps, decode_state, s);
+    bool returned = s->is_decoded && jit_engine_continue(s->engine, s->max_steps, body, job);
+    *steps += (uint64_t)(s->max_steps - *jit_engine_code(s->engine)->left);
+    s->epoch += !returned; /* a trap frees the memory that its call allocated */
+    return returned;
+}
+
+static void *decode_argument(dol_Context *ctx, const JitStepper *s, const Method *m,
+                             uint32_t parameter, Packed packed)
+{
+    uint64_t hash = (uintptr_t)packed.data * UINT64_C(0x9E3779B97F4A7C15) >> (64 - CACHE_BITS);
+    CachedArgument *c = &m->cache[((uint64_t)(parameter - 1) << CACHE_BITS) + hash];
+    if (c->packed != packed.data || c->epoch != s->epoch) {
+        const dol_Type *type = m->body->params[parameter].type;
+        dol_unpack(ctx, type, (dol_String){packed.data, packed.len}, c->value);
+        freeze(ctx, type, c->value);
+        *c = (CachedArgument){packed.data, s->epoch, c->value};
+    }
+    return c->value;
+}
+
+/* Fills m->args, and returns whether they satisfy the preconditions. */
+static bool is_enabled(dol_Context *ctx, const JitStepper *s, const Method *m, const Packed *args)
+{
+    bool result;
+    m->args[0] = s->state;
+    for (uint32_t i = 1; i < m->body->count; i++)
+        m->args[i] = decode_argument(ctx, s, m, i, args[i - 1]);
+    m->guard->invoke(ctx, m->args, &result);
+    return result;
+}
+
+typedef struct Scan {
+    const JitStepper *stepper;
+    const Method *method;
+    JitChoices *choices;
+} Scan;
+
+static void skip_rejected(dol_Context *ctx, void *scan)
+{
+    const Scan *s = scan;
+    JitChoices *c = s->choices;
+    while (c->next < c->end && !is_enabled(ctx, s->stepper, s->method, c->select(c->user, c->next)))
+        c->next++;
+}
+
+void jit_skip_rejected(JitStepper *s, uint32_t method, JitChoices *choices, uint64_t *steps)
+{
+    assert(s->methods[method].body);
+    run(s, skip_rejected, &(Scan){s, &s->methods[method], choices}, steps);
+}
+
 typedef struct Job {
     const JitStepper *stepper;
     const Method *method;
@@ -115,22 +188,18 @@ typedef struct Job {
     Packed next;
 } Job;
 
-static void run(dol_Context *ctx, void *job)
+static void call_method(dol_Context *ctx, void *job)
 {
     Job *j = job;
     const JitStepper *s = j->stepper;
     const Method *m = j->method;
-    memcpy(m->args[0], s->state, s->type->size);
-    for (uint32_t i = 1; i < m->body->count; i++) {
-        dol_String bytes = {j->args[i - 1].data, j->args[i - 1].len};
-        dol_unpack(ctx, m->body->params[i].type, bytes, m->args[i]);
-    }
-    m->guard->invoke(ctx, m->args, &j->is_enabled);
+    j->is_enabled = is_enabled(ctx, s, m, j->args);
     if (!j->is_enabled)
         return;
+    m->args[0] = memcpy(s->next_state, s->state, s->type->size);
     m->body->invoke(ctx, m->args, m->result);
     if (m->body->params[0].is_mut) {
-        dol_String bytes = dol_pack(ctx, s->type, m->args[0]);
+        dol_String bytes = dol_pack(ctx, s->type, s->next_state);
         j->next = (Packed){bytes.data, bytes.len};
     }
 }
@@ -140,12 +209,7 @@ JitOutcome jit_step(JitStepper *s, uint32_t method, const Packed *args, Packed *
 {
     Job j = {s, &s->methods[method], args, false, s->packed};
     assert(j.method->body);
-    if (jit_engine_release(s->engine) || !s->is_decoded)
-        s->is_decoded = jit_engine_continue(s->engine, s->max_steps, decode_state, s);
-    if (!s->is_decoded)
-        return JIT_TRAPPED;
-    bool returned = jit_engine_continue(s->engine, s->max_steps, run, &j);
-    *steps += (uint64_t)(s->max_steps - *jit_engine_code(s->engine)->left);
+    bool returned = run(s, call_method, &j, steps);
     *next = j.next;
     if (returned)
         return j.is_enabled ? JIT_RETURNED : JIT_REJECTED;

@@ -29,13 +29,25 @@ void jit_stepper_free(JitStepper *s); /* accepts NULL */
  */
 void jit_stepper_load(JitStepper *s, Packed state);
 
+/* A numbered sequence of argument lists for one method. */
+typedef struct JitChoices {
+    const Packed *(*select)(void *user, uint32_t number); /* returns one list, as for jit_step */
+    void *user;
+    uint32_t next, end; /* the numbers that remain, excluding `end` */
+} JitChoices;
+/* Advances choices->next past argument lists that violate the method's preconditions. This is
+   faster than one jit_step for each list. It may stop early, for example at a trap. Adds the
+   number of loop iterations and calls to *steps. */
+void jit_skip_rejected(JitStepper *s, uint32_t method, JitChoices *choices, uint64_t *steps);
+
 typedef enum JitOutcome {
     JIT_RETURNED,
     JIT_REJECTED, /* the call violates the method's preconditions, or runs `trap` */
     JIT_TRAPPED   /* any other trap */
 } JitOutcome;
 /* Calls a method with one argument for each parameter but `this`. If it returns, *next is the new
-   state, valid until the next call. Adds the number of loop iterations and calls to *steps. */
+   state, valid until the next call. Adds the number of loop iterations and calls to *steps.
+   Arguments are cached by address, so their bytes must not change while the stepper is in use. */
 JitOutcome jit_step(JitStepper *s, uint32_t method, const Packed *args, Packed *next,
                     uint64_t *steps);
 
