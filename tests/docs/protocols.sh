@@ -1,0 +1,10 @@
+# RUN
+# NEEDS: python3
+# Checks docs/dol/protocols.md and its examples. Paxos takes longer, and has its own test.
+. "$srcdir/tests/docs/protocols.inc"
+cp "$srcdir"/docs/examples/protocols/*.dol "$scratch" && cd "$scratch" || exit 2
+for example in *.dol; do
+    [ "$example" = paxos.dol ] || check_protocol "${example%.dol}"
+done
+python3 "$srcdir/tests/docs/follow.py" "$srcdir/docs/dol/protocols.md" 6 ||
+    echo "not ok the tutorial: ended early"
