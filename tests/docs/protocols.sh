@@ -1,6 +1,7 @@
 # RUN
+# LONG
 # NEEDS: python3
-# Checks docs/dol/protocols.md and its examples. Paxos takes longer, and has its own test.
+# Checks docs/dol/protocols.md and its examples. Paxos needs LLVM, and has its own test.
 . "$srcdir/tests/docs/protocols.inc"
 cp "$srcdir"/docs/examples/protocols/*.dol "$scratch" && cd "$scratch" || exit 2
 for example in *.dol; do
