@@ -96,7 +96,7 @@ typedef struct Loop {
     VEC(Tracked) tracked;    /* the places that candidate invariants are about */
     VEC(Tracked) containers; /* the places whose validity may be invariant, outermost first */
     VEC(const SVal *)
-        lists; /* Strategy.thorough: the unmodified lists that the index selects from */
+    lists; /* Strategy.thorough: the unmodified lists that the index selects from */
     Wide
         thresholds[MAX_THRESHOLDS]; /* candidate bounds on a value or on its growth per iteration */
     uint32_t nthresholds;

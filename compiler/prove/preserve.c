@@ -6,7 +6,8 @@
 
 #include "hir/order.h"
 
-enum { MAX_INLINED = 600 }; /* outline_weight */
+enum { MAX_INLINED = 600 };       /* outline_weight */
+enum { WORK_PER_EXIT = 2000000 }; /* f_work for evaluating the law */
 
 typedef struct Lemma {
     struct Lemma *next; /* of the same function */
@@ -60,11 +61,16 @@ static bool prove_lemma(Attempt *a, HFunc *f, const Lemma *l)
         symex_learn(ex, sym_fresh(&ex->syms, a->system->state, "state"), KNOWN_VALID);
     focus.state = symex_slot(ex, before);
     symex_assume(ex, symex_law_holds(ex, a->system, a->law, NULL, before));
+    const SymStates exits = symex_exits(ex, f, new_arguments(ex, f, l, focus.state));
     bool holds = true;
-    if (symex_call(ex, f, new_arguments(ex, f, l, focus.state), f->span)) {
+    for (uint32_t i = 0; holds && !ex->exhausted && i < exits.len; i++) {
+        ex->state = exits.data[i];
+        if (!symex_is_reachable(ex))
+            continue;
+        ex->max_work = f_work(ex->syms.f) + WORK_PER_EXIT;
         const Formula *after =
             symex_law_holds(ex, a->system, a->law, NULL, place_read(ex, focus.state));
-        holds = !ex->exhausted && solve_on_path(a->prover, ex, f_not(ex->syms.f, after));
+        holds = solve_on_path(a->prover, ex, f_not(ex->syms.f, after));
     }
     holds = holds && !ex->exhausted;
     arena_free(arena);

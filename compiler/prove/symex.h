@@ -229,6 +229,10 @@ typedef struct Arg {
 /* Executes a call of `f` and returns its result, or NULL if no path returns. */
 const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at);
 const SVal *symex_call_value(SymExec *ex, HFunc *f, const Arg *args, Span at);
+typedef VEC(SymState) SymStates;
+/* Executes `f` as the outermost function, and returns the states in which it can end, without
+   merging them. They may lack the rollback of a failed atomic function. */
+SymStates symex_exits(SymExec *ex, HFunc *f, const Arg *args);
 /* Returns from the current function, after the rollback of a failed atomic function. */
 void symex_return(SymExec *ex, const SVal *result);
 /* Returns the condition under which the pure predicate `f` returns true without trapping. */

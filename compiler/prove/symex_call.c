@@ -5,6 +5,8 @@
 #include "hir/order.h"
 #include "hir/walk.h"
 
+#include <assert.h>
+
 enum { MAX_CALL_DEPTH = 40 };
 /* The largest outline_weight that is inlined. A callee is worth more if its traps are not covered
    by its own proof, because they can be decided only by inlining it. */
@@ -66,9 +68,9 @@ static Activation *enter(SymExec *ex, HFunc *f, const Arg *args, Span at)
                        .called_at = at,
                        .before = ARENA_ARRAY(ex->syms.arena, const SVal *, f->nparams)};
     bool has_proof = has_own_proof(ex, fr->outline);
-    Known wanted = !has_proof || !(f->effects & HEFF_TRAPS) ? 0
-                   : ex->strategy.focus                     ? KNOWN_VALID
-                                                            : KNOWN_ALL;
+    Known wanted = ex->strategy.focus                     ? KNOWN_VALID
+                   : has_proof && f->effects & HEFF_TRAPS ? KNOWN_ALL
+                                                          : 0;
     for (uint32_t i = 0; i < f->nparams; i++) {
         const SVal *v = is_ref(f, i) ? place_read(ex, args[i].place) : args[i].value;
         fr->before[i] = symex_establish(ex, v, wanted);
@@ -263,11 +265,13 @@ static bool apply_preservation(SymExec *ex)
         return false;
     const Formula *before =
         symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
+    bool held = symex_implies(ex, ex->state.path_cond, before);
     const SVal *result =
         learn_outputs(ex, abstract_body(ex, &ex->frame->outline->core), KNOWN_VALID);
     const Formula *after =
         symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
-    symex_fact(ex, f_or(f, f_not(f, before), after));
+    /* The implication is enough, but the solver would have to split on it in every later query. */
+    symex_fact(ex, held ? after : f_or(f, f_not(f, before), after));
     symex_return(ex, result);
     return true;
 }
@@ -442,6 +446,27 @@ static const SVal *call(SymExec *ex, HFunc *f, const Arg *args, Span at, bool by
 const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
 {
     return call(ex, f, args, at, false);
+}
+
+/* The postconditions are skipped if they modify nothing, because reaching them merges all paths. */
+SymStates symex_exits(SymExec *ex, HFunc *f, const Arg *args)
+{
+    Activation *fr = enter(ex, f, args, f->span);
+    Outline *of = fr->outline;
+    SymStates exits = {0};
+    assert(!fr->outer && !ex->jumps.len);
+    symex_block(ex, &of->entry);
+    if (of->exit.stmts.len && !outline_writes(ex->syms.outlines, f, &of->exit)->len)
+        symex_block(ex, &of->core.stmts.data[0]->loop.body);
+    else
+        inline_core(ex);
+    vec_push(ex->syms.arena, &exits, ex->state);
+    for (uint32_t i = 0; i < ex->jumps.len; i++)
+        vec_push(ex->syms.arena, &exits, ex->jumps.data[i].slots);
+    for (uint32_t i = 0; i < fr->returns.len; i++)
+        vec_push(ex->syms.arena, &exits, fr->returns.data[i]);
+    ex->jumps.len = 0;
+    return exits;
 }
 
 const SVal *symex_call_value(SymExec *ex, HFunc *f, const Arg *args, Span at)
