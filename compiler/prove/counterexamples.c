@@ -28,7 +28,7 @@ static bool is_valid(const Subject *s, EvalValue v)
 /* Whether every state of a system in `v`, including `v` itself, satisfies its laws. */
 static bool is_lawful(Prover *p, const Sample *v)
 {
-    if (!p->outlines->has_laws[v->type->id])
+    if (!v->type->has_laws)
         return true;
     for (uint32_t i = 0; i < v->n; i++)
         if (!is_lawful(p, v->parts[i]))

@@ -27,8 +27,7 @@ typedef struct Prover {
     Arena *own;   /* for temporary data; freed when the proof ends */
     Contents *contents;
     Outlines *outlines;
-    Map open_sites;    /* set of the sites that a finished proof has neither proved nor deferred */
-    Map preservations; /* private to preserve.c */
+    Map open_sites; /* set of the sites that a finished proof has neither proved nor deferred */
     uint32_t unroll;
     ProveProgress progress;
     Eval *eval;               /* replays counterexamples and runs concrete tests */

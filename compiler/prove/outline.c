@@ -5,41 +5,10 @@
 
 #include <assert.h>
 
-/* ---- types ----------------------------------------------------------------------------------- */
-
-static bool any_field_has_laws(const Outlines *o, const HField *fields, uint32_t n)
-{
-    for (uint32_t i = 0; i < n; i++)
-        if (o->has_laws[fields[i].type->id])
-            return true;
-    return false;
-}
-
-static bool type_has_laws(const Outlines *o, const HType *t)
-{
-    bool found = hir_lawful_state(o->program, t) || (t->elem && o->has_laws[t->elem->id]) ||
-                 (t->key && o->has_laws[t->key->id]) ||
-                 any_field_has_laws(o, t->fields.data, t->fields.len);
-    for (uint32_t i = 0; i < t->cases.len; i++)
-        found = found ||
-                any_field_has_laws(o, t->cases.data[i].fields.data, t->cases.data[i].fields.len);
-    return found;
-}
-
 Outlines *outlines_new(HProgram *p, Arena *a)
 {
     Outlines *o = ARENA_NEW(a, Outlines);
-    *o = (Outlines){.program = p,
-                    .arena = a,
-                    .of = ARENA_ARRAY(a, Outline *, p->funcs.len),
-                    .has_laws = ARENA_ARRAY(a, bool, p->types.len),
-                    .types = p->types.len};
-    for (bool changed = true; changed;) { /* types can be recursive through collections */
-        changed = false;
-        for (uint32_t i = 0; i < o->types; i++)
-            if (!o->has_laws[i] && type_has_laws(o, p->types.data[i]))
-                changed = o->has_laws[i] = true;
-    }
+    *o = (Outlines){.program = p, .arena = a, .of = ARENA_ARRAY(a, Outline *, p->funcs.len)};
     return o;
 }
 

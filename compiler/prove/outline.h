@@ -41,10 +41,8 @@ typedef struct Outline {
 typedef struct Outlines {
     HProgram *program;
     Arena *arena;
-    Outline **of;   /* by HFunc.id; computed on first use */
-    bool *has_laws; /* by HType.id: the type is or contains the state of a system with laws */
-    uint32_t types; /* length of `has_laws` */
-    Map writes;     /* HBlock -> Writes */
+    Outline **of; /* by HFunc.id; computed on first use */
+    Map writes;   /* HBlock -> Writes */
 } Outlines;
 
 Outlines *outlines_new(HProgram *p, Arena *a);

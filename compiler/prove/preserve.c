@@ -7,6 +7,7 @@
 #include "hir/order.h"
 
 enum { MAX_INLINED = 600 };       /* outline_weight */
+enum { MAX_WORK = 30000000 };     /* f_work for a whole search */
 enum { WORK_PER_EXIT = 2000000 }; /* f_work for evaluating the law */
 
 typedef struct Lemma {
@@ -17,8 +18,15 @@ typedef struct Lemma {
     bool holds;
 } Lemma;
 
+/* The search for all lemmas about one law and one method. */
+typedef struct Search {
+    Map lemmas;    /* HFunc -> Lemma */
+    uint64_t work; /* f_work of the finished attempts */
+} Search;
+
 typedef struct Attempt {
     Prover *prover;
+    Search *search;
     const HSystem *system;
     const HLaw *law;
     /* A lemma says nothing if the law is broken during the call, so the second attempt at a
@@ -50,12 +58,13 @@ static Arg *new_arguments(SymExec *ex, HFunc *f, const Lemma *l, const Place *st
 
 static bool prove_lemma(Attempt *a, HFunc *f, const Lemma *l)
 {
+    if (a->search->work > MAX_WORK)
+        return false;
     Arena *arena = arena_new(0, NULL, NULL);
     LawFocus focus = {a->system, a->law, NULL, a, preserves};
     SymExec *ex =
         symex_new(a->prover->outlines, arena,
                   (Strategy){.focus = &focus, .is_unsat = solve_on_path, .prover = a->prover});
-    a->prover->solver_failures = 0;
     ex->silent++; /* a call that traps does not return, so traps do not matter */
     const SVal *before =
         symex_learn(ex, sym_fresh(&ex->syms, a->system->state, "state"), KNOWN_VALID);
@@ -73,6 +82,7 @@ static bool prove_lemma(Attempt *a, HFunc *f, const Lemma *l)
         holds = solve_on_path(a->prover, ex, f_not(ex->syms.f, after));
     }
     holds = holds && !ex->exhausted;
+    a->search->work += f_work(ex->syms.f);
     arena_free(arena);
     return holds;
 }
@@ -92,7 +102,7 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
     Prover *p = caller->prover;
     if (caller->inlines && outline_weight(p->outlines, f) <= MAX_INLINED)
         return false;
-    Lemma *first = map_get(&p->preservations, map_key(f));
+    Lemma *first = map_get(&caller->search->lemmas, map_key(f));
     for (const Lemma *l = first; l; l = l->next)
         if (is_lemma_for(l, caller->law, param, place))
             return l->holds;
@@ -105,9 +115,10 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
                  false};
     for (uint32_t i = 0; i < l->n; i++)
         l->fields[i] = place->steps.data[i].index;
-    map_put(p->own, &p->preservations, map_key(f), l);
-    l->holds = prove_lemma(&(Attempt){p, caller->system, caller->law, false}, f, l) ||
-               prove_lemma(&(Attempt){p, caller->system, caller->law, true}, f, l);
+    map_put(p->own, &caller->search->lemmas, map_key(f), l);
+    l->holds =
+        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, false}, f, l) ||
+        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, true}, f, l);
     return l->holds;
 }
 
@@ -117,8 +128,9 @@ bool prove_preservation(Prover *p, HFunc *f, const HLaw *law)
     if (law->two_state || hir_law_quantified(f->system, law))
         return false;
     uint32_t failures = p->solver_failures;
-    p->preservations = (Map){0}; /* so that the verdict does not depend on earlier proofs */
-    bool holds = preserves(&(Attempt){p, f->system, law, false}, f, 0, &(Place){0});
+    p->solver_failures = 0;
+    bool holds =
+        preserves(&(Attempt){p, &(Search){.work = 0}, f->system, law, false}, f, 0, &(Place){0});
     p->solver_failures = failures;
     return holds;
 }

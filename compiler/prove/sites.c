@@ -104,6 +104,12 @@ static void add_prim(Lister *l, const HExpr *e)
         return;
     case HP_LIST_INSERT:
     case HP_LIST_REMOVE: add_operation(l, HTRAP_INDEX, e->span); return;
+    case HP_CHECK_LAWS:
+        add(l, (Site){.kind = SITE_OPERATION,
+                      .span = e->span,
+                      .trap = HTRAP_LAW,
+                      .owner = e->prim.args.data[0]->type});
+        return;
     case HP_ABS:
     case HP_ABS_DIFF: add_operation(l, HTRAP_OVERFLOW, e->span); return;
     default: return; /* symbolic execution charges such a primitive to the SITE_FUNCTION */
@@ -207,6 +213,10 @@ static const char *operation_claim(Arena *a, const Site *s)
     case HTRAP_EXPECT: return "the value is present";
     case HTRAP_ENSURES: return arena_printf(a, "the postcondition `%s` holds", s->source);
     case HTRAP_INVARIANT: return arena_printf(a, "the invariant `%s` holds", s->source);
+    case HTRAP_LAW:
+        return s->owner ? arena_printf(a, "the systems in this %s satisfy their laws",
+                                       hir_type_spelled(a, s->owner))
+                        : arena_printf(a, "the law `%s` is preserved", s->source);
     case HTRAP_ASSERT: return "the assertion holds";
     case HTRAP_DUPLICATE_KEY: return "the keys of the map are distinct";
     case HTRAP_UTF8: return "the offset is on a character boundary";
@@ -265,7 +275,10 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
     bool here = is_same_span(t->trace[depth].at, s->span);
     switch (s->kind) {
     case SITE_FUNCTION: return true;
-    case SITE_OPERATION: return here && !callee && t->kind == s->trap;
+    case SITE_OPERATION: /* a violated law is located at the law, not at the check */
+        if (s->trap == HTRAP_LAW && s->owner)
+            return callee ? here && callee->kind == HF_LAW : t->kind == HTRAP_LAW;
+        return here && !callee && t->kind == s->trap;
     case SITE_REQUIRES:
         return here && depth == 1 && t->kind == HTRAP_REQUIRES &&
                is_same_span(t->span, precondition->span);

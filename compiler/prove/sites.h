@@ -25,7 +25,7 @@ typedef struct Site {
 
     HFunc *fn;
     uint32_t index;     /* position among the function's sites */
-    const HType *owner; /* SITE_CONSTRAINT and SITE_PARTS: the type of the checked value */
+    const HType *owner; /* the type of the value whose constraints or laws are checked, or NULL */
     const char *source; /* the source text of a contract or an invariant, or NULL */
 } Site;
 

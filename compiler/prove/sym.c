@@ -107,10 +107,9 @@ static const char *part_name(Arena *a, const char *parent, const HType *t, uint3
 
 /* ---- constructors ---------------------------------------------------------------------------- */
 
-Known sym_known_by_type(const SVals *s, const HType *t)
+Known sym_known_by_type(const HType *t)
 {
-    bool has_laws = t->id < s->outlines->types && s->outlines->has_laws[t->id];
-    return (t->validated ? 0 : KNOWN_VALID) | (has_laws ? 0 : KNOWN_LAWFUL);
+    return (t->validated ? 0 : KNOWN_VALID) | (t->has_laws ? 0 : KNOWN_LAWFUL);
 }
 
 /* Returns what a value of the type satisfies if its parts do. */
@@ -126,7 +125,7 @@ static SVal *alloc_value(SVals *s, HType *t)
     v->type = t;
     v->n = part_count(t);
     v->parts = ARENA_ARRAY(s->arena, const SVal *, v->n);
-    v->known = sym_known_by_type(s, t);
+    v->known = sym_known_by_type(t);
     return v;
 }
 

@@ -85,7 +85,7 @@ typedef struct SVals {
 } SVals;
 
 /* Returns what every value of the type satisfies, because there is nothing to violate. */
-Known sym_known_by_type(const SVals *s, const HType *t);
+Known sym_known_by_type(const HType *t);
 /* Returns the loop binding of `list` for `index`, or for `key` if `index` is NULL. Returns NULL if
    there is none. */
 const SBinding *sym_binding(const SVals *s, const SVal *list, const Formula *index,

@@ -120,6 +120,16 @@ static const SVal *step_read(SymExec *ex, const SVal *v, const StepTo *s)
     return s->kind == TO_ENTRY ? sym_entry(&ex->syms, v, s->key) : sym_element(&ex->syms, v, s->at);
 }
 
+bool place_is_same(const Place *a, const Place *b)
+{
+    bool same = a->slot == b->slot && a->steps.len == b->steps.len;
+    for (uint32_t i = 0; same && i < a->steps.len; i++) {
+        const StepTo *x = &a->steps.data[i], *y = &b->steps.data[i];
+        same = x->index == y->index && x->at == y->at && x->key == y->key;
+    }
+    return same;
+}
+
 const SVal *place_read(SymExec *ex, const Place *p)
 {
     const SVal *v = ex->state.data[p->slot].value;

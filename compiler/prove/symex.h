@@ -196,6 +196,7 @@ const Place *symex_slot(SymExec *ex, const SVal *value);
 Place symex_place(SymExec *ex, HExpr *e);
 /* Returns the place of the first `fields` fields of a write in the current function. */
 Place symex_written_place(SymExec *ex, const Write *w, uint32_t fields);
+bool place_is_same(const Place *a, const Place *b); /* false if they only may be equal */
 const SVal *place_read(SymExec *ex, const Place *p);
 void place_write(SymExec *ex, const Place *p, const SVal *v);
 void symex_set_local(SymExec *ex, const HLocal *l, const SVal *v);
@@ -233,6 +234,10 @@ typedef VEC(SymState) SymStates;
 /* Executes `f` as the outermost function, and returns the states in which it can end, without
    merging them. They may lack the rollback of a failed atomic function. */
 SymStates symex_exits(SymExec *ex, HFunc *f, const Arg *args);
+/* Whether a caller of the current function, at any depth, is of the given kind. */
+bool symex_is_inside(const SymExec *ex, HFuncKind kind);
+/* Returns the condition under which a check of laws in the current function takes place. */
+const Formula *symex_laws_are_checked(SymExec *ex);
 /* Returns from the current function, after the rollback of a failed atomic function. */
 void symex_return(SymExec *ex, const SVal *result);
 /* Returns the condition under which the pure predicate `f` returns true without trapping. */
@@ -255,6 +260,7 @@ const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t
    its maps and sets are empty. */
 void symex_bound_input(SymExec *ex, const SVal *v);
 void symex_check(SymExec *ex, HStmt *s);
+void symex_check_laws(SymExec *ex, HExpr *e); /* executes an HP_CHECK_LAWS */
 void symex_try_mark_valid(SymExec *ex, HStmt *check);
 
 /* ---- laws.c ---- */

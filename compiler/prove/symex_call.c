@@ -371,16 +371,38 @@ static void execute(SymExec *ex)
 
 /* ---- returning ------------------------------------------------------------------------------- */
 
-/* Whether a mutating method of `s`, or of any system if `s` is NULL, is running outside `fr`. The
-   laws of that system may be broken, and are not checked until the method returns. */
-static bool is_inside_system(const SymExec *ex, const Activation *fr, const HSystem *s)
+static const Place *receiver_of(const SymExec *ex, const Activation *fr)
+{
+    bool mutates = fr->fn->kind == HF_SYSTEM && hir_lawful(ex->program, fr->fn);
+    return mutates ? ex->state.data[fr->first].place : NULL;
+}
+
+/* Whether a mutating method is running outside `fr`, on the state `on`, or on any state if `on` is
+   NULL. Its laws may be broken, and are not checked until that method returns. Code can reach the
+   state only through `this`, so an equal place has identical steps. */
+static bool is_inside_method(const SymExec *ex, const Activation *fr, const Place *on)
 {
     for (fr = fr->outer; fr; fr = fr->outer) {
-        const HSystem *running = fr->fn->kind == HF_SYSTEM ? hir_lawful(ex->program, fr->fn) : NULL;
-        if (running && (!s || running == s))
+        const Place *running = receiver_of(ex, fr);
+        if (running && (!on || place_is_same(running, on)))
             return true;
     }
     return false;
+}
+
+bool symex_is_inside(const SymExec *ex, HFuncKind kind)
+{
+    for (const Activation *fr = ex->frame->outer; fr; fr = fr->outer)
+        if (fr->fn->kind == kind)
+            return true;
+    return false;
+}
+
+/* While a law is evaluated, the laws of its own system are not checked again. */
+const Formula *symex_laws_are_checked(SymExec *ex)
+{
+    bool in_law = ex->frame->fn->kind == HF_LAW || symex_is_inside(ex, HF_LAW);
+    return in_law ? f_fresh_bool(ex->syms.f, "checked") : f_bool(ex->syms.f, true);
 }
 
 /* Checks the laws after a method or a constructor, as the generated code does. */
@@ -394,6 +416,7 @@ static void check_laws(SymExec *ex, const HSystem *s, const SVal *result)
         if (!hir_law_is_checked(l) || (l->two_state && !receiver))
             continue;
         const Formula *holds = symex_law_holds(ex, s, l, receiver ? fr->before[0] : NULL, state);
+        holds = f_or(ex->syms.f, f_not(ex->syms.f, symex_laws_are_checked(ex)), holds);
         bool reported =
             symex_report(ex, (Site){.kind = SITE_LAW, .span = fr->fn->span, .detail = l},
                          f_not(ex->syms.f, holds));
@@ -411,7 +434,7 @@ static Known known_of_outputs(SymExec *ex)
     const Activation *fr = ex->frame;
     bool is_proved = fr->is_covered && outline_is_total(ex->syms.outlines, fr->fn);
     bool is_checked =
-        !is_inside_system(ex, fr, NULL) &&
+        !is_inside_method(ex, fr, NULL) && !symex_is_inside(ex, HF_LAW) &&
         (is_entry_point(outermost(fr)->fn) || (fr->is_covered && !fr->outline->deferred.len));
     return known_of_arguments(fr) & (is_proved || is_checked ? KNOWN_ALL : KNOWN_VALID);
 }
@@ -431,7 +454,7 @@ static const SVal *call(SymExec *ex, HFunc *f, const Arg *args, Span at, bool by
     fr->by_value = by_value;
     execute(ex);
     const SVal *result = merge_returns(ex);
-    if (result && lawful && !is_inside_system(ex, fr, lawful))
+    if (result && lawful && !(receiver_of(ex, fr) && is_inside_method(ex, fr, receiver_of(ex, fr))))
         check_laws(ex, lawful, result);
     if (result && fr->outer) {
         bool needs_laws = !ex->strategy.focus && may_output_unlawful(ex, result);

@@ -16,21 +16,13 @@ static Formulas *formulas(SymExec *ex)
 
 /* ---- havoc ----------------------------------------------------------------------------------- */
 
-static bool is_same_place(const Place *a, const Place *b)
-{
-    bool same = a->slot == b->slot && a->steps.len == b->steps.len;
-    for (uint32_t i = 0; same && i < a->steps.len; i++)
-        same = a->steps.data[i].index == b->steps.data[i].index;
-    return same;
-}
-
 static void track_container(Loop *l, const Place *p)
 {
     SymExec *ex = l->symex;
     const SVal *start = place_read(ex, p);
-    const Tracked t = {*p, start, start->known & ~sym_known_by_type(&ex->syms, start->type)};
+    const Tracked t = {*p, start, start->known & ~sym_known_by_type(start->type)};
     for (uint32_t i = 0; i < l->containers.len; i++)
-        if (is_same_place(&l->containers.data[i].at, p))
+        if (place_is_same(&l->containers.data[i].at, p))
             return;
     if (t.known)
         vec_push(ex->syms.arena, &l->containers, t);

@@ -380,6 +380,14 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
 {
     Prim p = {.symex = ex, .f = ex->syms.f, .e = e};
     bool mutates = hir_prim(e->prim.op)->mutates;
+    if (e->prim.op == HP_CHECK_LAWS) {
+        symex_check_laws(ex, e);
+        return sym_constant(&ex->syms, e->type, 0);
+    }
+    /* The flags stop the recursion of constraints, so they are 0 outside any other constraint. */
+    if (e->prim.op == HP_SWAP_FLAG)
+        return symex_is_inside(ex, HF_CONSTRAINT) ? sym_fresh(&ex->syms, e->type, "flag")
+                                                  : sym_constant(&ex->syms, e->type, 0);
     if (mutates)
         p.place = symex_place(ex, e->prim.args.data[0]);
     for (uint32_t i = mutates; i < e->prim.args.len; i++)

@@ -3,6 +3,8 @@
  */
 #include "prove/symex.h"
 
+#include "hir/order.h"
+
 #include <assert.h>
 
 void symex_add_obligation(SymExec *ex, const Site *site)
@@ -87,8 +89,12 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
     return true;
 }
 
+/* An overflow makes a constraint false, unless it occurs in a function that checks laws. */
 static bool rejects_value(const SymExec *ex, const Site *site)
 {
+    for (const Activation *fr = ex->frame; fr && ex->strategy.constraint; fr = fr->outer)
+        if (hir_lawful(ex->program, fr->fn))
+            return false;
     return ex->strategy.constraint && site->kind == SITE_OPERATION &&
            (site->trap == HTRAP_OVERFLOW || site->trap == HTRAP_CAST);
 }

@@ -115,12 +115,12 @@ static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose
     Formulas *f = formulas(ex);
     const HType *t = v->type;
     const Formula *all = f_bool(f, true);
-    what &= (Known) ~(purpose == TO_RECALL ? sym_known_by_type(&ex->syms, t) : v->known);
+    what &= (Known) ~(purpose == TO_RECALL ? sym_known_by_type(t) : v->known);
     if (!what || is_opaque(v))
         return what && purpose == TO_CHECK ? conditions_of_items(ex, v, what) : all;
     for (uint32_t i = 0; i < v->n; i++) {
         const Formula *exists = f_not(f, in_case(ex, v, i, f_bool(f, false)));
-        if (!(what & ~sym_known_by_type(&ex->syms, type_of_part(v, i))) || f_is_false(exists))
+        if (!(what & ~sym_known_by_type(type_of_part(v, i))) || f_is_false(exists))
             continue;
         const Suspended outer = symex_begin_predicate(ex);
         const Formula *part = conditions(ex, sym_part(&ex->syms, v, i), what, purpose);
@@ -265,6 +265,19 @@ void symex_check(SymExec *ex, HStmt *s)
         return;
     const Place p = symex_place(ex, s->check.value);
     place_write(ex, &p, sym_marked(&ex->syms, v, KNOWN_VALID));
+}
+
+void symex_check_laws(SymExec *ex, HExpr *e)
+{
+    Formulas *f = formulas(ex);
+    HExpr *checked = e->prim.args.data[0];
+    const SVal *v = symex_expr(ex, checked);
+    const Formula *runs = symex_laws_are_checked(ex), *good = symex_satisfies(ex, v, KNOWN_LAWFUL);
+    symex_trap(ex, HTRAP_LAW, e->span, f_and(f, runs, f_not(f, good)));
+    if (!f_is_true(runs) || !symex_is_reachable(ex) || !is_plain_place(checked))
+        return;
+    const Place p = symex_place(ex, checked);
+    place_write(ex, &p, sym_marked(&ex->syms, v, KNOWN_LAWFUL));
 }
 
 /* ---- inputs -------------------------------------------------------------------------------- */

@@ -239,6 +239,13 @@ static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *l
     return (n->low[c] == 1) == (atom == a) ? TERNARY_TRUE : TERNARY_FALSE;
 }
 
+static void charge_visits(Problem *p, uint32_t visits)
+{
+    enum { VISITS_PER_STEP = 8 };
+    uint64_t cost = visits / VISITS_PER_STEP;
+    p->steps -= cost < p->steps ? cost : p->steps;
+}
+
 static void assume(Problem *p, Node *n, const Formula *a);
 
 static void activate(Problem *p, Node *n, uint32_t c)
@@ -417,6 +424,7 @@ static bool propagate_open(Problem *p, Node *n)
         uint32_t left = MAX_VISITED, right = MAX_VISITED;
         Ternary x = evaluate(p, n, a->operands[0], &left),
                 y = evaluate(p, n, a->operands[1], &right);
+        charge_visits(p, 2 * MAX_VISITED - left - right);
         if (x == TERNARY_TRUE || y == TERNARY_TRUE)
             continue;
         if (x == TERNARY_FALSE || y == TERNARY_FALSE) {
@@ -514,7 +522,9 @@ static uint32_t find_violated(Problem *p, const Node *n)
     const Node point = {.low = p->guess, .high = p->guess};
     for (uint32_t i = n->open.len; i-- > 0;) {
         uint32_t left = MAX_EVALUATED;
-        if (evaluate(p, &point, n->open.data[i], &left) != TERNARY_TRUE)
+        Ternary value = evaluate(p, &point, n->open.data[i], &left);
+        charge_visits(p, MAX_EVALUATED - left);
+        if (value != TERNARY_TRUE)
             return i;
     }
     return UINT32_MAX;
