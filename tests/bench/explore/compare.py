@@ -93,7 +93,7 @@ def compare_times_to_bug(dolc, example, quint, model):
         theirs = statistics.median(quint_time_to_bug(quint, model, seed) for seed in SEEDS)
         over = "over " if theirs > TIMEOUT_SECONDS else ""
         theirs = min(theirs, TIMEOUT_SECONDS)
-        line += f", Quint {over}{theirs:.1f} s: {over}{theirs / ours:.0f} times its speed"
+        line += f", Quint {over}{theirs:.1f} s: {over}{theirs / ours:.1f} times its speed"
     print(line, flush=True)
 
 
