@@ -19,7 +19,7 @@ typedef struct ExploreProgress {
 typedef enum ExploreEngine {
     EXPLORE_ADAPTIVE,  /* starts in the evaluator, and compiles the methods if the search is long */
     EXPLORE_EVALUATED, /* uses only the evaluator */
-    EXPLORE_COMPILED   /* compiles the methods at the start, if LLVM is available */
+    EXPLORE_COMPILED   /* for tests: compiles the methods at the start, which must succeed */
 } ExploreEngine;
 
 typedef struct ExploreOptions {
@@ -53,7 +53,6 @@ typedef struct Exploration {
     uint32_t states;
     uint32_t depth;       /* the most method calls that are needed to reach one of the states */
     uint64_t transitions; /* method calls that returned */
-    bool is_compiled;     /* the search used compiled code */
     /* The public constructors and methods that were called with all arguments in all reachable
        states, and never failed. Empty unless the search was exhaustive. A read-only method that
        calls the host or has too many arguments to try is missing even then. */

@@ -261,7 +261,7 @@ static void summarize(const Search *s, Exploration *out)
     Arena *arena = s->model.program->session->arena;
     const char *incomplete = find_incomplete(&s->model);
     out->states = s->states.len;
-    out->is_compiled = s->executor.compiled != NULL;
+    assert(s->options->engine != EXPLORE_COMPILED || s->executor.compiled || !out->transitions);
     out->incomplete = copy_text(arena, incomplete ? incomplete : s->stopped);
     if (!out->incomplete && !out->states)
         out->incomplete = "no constructor succeeds";

@@ -90,6 +90,9 @@ int main(int argc, char **argv)
     ExploreOptions options = {0};
     need(argc > 1, "no files");
     read_arguments(s, argv + 1, &options);
+#ifndef HAVE_LLVM
+    options.engine = EXPLORE_EVALUATED;
+#endif
     HProgram *p = lower_program(options.source);
     need(hir_run_passes(p, "const") && pass_effects(p) && !diags_errors(s->diags),
          "the files have errors; see dolc compile");
@@ -99,10 +102,6 @@ int main(int argc, char **argv)
             continue;
         explore_system(p, p->systems.data[i], &options, &x);
         print_exploration(p->systems.data[i], &x);
-#ifdef HAVE_LLVM
-        need(x.is_compiled || !x.transitions || options.engine != EXPLORE_COMPILED,
-             "the methods were not compiled");
-#endif
     }
     session_free(s);
     return 0;
