@@ -33,8 +33,8 @@ typedef struct HornSystem {
        during the loop, so the invariant may depend on it. */
     VEC(uint32_t) marks;
     VEC(HornAtom) heads; /* the clauses: `cond` implies the atom */
-    VEC(HornAtom)
-        uses; /* `cond` is a Boolean variable that stands for the atom in other formulas */
+    /* In each use, `cond` is a Boolean variable that stands for the atom in other formulas. */
+    VEC(HornAtom) uses;
 } HornSystem;
 
 /* Whether the external solver finds invariants that satisfy the clauses and make `query` false. */
