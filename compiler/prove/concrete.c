@@ -4,7 +4,7 @@
 
 /* Each batch of calls has its own arena. Effort is limited by the evaluator's steps and by the
    memory that the arguments use, not by time, so that results are the same on every machine. */
-enum { BATCH = 1000, TRIES = 4, MAX_MEMORY_BYTES = 64 << 20 };
+enum { BATCH = 1000, TRIES = 4, BASE_BYTES = 2 << 20, BYTES_PER_CALL = 2048 };
 enum { BASE_STEPS = 2000000, STEPS_PER_CALL = 1000, MAX_ENUMERATION_STEPS = 30000000 };
 
 /* Returns a generator whose `reach` covers the full range of every integer type. */
@@ -35,13 +35,13 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
         if (f->locals.data[i]->type->has_fun)
             return;
     uint64_t steps = 0, max_steps = BASE_STEPS + (uint64_t)count * STEPS_PER_CALL;
-    size_t used = 0;
-    for (uint32_t first = 0; first < count && steps < max_steps && used < MAX_MEMORY_BYTES;
+    size_t used = 0, max_bytes = BASE_BYTES + (size_t)count * BYTES_PER_CALL;
+    for (uint32_t first = 0; first < count && steps < max_steps && used < max_bytes;
          first += BATCH) {
         ValueGenerator m = new_batch(p, first, f, NULL);
         Sample **args = ARENA_ARRAY(m.arena, Sample *, f->nparams);
         for (uint32_t i = 0; i < BATCH && first + i < count && m.left; i++) {
-            if (steps >= max_steps || used + arena_used(m.arena) > MAX_MEMORY_BYTES)
+            if (steps >= max_steps || used + arena_used(m.arena) > max_bytes)
                 break;
             m.size = 1 + i % 4;
             if (i % 32 == 0)
@@ -53,8 +53,7 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
             if (traps)
                 trapped(user, args);
         }
-        used += m.left ? arena_used(m.arena)
-                       : MAX_MEMORY_BYTES; /* stop if valid arguments are too rare */
+        used += m.left ? arena_used(m.arena) : max_bytes; /* stop if valid arguments are too rare */
         arena_free(m.arena);
     }
 }

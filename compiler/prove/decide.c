@@ -5,7 +5,8 @@
 
 enum { BUILT_IN_STEPS = 200000, SOLVER_TIMEOUT_MS = 30000, MAX_FAILURES = 3 };
 /* Resource limits for z3, which needs a few tenths of a second per million steps. The lower limit
-   applies to unrolled loops, and after z3 has given up once on the current function. */
+   applies to large functions, to unrolled loops, and after z3 has given up once on the current
+   function. */
 enum { MANY_STEPS = 2000000, FEW_STEPS = 300000 };
 
 static const char NEEDS_SOLVER[] = "this needs an SMT solver such as z3";
@@ -13,10 +14,9 @@ static const char NEEDS_SOLVER[] = "this needs an SMT solver such as z3";
 SatResult solve_builtin(Prover *p, SymExec *ex, const Formula *given, const Formula *goal, Model *m,
                         const char **why)
 {
-    (void)p;
     *m = (Model){.arena = ex->syms.arena};
     *why = NEEDS_SOLVER;
-    return symex_solve(ex, given, goal, BUILT_IN_STEPS, m);
+    return symex_solve(ex, given, goal, p->is_large ? BUILT_IN_STEPS / 8 : BUILT_IN_STEPS, m);
 }
 
 /* Returns options whose `program` is NULL if no external solver is to be used. */
@@ -31,7 +31,8 @@ static SmtOptions options_of(Prover *p, bool few_steps)
 SatResult solve_external(Prover *p, SymExec *ex, const Formula *given, const Formula *goal,
                          Model *m, const char **why)
 {
-    const SmtOptions options = options_of(p, p->solver_failures || ex->strategy.unroll);
+    const SmtOptions options =
+        options_of(p, p->is_large || p->solver_failures || ex->strategy.unroll);
     *m = (Model){.arena = ex->syms.arena};
     *why = NEEDS_SOLVER;
     if (!options.program)

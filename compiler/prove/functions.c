@@ -169,12 +169,15 @@ static void attempt_externally(Subject *s, Run *r)
 
 static void attempt_laws(Subject *s)
 {
+    bool is_large = s->prover->is_large;
+    s->prover->is_large = false; /* each lemma is about a small part of the function */
     for (uint32_t i = 0; s->fn->kind == HF_SYSTEM && i < s->goals.len; i++) {
         Goal *g = &s->goals.data[i];
         if (goal_is_open(g) && g->site->kind == SITE_LAW && g->site->fn == s->fn &&
             prove_preservation(s->prover, s->fn, g->site->detail))
             mark_proved(g);
     }
+    s->prover->is_large = is_large;
 }
 
 static void attempt_horn_clauses(Subject *s)
@@ -255,6 +258,8 @@ static void try_harder(Subject *s, Run *first)
     attempt_laws(s);
     if (first->symex->exhausted)
         attempt_externally(s, &modular);
+    if (s->prover->is_large) /* the other strategies would only use up their budgets */
+        return;
     if (approximates_loop(first->symex)) {
         Run thorough = attempt(s, (Strategy){.thorough = true});
         attempt_externally(s, &thorough);
@@ -264,8 +269,6 @@ static void try_harder(Subject *s, Run *first)
     if (approximates_loop(first->symex))
         attempt_horn_clauses(s);
     attempt_externally(s, &unrolled);
-    if (has_open_goal(s) && !outputs_functions(s->fn))
-        subject_test_exhaustively(s);
 }
 
 /* ---- findings -------------------------------------------------------------------------------- */
@@ -316,10 +319,12 @@ static bool has_contradictory_preconditions(Subject *s, SymExec *ex)
 
 static void prove_subject(Subject *s, Findings *out)
 {
+    enum { LARGE_FUNCTION = 400 }; /* outline_weight */
     enum { CROSS_CHECK_CALLS = 200, EXTERNAL_CROSS_CHECK_CALLS = 10000 };
     Prover *p = s->prover;
     p->by_solver = false;
     p->solver_failures = 0;
+    p->is_large = outline_weight(p->outlines, s->fn) > LARGE_FUNCTION;
     list_goals(s);
     Run first = attempt(s, (Strategy){0});
     if (!first.symex) /* cancelled */
@@ -333,6 +338,8 @@ static void prove_subject(Subject *s, Findings *out)
     note_trivial_goals(s, first.symex);
     if (has_open_goal(s))
         try_harder(s, &first);
+    if (has_open_goal(s) && !outputs_functions(s->fn))
+        subject_test_exhaustively(s);
     subject_test_randomly(s, p->options->trials ? p->options->trials
                              : p->by_solver     ? EXTERNAL_CROSS_CHECK_CALLS
                                                 : CROSS_CHECK_CALLS);
@@ -351,6 +358,7 @@ static void prove_in_arena(Prover *p, HFunc *f, uint32_t constraint, Findings *o
                  .constraint = constraint,
                  .arena = arena_new(0, NULL, NULL)};
     prove_subject(&s, out);
+    p->is_large = false;
     arena_free(s.arena);
 }
 

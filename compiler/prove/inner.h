@@ -32,7 +32,8 @@ typedef struct Prover {
     ProveProgress progress;
     Eval *eval;               /* replays counterexamples and runs concrete tests */
     uint32_t solver_failures; /* external queries on the current function that returned unknown */
-    bool by_solver;           /* the external solver returned unsat for the current function */
+    bool is_large;  /* the current function has so many queries that each gets a smaller budget */
+    bool by_solver; /* the external solver returned unsat for the current function */
     bool is_incomplete; /* a solver is missing or failed, or a search was skipped: do not cache */
 } Prover;
 

@@ -7,7 +7,7 @@
 enum { MAX_STATEMENTS = 200000, MAX_QUERIES = 400 };
 /* Budgets in units of f_work; 10 million take about a second. Execution with unrolled loops gets
    less, because it is only the fallback after an unbounded proof has failed. */
-enum { MAX_WORK = 16000000, MAX_WORK_UNROLLED = 2000000 };
+enum { MAX_WORK = 6000000, MAX_WORK_UNROLLED = 2000000 };
 
 SymExec *symex_new(Outlines *outlines, Arena *a, Strategy strategy)
 {
