@@ -174,7 +174,7 @@ HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
         return f;
     f->span = d->span;
     f->doc = info->decl ? doc_text(lw, &info->decl->doc) : NULL;
-    f->is_pub = d->is_pub;
+    f->is_pub = d->is_pub && !lower_has_attribute(d->attrs, "internal");
     f->is_atomic = info->decl && info->decl->flags & FUN_ATOMIC;
     f->effects = info->effects;
     f->unchanged = info->self == SELF_MUT && info->writes ? ~info->writes : 0;

@@ -154,6 +154,7 @@ const char *span_text(Lower *lw, Span at);
 void lower_unsupported(Lower *lw, Span at, const char *what);
 
 /* ---- lower_types.c --------------------------------------------------------------------------- */
+bool lower_has_attribute(const Attrs *attrs, const char *name); /* `attrs` may be NULL */
 HType *lower_type(Lower *lw, Type *closed);
 Subst subst_of(Lower *lw, const TypeInfo *info, const Type *closed); /* type arguments of
                                                                         `closed` */

@@ -132,10 +132,10 @@ static const char *instance_name(Lower *lw, const Def *d, const Type *t)
     return name;
 }
 
-static bool is_personal(const Attrs *attrs)
+bool lower_has_attribute(const Attrs *attrs, const char *name)
 {
     for (uint32_t i = 0; attrs && i < attrs->len; i++)
-        if (strcmp(attrs->data[i].name.sym->text, "personal") == 0)
+        if (strcmp(attrs->data[i].name.sym->text, name) == 0)
             return true;
     return false;
 }
@@ -161,7 +161,7 @@ static void fill_field(Lower *lw, HField *out, const FieldInfo *f, const Subst *
     out->name = f->name->text;
     out->type = lower_type(lw, t);
     out->doc = f->def ? doc_text(lw, f->def->doc) : NULL;
-    out->personal = f->decl && is_personal(&f->decl->attrs);
+    out->personal = f->decl && lower_has_attribute(&f->decl->attrs, "personal");
 }
 
 /* Returns the type arguments of the type that declares the field: `closed`, or one that it
