@@ -6,8 +6,9 @@
 
 #include "hir/order.h"
 
-enum { MAX_INLINED = 600 };       /* outline_weight */
-enum { MAX_WORK = 30000000 };     /* f_work for a whole search */
+enum { MAX_INLINED = 600 };   /* outline_weight */
+enum { MAX_WORK = 30000000 }; /* f_work for a whole search */
+enum { MAX_FAILED_WORK = 1500000 };
 enum { WORK_PER_EXIT = 2000000 }; /* f_work for evaluating the law */
 
 typedef struct Lemma {
@@ -32,6 +33,7 @@ typedef struct Attempt {
     /* A lemma says nothing if the law is broken during the call, so the second attempt at a
        function inlines its smaller callees. */
     bool inlines;
+    SymExec *symex;
 } Attempt;
 
 static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place);
@@ -65,6 +67,7 @@ static bool prove_lemma(Attempt *a, HFunc *f, const Lemma *l)
     SymExec *ex =
         symex_new(a->prover->outlines, arena,
                   (Strategy){.focus = &focus, .is_unsat = solve_on_path, .prover = a->prover});
+    a->symex = ex;
     ex->silent++; /* a call that traps does not return, so traps do not matter */
     const SVal *before =
         symex_learn(ex, sym_fresh(&ex->syms, a->system->state, "state"), KNOWN_VALID);
@@ -100,6 +103,8 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
 {
     const Attempt *caller = user;
     Prover *p = caller->prover;
+    if (caller->search->work > MAX_WORK)
+        caller->symex->stmts_left = 0; /* abandons the caller's attempt */
     if (caller->inlines && outline_weight(p->outlines, f) <= MAX_INLINED)
         return false;
     Lemma *first = map_get(&caller->search->lemmas, map_key(f));
@@ -116,9 +121,14 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
     for (uint32_t i = 0; i < l->n; i++)
         l->fields[i] = place->steps.data[i].index;
     map_put(p->own, &caller->search->lemmas, map_key(f), l);
+    uint64_t work = caller->search->work;
     l->holds =
-        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, false}, f, l) ||
-        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, true}, f, l);
+        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, false, NULL}, f,
+                    l) ||
+        prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, true, NULL}, f, l);
+    /* The callers would have to inline `f`, which is hopeless if it is this expensive. */
+    if (!l->holds && caller->search->work - work > MAX_FAILED_WORK)
+        caller->search->work = MAX_WORK + 1;
     return l->holds;
 }
 
@@ -129,8 +139,8 @@ bool prove_preservation(Prover *p, HFunc *f, const HLaw *law)
         return false;
     uint32_t failures = p->solver_failures;
     p->solver_failures = 0;
-    bool holds =
-        preserves(&(Attempt){p, &(Search){.work = 0}, f->system, law, false}, f, 0, &(Place){0});
+    bool holds = preserves(&(Attempt){p, &(Search){.work = 0}, f->system, law, false, NULL}, f, 0,
+                           &(Place){0});
     p->solver_failures = failures;
     return holds;
 }

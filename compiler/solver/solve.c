@@ -19,7 +19,8 @@ typedef struct Problem {
     Map rows;      /* Formula.id + 1 of a comparison -> its Row */
     Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
     uint64_t steps;
-    Wide *guess; /* per column: scratch space for a solution of the rational relaxation */
+    uint32_t visits; /* of subformulas; not yet charged to `steps` */
+    Wide *guess;     /* per column: scratch space for a solution of the rational relaxation */
     Model *model;
     const Formula *query;
 } Problem;
@@ -242,7 +243,9 @@ static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *l
 static void charge_visits(Problem *p, uint32_t visits)
 {
     enum { VISITS_PER_STEP = 8 };
-    uint64_t cost = visits / VISITS_PER_STEP;
+    p->visits += visits;
+    uint64_t cost = p->visits / VISITS_PER_STEP;
+    p->visits %= VISITS_PER_STEP;
     p->steps -= cost < p->steps ? cost : p->steps;
 }
 
@@ -443,7 +446,7 @@ static bool propagate_open(Problem *p, Node *n)
 static void propagate(Problem *p, Node *n)
 {
     bool changed = true;
-    while (changed && !n->conflict) {
+    while (changed && !n->conflict && p->steps) {
         for (int i = 0; i < MAX_SWEEPS && !n->conflict && propagate_bounds(p, n); i++)
             ;
         changed = !n->conflict && propagate_open(p, n);
@@ -539,6 +542,8 @@ static SatResult search(Problem *p, Node *n)
     propagate(p, n);
     if (n->conflict)
         return RESULT_UNSAT;
+    if (!p->steps)
+        return RESULT_UNKNOWN;
     if (n->open.len == 0)
         return finish(p, n);
     const Linear l = linear_of(p, n);
