@@ -78,12 +78,19 @@ static void read_spent(Gateway *gateway)
     node_bytes_free(&text);
 }
 
+/* Saturates, because costs derive from the token counts that providers report. A total that wrapped
+   around would restore a client's budget. */
+static void add_credits(uint64_t *total, uint64_t credits)
+{
+    *total = credits > UINT64_MAX - *total ? UINT64_MAX : *total + credits;
+}
+
 /* Adds `credits` to the debt owed to `node`. */
 static void owe(Gateway *gateway, const char *node, uint64_t credits)
 {
     for (size_t i = 0; i < gateway->provider_count; i++)
         if (dol_string_equal(gateway->providers[i].config->node, dol_str(node))) {
-            gateway->providers[i].owed += credits;
+            add_credits(&gateway->providers[i].owed, credits);
             return;
         }
     log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.debt_dropped",
@@ -161,11 +168,11 @@ bool billing_begin(Gateway *gateway)
 
 void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits)
 {
-    provider->credits += credits;
+    add_credits(&provider->credits, credits);
     if (provider->config->node.len)
-        provider->owed += credits;
+        add_credits(&provider->owed, credits);
     if (client) {
-        client->spent += credits;
+        add_credits(&client->spent, credits);
         gateway->spent = true;
     }
 }

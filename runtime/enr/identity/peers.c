@@ -111,6 +111,14 @@ static bool read_founder(const char *line, uint64_t region, node_Network *networ
     return true;
 }
 
+/* Whether a ledger can open with the reserve and the balances of all founders. */
+static bool fits_supply(const node_Network *network)
+{
+    const uint64_t max = UINT64_C(4000000000000000000); /* MAX_CREDITS in specs/enr/core.dol */
+    return network->reserve <= max &&
+           (!network->count || network->balance <= (max - network->reserve) / network->count);
+}
+
 bool node_read_network(const char *text, node_Network *network, unsigned *line)
 {
     uint64_t region = 0; /* of the founders that follow */
@@ -127,7 +135,7 @@ bool node_read_network(const char *text, node_Network *network, unsigned *line)
                                        sscanf(now, "balance %" SCNu64, &network->balance) == 1 ||
                                        sscanf(now, "reserve %" SCNu64, &network->reserve) == 1 ||
                                        read_founder(now, region, network);
-        if (!good)
+        if (!good || !fits_supply(network))
             return false;
     }
     compute_network_id(network);
