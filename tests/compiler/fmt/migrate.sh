@@ -7,9 +7,10 @@ mkdir -p "$scratch/tree"
 cp -r "$srcdir/specs" "$srcdir/stdlib" "$scratch/tree"
 cd "$scratch/tree" || exit 2
 
-# Conditions and signatures are part of a program as text that people see, so they are left out.
+# The HIR quotes the source of conditions and signatures for messages, so these quotes are left out.
 meaning() {
-    dolc dump --stage hir specs | sed 's/ conjunct "[^"]*"//; s/^ *signature .*//'
+    dolc dump --stage hir specs |
+        sed 's/ conjunct "[^"]*"//; s/\(trap requires\) "[^"]*"/\1/; s/^ *signature .*//'
 }
 same() { # name, two files
     cmp -s "$2" "$3" && echo "ok $1" || {
