@@ -160,6 +160,15 @@ static bool grows(Lower *lw, Job *j, const Subst *s)
     return j->growth > MAX_GROWTH || lw->grown > MAX_GROWN || weight >= MAX_WEIGHT;
 }
 
+/* The attribute of a module spares its systems, which are the module's interface to the host. */
+static bool is_internal(const Def *d)
+{
+    const SourceUnit *unit = d->module->unit;
+    bool in_system = d->fun->owner && d->fun->owner->kind == DEF_SYSTEM;
+    return lower_has_attribute(d->attrs, "internal") ||
+           (!in_system && unit && lower_has_attribute((const Attrs *)&unit->attrs, "internal"));
+}
+
 HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
 {
     FunInfo *info = d->fun;
@@ -174,7 +183,7 @@ HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
         return f;
     f->span = d->span;
     f->doc = info->decl ? doc_text(lw, &info->decl->doc) : NULL;
-    f->is_pub = d->is_pub && !lower_has_attribute(d->attrs, "internal");
+    f->is_pub = d->is_pub && !is_internal(d);
     f->is_atomic = info->decl && info->decl->flags & FUN_ATOMIC;
     f->effects = info->effects;
     f->unchanged = info->self == SELF_MUT && info->writes ? ~info->writes : 0;

@@ -288,9 +288,10 @@ static void add_finding(Subject *s, const Goal *g, const Obligation *o, Findings
     Prover *p = s->prover;
     bool is_proved = g->property.verdict == VERDICT_PROVED;
     bool is_deferred = !is_proved && !is_entry_point(s->fn);
-    /* If execution gave up, the subject's first goal stands for all calls that were not reached. */
-    bool is_implied = !is_deferred && site_is_collective(g->site) && g != s->goals.data &&
-                      goal_is_open(g) && goal_is_open(s->goals.data);
+    /* If execution gave up, the subject's first goal stands for all calls that it did not reach.
+       `charge` in symex_trap.c relies on that if the goal is deferred. */
+    bool is_implied = site_is_collective(g->site) && g != s->goals.data && goal_is_open(g) &&
+                      goal_is_open(s->goals.data) && (!is_deferred || g->site->fn == s->fn);
     if (g->is_trivial && (is_proved || is_implied))
         return;
     Finding f = {g->site, s->fn, is_deferred, g->property};

@@ -77,8 +77,13 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
         assert(frame->outer); /* every site of the outermost function has an obligation */
         /* The proof of a function assumes that the function values it receives do not trap. */
         bool covered = frame->is_covered && !(c.by_value && takes_functions(frame->fn));
-        if (covered && !outline_defers(frame->outline, c.site))
-            return false;
+        const Site *rest = frame->outline->sites.all.data[0];
+        if (covered && !outline_defers(frame->outline, c.site)) {
+            if (!site_is_collective(c.site) || !outline_defers(frame->outline, rest))
+                return false;
+            c.site = rest; /* it stands for the calls that the function's proof did not reach */
+            continue;
+        }
         /* A site stays deferred only if the caller has an obligation for it in its own proof. */
         if (!covered || !frame->outer->outer || !frame->outer->is_covered)
             c.site = call_site_of(frame);
