@@ -277,7 +277,7 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
     case SITE_FUNCTION: return true;
     case SITE_OPERATION: /* a violated law is located at the law, not at the check */
         if (s->trap == HTRAP_LAW && s->owner)
-            return callee ? here && callee->kind == HF_LAW : t->kind == HTRAP_LAW;
+            return callee ? callee->kind == HF_LAW : t->kind == HTRAP_LAW;
         return here && !callee && t->kind == s->trap;
     case SITE_REQUIRES:
         return here && depth == 1 && t->kind == HTRAP_REQUIRES &&

@@ -306,10 +306,15 @@ static const SVal *closure(SymExec *ex, HExpr *e)
     v->fn = e->closure.fn;
     v->n = n;
     v->parts = ARENA_ARRAY(ex->syms.arena, const SVal *, n);
-    for (uint32_t i = 0; i < n; i++)
-        v->parts[i] = symex_expr(ex, e->closure.captures.data[i]);
+    Known known = KNOWN_ALL;
+    for (uint32_t i = 0; i < n; i++) {
+        v->parts[i] = symex_establish(ex, symex_expr(ex, e->closure.captures.data[i]), KNOWN_ALL);
+        known &= v->parts[i]->known;
+    }
     ex->made_function = true;
-    if (ex->strategy.escaping && !ex->silent && symex_is_reachable(ex))
+    /* The closure's own proof does not cover invalid or unlawful captures. Every strategy charges
+       the resulting traps here, because only some strategies see where the closure is called. */
+    if ((ex->strategy.escaping || known != KNOWN_ALL) && !ex->silent && symex_is_reachable(ex))
         call_with_any_arguments(ex, v, e->span);
     return v;
 }

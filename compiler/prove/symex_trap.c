@@ -69,7 +69,10 @@ static bool takes_functions(const HFunc *f)
     return false;
 }
 
-/* Charges a trap at c.site, which is in the function of `frame` or deferred by it. */
+/* Charges a trap at c.site, which is in the function of `frame` or deferred by it.
+
+   Different strategies can prove different obligations, so they must all charge a trap to the same
+   obligation, whether they inline a callee or replace it by its contract. */
 static bool charge(SymExec *ex, const Activation *frame, Charge c)
 {
     Obligation *g;
@@ -91,6 +94,12 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
         frame = frame->outer;
     }
     extend(ex, g, &c);
+    for (; frame->outer && outline_defers(frame->outline, c.site); frame = frame->outer)
+        c.by_value = c.by_value || frame->by_value;
+    /* The contract of a callee that does not defer the site would charge the trap to the call. */
+    if (frame->outer && !frame->is_covered)
+        charge(ex, frame->outer,
+               (Charge){call_site_of(frame), c.origin, c.bad, c.by_value || frame->by_value});
     return true;
 }
 
@@ -147,7 +156,7 @@ void symex_trap_anywhere(SymExec *ex, const Formula *bad)
         if (!frame->is_covered)
             charge(ex, frame->outer,
                    (Charge){.site = call_site_of(frame), .bad = bad, .by_value = frame->by_value});
-        for (uint32_t i = 0; frame->is_covered && i < of->deferred.len; i++)
+        for (uint32_t i = 0; i < of->deferred.len; i++)
             charge(ex, frame, (Charge){.site = of->deferred.data[i], .bad = bad});
     }
     symex_assume(ex, f_not(ex->syms.f, bad));
