@@ -1,0 +1,7 @@
+# RUN
+# NEEDS: python3
+# A few fixed programs of the soundness fuzzer. campaign.sh runs many more.
+fuzz="$srcdir/tests/compiler/prove/fuzz"
+python3 -B "$fuzz/faults.py" --source "$srcdir" --build "$builddir" --work "$scratch" --fit
+python3 -B "$fuzz/fuzz.py" --dolc "$builddir/dolc" --work "$scratch" --count 80 &&
+    echo "ok the prover allows the runs of random programs"
