@@ -191,15 +191,13 @@ static Goal *goal_of(Subject *s, const EvalTrap *t, bool only_unproved)
     return best;
 }
 
-/* Whether the proof of a callee or of a constraint reports the trap, or may still do so. */
+/* Whether the proof of a callee reports the trap, or may still do so. */
 static bool is_reported_by_callee(const Subject *s, const EvalTrap *t)
 {
     Prover *p = s->prover;
     for (uint32_t i = 0; i < t->calls && i < EVAL_TRACE; i++) {
         HFunc *f = p->program->funcs.data[t->trace[i].fn->id];
         const Outline *of = outline_of(p->outlines, f);
-        if (f != s->fn && f->kind == HF_CONSTRAINT && hir_is_requested(p->program, f->module))
-            return true;
         for (uint32_t k = 0; f != s->fn && k < of->sites.all.len; k++)
             if (map_get(&p->open_sites, map_key(of->sites.all.data[k])) &&
                 site_depth_in(of->sites.all.data[k], t) == i)

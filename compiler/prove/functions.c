@@ -74,7 +74,6 @@ static Run execute(Subject *s, Strategy strategy)
     HFunc *f = s->fn;
     strategy.prover = s->prover;
     strategy.is_unsat = strategy.thorough || strategy.horn ? solve_on_path : NULL;
-    strategy.constraint = s->constraint != UINT32_MAX;
     SymExec *ex = symex_new(s->prover->outlines, s->arena, strategy);
     Run r = {ex, ARENA_ARRAY(s->arena, const SVal *, f->nparams),
              ARENA_ARRAY(s->arena, bool, s->goals.len)};
@@ -253,7 +252,9 @@ static void try_harder(Subject *s, Run *first)
 {
     enum { QUICK_CALLS = 500 };
     subject_test_randomly(s, QUICK_CALLS);
-    Run modular = is_too_large(s, first) ? attempt(s, (Strategy){.modular = true}) : (Run){0};
+    Run modular = !first->symex->strategy.modular && is_too_large(s, first)
+                      ? attempt(s, (Strategy){.modular = true})
+                      : (Run){0};
     attempt_externally(s, first);
     attempt_laws(s);
     if (first->symex->exhausted)
@@ -320,14 +321,15 @@ static bool has_contradictory_preconditions(Subject *s, SymExec *ex)
 
 static void prove_subject(Subject *s, Findings *out)
 {
-    enum { LARGE_FUNCTION = 400 }; /* outline_weight */
+    enum { LARGE_FUNCTION = 400, HUGE_FUNCTION = 3000 }; /* outline_weight */
     enum { CROSS_CHECK_CALLS = 200, EXTERNAL_CROSS_CHECK_CALLS = 10000 };
     Prover *p = s->prover;
     p->by_solver = false;
     p->solver_failures = 0;
     p->is_large = outline_weight(p->outlines, s->fn) > LARGE_FUNCTION;
     list_goals(s);
-    Run first = attempt(s, (Strategy){0});
+    Run first =
+        attempt(s, (Strategy){.modular = outline_weight(p->outlines, s->fn) > HUGE_FUNCTION});
     if (!first.symex) /* cancelled */
         return;
     bool is_vacuous = has_contradictory_preconditions(s, first.symex);

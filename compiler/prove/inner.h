@@ -28,6 +28,7 @@ typedef struct Prover {
     Contents *contents;
     Outlines *outlines;
     Map open_sites; /* set of the sites that a finished proof has neither proved nor deferred */
+    Map exposed;    /* set of the Span.lo of private functions that unexamined code refers to */
     uint32_t unroll;
     ProveProgress progress;
     Eval *eval;               /* replays counterexamples and runs concrete tests */
@@ -131,7 +132,12 @@ bool prove_preservation(Prover *p, HFunc *f, const HLaw *law);
  */
 void prove_system(Prover *p, HSystem *s, const Findings *known, Findings *out);
 
-/* omissions.c: appends a remark for each declaration that the proof has not examined. */
+/* omissions.c: fills p->exposed. The source must have been checked with `want_refs`. */
+void find_exposed_functions(Prover *p);
+/* Whether unexamined code can call a private method or constructor of the system. */
+bool system_is_exposed(const Prover *p, const HSystem *s);
+/* Appends a remark for each declaration that the proof has not examined, and an unknown finding for
+   each obligation that such a declaration would have to prove. */
 void find_omissions(Prover *p, Findings *out);
 
 #endif

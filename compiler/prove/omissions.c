@@ -98,8 +98,103 @@ static void find_uncalled_functions(Prover *p, Findings *out)
     }
 }
 
+/* ---- code that has no HIR -------------------------------------------------------------------- */
+
+/* A default argument is lowered at each call that omits it, so it has no HIR of its own. */
+static bool has_computed_default(const Param *param)
+{
+    const Expr *e = param->value;
+    if (e && e->kind == EX_UNARY)
+        e = e->unary.operand;
+    bool is_constant = e && e->kind == EX_NAME && e->name.def && e->name.def->kind != DEF_FUN;
+    return e && !is_constant && (e->kind < EX_INT || e->kind > EX_NULL);
+}
+
+static void find_default_arguments(Prover *p, Findings *out)
+{
+    const Program *source = p->options->source;
+    for (uint32_t i = 0; i < source->all_funs.len; i++) {
+        const Def *d = source->all_funs.data[i];
+        const FunDecl *decl = d->module->requested && d->is_pub ? d->fun->decl : NULL;
+        for (uint32_t k = 0; decl && k < decl->params.len; k++)
+            if (has_computed_default(&decl->params.data[k]))
+                omit(p, out, decl->params.data[k].value->span, d->name->text,
+                     "this default argument",
+                     "it is verified only at the calls that omit the argument: use a constant, "
+                     "which the compiler evaluates");
+    }
+}
+
+static void expose_references(Prover *p, Span in)
+{
+    const Program *source = p->options->source;
+    for (uint32_t i = 0; i < source->refs.len; i++) {
+        const Ref *r = &source->refs.data[i];
+        bool is_inside =
+            in.lo <= r->span.lo && r->span.hi <= in.hi && r->span.lo != r->def->span.lo;
+        if (is_inside && r->def->kind == DEF_FUN &&
+            !map_put(p->own, &p->exposed, r->def->span.lo, p) && r->def->fun->tparams.len &&
+            r->def->fun->decl)
+            expose_references(p, r->def->fun->decl->span);
+    }
+}
+
+void find_exposed_functions(Prover *p)
+{
+    const Program *source = p->options->source;
+    for (uint32_t i = 0; i < source->all_funs.len; i++) {
+        const Def *d = source->all_funs.data[i];
+        const FunDecl *decl = d->module->requested && d->is_pub ? d->fun->decl : NULL;
+        if (decl && d->fun->tparams.len)
+            expose_references(p, decl->span);
+        for (uint32_t k = 0; decl && k < decl->params.len; k++)
+            if (decl->params.data[k].value)
+                expose_references(p, decl->params.data[k].value->span);
+    }
+}
+
+static bool is_exposed(const Prover *p, const HFunc *f)
+{
+    return !is_entry_point(f) && map_get(&p->exposed, f->span.lo);
+}
+
+bool system_is_exposed(const Prover *p, const HSystem *s)
+{
+    for (uint32_t i = 0; i < p->program->funcs.len; i++) {
+        HFunc *f = p->program->funcs.data[i];
+        Map reached = {0};
+        if (is_exposed(p, f))
+            outline_reach(p->outlines, f, p->own, &reached);
+        for (uint32_t k = 0; k < reached.len; k++)
+            if (((const Outline *)reached.entries[k].value)->fn->owner == s->state)
+                return true;
+    }
+    return false;
+}
+
+static void find_exposed_obligations(Prover *p, Findings *out)
+{
+    for (uint32_t i = 0; i < p->program->funcs.len; i++) {
+        HFunc *f = p->program->funcs.data[i];
+        const Outline *of = is_exposed(p, f) ? outline_of(p->outlines, f) : NULL;
+        for (uint32_t k = 0; of && k < of->deferred.len; k++) {
+            const Site *site = of->deferred.data[k];
+            Finding *new = finding_add(p, out, VERDICT_UNKNOWN, site->span, site->fn->name,
+                                       site_claim(p->arena, site));
+            new->site = site;
+            new->subject = f;
+            new->property.reason =
+                "it must be proved at each call, but a public generic function or a default"
+                " argument refers to the function: add a `requires` that makes it hold for "
+                "all arguments";
+        }
+    }
+}
+
 void find_omissions(Prover *p, Findings *out)
 {
+    find_exposed_obligations(p, out);
+    find_default_arguments(p, out);
     find_temporal_laws(p, out);
     find_generic_functions(p, out);
     find_uncalled_functions(p, out);

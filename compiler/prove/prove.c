@@ -109,7 +109,7 @@ static Cache *cache_of(Campaign *c, const char *module)
 static Digest key_of(Prover *p, const Unit *u)
 {
     Sha256 key = sha256_start();
-    sha256_add(&key, u->gene ? "g" : u->fn ? "f" : "s", 1);
+    sha256_add(&key, u->gene ? "g" : u->fn ? "f" : system_is_exposed(p, u->system) ? "e" : "s", 1);
     cache_key_options(&key, p->options);
     if (u->gene)
         content_of_type(p->contents, u->gene, &key);
@@ -326,6 +326,7 @@ static void prove_all(void *user)
     Campaign *c = user;
     Prover *p = &c->prover;
     const Functions order = content_in_order(p->contents);
+    find_exposed_functions(p);
     list_units(c);
     for (uint32_t i = 0; i < order.len; i++) {
         Unit *u = c->functions[order.data[i]->id];
@@ -359,7 +360,7 @@ void prove_program(HProgram *p, const ProveOptions *o, Proof *out)
                              .own = arena_new(0, NULL, NULL),
                              .unroll = o->unroll ? o->unroll : UNROLL,
                              .eval = eval_new(p, &limits)}};
-    assert(o->source);
+    assert(o->source && o->source->want_refs);
     c.prover.outlines = outlines_new(p, c.prover.own);
     c.prover.contents = contents_new(c.prover.outlines, c.prover.own);
     *out = (Proof){.is_final = true};

@@ -148,7 +148,8 @@ static void add_expr(void *user, HExpr **slot)
     l->call = e->span;
     if (e->kind == HX_CALL)
         add_preconditions(l, &e->call.fn->body);
-    if (e->kind == HX_CALL || e->kind == HX_CALL_VALUE || e->kind == HX_CLOSURE)
+    if (e->kind == HX_CALL || e->kind == HX_CALL_VALUE || e->kind == HX_CLOSURE ||
+        (e->kind == HX_PRIM && e->prim.op == HP_VALIDATE))
         add(l, (Site){.kind = SITE_CALL, .span = e->span});
 }
 
@@ -258,14 +259,6 @@ static bool is_violated(const HConstraint *c, const EvalTrap *t)
     return found;
 }
 
-static bool evaluates(const HConstraint *c, const HFunc *f)
-{
-    bool found = c->holds == f;
-    for (uint32_t i = 0; i < c->conjuncts.len; i++)
-        found = found || c->conjuncts.data[i].holds == f;
-    return found;
-}
-
 /* Whether the trap passed through the site in the call t->trace[depth]. */
 static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
 {
@@ -283,8 +276,8 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
         return here && depth == 1 && t->kind == HTRAP_REQUIRES &&
                is_same_span(t->span, precondition->span);
     case SITE_CALL: return here && callee;
-    case SITE_CONSTRAINT:
-        return here && (callee ? evaluates(s->detail, callee) : is_violated(s->detail, t));
+    case SITE_CONSTRAINT: /* after one constraint has failed, the next can trap */
+        return here && (callee ? callee->kind == HF_CONSTRAINT : is_violated(s->detail, t));
     case SITE_PARTS:
         return here && (callee ? callee->kind == HF_CONSTRAINT : t->kind == HTRAP_VIOLATION);
     case SITE_LAW:

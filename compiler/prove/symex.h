@@ -112,11 +112,10 @@ typedef struct Strategy {
     /* If nonzero, loops and recursion are unrolled this many times, as in bounded model checking.
      */
     uint32_t unroll;
-    bool modular;    /* all callees but the smallest are replaced by their contracts */
-    bool thorough;   /* infers invariants about list elements, and unrolls longer constant ranges */
-    bool horn;       /* describes loops by Horn clauses, for the external solver */
-    bool escaping;   /* function values may be called anywhere, with any valid arguments */
-    bool constraint; /* the function is a constraint, which an overflow makes false */
+    bool modular;  /* all callees but the smallest are replaced by their contracts */
+    bool thorough; /* infers invariants about list elements, and unrolls longer constant ranges */
+    bool horn;     /* describes loops by Horn clauses, for the external solver */
+    bool escaping; /* function values may be called anywhere, with any valid arguments */
     const LawFocus *focus;
     const HLocal *fixed; /* if set, this integer parameter has the value `fixed_value` */
     uint32_t fixed_value;
@@ -259,6 +258,13 @@ const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t
 /* Restricts an input for bounded checking: its lists have at most `unroll` elements, all valid, and
    its maps and sets are empty. */
 void symex_bound_input(SymExec *ex, const SVal *v);
+/* Reports the traps inside the constraint function `f` at the call `at`, and continues with all
+   inputs. The proof of a gene does not cover them, because `v` may violate the other constraints.
+ */
+void symex_probe_constraint(SymExec *ex, HFunc *f, const SVal *v, Span at);
+/* Does that for everything that validating `v` evaluates. Validation does not stop at a violation.
+ */
+void symex_probe_validation(SymExec *ex, const SVal *v, Span at);
 void symex_check(SymExec *ex, HStmt *s);
 void symex_check_laws(SymExec *ex, HExpr *e); /* executes an HP_CHECK_LAWS */
 void symex_try_mark_valid(SymExec *ex, HStmt *check);

@@ -10,7 +10,7 @@
 enum { MAX_CALL_DEPTH = 40 };
 /* The largest outline_weight that is inlined. A callee is worth more if its traps are not covered
    by its own proof, because they can be decided only by inlining it. */
-enum { SMALL_CALLEE = 60, MEDIUM_CALLEE = 600, LARGE_CALLEE = 6000 };
+enum { SMALL_CALLEE = 60, MEDIUM_CALLEE = 600, LARGE_CALLEE = 1500 };
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 

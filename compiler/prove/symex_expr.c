@@ -219,9 +219,22 @@ static Arg argument(SymExec *ex, HExpr *e, bool by_reference)
     return (Arg){.place = p};
 }
 
+/* An overflow in a constraint does not end the path: it makes the result false. */
+static const SVal *test_constraint(SymExec *ex, HExpr *e)
+{
+    const SVal *v = symex_expr(ex, e->call.args.data[0]);
+    if (!symex_is_reachable(ex))
+        return never(ex, e->type);
+    symex_probe_constraint(ex, e->call.fn, v, e->span);
+    return boolean(ex, symex_holds(ex, e->call.fn, &v));
+}
+
 static const SVal *call(SymExec *ex, HExpr *e)
 {
     HFunc *f = e->call.fn;
+    if (f->kind == HF_CONSTRAINT && f->result->kind == HT_BOOL && f->nparams == 1 &&
+        !ex->predicates)
+        return test_constraint(ex, e);
     Arg *args = ARENA_ARRAY(ex->syms.arena, Arg, e->call.args.len);
     uint32_t before = ex->state.len;
     for (uint32_t i = 0; i < e->call.args.len; i++)

@@ -318,6 +318,7 @@ static const SVal *validated(const Prim *p)
 {
     SVals *s = &p->symex->syms;
     SVal *list = ARENA_NEW(s->arena, SVal);
+    symex_probe_validation(p->symex, p->args[0], p->e->span);
     *list = *sym_fresh(s, p->e->type, "violations");
     const Formula *some = f_fresh_int(p->f, "violations", 1, MAX_LENGTH);
     const Formula *good = symex_satisfies(p->symex, p->args[0], KNOWN_VALID);

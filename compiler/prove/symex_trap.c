@@ -106,10 +106,10 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
 /* An overflow makes a constraint false, unless it occurs in a function that checks laws. */
 static bool rejects_value(const SymExec *ex, const Site *site)
 {
-    for (const Activation *fr = ex->frame; fr && ex->strategy.constraint; fr = fr->outer)
-        if (hir_lawful(ex->program, fr->fn))
-            return false;
-    return ex->strategy.constraint && site->kind == SITE_OPERATION &&
+    const Activation *fr = ex->frame;
+    while (fr && fr->fn->kind != HF_CONSTRAINT && !hir_lawful(ex->program, fr->fn))
+        fr = fr->outer;
+    return fr && fr->fn->kind == HF_CONSTRAINT && site->kind == SITE_OPERATION &&
            (site->trap == HTRAP_OVERFLOW || site->trap == HTRAP_CAST);
 }
 

@@ -239,6 +239,53 @@ static void assert_valid(SymExec *ex, HStmt *s, const SVal *v, const Formula *gu
     }
 }
 
+void symex_probe_constraint(SymExec *ex, HFunc *f, const SVal *v, Span at)
+{
+    if (ex->silent || !symex_is_reachable(ex) || !(f->effects & HEFF_TRAPS))
+        return;
+    const SymState before = state_copy(ex, &ex->state);
+    symex_call(ex, f, &(Arg){.value = v}, at);
+    ex->state = before;
+}
+
+typedef struct Probe {
+    SymExec *symex;
+    Span at;
+} Probe;
+
+static void probe_item(void *user, const SVal *v, const Formula *guard)
+{
+    const Probe *p = user;
+    SymExec *ex = p->symex;
+    Formulas *f = formulas(ex);
+    if (ex->silent || v->known & KNOWN_VALID)
+        return;
+    const SymState before = state_copy(ex, &ex->state);
+    symex_assume(ex, guard);
+    const Formula *more = is_opaque(v)
+                              ? each_item(ex, v, KNOWN_VALID, f_bool(f, true), probe_item, user)
+                              : f_bool(f, false);
+    if (!f_is_false(more))
+        symex_report(ex, (Site){.kind = SITE_CALL, .span = p->at},
+                     f_and(f, more, f_fresh_bool(f, "trap")));
+    for (uint32_t i = 0; !is_opaque(v) && i < v->n; i++)
+        if (type_of_part(v, i)->validated)
+            probe_item(user, sym_part(&ex->syms, v, i),
+                       f_not(f, in_case(ex, v, i, f_bool(f, false))));
+    for (uint32_t i = 0; i < v->type->constraints.len; i++) {
+        const HConstraint *c = &v->type->constraints.data[i];
+        symex_probe_constraint(ex, c->holds, v, p->at);
+        for (uint32_t k = 0; c->conjuncts.len > 1 && k < c->conjuncts.len; k++)
+            symex_probe_constraint(ex, c->conjuncts.data[k].holds, v, p->at);
+    }
+    ex->state = before;
+}
+
+void symex_probe_validation(SymExec *ex, const SVal *v, Span at)
+{
+    probe_item(&(Probe){ex, at}, v, f_bool(formulas(ex), true));
+}
+
 static bool is_plain_place(const HExpr *e)
 {
     return e->kind == HX_LOCAL || (e->kind == HX_FIELD && is_plain_place(e->field.base));

@@ -85,6 +85,21 @@ static bool is_verified(const Exploration *e, const HFunc *f)
     return false;
 }
 
+/* A method that was not called with all arguments can call others on a modified copy of the state,
+   which need not be a reachable state. */
+static bool is_called_unexplored(Search *s, const Exploration *e, const HFunc *f)
+{
+    Prover *p = s->prover;
+    Map reached = {0};
+    for (uint32_t i = 0; i < s->system->methods.len; i++) {
+        HFunc *m = s->system->methods.data[i];
+        if (m->is_pub && m->kind == HF_SYSTEM && m->locals.data[0]->kind != HL_REF &&
+            !is_verified(e, m))
+            outline_reach(p->outlines, m, p->own, &reached);
+    }
+    return map_get(&reached, map_key(f));
+}
+
 static void check_model(Search *s, Exploration *e)
 {
     Prover *p = s->prover;
@@ -93,11 +108,16 @@ static void check_model(Search *s, Exploration *e)
                                     .progress = show_progress,
                                     .progress_user = p};
     explore_system(p->program, s->system, &options, e);
+    if (!e->incomplete && system_is_exposed(p, s->system))
+        e->incomplete =
+            "a generic function or a default argument uses the system's private functions";
     for (uint32_t i = 0; i < e->failures.len; i++)
         refute_by_trace(s, &e->failures.data[i]);
     for (uint32_t i = 0; i < s->findings.len; i++) {
         Property *c = &s->findings.data[i].property;
-        if (s->is_settled[i] || !is_verified(e, s->findings.data[i].subject))
+        const HFunc *f = s->findings.data[i].subject;
+        if (s->is_settled[i] || e->incomplete || !is_verified(e, f) ||
+            is_called_unexplored(s, e, f))
             continue;
         s->is_settled[i] = true;
         *c = (Property){VERDICT_PROVED, .span = c->span, .about = c->about, .text = c->text};
