@@ -78,7 +78,8 @@ void compare_exposed(Comparison *c, const Defs *roots)
     const uint32_t first = s.found.len;
     for (uint32_t i = 0; i < s.found.len; i++) /* worklist: grows during the loop */
         add_interface(&s, s.found.data[i]);
-    /* The types found from here on occur only in private fields, so only stored data has them. */
+    /* The types found from here on occur only in private fields, so they matter only for stored
+       data. */
     const uint32_t first_hidden = s.found.len;
     for (uint32_t i = 0; i < s.found.len; i++)
         if (s.found.data[i]->kind == DEF_GENE || s.found.data[i]->kind == DEF_SYSTEM)
@@ -88,7 +89,8 @@ void compare_exposed(Comparison *c, const Defs *roots)
         c->counts = i < first_hidden ? SOURCE | WIRE : WIRE;
         if (old->is_pub)
             c->counts |= ABI;
-        /* Without a counterpart, the field or signature that had this type has been reported. */
+        /* Skip a type that has no counterpart in the new version: the field or signature that used
+           it has already been reported. */
         if (new && (new->kind == DEF_GENE || new->kind == DEF_SYSTEM))
             compare_genes(c, old, new);
     }

@@ -10,7 +10,8 @@ bool progress_is_visible(void)
     return isatty(STDERR_FILENO);
 }
 
-/* Line wrapping is turned off meanwhile, because a carriage return cannot undo a wrapped line. */
+/* Turns off line wrapping while the bar is printed, because a carriage return cannot undo a wrapped
+   line. */
 void progress_show(uint32_t done, uint32_t total, const char *detail)
 {
     enum { WIDTH = 30 };

@@ -129,8 +129,9 @@ Arena *ev_new_heap(Eval *ev, size_t taken);
 
 /* Runs fn as an outermost call and catches traps. Returns false if fn trapped (eval.c). */
 bool ev_protect(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
-/* Runs `fn` inside a call and catches traps: returns false on a trap, and the enclosing call
-   continues. No state is restored, so `fn` must be pure. Used for constraints. */
+/* Runs `fn` within the current call. If `fn` traps, returns false and the call continues;
+   step-limit and memory-limit traps are rethrown. Side effects are not rolled back, so `fn` must be
+   pure. Used for constraints. */
 bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
 /* Runs `fn` for an API function that the host may call either during a DOL call or outside one.
    During a call, a trap in `fn` aborts that call. Outside, the trap is caught and ev_leaf returns

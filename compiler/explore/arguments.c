@@ -6,8 +6,8 @@
 #include <assert.h>
 
 enum {
-    MAX_CALLS = 1 << 16,     /* of one action in one state */
-    MAX_SAMPLED_CALLS = 128, /* the same, if the search cannot try all arguments anyway */
+    MAX_CALLS = 1 << 16,     /* maximum calls of one action in one state */
+    MAX_SAMPLED_CALLS = 128, /* replaces MAX_CALLS if the search cannot try all arguments anyway */
     MAX_FROM_STATE = 4       /* values from the state that are added to a sampled domain */
 };
 
@@ -24,8 +24,8 @@ static PackedList integers(Arguments *args, const HType *t, int64_t lo, int64_t 
     return lo > hi ? (PackedList){0} : (PackedList){all->data + lo, (uint32_t)(hi - lo + 1), 0};
 }
 
-/* Stores the values that satisfy the domain's bound in this state. Returns false if it has no
-   bound, or if the values are too many. */
+/* Stores the values that satisfy the domain's bound in this state. Returns false if the domain has
+   no bound, or if there are too many values. */
 static bool bounded_values(Arguments *args, HType *type, Packed state, const Domain *d,
                            PackedList *buffer, PackedList *out)
 {
@@ -60,7 +60,8 @@ static bool values_in(Arguments *args, const Model *m, const Action *a, Packed s
     if (bounded_values(args, m->system->state, state, d, buffer, out)) {
         if (out->len || !a->guard_may_trap)
             return true;
-        /* A precondition can trap before a later one rejects every value of this parameter. */
+        /* No value satisfies the bound, but try one anyway: an earlier precondition may trap before
+           the value is rejected. */
         *out = (PackedList){d->values.data, d->values.len > 0, 0};
         return out->len > 0;
     }

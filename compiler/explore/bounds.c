@@ -3,14 +3,16 @@
 #include "hir/preconditions.h"
 #include "hir/walk.h"
 
-/* How many comparisons with other arguments, and calls of predicates, a bound is traced through. */
+/* The maximum number of comparisons with other arguments, and of predicate calls, to follow when
+   deriving a bound. */
 enum { MAX_HOPS = 3 };
 
 static const Interval everything = {INT64_MIN, INT64_MAX};
 
 /* ---- operands ---- */
 
-/* Looks through copies, named constants, and conversions between integers that cannot trap. */
+/* Looks through copies, named constants, and widening conversions between integers of the same
+   signedness. */
 static const HExpr *plain(const HExpr *e)
 {
     if (e->kind == HX_COPY)
@@ -287,7 +289,8 @@ Interval bounds_narrow_field(Arena *a, Interval range, const HType *record, cons
     for (uint32_t i = 0; i < record->constraints.len; i++) {
         const HConstraint *c = &record->constraints.data[i];
         add_predicate(a, c->holds, &all, &s);
-        /* A constraint with a quantifier needs statements, but its other conjuncts may not. */
+        /* Use the conjuncts one by one: a constraint with a quantifier is not a single expression,
+           but its other conjuncts may be. */
         for (uint32_t k = 0; k < c->conjuncts.len; k++)
             add_predicate(a, c->conjuncts.data[k].holds, &all, &s);
     }
@@ -410,8 +413,9 @@ static void note_trap(Scan *s)
         s->is_closed[i] |= s->is_read[i];
 }
 
-/* Closes the parameters that can decide whether `e` traps. A comparison or lookup always evaluates
-   both operands, so `m` does not decide whether `this.inbox[i].contains(m)` traps. */
+/* Marks the parameters that can affect whether `e` traps as closed, so that later conditions do not
+   bound them. A comparison or lookup always evaluates both operands, so `m` does not affect whether
+   `this.inbox[i].contains(m)` traps. */
 static void scan_traps(void *user, HExpr **e)
 {
     bool traps = false;

@@ -6,11 +6,12 @@
 #include "testing/generator.h"
 
 enum {
-    MAX_VALUES = 1 << 12,  /* a composite type with more values is sampled */
-    MAX_SAMPLES = 12,      /* values of a type that is sampled */
-    MAX_CONSTANTS = 4,     /* of these, constants of the program */
-    MAX_CANDIDATES = 256,  /* sampled records whose constraints are evaluated */
-    MAX_SET_UNIVERSE = 10, /* a set is enumerated if its element type has at most so many values */
+    MAX_VALUES = 1 << 12, /* a composite type with more values is sampled */
+    MAX_SAMPLES = 12,     /* maximum number of values for a sampled type */
+    MAX_CONSTANTS = 4,    /* maximum number of program constants among the samples */
+    MAX_CANDIDATES = 256, /* sampled records whose constraints are evaluated */
+    /* a set is enumerated if its element type has at most this many values */
+    MAX_SET_UNIVERSE = 10,
     MAX_UNFILTERED = 4, /* trying this many values is faster than computing a bound in each state */
     MAX_NESTING = 6,
     MAX_TYPES = 256 /* types visited for one parameter, which bounds the time for huge types */
@@ -21,8 +22,8 @@ typedef struct Values {
     bool is_complete;
 } Values;
 
-/* Where a value is located. Preconditions and the constraints of enclosing records apply to it as
-   long as the way to it leads only through fields. */
+/* The position of a value within a parameter. Preconditions and the constraints of enclosing
+   records apply to the value only if the path to it consists of fields. */
 typedef struct Position {
     const Conditions *conditions; /* NULL within a collection or a payload */
     Subject subject;
@@ -210,8 +211,8 @@ static Values scalars(const Builder *b, const HType *t)
 
 /* ---- composite values ---- */
 
-/* Adds `prefix` followed by one value of each part, in all combinations or, if they are too many,
-   in random ones. */
+/* Adds `prefix` followed by one value of each part, in all combinations, or in random combinations
+   if there are too many. */
 static void add_product(const Builder *b, Values *v, const Out *prefix, const Values *parts,
                         uint32_t n)
 {
@@ -279,7 +280,8 @@ static void add_subset(const Builder *b, Values *v, HType *t, const PackedList *
     for (uint32_t i = 0; mask >> i; i++)
         if (mask >> i & 1)
             s->parts[s->n++] = decode_value(b->arena, t->elem, items->data[i]);
-    /* The evaluator sorts the elements of a set, as the encoding requires. */
+    /* Encode the value through the evaluator, which sorts the elements of a set as the encoding
+       requires. */
     encode_value(&o, b->layouts, t, sample_value(b->ev, s).words, SIZE_MAX);
     add(b, v, &o);
 }
@@ -384,7 +386,8 @@ void domains_build(const Model *m, Action *a, Eval *ev)
     for (uint32_t i = !is_constructor(f); i < f->nparams; i++) {
         Builder b = {m, m->arena, ev, &layouts, MAX_TYPES};
         Domain d = domain_of(&b, f, i, &conditions[i]);
-        /* A precondition can trap before a later one rejects every value of this parameter. */
+        /* No value satisfies the bounds, but ignore them if an earlier precondition may trap before
+           the value is rejected. */
         if (a->guard_may_trap && !d.values.len) {
             b.types_left = MAX_TYPES;
             d.values = values_of(&b, d.parameter->type, &(Position){0}).all;

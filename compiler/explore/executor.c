@@ -87,8 +87,8 @@ static EvalValue decode(Executor *x, HType *t, Packed value)
     return sample_value(x->ev, decode_value(x->scratch, t, value));
 }
 
-/* Returns a copy of the loaded state. A shallow one suffices, because the evaluator copies the
-   collections of an argument on write. */
+/* Returns a shallow copy of the loaded state. That suffices because the evaluator copies the
+   collections of an argument before it modifies them. */
 static EvalValue copy_state(Executor *x)
 {
     HType *t = x->model->system->state;

@@ -1,4 +1,5 @@
-/* Runs the calls of a search, in the evaluator at first and as compiled code once that pays. */
+/* Runs the calls of a search: in the evaluator at first, and as compiled code once the search is
+   long enough to justify compiling. */
 #ifndef DOLC_EXPLORE_EXECUTOR_H
 #define DOLC_EXPLORE_EXECUTOR_H
 
@@ -34,8 +35,8 @@ void executor_compile(Executor *x, Program *source);
 
 /* Sets the state from which the following calls of methods start. The bytes are borrowed. */
 void executor_load(Executor *x, Packed state);
-/* Returns the number of the next argument list, from `first` on, that is worth calling the action
-   with; its preconditions reject the lists before that one. May return args->count. */
+/* Skips the argument lists, from number `first` on, that the action's preconditions are known to
+   reject. Returns the number of the next list to try, or args->count if none is left. */
 uint32_t executor_skip(Executor *x, uint32_t action, Arguments *args, uint32_t first);
 /* Calls an action. For OUTCOME_STATE, *next is the resulting state, valid until the next call. */
 Outcome executor_call(Executor *x, uint32_t action, const Packed *args, Packed *next);

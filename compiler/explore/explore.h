@@ -39,8 +39,8 @@ typedef struct ExploreStep {
     Sample *state; /* the state after the call; NULL in the last step, which traps */
 } ExploreStep;
 
-/* A sequence of calls whose last call traps. No shorter sequence of the calls that the search
-   makes reaches the same trap. */
+/* A sequence of calls whose last call traps. It is a shortest such sequence among those that the
+   search tries. */
 typedef struct ExploreFailure {
     VEC(ExploreStep) steps;
     EvalTrap trap; /* from a replay of the whole sequence in the evaluator */
@@ -51,7 +51,7 @@ typedef struct Exploration {
        Otherwise the reason why it was not, such as "`deposit` calls the host". */
     const char *incomplete;
     uint32_t states;
-    uint32_t depth;       /* the most method calls that are needed to reach one of the states */
+    uint32_t depth;       /* the maximum number of method calls needed to reach a visited state */
     uint64_t transitions; /* method calls that returned */
     /* The public constructors and methods that were called with all arguments in all reachable
        states, and never failed. Empty unless the search was exhaustive. A read-only method that

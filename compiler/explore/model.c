@@ -1,4 +1,4 @@
-/* Finds the actions of a system, and checks that states come from nowhere else. */
+/* Finds the actions of a system, and checks that only these actions can produce states. */
 #include "explore/model.h"
 
 #include "hir/preconditions.h"
@@ -110,7 +110,8 @@ static void check_outsider(Model *m, HFunc *f)
     hir_block_changes(&f->body, check_change, &o);
 }
 
-/* A generic method has HIR only for the type arguments that this program uses. */
+/* Marks the search as incomplete if the system has a public generic method, because the HIR covers
+   only the type arguments that this program uses. */
 static void check_generic_methods(Model *m, const Program *source)
 {
     for (uint32_t i = 0; i < source->all_funs.len && !m->incomplete; i++) {
@@ -125,7 +126,8 @@ static void check_generic_methods(Model *m, const Program *source)
     }
 }
 
-/* The host can make up a state, or store one that a method passes out before it has finished. */
+/* Marks the search as incomplete if a host function can exchange states with the program. The host
+   could then return an arbitrary state, or one that it received from an unfinished method. */
 static void check_host(Model *m, const HHost *h)
 {
     bool passes_state = contains_state(m, h->result);

@@ -11,14 +11,15 @@
 /* Amounts of work, in the units of Executor.work. */
 enum {
     DEFAULT_WORK = 150000000,
-    /* The budgets if the search cannot be exhaustive, so that it can only find bugs. It gets the
-       larger one if it reaches PROMISING_DEPTH within the smaller one. Otherwise each state has so
-       many successors that random testing finds more. */
+    /* The budgets of a search that cannot be exhaustive, and so can only find bugs. The search gets
+       INCOMPLETE_WORK if it reaches PROMISING_DEPTH within SHALLOW_WORK. Otherwise each state has
+       so many successors that random testing is more effective. */
     SHALLOW_WORK = 1500000,
     INCOMPLETE_WORK = 8000000,
     /* After the first failure, the search continues for this long to find different ones. */
     AFTER_FAILURE_WORK = 500000,
-    COMPILE_WORK = 2000000, /* compiling costs about this much, plus the next amount per function */
+    /* The cost of compiling is about COMPILE_WORK plus COMPILE_FUNCTION_WORK per function. */
+    COMPILE_WORK = 2000000,
     COMPILE_FUNCTION_WORK = 3000,
     NEW_STATE_WORK = 24,
     PROGRESS_WORK = 10000000 /* between two reports of progress */
@@ -152,7 +153,8 @@ static void report_progress(const Search *s, bool is_last)
         s->options->progress(s->options->progress_user, &p);
 }
 
-/* Does what is due after the work so far. Returns whether the search continues. */
+/* Stops, compiles or reports progress if the work so far has reached the respective threshold.
+   Returns whether the search continues. */
 static bool may_continue(Search *s)
 {
     uint64_t work = s->executor.work;

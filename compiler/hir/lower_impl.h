@@ -447,7 +447,7 @@ void lower_loose_laws_of(Lower *lw, HSystem *sys);
 void lower_loose_laws(Lower *lw, const Def *constraint);
 
 /* ---- lower_gene_law.c ------------------------------------------------------------------------ */
-/* Emits the body of a function that returns whether a law of a gene is true for all values of its
+/* Emits the body of a function that returns whether a gene's law holds for all values of the law's
    parameters. `before` is NULL unless the law uses `old`. */
 void lw_gene_law(Fn *fn, AppliedLaw law, HExpr *before, HExpr *self);
 /* If `fn` is a mutating method of the gene `closed` and a law of the gene uses `old`, saves `this`

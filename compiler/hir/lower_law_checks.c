@@ -103,8 +103,9 @@ static bool is_recursive(const Exits *x)
     return false;
 }
 
-/* The laws of `this` are checked when the method returns (hir_lawful), but not those of a copy that
-   the method has stored in a field, as in `this.history.push(this)`. */
+/* Finds the fields in which the method may have stored a copy of `this`, as in
+   `this.history.push(this)`. The check of `this` on return (hir_lawful) does not cover the laws of
+   such a copy. */
 static void find_stored_copies(Exits *x)
 {
     Fn *fn = &x->fn;

@@ -57,7 +57,8 @@ static bool call_overflows(const Guards *g, const HExpr *e)
     return false;
 }
 
-/* A function after which laws are checked is never guarded, because its copy would skip them. */
+/* Queues `f` for analysis. Skips a function after which laws are checked, because a guarded copy
+   would omit that check. */
 static void reach(Guards *g, HFunc *f)
 {
     if (g->reached[f->id] || hir_lawful(g->p, f))
@@ -161,7 +162,8 @@ static HExpr *guard_call_value(Copier *c, HExpr *e)
             guarded(c->g, f);
         }
     }
-    /* No other call may run between the request and the callee that it is meant for. */
+    /* Evaluate the function value and the arguments first: no other call may run between the
+       request for a guarded call and the call itself. */
     e->apply.fn = fn_settled(fn, e->apply.fn);
     for (uint32_t i = 0; i < e->apply.args.len; i++) {
         HExpr **arg = &e->apply.args.data[i];
@@ -357,8 +359,8 @@ static void redirect_call(void *user, HExpr **e)
         redirect(user, &(*e)->call.fn);
 }
 
-/* Back ends call the conjuncts of a constraint, and `holds` only if there are none. Otherwise
-   `holds` stays unguarded, for the tools that analyse it. */
+/* Guards the functions that back ends call for a constraint: its conjuncts, or `holds` if it has
+   none. If there are conjuncts, `holds` stays unguarded for the tools that analyse it. */
 static void redirect_constraint(Guards *g, HConstraint *c)
 {
     for (uint32_t i = 0; i < c->conjuncts.len; i++)

@@ -74,7 +74,8 @@ static void compare(void *user)
         f_not(v->second->syms.f, symex_holds(v->second, v->constraint->holds, &v->is));
     const Formula *query = symex_instantiate(
         v->second, f_and(v->second->syms.f, v->second->state.path_cond, lost), false);
-    /* Each version instantiates its own quantifiers, in its own program. */
+    /* Share the symbols, but keep the old program and its outlines, because each version must
+       instantiate its quantifiers in its own program. */
     v->first->syms = v->second->syms;
     v->first->syms.program = v->before;
     v->first->syms.outlines = earlier;

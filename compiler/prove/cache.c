@@ -131,8 +131,8 @@ static HFunc *take_function(Prover *p, const char **at)
     return name ? content_find_function(p->contents, name) : NULL;
 }
 
-/* The key covers the HIR of every function that a record names, so the function and its site exist.
- */
+/* Parses one cached finding. The function and the site that it names always exist, because the
+   cache key covers the HIR of that function. */
 static Finding take_finding(Prover *p, const char **at, uint32_t anchor)
 {
     Finding f = {.property = take_property(p->arena, at, anchor)};
@@ -246,6 +246,6 @@ void cache_close(Cache *c, uint32_t max_records)
     put_records(c, &o, false, &max_records);
     const Digest sum = sha256(o.data, o.len);
     out_bytes(&o, (const char *)sum.bytes, SHA256_BYTES);
-    fs_write_output(c->path, o.data, o.len); /* a failure only costs time in the next run */
+    fs_write_output(c->path, o.data, o.len); /* ignore errors: they only slow the next run */
     out_free(&o);
 }

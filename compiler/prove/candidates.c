@@ -17,8 +17,9 @@ static bool checks_invariant(const HStmt *s)
     return trap->kind == HS_TRAP && trap->trap.kind == HTRAP_INVARIANT;
 }
 
-/* Lowering begins the body with the checks of the loop's invariants. Later checks are those after a
-   nested loop, which directly follow that loop or its temporaries. */
+/* Returns how many statements at the start of a loop's body check the loop's declared invariants.
+   Checks later in the body belong to a nested loop, and directly follow that loop or its
+   temporaries. */
 static uint32_t count_invariant_statements(const HBlock *body)
 {
     uint32_t n = 0;

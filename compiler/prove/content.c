@@ -124,7 +124,7 @@ static void read_function(Contents *c, HFunc *f)
     hir_dump_function(&c->text, c->program, f);
     out_printf(&c->text, "%d %d %d %u", is_subject(c->program, f), f->is_pub,
                !hir_lawful(c->program, f), (unsigned)f->effects);
-    SpanWriter spans = {&c->text, f->span.lo}; /* they identify the function's sites */
+    SpanWriter spans = {&c->text, f->span.lo}; /* spans identify the function's sites */
     put_span(&spans, f->span);
     put_block_spans(&spans, &f->body);
     hir_block_exprs(&f->body, put_expr_span, &spans);
@@ -141,8 +141,8 @@ static void read_constraint(Contents *c, const HType *t, const HConstraint *one)
     }
 }
 
-/* The state type of a system depends on the system, because the laws apply to every value of the
-   type, even in functions that are not methods of the system. */
+/* Records the dependencies of a type. The state type of a system depends on the system, because the
+   laws apply to every value of the type, even in functions that are not methods of the system. */
 static void read_type(Contents *c, const HType *t)
 {
     const HSystem *lawful = hir_lawful_state(c->program, t);
@@ -245,7 +245,8 @@ Functions content_in_order(Contents *c)
 
 /* ---- cache keys ------------------------------------------------------------------------------ */
 
-/* Adds what the proof of a caller relies on. It depends on the solver as well as on the HIR. */
+/* Adds the outcome of a function's proof to `key`. The proofs of its callers rely on that outcome,
+   which depends on the solver as well as on the HIR. */
 static void add_proof_status(Sha256 *key, const Outline *of)
 {
     const uint32_t status[] = {of->progress, of->has_open_obligation, of->deferred.len};
@@ -286,7 +287,8 @@ void content_of_system(Contents *c, const HSystem *s, Sha256 *key)
     add_reachable(c, c->first_system + s->id, key);
     for (uint32_t i = 0; i < s->methods.len; i++)
         content_of_function(c, s->methods.data[i], key);
-    /* Any other function that handles the state can make the model checker's search incomplete. */
+    /* The key also covers every function that uses the state type, because such a function can make
+       the model checker's search incomplete. */
     for (uint32_t i = 0; i < c->first_type; i++) {
         const Item *item = item_at(c, i);
         bool uses_state = false;

@@ -130,9 +130,9 @@ static void record_call(const Subject *s, Sample *const *args, Property *c)
     out_free(&rest);
 }
 
-/* Shrinks arguments that trap at the goal's site, and attaches them as its counterexample. The
-   callers of a private function decide its goals again, so its own counterexamples are not shown.
- */
+/* Shrinks arguments that trap at the goal's site, and attaches them to the goal as a
+   counterexample. A private function's counterexamples are not shown, because its goals are decided
+   again in each caller. */
 static void refute(Subject *s, Goal *g, Sample **args)
 {
     enum { MAX_ATTEMPTS = 2000 };

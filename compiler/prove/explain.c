@@ -18,7 +18,8 @@ static void note_symbol(void *user, const Formula *a)
     }
 }
 
-/* The condition of the trap itself is searched first, then the path to it, latest step first. */
+/* Returns the approximation that the obligation depends on. Searches the condition of the trap
+   first, and then the path to the trap, latest step first. */
 static const Approximation *find_cause(const Subject *s, const SymExec *ex, const Obligation *g)
 {
     Finder f = {ex, NULL};

@@ -1,5 +1,5 @@
-/* Verifies one function. Its goals are listed before anything is executed. Ever more expensive
-   strategies then try to decide the goals that are still open, and none can remove a goal. */
+/* Verifies one function. Its goals are listed before anything is executed. Increasingly expensive
+   strategies then try to decide the goals that are still open; no strategy can remove a goal. */
 #include "prove/subject.h"
 
 #include "hir/order.h"
@@ -15,13 +15,15 @@ static void add_goal(Subject *s, const Site *site, Map *added)
     Goal g = {
         .site = site,
         .property = {.verdict = VERDICT_UNKNOWN, .span = site->span, .about = site->fn->name}};
-    g.is_trivial = is_overflow && s->constraint != UINT32_MAX; /* it only makes the value invalid */
+    /* overflow only invalidates a value */
+    g.is_trivial = is_overflow && s->constraint != UINT32_MAX;
     g.property.reason =
         "the function is too large: split it into functions with `requires` and `ensures`";
     vec_push(s->arena, &s->goals, g);
 }
 
-/* The goals are the subject's own sites, and those that its private callees have deferred. */
+/* Lists the goals: the subject's own sites, and the sites that its private callees have
+   deferred. */
 static void list_goals(Subject *s)
 {
     Map added = {0};
@@ -96,8 +98,8 @@ static Run execute(Subject *s, Strategy strategy)
 
 /* ---- deciding goals -------------------------------------------------------------------------- */
 
-/* Tries the solver's model as a counterexample, and then a model whose maps have no other keys than
-   those that the query mentions. */
+/* Tries the solver's model as a counterexample. If that fails, tries a model whose maps contain
+   only the keys that the query mentions. */
 static bool find_counterexample(Subject *s, Goal *g, const Run *r, const Obligation *o,
                                 const Model *m, SolveFn *solver)
 {
@@ -142,7 +144,8 @@ static void decide_goal(Subject *s, Run *r, uint32_t index, SolveFn *solver)
         accept_unsat(s, g, ex);
     else if (a == RESULT_SAT && find_counterexample(s, g, r, o, &m, solver))
         return;
-    /* The other strategies approximate more, so their reasons would mislead. */
+    /* Record why the goal is still open, but only for the most precise strategies. A reason from a
+       strategy that approximates more would mislead. */
     else if (!ex->exhausted && !ex->strategy.unroll && !ex->strategy.thorough &&
              (!ex->strategy.modular || a == RESULT_SAT))
         g->property.reason = a == RESULT_SAT ? explain_spurious(s, ex, o) : why;
@@ -274,7 +277,7 @@ static void try_harder(Subject *s, Run *first)
 
 /* ---- findings -------------------------------------------------------------------------------- */
 
-/* Marks the collective goals to which the run has charged no trap. */
+/* Marks a collective goal (see site_is_collective) as trivial if the run found no trap for it. */
 static void note_trivial_goals(Subject *s, const SymExec *ex)
 {
     for (uint32_t i = 0; i < s->goals.len; i++) {
@@ -289,8 +292,9 @@ static void add_finding(Subject *s, const Goal *g, const Obligation *o, Findings
     Prover *p = s->prover;
     bool is_proved = g->property.verdict == VERDICT_PROVED;
     bool is_deferred = !is_proved && !is_entry_point(s->fn);
-    /* If execution gave up, the subject's first goal stands for all calls that it did not reach.
-       `charge` in symex_trap.c relies on that if the goal is deferred. */
+    /* If symbolic execution gave up, the subject's first goal represents all calls that were not
+       reached, so those calls need no findings of their own. `charge` in symex_trap.c relies on
+       this if the first goal is deferred. */
     bool is_implied = site_is_collective(g->site) && g != s->goals.data && goal_is_open(g) &&
                       goal_is_open(s->goals.data) && (!is_deferred || g->site->fn == s->fn);
     if (g->is_trivial && (is_proved || is_implied))

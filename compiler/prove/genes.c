@@ -123,8 +123,9 @@ static bool check_satisfiable(Gene *g)
     return a != RESULT_UNSAT;
 }
 
-/* Returns the condition that no condition except the one at `except` evaluates to false. A trap
-   does not count as false, because the condition at `except` may be the guard that prevents it. */
+/* Returns a formula that is true if none of the conditions, ignoring the one at index `except`,
+   evaluates to false. A trap does not count as false, because the ignored condition may be the
+   guard that prevents the trap. */
 static const Formula *no_other_rejects(const Gene *g, uint32_t except)
 {
     Formulas *f = g->symex->syms.f;

@@ -10,8 +10,8 @@
 typedef struct Contents Contents;
 typedef struct Cache Cache;
 
-/* What the proof of one function, gene or system found out about one obligation, or a remark. An
-   obligation of a private function can have a finding in the proof of each caller. */
+/* A verdict on one obligation, or a remark, produced by the proof of one function, gene or system.
+   An obligation of a private function can have a finding in the proof of each caller. */
 typedef struct Finding {
     const Site *site; /* NULL if the property is not about a site */
     HFunc *subject;   /* the function in whose proof it was decided; NULL for a gene */
@@ -28,7 +28,8 @@ typedef struct Prover {
     Contents *contents;
     Outlines *outlines;
     Map open_sites; /* set of the sites that a finished proof has neither proved nor deferred */
-    Map exposed;    /* set of the Span.lo of private functions that unexamined code refers to */
+    /* Private functions that unexamined code refers to, as a set of their Span.lo offsets. */
+    Map exposed;
     uint32_t unroll;
     ProveProgress progress;
     Eval *eval;               /* replays counterexamples and runs concrete tests */
@@ -128,8 +129,8 @@ void prove_gene(Prover *p, HType *t, Findings *out);
 bool prove_preservation(Prover *p, HFunc *f, const HLaw *law);
 
 /* systems.c: searches the reachable states of a system. `known` are the findings of its
-   constructors and methods. Appends a replacement to *out for each of them that the search changes.
- */
+   constructors and methods. For each finding that the search changes, appends the new version to
+   *out. */
 void prove_system(Prover *p, HSystem *s, const Findings *known, Findings *out);
 
 /* omissions.c: fills p->exposed. The source must have been checked with `want_refs`. */

@@ -81,7 +81,8 @@ static const Formula *conjunction(Loop *l, const FormulaVec *candidates)
     return all;
 }
 
-/* The function under verification gets a larger budget than callees and nested loops. */
+/* Whether a single candidate provably holds in the current state. The function under verification
+   gets a larger solver budget than callees and nested loops. */
 static bool holds_alone(const Loop *l, uint32_t index, const Formula *candidate)
 {
     SymExec *ex = l->symex;
@@ -194,7 +195,7 @@ static bool drop_unpreserved(Loop *l)
     return drop_false(l, &candidates) || any;
 }
 
-/* Inference has a small statement budget of its own. If it runs out, all candidates are dropped. */
+/* Runs with a small, separate statement budget. If the budget runs out, drops all candidates. */
 void loop_infer_invariants(Loop *l)
 {
     SymExec *ex = l->symex;

@@ -41,8 +41,8 @@ Element loop_generic_element(SymExec *ex, const LoopBody *b)
     return e;
 }
 
-/* The key is copied, so that the binding applies to this iteration's key and not to an equal key
-   that the body obtains in another way. */
+/* Binds the loop's index to the element `e`. The key is copied, so that the binding applies to this
+   iteration's key and not to an equal key that the body obtains in another way. */
 static const SBinding *bind(SymExec *ex, const LoopBody *b, const Element *e)
 {
     if (!b->collection)
@@ -60,7 +60,8 @@ void loop_execute_body(SymExec *ex, const LoopBody *b, Element e)
     HStmt *s = b->loop;
     const SBinding *binding = ex->syms.binding;
     uint32_t placeholders = ex->placeholders;
-    if (!e.index) /* the position of a key or an item is unknown */
+    /* An element given only by its key or item has no known index, so use a fresh variable. */
+    if (!e.index)
         e.index = f_fresh_int(ex->syms.f, "position", 0, MAX_LENGTH);
     if (!ex->predicates && b->collection)
         symex_fact(ex, f_less(ex->syms.f, e.index, sym_length(&ex->syms, b->collection)));

@@ -31,8 +31,9 @@ static const SVal **new_arguments(SymExec *ex, const HLaw *l, const SVal *state)
     return args;
 }
 
-/* The arbitrary value of a small type is shared with the fact that the law held before, in case
-   there are too many combinations to instantiate them all. */
+/* Returns an arbitrary value for parameter `i` of the law. For a small type, it is the same symbol
+   on every call, so that the law can be assumed and then checked for that one value even if there
+   are too many combinations to instantiate. */
 static const SVal *arbitrary_value(SymExec *ex, const HLaw *l, uint32_t i)
 {
     HType *t = param_type(l, i);
@@ -64,7 +65,7 @@ typedef struct LawFact {
     uint32_t instances_left;
 } LawFact;
 
-/* Returns a condition that implies that `key` occurs in `v`: it is a key of one of its maps. */
+/* Returns a condition under which `key` is a key of one of the maps in `v`. */
 static const Formula *is_key_in(SymExec *ex, const SVal *v, const SVal *key)
 {
     Formulas *f = ex->syms.f;
@@ -76,8 +77,8 @@ static const Formula *is_key_in(SymExec *ex, const SVal *v, const SVal *key)
     return found;
 }
 
-/* Returns the instances for all values of the parameters from `param` on. If `needed` is not NULL,
-   only the instances that use this key are new. */
+/* Returns the instances of the law for all values of the parameters from `param` on. If `needed` is
+   not NULL, omits the instances that do not use that key, because they exist already. */
 static const Formula *instances(SymExec *ex, LawFact *fact, const SVal **args, uint32_t param,
                                 const SVal *needed)
 {

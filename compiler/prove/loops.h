@@ -29,8 +29,8 @@ typedef struct Element {
 /* Returns an element that stands for all elements. Loops over the same type at the same nesting
    depth share it, so that equal bodies yield equal formulas. */
 Element loop_generic_element(SymExec *ex, const LoopBody *b);
-/* Executes the body on an element, from the current state. The resulting state is that of the paths
-   that go on to the next iteration. */
+/* Executes the body on an element, from the current state. Afterwards, the state covers only the
+   paths that continue to the next iteration. */
 void loop_execute_body(SymExec *ex, const LoopBody *b, Element e);
 
 typedef struct Iteration {
@@ -110,9 +110,10 @@ typedef struct Loop {
 FormulaVec loop_candidates(Loop *l, const Formula *index);
 /* Drops the candidates that are not inductive. The state is unspecified afterwards. */
 void loop_infer_invariants(Loop *l);
-/* Takes the havocked state, and assumes the invariants for the iteration `index`. */
+/* Switches to the havocked state, and assumes the invariants for the iteration `index`. */
 void loop_assume_invariants(Loop *l, const Formula *index);
-/* Executes one arbitrary iteration. Afterwards, the state is that of the paths that go on. */
+/* Executes one arbitrary iteration. Afterwards, the state covers only the paths that continue to
+   the next iteration. */
 void loop_iterate(Loop *l);
 
 #endif

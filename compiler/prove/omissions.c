@@ -40,7 +40,8 @@ static void find_temporal_laws(Prover *p, Findings *out)
             omit_if_temporal(p, &hir->laws.data[i], hir->laws.data[i].name, out);
 }
 
-/* A generic function exists in the HIR only for the type arguments that the program uses. */
+/* Reports generic functions that may trap as not examined, because the HIR contains them only for
+   the type arguments that the program uses. Skips a private function that is used. */
 static void find_generic_functions(Prover *p, Findings *out)
 {
     const Program *source = p->options->source;

@@ -46,8 +46,9 @@ static Contents contents_of(const HFunc *f, uint32_t from, uint32_t to)
     return c;
 }
 
-/* Lowering wraps the body of a function with postconditions in a block that has the function's
-   span. Any other split would be sound too, because only `core` may be replaced. */
+/* Splits the body into `entry`, `core` and `exit`. If there are postconditions, the core is
+   recognised as the block that has the function's span. A wrong split would still be sound, because
+   only `core` may be replaced. */
 static void split_body(Outline *of)
 {
     const HFunc *f = of->fn;
@@ -138,7 +139,8 @@ uint32_t outline_weight(Outlines *o, HFunc *f)
     Outline *of = outline_of(o, f);
     if (of->weight)
         return of->weight;
-    uint64_t weight = of->weight = 1; /* a recursive call is not inlined */
+    /* A provisional weight stops the recursion: a recursive call counts as 1. */
+    uint64_t weight = of->weight = 1;
     count_statements(&weight, &f->body);
     for (uint32_t i = 0; i < of->callees.len; i++)
         weight += outline_weight(o, of->callees.data[i]);
@@ -172,7 +174,8 @@ static bool calls_host(const Outlines *o, const Outline *of)
     return of->has_host_call;
 }
 
-/* HEFF_HOST is not enough, because it ignores calls through function values. */
+/* Testing HEFF_HOST alone would not suffice, because that flag ignores calls through function
+   values. */
 bool outline_is_pure(Outlines *o, HFunc *f)
 {
     for (uint32_t i = 0; i < f->nparams; i++)

@@ -7,9 +7,9 @@
 #include "hir/order.h"
 
 enum { MAX_INLINED = 600 };   /* outline_weight */
-enum { MAX_WORK = 30000000 }; /* f_work for a whole search */
+enum { MAX_WORK = 30000000 }; /* limit on f_work for a whole search */
 enum { MAX_FAILED_WORK = 1500000 };
-enum { WORK_PER_EXIT = 2000000 }; /* f_work for evaluating the law */
+enum { WORK_PER_EXIT = 2000000 }; /* limit on f_work for evaluating the law */
 
 typedef struct Lemma {
     struct Lemma *next; /* of the same function */
@@ -30,8 +30,9 @@ typedef struct Attempt {
     Search *search;
     const HSystem *system;
     const HLaw *law;
-    /* A lemma says nothing if the law is broken during the call, so the second attempt at a
-       function inlines its smaller callees. */
+    /* Whether to inline the smaller callees. The second attempt at a function does so, because a
+       lemma about a callee is useless if the law is temporarily violated when the callee is
+       called. */
     bool inlines;
     SymExec *symex;
 } Attempt;
@@ -98,7 +99,8 @@ static bool is_lemma_for(const Lemma *l, const HLaw *law, uint32_t param, const 
     return same;
 }
 
-/* A lemma does not hold while it is being proved, so recursion cannot justify itself. */
+/* Implements LawFocus.preserves by proving a lemma about `f`. A lemma counts as false while it is
+   being proved, which rules out circular proofs for recursive functions. */
 static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
 {
     const Attempt *caller = user;
@@ -126,13 +128,15 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
         prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, false, NULL}, f,
                     l) ||
         prove_lemma(&(Attempt){p, caller->search, caller->system, caller->law, true, NULL}, f, l);
-    /* The callers would have to inline `f`, which is hopeless if it is this expensive. */
+    /* After an expensive failure, abandon the whole search: the callers would have to inline `f`,
+       which would cost even more. */
     if (!l->holds && caller->search->work - work > MAX_FAILED_WORK)
         caller->search->work = MAX_WORK + 1;
     return l->holds;
 }
 
-/* Each use of a law with parameters is about other values, so no such law can be carried along. */
+/* Two-state laws and laws with parameters are not supported. A law with parameters is evaluated for
+   different values at each use, so a lemma about one use does not apply to the next. */
 bool prove_preservation(Prover *p, HFunc *f, const HLaw *law)
 {
     if (law->two_state || hir_law_quantified(f->system, law))

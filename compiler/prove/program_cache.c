@@ -19,8 +19,8 @@ static Digest key_of(const Session *s, const Program *program, const ProveOption
     return sha256_finish(&key);
 }
 
-/* The file is named after the paths of the sources, so each program keeps only its latest verdicts.
- */
+/* Opens the cache file of a program. The file is named after the paths of the sources, so only the
+   latest verdicts of each program are kept. */
 static Cache *open_run(Arena *a, const Session *s, const ProveOptions *o)
 {
     enum { NAME_BYTES = 8 };

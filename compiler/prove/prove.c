@@ -153,7 +153,8 @@ static void prove_unit(Campaign *c, Unit *u)
         const Findings known = findings_of_methods(c, u->system);
         prove_system(p, u->system, &known, &u->findings);
     }
-    /* The findings of a system depend on those of its methods, which are not part of its key. */
+    /* Cache a system's findings only if all findings so far are final, because they depend on the
+       findings of the system's methods, which the cache key does not cover. */
     bool is_final = !p->is_incomplete && !session_cancelled(p->program->session);
     c->proof->is_final = c->proof->is_final && is_final;
     u->is_changed = u->system ? c->proof->is_final : is_final;
@@ -213,7 +214,7 @@ static void list_units(Campaign *c)
 
 /* ---- from findings to properties ------------------------------------------------------------- */
 
-/* The finding that a property of the proof shows, and the unit that it belongs to. */
+/* The finding from which a reported property is taken, and the unit that produced the finding. */
 typedef struct Origin {
     Unit *unit;
     Finding *finding;
@@ -225,7 +226,7 @@ typedef struct Collector {
     Map index_of;        /* Site -> index in `origins` + 1 */
 } Collector;
 
-/* Returns the finding by which the search of a system has replaced `own`, or else `own`. */
+/* Returns `own`, or its replacement if the search of a system's states has replaced it. */
 static Origin after_search(const Campaign *c, Origin own)
 {
     for (uint32_t i = 0; own.finding->site && i < c->systems.len; i++) {
@@ -238,7 +239,8 @@ static Origin after_search(const Campaign *c, Origin own)
     return own;
 }
 
-/* A site has one property, with the worst verdict among all functions that had to decide it. */
+/* Merges the findings of a unit into `all`. Each site yields one property, with the worst verdict
+   among all functions that had to decide the site. */
 static void collect(Collector *all, Unit *u)
 {
     Prover *p = &all->campaign->prover;
@@ -267,7 +269,8 @@ static void add_property(Prover *p, Proof *proof, const Finding *f)
     proof_add(p->arena, proof, &c);
 }
 
-/* Has the counterexamples replayed, and copies the outcomes back so that they are cached. */
+/* Passes the counterexamples to the replay callback, and copies the outcomes back into the findings
+   so that they are cached. */
 static void confirm(Campaign *c, const Collector *all)
 {
     const ProveOptions *o = c->prover.options;
@@ -320,7 +323,8 @@ static void store_all(Campaign *c)
         cache_close(c->caches.entries[i].value, MAX_RECORDS);
 }
 
-/* Callees come first, because a caller needs to know what they have proved and deferred. */
+/* Proves all units. Callees come first, because the proof of a caller depends on which of their
+   sites are proved and which are deferred. */
 static void prove_all(void *user)
 {
     Campaign *c = user;

@@ -18,7 +18,8 @@ typedef enum Verdict {
     VERDICT_PROVED,
     VERDICT_BOUNDED, /* holds as long as lists and loops stay within the unroll bound */
     VERDICT_UNKNOWN,
-    /* violated from a state that satisfies all laws, but that no known sequence of calls reaches */
+    /* Violated from a state that satisfies all laws, but no known sequence of calls reaches that
+       state. */
     VERDICT_NOT_INDUCTIVE,
     VERDICT_REFUTED,
     VERDICT_COUNT
@@ -48,8 +49,8 @@ typedef struct Property {
     Remark remark;
     Span span;
     const char *about; /* the function or gene: "bank.Account.withdraw" */
-    /* If `about` is private, the public function whose calls decided the verdict; otherwise NULL.
-     */
+    /* The public function from which the prover reached `about`, if `about` is private and the
+       property was not proved; otherwise NULL. */
     const char *caller;
     const char *text;   /* the statement: "the result fits its type" */
     const char *reason; /* an explanation of the verdict, or NULL */

@@ -49,7 +49,8 @@ static void add_index(Matcher *m, const Formula *list, const Formula *index)
     vec_push(m->arena, &m->uses, ((Use){index->id, list, key, true}));
 }
 
-/* Equal keys get the same identifier, whichever map they are looked up in. */
+/* Returns an identifier for a key. Equal keys get the same identifier, whichever map they are
+   looked up in. */
 static uint64_t id_of_key(SymExec *ex, const SVal *key)
 {
     FormulaVec terms = {0};
@@ -201,8 +202,9 @@ static bool is_at_most(SymExec *ex, Quantifier *a, const Quantifier *b)
     return f_is_true(known);
 }
 
-/* Bounds the totals over the collection of the quantifier `first`. What the other elements add is
-   not negative, and is ordered if the terms of two totals are. */
+/* Bounds the totals over the collection of the quantifier `first`. The elements that the query does
+   not mention contribute a non-negative remainder to each total. If the terms of one total never
+   exceed those of another, neither does its remainder. */
 static void bound_totals(Matcher *m, uint32_t first, bool closed)
 {
     Formulas *f = m->symex->syms.f;
@@ -228,7 +230,7 @@ static void bound_totals(Matcher *m, uint32_t first, bool closed)
     }
 }
 
-/* Requires that each map has no keys but those that the query mentions. */
+/* Restricts each map to the keys that the query mentions. */
 static void close_maps(Matcher *m)
 {
     SVals *s = &m->symex->syms;
@@ -244,7 +246,8 @@ static void close_maps(Matcher *m)
 
 /* ---- queries --------------------------------------------------------------------------------- */
 
-/* Instances have budgets of their own, because running out of them only loses instances. */
+/* Instantiation has separate budgets, because exhausting them only omits instances, which is
+   sound. */
 const Formula *symex_instantiate(SymExec *ex, const Formula *query, bool closed)
 {
     if (!ex->quantifiers.len && !closed)

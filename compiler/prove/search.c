@@ -33,8 +33,8 @@ static void note_change(void *user, HExpr **place)
         c->found = c->found || c->writes->data[i].root == root;
 }
 
-/* Looks for a change on a path that does not obviously leave the loop. This only saves the work of
-   executing the body; changes_nothing is the real test. */
+/* Looks for a modification on a path that does not obviously leave the loop. This is only a quick
+   filter that avoids executing the body; changes_nothing makes the final decision. */
 static void find_lasting_change(void *user, HBlock *b)
 {
     if (hir_block_ends(b))
@@ -84,9 +84,10 @@ static const Formula *goes_on_after(SymExec *ex, const Quantifier *q, const SVal
                        : f_bool(f, true);
 }
 
-/* Names the condition and the first element after the formula of a generic iteration, so that equal
-   searches over equal collections have equal results. That is right only if the formula determines
-   the iteration: it must contain no variable that is newer than `mark`. */
+/* Derives the names of the search's result symbols (its condition and its first element) from the
+   formula of a generic iteration, so that equal searches over equal collections have equal results.
+   This is sound only if the formula determines the iteration, so the formula must contain no
+   variable that is newer than `mark`. */
 static void name_search(SymExec *ex, Search *s, const Iteration *generic, uint32_t mark)
 {
     SVals *v = &ex->syms;
@@ -113,8 +114,8 @@ static void name_search(SymExec *ex, Search *s, const Iteration *generic, uint32
                                          .witness = s->first.index});
 }
 
-/* Executes the body on the first element that ends the loop. The paths on which it would go on are
-   impossible, so only its exits and traps remain. */
+/* Executes the body on the first element that ends the loop. The paths that would continue to the
+   next iteration are impossible, so only exits and traps remain. */
 static void execute_first(SymExec *ex, const Search *s)
 {
     Formulas *f = ex->syms.f;

@@ -43,7 +43,8 @@ typedef struct Lister {
     Span call; /* the call whose preconditions are being listed */
 } Lister;
 
-/* Lowering can emit one source expression several times; the copies share a site. */
+/* Adds a site unless it is listed already: lowering can emit one source expression several
+   times. */
 static void add(Lister *l, Site site)
 {
     if (sites_find(&l->sites, &site))
@@ -268,7 +269,9 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
     bool here = is_same_span(t->trace[depth].at, s->span);
     switch (s->kind) {
     case SITE_FUNCTION: return true;
-    case SITE_OPERATION: /* a violated law is located at the law, not at the check */
+    /* A law's trap has the span of the law, not of the check, so spans cannot be compared for
+       it. */
+    case SITE_OPERATION:
         if (s->trap == HTRAP_LAW && s->owner)
             return callee ? callee->kind == HF_LAW : t->kind == HTRAP_LAW;
         return here && !callee && t->kind == s->trap;
@@ -276,7 +279,9 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
         return here && depth == 1 && t->kind == HTRAP_REQUIRES &&
                is_same_span(t->span, precondition->span);
     case SITE_CALL: return here && callee;
-    case SITE_CONSTRAINT: /* after one constraint has failed, the next can trap */
+    /* A trap inside any constraint also matches: validation continues after a violation, and a
+       later constraint may then trap. */
+    case SITE_CONSTRAINT:
         return here && (callee ? callee->kind == HF_CONSTRAINT : is_violated(s->detail, t));
     case SITE_PARTS:
         return here && (callee ? callee->kind == HF_CONSTRAINT : t->kind == HTRAP_VIOLATION);

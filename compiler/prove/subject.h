@@ -22,8 +22,8 @@ typedef struct Subject {
     Prover *prover;
     Outline *outline;
     HFunc *fn;
-    /* If `fn` is a constraint of a gene, its index, and only earlier constraints are assumed;
-       otherwise UINT32_MAX. */
+    /* If `fn` is a constraint of a gene, the index of that constraint; otherwise UINT32_MAX. Only
+       the constraints before this index are assumed. */
     uint32_t constraint;
     Arena *arena;
     VEC(Goal) goals;
@@ -44,7 +44,7 @@ void subject_test_randomly(Subject *s, uint32_t calls);
 void subject_test_exhaustively(Subject *s);
 
 /* ---- explain.c ---- */
-/* Returns why the solver's counterexample to an obligation is not a real one, and what to write. */
+/* Explains why the solver's counterexample to an obligation is spurious, and suggests a remedy. */
 const char *explain_spurious(const Subject *s, const SymExec *ex, const Obligation *g);
 
 #endif

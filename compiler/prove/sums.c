@@ -128,7 +128,8 @@ static const Formula *number_of(SymExec *ex, const SVal *v)
 
 /* ---- terms and totals ------------------------------------------------------------------------ */
 
-/* The term is defined, and not negative, even for an element that is invalid or ends the loop. */
+/* Returns the amount that an iteration adds to the total. The result is defined and non-negative
+   even for an element that is invalid or ends the loop. */
 static const Formula *term_of(SymExec *ex, const Reduction *r, const Iteration *it)
 {
     Formulas *f = formulas(ex);
@@ -240,7 +241,8 @@ static const SVal *unmodified_collection(SymExec *ex, const HStmt *s, const SymS
     return during->value == before->value ? before : NULL;
 }
 
-/* A count may wrap in principle, but not if it starts low and the collection fits in memory. */
+/* Whether a wrapping counter may actually wrap. It cannot if it starts low, because the collection
+   must fit in memory. */
 static bool may_wrap(const Accumulator *a)
 {
     return a->start->high > INT64_MAX || a->reduction->term->high > INT64_MAX / MAX_LENGTH;
@@ -308,7 +310,8 @@ void symex_state_partial_sums(SymExec *ex, const Accumulators *all, const Formul
     }
 }
 
-/* The sum fits its type, because the loop would have trapped otherwise. */
+/* Assigns the final sum to the accumulator. The sum fits its type, because the loop would have
+   trapped otherwise. */
 static void set_sum(SymExec *ex, const Accumulator *a)
 {
     HType *t = a->local->type;

@@ -112,7 +112,7 @@ Known sym_known_by_type(const HType *t)
     return (t->validated ? 0 : KNOWN_VALID) | (t->has_laws ? 0 : KNOWN_LAWFUL);
 }
 
-/* Returns what a value of the type satisfies if its parts do. */
+/* Returns the flags that a value of type `t` has whenever all its parts have them. */
 static Known known_by_parts(const SVals *s, const HType *t)
 {
     return (t->constraints.len ? 0 : KNOWN_VALID) |
@@ -284,7 +284,8 @@ const SVal *sym_element(SVals *s, const SVal *list, const Formula *index)
     return sym_new(s, list->type->elem, name, args, 2, list->known);
 }
 
-/* Of derived lists; reading an element visits both branches at each level. */
+/* The maximum nesting depth of derived lists. It is small because reading an element visits both
+   branches at each level. */
 enum { MAX_DEPTH = 8 };
 
 static void join_lists(SVal *v, const SVal *first, const SVal *second, bool both)
@@ -362,8 +363,8 @@ const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *
     return v;
 }
 
-/* The values that a collection is derived from are not marked, because an overwritten item may have
-   been invalid. Items are marked when they are read instead. */
+/* Marks only `of`, not the values from which a collection is derived, because an item that has
+   since been overwritten may have been invalid. Items are marked when they are read. */
 const SVal *sym_marked(SVals *s, const SVal *of, Known known)
 {
     if (!(known & ~of->known))
@@ -415,8 +416,9 @@ static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uin
     return n ? f_or(s->f, f_not(s->f, sym_is_case(s, a, case_)), all) : all;
 }
 
-/* Equal identities imply equal lengths, but the solver must be told, because the length of a
-   constant is not an application of the function "length". */
+/* Returns the condition that `a` and `b` have equal lengths. The solver cannot derive this from
+   equal identities, because the length of a constant is not an application of the function
+   "length". */
 static const Formula *equal_lengths(SVals *s, const SVal *a, const SVal *b)
 {
     return f_equal(s->f, sym_length(s, a), sym_length(s, b));

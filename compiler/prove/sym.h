@@ -84,7 +84,8 @@ typedef struct SVals {
     const SBinding *binding;
 } SVals;
 
-/* Returns what every value of the type satisfies, because there is nothing to violate. */
+/* Returns the flags that every value of the type has, because the type has no such constraints or
+   laws. */
 Known sym_known_by_type(const HType *t);
 /* Returns the loop binding of `list` for `index`, or for `key` if `index` is NULL. Returns NULL if
    there is none. */

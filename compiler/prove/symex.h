@@ -16,7 +16,8 @@ typedef struct Obligation {
     const Site *site;
     const Formula *path_cond; /* holds for the inputs that trap; NULL if no trap was reached */
     const Formula *goal;      /* the conditions of the traps, without the paths that lead to them */
-    /* What traps, if `site` is collective and all its traps have one kind; otherwise NULL. */
+    /* If `site` is collective and all its traps have one kind, the site where they originate;
+       otherwise NULL. */
     const Site *origin;
 } Obligation;
 
@@ -245,7 +246,8 @@ const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args);
 const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args);
 
 /* ---- symex_valid.c: constraints and laws of values ---- */
-/* States what follows from v->known. Elements of collections are covered when they are read. */
+/* States the facts that follow from v->known. Facts about the elements of a collection are stated
+   later, when an element is read. */
 void symex_recall(SymExec *ex, const SVal *v);
 /* States that `v` satisfies `known`, and returns the value with these flags. */
 const SVal *symex_learn(SymExec *ex, const SVal *v, Known known);
@@ -259,11 +261,11 @@ const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t
    its maps and sets are empty. */
 void symex_bound_input(SymExec *ex, const SVal *v);
 /* Reports the traps inside the constraint function `f` at the call `at`, and continues with all
-   inputs. The proof of a gene does not cover them, because `v` may violate the other constraints.
- */
+   inputs. The proof of a gene does not cover these traps, because `v` may violate the other
+   constraints. */
 void symex_probe_constraint(SymExec *ex, HFunc *f, const SVal *v, Span at);
-/* Does that for everything that validating `v` evaluates. Validation does not stop at a violation.
- */
+/* Like symex_probe_constraint, for every constraint that is evaluated when `v` is validated.
+   Validation does not stop at the first violation. */
 void symex_probe_validation(SymExec *ex, const SVal *v, Span at);
 void symex_check(SymExec *ex, HStmt *s);
 void symex_check_laws(SymExec *ex, HExpr *e); /* executes an HP_CHECK_LAWS */
@@ -325,9 +327,9 @@ struct Quantifier {
 /* Registers a copy of `q`, unless its trigger is in use already, and states the trigger as a fact.
  */
 void symex_quantify(SymExec *ex, const Quantifier *q);
-/* Returns `query` together with the instances of the quantifiers that it mentions. If `closed`, it
-   also requires that maps contain only the keys in the query: that loses models, but those that
-   remain are easier to turn into inputs. */
+/* Returns `query` together with the instances of the quantifiers that it mentions. If `closed` is
+   set, maps are also restricted to the keys in the query. This excludes some models, but the
+   remaining models are easier to turn into inputs. */
 const Formula *symex_instantiate(SymExec *ex, const Formula *query, bool closed);
 /* Instantiates the conjunction of `given` and `goal`, and runs the built-in solver on it. */
 SatResult symex_solve(SymExec *ex, const Formula *given, const Formula *goal, uint64_t steps,

@@ -8,8 +8,8 @@
 #include <assert.h>
 
 enum { MAX_CALL_DEPTH = 40 };
-/* The largest outline_weight that is inlined. A callee is worth more if its traps are not covered
-   by its own proof, because they can be decided only by inlining it. */
+/* Limits on the outline_weight of an inlined callee. The limit is higher if the callee's own proof
+   does not cover its traps, because only inlining can then decide them. */
 enum { SMALL_CALLEE = 60, MEDIUM_CALLEE = 600, LARGE_CALLEE = 1500 };
 
 /* ---- frames ---------------------------------------------------------------------------------- */
@@ -48,8 +48,9 @@ static Known known_of_arguments(const Activation *fr)
     return known;
 }
 
-/* A public function that is still being proved counts too, by induction on the depth of calls. For
-   a private function, that holds only within its own proof: what it defers is not known yet. */
+/* Whether a caller may rely on the function's own proof. An unfinished proof of a public function
+   counts, by induction on the call depth. An unfinished proof of a private function counts only for
+   recursive calls within that proof, because the sites that it defers are not known yet. */
 static bool has_own_proof(const SymExec *ex, const Outline *of)
 {
     bool is_outermost = ex->frame && outermost(ex->frame)->fn == of->fn;
@@ -106,7 +107,8 @@ void symex_return(SymExec *ex, const SVal *result)
     symex_stop(ex);
 }
 
-/* Makes the state that of all returning paths. Returns their result, or NULL if there are none. */
+/* Merges all returning paths into the current state. Returns the merged result, or NULL if no path
+   returns. */
 static const SVal *merge_returns(SymExec *ex)
 {
     const Activation *fr = ex->frame;
@@ -169,7 +171,8 @@ static bool has_uncovered_traps(const Activation *fr)
     return (fr->fn->effects & HEFF_TRAPS) && (!fr->is_covered || fr->outline->deferred.len);
 }
 
-/* A predicate must model all traps, even those that are reported elsewhere: they make it false. */
+/* Whether the callee's traps must be modelled. Inside a predicate, even traps that are reported
+   elsewhere must be, because they make the predicate false. */
 static bool must_model_traps(SymExec *ex, const Activation *fr)
 {
     return has_uncovered_traps(fr) || (ex->predicates && (fr->fn->effects & HEFF_TRAPS) &&
@@ -177,7 +180,8 @@ static bool must_model_traps(SymExec *ex, const Activation *fr)
 }
 
 /* Replaces the statements `replaced` of the current function by their possible effects, and returns
-   the function's result. That of a pure function is an uninterpreted function of what it reads. */
+   the function's result. For a pure function, the result is an uninterpreted function of the values
+   that it reads. */
 static const SVal *abstract_body(SymExec *ex, HBlock *replaced)
 {
     const Activation *fr = ex->frame;
@@ -270,7 +274,8 @@ static bool apply_preservation(SymExec *ex)
         learn_outputs(ex, abstract_body(ex, &ex->frame->outline->core), KNOWN_VALID);
     const Formula *after =
         symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
-    /* The implication is enough, but the solver would have to split on it in every later query. */
+    /* If the law held before the call, state directly that it holds afterwards. The implication
+       would be correct too, but the solver would have to split on it in every later query. */
     symex_fact(ex, held ? after : f_or(f, f_not(f, before), after));
     symex_return(ex, result);
     return true;
@@ -345,8 +350,8 @@ static void execute_callee(SymExec *ex)
         apply_contract(ex);
 }
 
-/* Executes the current function. A recursive call is replaced by its contract, and a recursive call
-   within that contract by nothing at all. */
+/* Executes the current function. A recursive call is replaced by its contract. A further recursive
+   call within that contract is replaced by its possible effects alone. */
 static void execute(SymExec *ex)
 {
     Activation *fr = ex->frame;
@@ -398,7 +403,7 @@ bool symex_is_inside(const SymExec *ex, HFuncKind kind)
     return false;
 }
 
-/* While a law is evaluated, the laws of its own system are not checked again. */
+/* The laws of a system are not checked while one of them is being evaluated. */
 const Formula *symex_laws_are_checked(SymExec *ex)
 {
     bool in_law = ex->frame->fn->kind == HF_LAW || symex_is_inside(ex, HF_LAW);
@@ -420,7 +425,8 @@ static void check_laws(SymExec *ex, const HSystem *s, const SVal *result)
         bool reported =
             symex_report(ex, (Site){.kind = SITE_LAW, .span = fr->fn->span, .detail = l},
                          f_not(ex->syms.f, holds));
-        /* A private function may be called from inside the system, where the check does not run. */
+        /* Assume the laws only if the check is certain to run. It does not run when a private
+           function is called from inside the system. */
         if (!reported || is_entry_point(outermost(fr)->fn))
             symex_assume(ex, holds);
     }
@@ -471,7 +477,7 @@ const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at)
     return call(ex, f, args, at, false);
 }
 
-/* The postconditions are skipped if they modify nothing, because reaching them merges all paths. */
+/* Skips the postconditions if they modify nothing, because executing them would merge all paths. */
 SymStates symex_exits(SymExec *ex, HFunc *f, const Arg *args)
 {
     Activation *fr = enter(ex, f, args, f->span);

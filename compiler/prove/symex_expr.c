@@ -219,7 +219,8 @@ static Arg argument(SymExec *ex, HExpr *e, bool by_reference)
     return (Arg){.place = p};
 }
 
-/* An overflow in a constraint does not end the path: it makes the result false. */
+/* Evaluates a test of a constraint. An overflow in the constraint makes the result false instead of
+   ending the path. */
 static const SVal *test_constraint(SymExec *ex, HExpr *e)
 {
     const SVal *v = symex_expr(ex, e->call.args.data[0]);
@@ -244,14 +245,15 @@ static const SVal *call(SymExec *ex, HExpr *e)
     return v ? v : never(ex, e->type);
 }
 
-/* A function value that is an input of the function under verification was made, and is verified,
-   elsewhere. Any other unknown function could be one that this execution made. */
+/* Whether the function value is an input of the function under verification, and so was created and
+   verified elsewhere. Any other unknown function value may have been created by this execution. */
 static bool is_input(const SVal *fn)
 {
     return fn->name && fn->name[0] == '$';
 }
 
-/* Function values are verified for valid arguments where they are made. */
+/* Models a call of a function value whose target is unknown. Each function value is verified for
+   valid arguments at the place where it is created. */
 static const SVal *call_unknown(SymExec *ex, HExpr *e, const SVal *fn, const Arg *args)
 {
     SVals *s = &ex->syms;
@@ -325,14 +327,16 @@ static const SVal *closure(SymExec *ex, HExpr *e)
         known &= v->parts[i]->known;
     }
     ex->made_function = true;
-    /* The closure's own proof does not cover invalid or unlawful captures. Every strategy charges
-       the resulting traps here, because only some strategies see where the closure is called. */
+    /* The closure's own proof does not cover captured values that violate constraints or laws. Call
+       the closure here, so that every strategy charges the resulting traps to this place; only some
+       strategies see the real calls. */
     if ((ex->strategy.escaping || known != KNOWN_ALL) && !ex->silent && symex_is_reachable(ex))
         call_with_any_arguments(ex, v, e->span);
     return v;
 }
 
-/* The result of a host function is validated when it enters the program. */
+/* Models a call of a host function. Its result is assumed to be valid, because it is validated when
+   it enters the program. */
 static const SVal *call_host(SymExec *ex, HExpr *e)
 {
     const HHost *host = e->host.host;
@@ -397,7 +401,8 @@ static const SVal *aggregate(SymExec *ex, HExpr *e)
     return map_literal(ex, e, parts, n);
 }
 
-/* A constant was validated when it was evaluated. */
+/* Returns the value of a named constant. It is valid, because the compiler validated it when
+   evaluating it. */
 static const SVal *global(SymExec *ex, HExpr *e)
 {
     const HConst *c = e->global;

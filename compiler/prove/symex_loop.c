@@ -6,7 +6,8 @@
 #include "hir/walk.h"
 
 enum { MAX_TRACKED = 12, MAX_LISTS = 2 };
-/* The number of statements that a constant range may unroll to, by default and if thorough. */
+/* The maximum number of statements after unrolling a constant range: by default, and with
+   Strategy.thorough. */
 enum { FEW_STATEMENTS = 64, MANY_STATEMENTS = 2000 };
 
 static Formulas *formulas(SymExec *ex)
@@ -136,8 +137,8 @@ static void horn_assume(Loop *l, uint32_t predicate, const Formula *index)
 
 /* ---- executing loops ------------------------------------------------------------------------- */
 
-/* Executes one arbitrary iteration, for its traps and its exits. For a range loop, the state is
-   afterwards that of a loop that has run to its end, the index `end`. */
+/* Executes one arbitrary iteration to find the loop's traps and exits. For a range loop, execution
+   then continues as if the loop had run up to the index `end`. */
 static void abstract_loop(Loop *l, const Formula *end)
 {
     SymExec *ex = l->symex;
@@ -148,8 +149,8 @@ static void abstract_loop(Loop *l, const Formula *end)
     l->before.path_cond = l->havocked.path_cond = ex->state.path_cond; /* keeps the new facts */
     loop_infer_invariants(l);
     uint32_t predicate = horn_begin(l);
-    /* The exits of the iteration and the end of the loop share their variables, so their paths must
-       exclude each other. */
+    /* The paths that exit during the iteration and the path that completes the loop use the same
+       variables, so a fresh Boolean makes them mutually exclusive. */
     const Formula *in_loop = l->index ? f_fresh_bool(f, "in a loop") : f_bool(f, true);
     loop_assume_invariants(l, l->index);
     horn_assume(l, predicate, l->index);

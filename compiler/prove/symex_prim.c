@@ -22,8 +22,9 @@ static const Formula *number(const Prim *p, Wide v)
     return f_number(p->f, v);
 }
 
-/* Returns an uninterpreted result. It consists of parts of the operands, or of a parsed value that
-   was validated, so it satisfies what all operands satisfy. */
+/* Returns an uninterpreted result with the flags (see Known) that all operands have. This is sound
+   because a primitive builds its result from parts of its operands, or from a parsed value that was
+   validated. */
 static const SVal *unknown(const Prim *p)
 {
     SymExec *ex = p->symex;
@@ -385,7 +386,8 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
         symex_check_laws(ex, e);
         return sym_constant(&ex->syms, e->type, 0);
     }
-    /* The flags stop the recursion of constraints, so they are 0 outside any other constraint. */
+    /* These flags stop constraints from recursing, so their value is known to be 0 unless a
+       constraint is being evaluated. */
     if (e->prim.op == HP_SWAP_FLAG)
         return symex_is_inside(ex, HF_CONSTRAINT) ? sym_fresh(&ex->syms, e->type, "flag")
                                                   : sym_constant(&ex->syms, e->type, 0);

@@ -78,16 +78,18 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
     Obligation *g;
     while (!(g = obligation_of(ex, c.site))) {
         assert(frame->outer); /* every site of the outermost function has an obligation */
-        /* The proof of a function assumes that the function values it receives do not trap. */
+        /* The callee's proof does not cover a trap in a function value that the callee received,
+           because that proof assumes that such values do not trap. */
         bool covered = frame->is_covered && !(c.by_value && takes_functions(frame->fn));
         const Site *rest = frame->outline->sites.all.data[0];
         if (covered && !outline_defers(frame->outline, c.site)) {
             if (!site_is_collective(c.site) || !outline_defers(frame->outline, rest))
                 return false;
-            c.site = rest; /* it stands for the calls that the function's proof did not reach */
+            c.site = rest; /* `rest` represents the calls that the proof did not reach */
             continue;
         }
-        /* A site stays deferred only if the caller has an obligation for it in its own proof. */
+        /* Move the trap to the call site, unless the caller's own proof has an obligation for the
+           deferred site. */
         if (!covered || !frame->outer->outer || !frame->outer->is_covered)
             c.site = call_site_of(frame);
         c.by_value = c.by_value || frame->by_value;
@@ -96,14 +98,16 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
     extend(ex, g, &c);
     for (; frame->outer && outline_defers(frame->outline, c.site); frame = frame->outer)
         c.by_value = c.by_value || frame->by_value;
-    /* The contract of a callee that does not defer the site would charge the trap to the call. */
+    /* If this callee were replaced by its contract, the trap would be charged to the call, because
+       the callee does not defer the site. Do the same here, so that all strategies agree. */
     if (frame->outer && !frame->is_covered)
         charge(ex, frame->outer,
                (Charge){call_site_of(frame), c.origin, c.bad, c.by_value || frame->by_value});
     return true;
 }
 
-/* An overflow makes a constraint false, unless it occurs in a function that checks laws. */
+/* Whether the trap only makes a constraint false. That is the case for an overflow in a constraint,
+   unless it occurs in a function that checks laws. */
 static bool rejects_value(const SymExec *ex, const Site *site)
 {
     const Activation *fr = ex->frame;
@@ -119,7 +123,8 @@ bool symex_report(SymExec *ex, Site site, const Formula *bad)
     if (ex->silent || !symex_is_reachable(ex) || rejects_value(ex, &site))
         return false;
     Charge c = {.bad = bad};
-    if (site.kind == SITE_REQUIRES) { /* the caller is responsible; the outermost call is assumed */
+    /* A precondition is the caller's obligation, and is assumed for the outermost call. */
+    if (site.kind == SITE_REQUIRES) {
         if (!frame->outer)
             return false;
         site.span = frame->called_at;

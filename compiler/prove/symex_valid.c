@@ -59,9 +59,9 @@ static const Formula *each_item(SymExec *ex, const SVal *v, Known what, const Fo
 
 /* What the conditions of a value are needed for. */
 typedef enum Purpose {
-    TO_CHECK, /* parts with the flags are skipped, and unknown items may violate the conditions */
-    TO_LEARN, /* parts with the flags are skipped, and so are the items of collections */
-    TO_RECALL /* like TO_LEARN, but the flags are what the conditions follow from */
+    TO_CHECK, /* skips parts that have the flags; unknown items may violate the conditions */
+    TO_LEARN, /* skips parts that have the flags, and the items of collections */
+    TO_RECALL /* like TO_LEARN, but derives the conditions from the flags that are set */
 } Purpose;
 
 static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose);
@@ -176,8 +176,8 @@ const SVal *symex_establish(SymExec *ex, const SVal *v, Known wanted)
     return v;
 }
 
-/* The value itself must not be marked: the methods that its constraints call are proved only for
-   values that satisfy all constraints. */
+/* Does not mark the value itself as valid, because the methods that its constraints call are proved
+   only for values that satisfy all constraints. */
 const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t count)
 {
     SVal *v = ARENA_NEW(ex->syms.arena, SVal);

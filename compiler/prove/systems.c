@@ -10,7 +10,7 @@
 typedef struct Search {
     Prover *prover;
     HSystem *system;
-    Findings findings; /* a copy of those that are not proved; it is updated in place */
+    Findings findings; /* copies of the unproved findings, updated in place */
     bool *is_settled;  /* by finding: the search has proved or refuted it */
 } Search;
 
@@ -85,8 +85,8 @@ static bool is_verified(const Exploration *e, const HFunc *f)
     return false;
 }
 
-/* A method that was not called with all arguments can call others on a modified copy of the state,
-   which need not be a reachable state. */
+/* Whether `f` can be called by a method that the search did not try with all arguments. Such a
+   method may call `f` on a modified copy of the state, which need not be a reachable state. */
 static bool is_called_unexplored(Search *s, const Exploration *e, const HFunc *f)
 {
     Prover *p = s->prover;
@@ -133,7 +133,8 @@ static bool is_all_settled(const Search *s)
     return true;
 }
 
-/* Small numbers reach deep states, and large numbers reach overflows. */
+/* Runs random sequences of calls: with small numbers to reach deep states, and with large numbers
+   to reach overflows. */
 static void test_randomly(Search *s)
 {
     static const double reaches[] = {1e6, 0x1p100};
@@ -181,7 +182,8 @@ static void explain_unsettled(Search *s, const Exploration *e)
     }
 }
 
-/* Without a constructor, states come from the host, and any lawful state is possible. */
+/* Whether the system has a constructor. Without one, states come from the host, so any state that
+   satisfies the laws is possible. */
 static bool has_constructor(const HSystem *s)
 {
     for (uint32_t i = 0; i < s->methods.len; i++)
@@ -190,7 +192,8 @@ static bool has_constructor(const HSystem *s)
     return false;
 }
 
-/* A counterexample of a constructor is real, and so is one that shows a bug in the prover. */
+/* Whether a search of the reachable states can change the finding. It cannot if the property is
+   proved, or if the counterexample is a call of a constructor or shows a bug in the prover. */
 static bool needs_search(const Finding *f)
 {
     const Property *c = &f->property;

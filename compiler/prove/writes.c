@@ -100,7 +100,8 @@ static void note_declarations(void *user, HBlock *b)
     }
 }
 
-/* Returns NULL only to add_callee_writes, for a recursive call. */
+/* Returns NULL for a function whose writes are still being computed. Only add_callee_writes can see
+   this, at a recursive call. */
 const Writes *outline_writes(Outlines *o, HFunc *fn, HBlock *b)
 {
     Writes *known = map_get(&o->writes, map_key(b));

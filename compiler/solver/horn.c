@@ -1,6 +1,7 @@
-/* Passes constrained Horn clauses to the external solver, which searches for loop invariants. Its
-   logic has neither uninterpreted functions nor nonlinear arithmetic, so each such term becomes a
-   variable. That only adds behaviours, so an invariant for the clauses is one for the program. */
+/* Passes constrained Horn clauses to the external solver, which searches for loop invariants. The
+   Horn logic has neither uninterpreted functions nor nonlinear arithmetic, so each such term
+   becomes a variable. This over-approximates the program, so an invariant of the clauses is also an
+   invariant of the program. */
 #include "solver/smtlib.h"
 
 #include <string.h>
@@ -91,7 +92,8 @@ static void put_names(Out *o, const FormulaVec *all)
     }
 }
 
-/* The first argument is a dummy, because SMT-LIB has no applications without arguments. */
+/* Writes an application of an invariant. A dummy first argument is added, because SMT-LIB has no
+   applications without arguments. */
 static void put_atom(Writer *w, const HornAtom *atom)
 {
     out_printf(&w->text, "(p%u 0", (unsigned)atom->predicate);
@@ -195,7 +197,8 @@ bool smt_refutes_by_invariants(Formulas *f, const HornSystem *h, const Formula *
     put_clause(&w, query, NULL);
     out_str(&w.text, "(check-sat)\n(echo \"done\")\n");
     const char *why, *response = w.formulas <= MAX_FORMULAS ? smtlib_run(&w.text, o, &why) : NULL;
-    /* Any other output could be an error message about a clause that the solver has skipped. */
+    /* Accept only this exact output. Anything else could include an error message about a clause
+       that the solver skipped. */
     bool found = response && strcmp(response, "sat\ndone\n") == 0;
     arena_free(a);
     return found;

@@ -19,7 +19,8 @@ static void ignore(void *user, const Formula *a)
     (void)a;
 }
 
-/* The operands of an application do not count: many unrelated terms share a collection or a key. */
+/* Whether `a` mentions a relevant variable. The operands of an uninterpreted function are ignored,
+   because many unrelated terms share a collection or a key. */
 static bool touches(Slicer *s, const Formula *a)
 {
     const void *known = map_get(&s->touches, a->id + 1);
@@ -59,7 +60,8 @@ static bool has_unsat_slice(Slicer *s, const Formula *goal, uint64_t steps)
 {
     uint32_t taken = 0;
     s->taken = ARENA_ARRAY(s->arena, bool, s->conjuncts.len);
-    /* The goal of an unconditional trap is true; the last branch condition decides it. */
+    /* Start from the goal. For an unconditional trap, the goal is the constant true, so start from
+       the last branch condition instead. */
     f_visit(s->arena, &s->relevant, f_is_true(goal) ? s->conjuncts.data[0] : goal, ignore, NULL);
     for (uint32_t distance = 0; distance < MAX_DISTANCE; distance++) {
         uint32_t added = widen(s);

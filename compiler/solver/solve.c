@@ -19,7 +19,7 @@ typedef struct Problem {
     Map rows;      /* Formula.id + 1 of a comparison -> its Row */
     Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
     uint64_t steps;
-    uint32_t visits; /* of subformulas; not yet charged to `steps` */
+    uint32_t visits; /* subformula visits that are not yet charged to `steps` */
     Wide *guess;     /* per column: scratch space for a solution of the rational relaxation */
     Model *model;
     const Formula *query;

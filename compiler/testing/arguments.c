@@ -119,7 +119,8 @@ static Sample *known_value(KnownValues *k, const Sample *s)
     uint32_t nrecent = k->nrecent < RECENT_VALUES ? k->nrecent : RECENT_VALUES;
     if (k->now_ms && is_timestamp(t) && (!k->state || chance(k, 70)))
         return near_clock(k, s);
-    /* A key identifies something, so it is reused whatever its magnitude. */
+    /* Reuse a key from the state even if it exceeds ValueGenerator.reach, because it is an
+       identifier rather than a quantity. */
     Sample *found = k->state && chance(k, 40) ? find(k, k->state, t, true) : NULL;
     if (found && found->type == t) {
         k->used_large_id |= !is_in_reach(k, found);
@@ -139,7 +140,7 @@ static Sample *known_value(KnownValues *k, const Sample *s)
 
 static Sample *vary(KnownValues *k, Sample *s)
 {
-    /* The generator already covers the few values of such a type. */
+    /* Do not replace these types: they have so few values that the generator covers them all. */
     if (s->type->kind == HT_BOOL || s->type->kind == HT_UNIT)
         return s;
     /* A compound value is replaced less often, because its parts can be replaced too. */
@@ -197,8 +198,8 @@ static bool is_constant(const HExpr *e)
 }
 
 /* Whether an argument that equals one operand of `c` may be set to the other operand even if that
-   exceeds ValueGenerator.reach: the program names the value, demands exactly it, or it is a time.
- */
+   exceeds ValueGenerator.reach. This is allowed if the other operand is a constant or a time, or if
+   `c` is `==` or `!=`. */
 static bool is_demanded(const KnownValues *k, const Comparison *c, bool is_left)
 {
     const HExpr *e = c->expr;

@@ -149,7 +149,8 @@ static void add_feature(Feedback *f, uint64_t feature)
     reach(f, t);
 }
 
-/* `path` identifies the position of `s` in the state. All items of a collection have one path. */
+/* Records the features of `s`, a part of the state. `path` identifies its position in the state;
+   all items of a collection share one path. */
 static void add_features(Feedback *f, const Sample *s, uint64_t path)
 {
     uint64_t cases = path; /* the combination of the Booleans and cases among the fields */

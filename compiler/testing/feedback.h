@@ -35,7 +35,7 @@ typedef struct Feedback {
     Map comparisons; /* HExpr -> Site */
     Map features;    /* state feature -> Target */
     VEC(Target *) targets;
-    VEC(Target *) reached; /* by the latest call, and by the state that it produced */
+    VEC(Target *) reached; /* the targets reached by the latest call and its resulting state */
     uint32_t calls;
     VEC(struct Site *) executed; /* the statements that the current call has executed */
     bool in_call, is_new;
@@ -43,7 +43,7 @@ typedef struct Feedback {
        method's last comparison. */
     Comparison log[MAX_COMPARISONS];
     uint32_t logged;
-    uint32_t logged_by_method; /* how many of them precede the checks of the laws */
+    uint32_t logged_by_method; /* the number of entries logged before the laws were checked */
     bool in_laws;
 } Feedback;
 

@@ -66,8 +66,8 @@ static bool call(void *user, Eval *ev, const HHost *host, const EvalValue *args,
     return true;
 }
 
-/* The results are generated in advance, because the generator calls the evaluator, which a host
-   function must not do. */
+/* Generates the results of host functions in advance, because the generator calls the evaluator,
+   which a host function must not do. */
 void mock_host_init(MockHost *h, const HProgram *p, const ValueGenerator *m, bool is_needed)
 {
     ValueGenerator own = {

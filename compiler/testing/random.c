@@ -85,8 +85,8 @@ static bool is_simple(const HType *t)
 }
 
 /* Collects the inequalities, and returns whether all constraints are supported. Case constraints
-   are; an inequality is if its coefficients are ±1 and its leaves are all integers or all
-   floats. */
+   are always supported. An inequality is supported if its coefficients are ±1 and its leaves are
+   all integers or all floats. */
 static bool collect(Generator *g, const Constraint *r)
 {
     const uint32_t n = g->constraints->leaves.len;

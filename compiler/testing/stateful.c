@@ -14,13 +14,14 @@
 
 enum {
     STEPS_PER_CALL = 200, /* converts the budget of calls into a budget of evaluator steps */
-    /* One call is charged at most this many steps, and the rest is charged to its method, so that a
-       slow method cannot use up the budget of the others. */
+    /* One call takes at most this many steps from the shared budget. Further steps are charged only
+       to the called method, so that a slow method cannot use up the budget of the others. */
     MAX_CHARGED_STEPS = 5000,
     MAX_TRACE_LENGTH = 1000,
     MAX_RETRIES = 3, /* further arguments to try when a call does not succeed */
     GENERATOR_ATTEMPTS = 20,
-    /* A method is no longer chosen if its first this many argument lists could not be generated. */
+    /* A method is no longer chosen after this many failures to generate its arguments, unless an
+       attempt has succeeded. */
     MAX_GENERATOR_FAILURES = 50,
     /* The search discards the tree and starts again at either of these limits, to bound memory. */
     MAX_TREE_BYTES = 128 << 20,
@@ -202,8 +203,9 @@ static Node *choose_rare(Search *s)
     return best ? best->node : NULL;
 }
 
-/* Offers the current node to each target that the latest call reached. A target takes a node with
-   a shorter trace, and otherwise a random one, so that it does not stay with a dead end. */
+/* Updates the node of each target that the latest call reached. The current node replaces the
+   target's node if its trace is shorter, and otherwise at random, so that the target is not stuck
+   with a dead end. */
 static void update_targets(Search *s)
 {
     Tree *t = &s->tree;
@@ -250,7 +252,8 @@ static void add_failure(Search *s, const Step *last)
         return;
     Trace trace = trace_to(t->instance.arena, t->current);
     trace.steps[trace.n++] = *last;
-    /* The trace may lead to a different state than the run did, if both states have one hash. */
+    /* The replay may not fail, because the trace leads to a different state than the run did if two
+       states have the same hash. */
     if (trace_shrink(&t->instance, &trace)) {
         StatefulFailure failure = trace_failure(&t->instance, &trace, s->result_arena);
         vec_push(s->result_arena, &s->result->failures, failure);

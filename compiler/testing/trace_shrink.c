@@ -83,7 +83,8 @@ static void propose_without(Shrinker *s, uint32_t first, uint32_t n)
 
 /* ---- changing all occurrences of a value ---- */
 
-/* An identifier that occurs in several steps can only be changed in all of them at once. */
+/* The integers and strings in a trace. Each is replaced in all steps at once, because an identifier
+   that occurs in several steps must stay the same in all of them. */
 typedef struct Leaves {
     const Sample *items[MAX_LEAVES]; /* distinct integers and strings */
     uint32_t n;

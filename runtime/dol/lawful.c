@@ -50,7 +50,7 @@ static bool add_version(Fingerprint *p, Head *root)
         add_bytes(p, known.data, known.len);
         return known.len != 0;
     }
-    /* A system outlives the context, so it must number its own trees. */
+    /* Use the counter of the running system, if any, because a system outlives the context. */
     uint64_t version = dol_running(ctx) ? ++dol_running(ctx)->versions : ++ctx->inner->versions;
     add_bytes(p, &version, sizeof version);
     return dol_remember(ctx, root, &version_key,

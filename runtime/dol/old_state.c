@@ -43,8 +43,9 @@ static void share_list(dol_Context *ctx, const dol_Type *t, char *list, bool in_
     dol_List l = dol_list_load(list);
     if (!l.len)
         return;
-    /* A tree inside an item can be removed from the state. Generated code may then move the lists
-       out of the tree's own items and modify them, without modifying any node of the tree. */
+    /* Also copy a tree of lists that is inside an item. If the tree is removed from the state,
+       generated code may move its lists out and modify them without modifying any node, so no old
+       version would be saved. */
     bool movable = l.cap == DOL_TREE && in_item && dol_has_lists(t->elem);
     if (movable || dol_list_is_in_heap(l)) {
         dol_copy(ctx, t, list, list);

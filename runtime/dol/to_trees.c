@@ -60,7 +60,8 @@ static bool convert_node(const Conversion *c, const dol_Type *t, char *list, con
 static bool convert_list(const Conversion *c, const dol_Type *t, char *list, bool write)
 {
     dol_List l = dol_list_load(list);
-    /* The host may still use older blocks after a trap, which frees what this call allocated. */
+    /* Skip lists that were allocated before this call. A trap frees what this call allocated, and
+       the host may still use the older lists afterwards. */
     if (!l.cap || !l.len || dol_serial(l.data) < c->ctx->inner->call->first ||
         dol_list_is_in_heap(l))
         return false;

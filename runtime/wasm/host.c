@@ -180,8 +180,9 @@ uint32_t dol_wasm_collect(const dol_Type *type, void *place, const void *items, 
 static dol_Program program = {CTX, NULL, 1, NULL};
 static dol_String text;
 
-/* Calls a function by name with JSON and returns the result as JSON. Returns NULL if there is no
-   such function, or if it is a method and its system has not been made yet. */
+/* Calls a function by name with JSON arguments and returns the result as JSON. Returns NULL if
+   there is no such function, if the call traps, or if the function is a method of a system that has
+   not been created yet. */
 const dol_String *dol_wasm_call(const dol_Module *module, const char *name, size_t name_len,
                                 const char *args, size_t args_len)
 {

@@ -441,8 +441,8 @@ sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **
     world->plan = *plan;
     if (listener)
         world->listener = *listener;
-    /* Each purpose has its own random stream, so that a change in one does not perturb the
-       others. */
+    /* The network, the disks and the other components have separate random streams, so that a
+       change in one component does not perturb the others. */
     sim_Random seeds = {plan->seed};
     world->network.state = sim_draw(&seeds);
     world->customers.state = sim_draw(&seeds);

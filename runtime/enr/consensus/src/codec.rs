@@ -9,7 +9,7 @@ use raft::eraftpb::{
 
 pub const MAX_COMMAND: usize = 1 << 20;
 pub const MAX_SNAPSHOT: usize = 1 << 30;
-// a membership change may temporarily add the old members to this
+// during a membership change, the old and new members together may exceed this limit
 pub const MAX_MEMBERS: usize = 64;
 
 /// An exclusive upper bound for terms and indexes, low enough that the engine's additions cannot
@@ -108,7 +108,7 @@ impl Reader<'_> {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Members {
     pub voters: Vec<u64>,
-    /// While the voters change, decisions also need a majority of these.
+    /// During a membership change, decisions also need a majority of these previous voters.
     pub old_voters: Vec<u64>,
     pub learners: Vec<u64>,
     /// Old voters that become learners when the change ends.

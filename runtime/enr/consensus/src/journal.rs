@@ -159,7 +159,7 @@ fn get_hard(from: &mut Reader) -> Read<HardState> {
     Ok(HardState { term, vote, commit, ..Default::default() })
 }
 
-/// Reads an image, and returns the number of its write as well.
+/// Reads an image of the store. Returns the store and the number of the write that stored it.
 fn get_image(payload: &[u8], group: u64, id: u64) -> Result<(Store, u64), Damaged> {
     let mut from = Reader(payload);
     let (kind, write, _, hard) =

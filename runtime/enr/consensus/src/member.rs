@@ -623,7 +623,7 @@ impl Member {
 
     // --- work for the driver
 
-    /// Finds the next work. Returns false if there is none.
+    /// Fills `work` with the driver's next tasks. Returns false if there are none.
     pub fn work(&mut self, work: &mut Work) -> bool {
         while self.rewrite || self.restore || self.node.has_ready() {
             let applied = self.applied;

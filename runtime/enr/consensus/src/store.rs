@@ -49,7 +49,8 @@ impl Store {
         self.snapshot = snapshot;
     }
 
-    /// Appends entries. The first one replaces the entry at its index and all after it.
+    /// Appends `entries`, first truncating the log so that no existing entry has an index of
+    /// `entries[0].index` or higher.
     pub fn append(&mut self, entries: Vec<Entry>) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
