@@ -7,7 +7,7 @@
 
 enum {
     MAX_CALLS = 1 << 16,     /* maximum calls of one action in one state */
-    MAX_SAMPLED_CALLS = 128, /* replaces MAX_CALLS if the search cannot try all arguments anyway */
+    MAX_SAMPLED_CALLS = 128, /* calls that are sampled if not all arguments can be tried */
     MAX_FROM_STATE = 4       /* values from the state that are added to a sampled domain */
 };
 

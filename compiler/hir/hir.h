@@ -404,7 +404,7 @@ struct HFunc {
      * can skip the function. True is reliable, but false is not; hir_is_one_return returns the
      * exact answer. */
     bool one_return;
-    bool is_getter; /* an HF_CONSTRAINT that only returns a field of its value; passes skip it */
+    bool is_getter; /* an HF_CONSTRAINT that returns a field of its parameter; passes skip it */
     bool is_leaf;   /* calls no other function; set by the pass `effects` */
     uint32_t next_label;
     Span span;

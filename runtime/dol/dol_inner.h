@@ -23,8 +23,8 @@
 #ifndef DOL_REUSE_AFTER
 #define DOL_REUSE_AFTER (1 << 18)
 #endif
-/* The lowest serial that a call can use. Serial 0 marks stored blocks, and 1 to 3 mark blocks that
- * are older than any call. */
+/* A block's serial number records its age (see Head). Blocks that a call allocates have at least
+ * this serial. 0 marks blocks of the committed state, and 1 to 3 blocks older than any call. */
 enum { DOL_FIRST_SERIAL = 4 };
 
 typedef struct dol_Chunk {

@@ -155,9 +155,9 @@ static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t 
     return l->marks[i].at;
 }
 
-/* Returns the width of the text from offset `from` to the first possible line break. That is the
- * first mark of `p`. If `p` has no marks, it is the end of `p`, and `after` columns are added for
- * the text that follows. */
+/* Returns the width from offset `from` to the first possible line break, which is the first mark of
+ * `p`. If `p` has no marks, returns the width to the end of `p`, plus `after` columns for the text
+ * that follows. */
 static size_t bound(const Layout *l, const Part *p, size_t from, size_t after)
 {
     return p->first < p->end ? columns(l, from, l->marks[p->first].at)

@@ -142,7 +142,8 @@ struct sim_World {
     uint64_t drains;
     mesh_messages_MemberUpdate false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
     sim_Purchase *deals;
-    uint32_t deal_cap, free_deal; /* free_deal is deal_cap if no element is free */
+    /* the capacity of `deals`, and the index of its first free element (deal_cap if it is full) */
+    uint32_t deal_cap, free_deal;
 };
 
 /* Adds an event that is discarded if the node restarts first. */

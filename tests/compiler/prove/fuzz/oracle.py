@@ -7,7 +7,7 @@ import signal
 import subprocess
 
 HOST = ["--host", "gate=true", "--host", "peek=2"]
-NOT_OBLIGATIONS = {"trap", "steps", "depth", "memory", "host"}
+NOT_OBLIGATIONS = {"trap", "step_limit", "depth_limit", "out_of_memory", "host"}
 
 Module = collections.namedtuple("Module", "name lines runs is_short")
 Property = collections.namedtuple("Property", "at verdict function text")
